@@ -34,7 +34,7 @@ const onSources = {
     '^@aeron/([a-z-]+)$': '<rootDir>/packages/$1/src/index.ts',
     '^@aeron/([a-z-]+)/(.*)$': '<rootDir>/packages/$1/src/$2.ts',
   },
-  setupFilesAfterEnv: ['<rootDir>/tools/jest/long-time-limit.ts'],
+  setupFilesAfterEnv: ['<rootDir>/tools/jest/long-test-timeout.ts'],
 };
 const inRealTime = { setupFilesAfterEnv: ['<rootDir>/tools/jest/long-timeouts.ts'] };
 const common = {

@@ -1,5 +1,5 @@
 # A topic server of three members. Their gateways are at localhost:9080, 9081 and 9082, and demand tokens:
-#   mkdir container/peers && npx --no-install aeron-key new shop.key --cluster production --role client --peers container/peers/peers.txt
+#   mkdir container/peers && npx --no-install aeron-key new shop.key --cluster production --role client --members container/peers/peers.txt
 #   docker compose -f container/compose.topics.yaml up --build
 # See docs/guides/operating/containers.md.
 x-node: &node
@@ -13,7 +13,7 @@ x-node: &node
 
 x-settings: &settings
   # The members have no keys, so their UDP ports must stay in the network of this file.
-  AERON_TOPICS_PEERS: node0:9000,node1:9000,node2:9000
+  AERON_TOPICS_MEMBERS: node0:9000,node1:9000,node2:9000
   AERON_TOPICS_DIR: /var/lib/aeron-cluster
   AERON_TOPICS_GATEWAY: 0.0.0.0:9080
   AERON_TOPICS_GATEWAY_PEERS_FILE: /run/aeron-peers/peers.txt

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A duty cycle of the conductor while nothing happens: with one stream of each kind, and with many that are idle. */
-import { ENDPOINT, NetworkScene } from '../../packages/driver/src/testing/network-scene.ts';
+import { ENDPOINT, NetworkFixture } from '../../packages/driver/src/testing/network-fixture.ts';
 import { measure } from './micro.ts';
 
 const CALLS = 300_000;
 
 function job(streamCount: number): (count: number) => void {
-  const scene = new NetworkScene();
+  const scene = new NetworkFixture();
   for (let i = 0; i < streamCount; i++) {
     scene.addPublication('aeron:ipc', { streamId: 1000 + i });
     scene.publication(ENDPOINT, { streamId: 1000 + i }).state.hasReceivers = true;

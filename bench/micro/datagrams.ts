@@ -70,7 +70,7 @@ async function measureCalls(transport: 'batch' | 'offload', length: number): Pro
   });
   measure(`${transport}: ${length} B, send and receive, runs of ${RUN_COUNT}`, CALLS, (count) => {
     for (let i = 0; i < count; i += RUN_COUNT) {
-      sender.sendRun(source, 0, lengths, RUN_COUNT, target);
+      sender.sendBatch(source, 0, lengths, RUN_COUNT, target);
       drain(receiver);
     }
   });

@@ -33,7 +33,7 @@ const readHeader: FragmentHandler = (_buffer, _offset, length, header) => {
 const readPosition: FragmentHandler = (_buffer, _offset, _length, header) => {
   sum = (sum + header.position) | 0;
 };
-const goOn = (): typeof ControlledAction.CONTINUE => {
+const continueHandler = (): typeof ControlledAction.CONTINUE => {
   sum = (sum + 1) | 0;
   return ControlledAction.CONTINUE;
 };
@@ -45,7 +45,7 @@ const cases: Record<string, () => number> = {
   'subscription.poll, limit 10': () => subscription.poll(readWord, 10),
   'poll with header': () => image.poll(readHeader, 10),
   'poll with header position': () => image.poll(readPosition, 10),
-  'controlledPoll, limit 10': () => image.controlledPoll(goOn, 10),
+  'controlledPoll, limit 10': () => image.controlledPoll(continueHandler, 10),
   'boundedPoll, limit 10': () => image.boundedPoll(readWord, TERM_LENGTH, 10),
   'assembler, unfragmented': () => subscription.poll(assembler.onFragment, 10),
   'peekFrame and advanceTo': () => {

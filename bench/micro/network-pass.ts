@@ -30,7 +30,7 @@ const CASES: Record<string, () => (count: number) => void> = {
   'sender: a status message and a NAK, 1 KiB sent again': () => repeat(newlyFedSender()),
   [`receiver: ${PACKET_COUNT} packets`]: () => repeat(busyReceiver().receive),
   'receiver: nothing': () => repeat(busyReceiver().idle),
-  'receiver: a status message and a NAK': () => repeat(busyReceiver().answer),
+  'receiver: a status message and a NAK': () => repeat(busyReceiver().response),
 };
 
 const wanted = process.argv[2];

@@ -49,7 +49,7 @@ async function measure(isConnected: boolean, length: number, send: Send): Promis
       sendingUs += microseconds(process.cpuUsage(before));
       // dgram sends in the next tick, so the first turn has all of them sent; a lost one is not waited for.
       for (let turn = 0; turn < TURNS_MAX && received < goal; turn++) {
-        await turnOfEventLoop();
+        await yieldToEventLoop();
       }
     }
     const bothUs = microseconds(process.cpuUsage(start));
@@ -73,7 +73,7 @@ function microseconds({ user, system }: NodeJS.CpuUsage): number {
   return user + system;
 }
 
-function turnOfEventLoop(): Promise<void> {
+function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });

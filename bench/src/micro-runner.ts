@@ -11,8 +11,8 @@ const SHARED = ['micro.ts'];
 
 /** @returns 1 if one failed. */
 export function runMicro(root: string, text: string): number {
-  const folder = join(root, 'bench', 'micro');
-  const files = readdirSync(folder).filter(
+  const directory = join(root, 'bench', 'micro');
+  const files = readdirSync(directory).filter(
     (name) => name.endsWith('.ts') && !SHARED.includes(name) && name.includes(text),
   );
   if (files.length === 0) {
@@ -22,7 +22,7 @@ export function runMicro(root: string, text: string): number {
   for (const name of files) {
     console.log(`\n${name}`);
     const tsx = join(root, 'node_modules', 'tsx', 'dist', 'cli.mjs');
-    const { status } = spawnSync(process.execPath, [tsx, join(folder, name)], { stdio: 'inherit', cwd: root });
+    const { status } = spawnSync(process.execPath, [tsx, join(directory, name)], { stdio: 'inherit', cwd: root });
     failures += status === 0 ? 0 : 1;
   }
   return failures === 0 ? 0 : 1;

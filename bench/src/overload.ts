@@ -21,7 +21,7 @@ const PEER = 'localhost:19340';
 interface OverloadPoint {
   /** The offered calls, as a multiple of the capacity. */
   readonly load: number;
-  readonly answeredPerSecond: number;
+  readonly responsesPerSecond: number;
   readonly lightP99Ms: number;
 }
 
@@ -30,7 +30,7 @@ export async function overload({ isQuick }: Options): Promise<number> {
   console.log(describeMachine());
   for (const load of LOADS) {
     const point = await measure(load, isQuick ? 1500 : 6000);
-    console.log(`load=${load} answeredPerSecond=${point.answeredPerSecond} lightP99Ms=${point.lightP99Ms}`);
+    console.log(`load=${load} responsesPerSecond=${point.responsesPerSecond} lightP99Ms=${point.lightP99Ms}`);
   }
   return 0;
 }
@@ -42,7 +42,7 @@ async function measure(load: number, windowMs: number): Promise<OverloadPoint> {
   try {
     const result = await new Program(ours.program('overload-clients', { peers: PEER, load, windowMs }, {})).result();
     const rounded = (name: string): number => Number(namedValue(result, name).toPrecision(3));
-    return { load, answeredPerSecond: rounded('answeredPerSecond'), lightP99Ms: rounded('lightP99Ms') };
+    return { load, responsesPerSecond: rounded('responsesPerSecond'), lightP99Ms: rounded('lightP99Ms') };
   } finally {
     await member.stop();
     rmSync(data, { recursive: true, force: true });

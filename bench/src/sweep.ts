@@ -15,12 +15,12 @@ const STREAM_COUNTS = [1, 3, 10, 30, 100, 300, 1000];
 /** The length of the messages while the number of streams changes. */
 const SHORT_LENGTH = 128;
 /** Requests and cluster messages have a header, which counts towards the longest message. */
-const HEADER_ROOM = 64;
+const HEADER_BYTES = 64;
 const CLIFF_FACTOR = 3;
 /** The time that is planned for each stream of a point. Opening the streams takes far longer than measuring them. */
 const PLANNED_MS_PER_STREAM = 100;
 
-interface SweptWay {
+interface SweepTarget {
   readonly name: string;
   readonly medium: 'ipc' | 'udp' | 'archive' | 'cluster';
   readonly maxLength: number;
@@ -31,22 +31,22 @@ const IPC = { medium: 'ipc', maxLength: 8 * MIB, maxStreamCount: 1000 } as const
 const UDP = { medium: 'udp', maxLength: 2 * MIB, maxStreamCount: 1000 } as const;
 const ARCHIVE = { medium: 'archive', maxLength: 8 * MIB, maxStreamCount: 1000 } as const;
 
-export const SWEPT_WAYS = {
+export const SWEEP_TARGETS = {
   await: { ...IPC, name: 'offerAsync, for await' },
   poll: { ...IPC, name: 'offer, startPolling' },
   batch: { ...IPC, name: 'offerBatch, batches' },
   node: { ...IPC, name: 'Node streams' },
   web: { ...IPC, name: 'web streams' },
-  request: { ...IPC, name: 'request', maxLength: IPC.maxLength - HEADER_ROOM },
+  request: { ...IPC, name: 'request', maxLength: IPC.maxLength - HEADER_BYTES },
   udp: { ...UDP, name: 'UDP: offerAsync, for await' },
-  'udp-request': { ...UDP, name: 'UDP: request', maxLength: UDP.maxLength - HEADER_ROOM },
+  'udp-request': { ...UDP, name: 'UDP: request', maxLength: UDP.maxLength - HEADER_BYTES },
   record: { ...ARCHIVE, name: 'archive: record' },
   replay: { ...ARCHIVE, name: 'archive: replay' },
   consume: { ...ARCHIVE, name: 'archive: consume' },
-  cluster: { medium: 'cluster', name: 'cluster: request', maxLength: 2 * MIB - HEADER_ROOM, maxStreamCount: 1 },
-} as const satisfies Record<string, SweptWay>;
+  cluster: { medium: 'cluster', name: 'cluster: request', maxLength: 2 * MIB - HEADER_BYTES, maxStreamCount: 1 },
+} as const satisfies Record<string, SweepTarget>;
 
-export type WayId = keyof typeof SWEPT_WAYS;
+export type SweepModeId = keyof typeof SWEEP_TARGETS;
 
 /** Of the rates along each axis. */
 const UNITS = { length: 'MiB/s', streams: 'k messages/s' } as const;
@@ -63,11 +63,11 @@ export interface Curve {
 /** @returns the exit status. A cliff is not a failure, because a busy machine makes them too. */
 export async function sweep({ isQuick, only }: Options): Promise<number> {
   console.log(describeMachine());
-  for (const wayId of Object.keys(SWEPT_WAYS) as WayId[]) {
+  for (const modeId of Object.keys(SWEEP_TARGETS) as SweepModeId[]) {
     for (const axis of Object.keys(UNITS) as Axis[]) {
-      const isChosen = only.length === 0 || only.includes(wayId) || only.includes(`${wayId}.${axis}`);
-      if (isChosen && (axis === 'length' || SWEPT_WAYS[wayId].maxStreamCount > 1)) {
-        const curve = await measure(wayId, axis, isQuick ? 200 : 600);
+      const isChosen = only.length === 0 || only.includes(modeId) || only.includes(`${modeId}.${axis}`);
+      if (isChosen && (axis === 'length' || SWEEP_TARGETS[modeId].maxStreamCount > 1)) {
+        const curve = await measure(modeId, axis, isQuick ? 200 : 600);
         console.log([curveText(curve), ...cliffsOf(curve).map((cliff) => `  cliff: ${cliff}`)].join('\n'));
       }
     }
@@ -84,14 +84,14 @@ export function cliffsOf({ axis, points }: Curve): string[] {
   });
 }
 
-async function measure(wayId: WayId, axis: Axis, windowMs: number): Promise<Curve> {
-  const { name, maxLength, maxStreamCount } = SWEPT_WAYS[wayId];
+async function measure(modeId: SweepModeId, axis: Axis, windowMs: number): Promise<Curve> {
+  const { name, maxLength, maxStreamCount } = SWEEP_TARGETS[modeId];
   const xs =
     axis === 'length'
       ? [...LENGTHS.filter((length) => length < maxLength), maxLength]
       : STREAM_COUNTS.filter((count) => count <= maxStreamCount);
   const names = xs.map((x) => (axis === 'length' ? `${x}/1` : `${SHORT_LENGTH}/${x}`));
-  const args = { way: wayId, points: names.join(), warmUpMs: windowMs / 2, windowMs };
+  const args = { way: modeId, points: names.join(), warmUpMs: windowMs / 2, windowMs };
   const streamCount = axis === 'length' ? xs.length : xs.reduce((sum, x) => sum + x);
   const plannedMs = streamCount * PLANNED_MS_PER_STREAM;
   const rates: Values = await new Program({ ...ours.program('sweep', args, {}), plannedMs }).result();

@@ -4,7 +4,7 @@
  *
  * @source aeron-samples/tutorial.cluster.BasicAuctionClusterClient
  */
-import type { AuctionNews, Bid } from './cluster/auction-messages.ts';
+import type { AuctionEvent, Bid } from './cluster/auction-messages.ts';
 import { parseOptions } from './options/parse-options.ts';
 import { connect } from './support/connect.ts';
 import { connectCluster } from './support/connect-cluster.ts';
@@ -31,7 +31,7 @@ await runProgram('auction-client', async (interruption) => {
   const news = client.messages({ signal: stopping });
   await bid(1);
   for await (const message of news) {
-    const { event, highest }: AuctionNews = JSON.parse(message.text());
+    const { event, highest }: AuctionEvent = JSON.parse(message.text());
     console.log(`${event}: ${highest === undefined ? 'no bid yet' : `${highest.bidder} for ${highest.price}`}`);
     if (event === 'sold') {
       break;

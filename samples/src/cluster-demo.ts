@@ -33,7 +33,7 @@ await runProgram('cluster-demo', async (interruption) => {
 
   console.log('Starting three nodes. Each is a process with a copy of the counting service.');
   await using cluster = await LocalCluster.start(SERVICE, properties);
-  await using view = await AeronView.launch({ directories: [cluster.folder] });
+  await using view = await AeronView.launch({ directories: [cluster.directory] });
   console.log(`Watch them live at ${view.url} (they run as long as you watch)`);
   const stopping = AbortSignal.any([interruption, cluster.failed]);
   await cluster.awaitOutput(/member \d+ leads/, stopping);
@@ -64,11 +64,11 @@ await runProgram('cluster-demo', async (interruption) => {
   process.exitCode = isIntact ? 0 : 1;
 
   console.log(`Flipping one bit in the log of member ${leader}, and starting it again.`);
-  const damagedMs = performance.now();
-  await cluster.damageAndRevive(leader);
+  const corruptMs = performance.now();
+  await cluster.corruptAndRestart(leader);
   console.log(`It does not vote, because ${await cluster.awaitOutput(/the log is damaged: .*/, stopping)}`);
   await cluster.awaitOutput(/the repair is complete/, stopping);
-  console.log(`It has repaired its log from the others after ${seconds(performance.now() - damagedMs)}.`);
+  console.log(`It has repaired its log from the others after ${seconds(performance.now() - corruptMs)}.`);
   while (view.isWatched && !stopping.aborted) {
     await setTimeout(200);
   }

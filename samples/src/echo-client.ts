@@ -30,7 +30,7 @@ await runProgram('echo-client', async (interruption) => {
     await client.request(greeting, (message) => message.text() === greeting, {
       signal: stopping,
       timeoutMs: TIMEOUT_MS,
-      isRepeatable: true,
+      idempotent: true,
     });
     console.log(`<<${greeting}>> came back after ${(performance.now() - startMs).toFixed(1)} ms`);
     if (i + 1 < messages) {

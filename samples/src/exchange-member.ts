@@ -5,7 +5,7 @@ import { program } from 'commander';
 import { v1, v2 } from './exchange/exchange.ts';
 import { serveSite } from './exchange/site.ts';
 
-program.option('--self <host:port>', 'this member').option('--peers <addresses...>', 'all members');
+program.option('--self <host:port>', 'this member').option('--members <addresses...>', 'all members');
 program.option('--security-key-file <path>', 'its key').option('--security-peers-file <path>', 'keys', 'peers.txt');
 program.option('--http <host:port>', 'the page', 'localhost:8080').option('--health <host:port>', 'probes, metrics');
 program.option('--directory <path>', 'log and snapshots', 'exchange-data').option('--v1', 'run version 1');

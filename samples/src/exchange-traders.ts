@@ -8,7 +8,7 @@ import { CASH, v2 } from './exchange/exchange.ts';
 program.arguments('[key] [keys] [members...]').parse();
 const [securityKeyFile = 'operator.key', securityPeersFile = 'peers.txt', ...members] = program.args;
 const peers = members.length > 0 ? members : undefined;
-const exchange = await connect(v2, { peers, securityKeyFile, securityPeersFile });
+const exchange = await connect(v2, { members: peers, securityKeyFile, securityPeersFile });
 const upTo = (max: number): number => Math.ceil(Math.random() * max) || 1;
 
 for (const account of ['ann', 'bob']) {

@@ -34,7 +34,7 @@ const BAD_USAGE = 2;
 const INTERRUPTED = 130;
 const MEBIBYTE = 1024 * 1024;
 /** Digits of a checksum that are printed. */
-const SHORT_SUM = 16;
+const SHORT_HASH_LENGTH = 16;
 
 interface Job extends FileToSend {
   readonly aeron: Aeron;
@@ -175,7 +175,7 @@ function printComparison(what: string, sent: FileReport, received: FileReport): 
   const isIntact = received.sha256 === sent.sha256 && received.length === sent.length;
   console.log(
     isIntact
-      ? `The ${what} arrived intact: sha256 ${sent.sha256.slice(0, SHORT_SUM)}…`
+      ? `The ${what} arrived intact: sha256 ${sent.sha256.slice(0, SHORT_HASH_LENGTH)}…`
       : `The ${what} did NOT arrive intact: ${received.length} of ${sent.length} bytes, sha256 ${received.sha256}, not ${sent.sha256}`,
   );
   return isIntact;

@@ -5,5 +5,5 @@ import { program } from 'commander';
 import { keepJournal } from './ledger/journal.ts';
 import { v2 } from './ledger/ledger.ts';
 
-const [path = 'journal.jsonl', peers] = program.arguments('[file] [peers]').parse().args;
-await keepJournal(await connect(v2, { peers: peers?.split(',') }), path);
+const [path = 'journal.jsonl', members] = program.arguments('[file] [members]').parse().args;
+await keepJournal(await connect(v2, { members: members?.split(',') }), path);

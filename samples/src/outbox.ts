@@ -2,7 +2,7 @@
 /** Buys random seats from the outbox-service, and relays its sales to a feed. See samples/src/outbox/README.md. */
 import { randomBytes, randomInt } from 'node:crypto';
 import { parseOptions } from './options/parse-options.ts';
-import { AnswerFlyweight, BuyFlyweight, Result } from './outbox/generated/index.ts';
+import { BuyFlyweight, ReplyFlyweight, Result } from './outbox/generated/index.ts';
 import { relay } from './outbox/relay.ts';
 import { connect } from './support/connect.ts';
 import { connectArchive } from './support/connect-archive.ts';
@@ -23,12 +23,12 @@ await runProgram('outbox', async (interruption) => {
   for (let i = 0; i < options.settings.messages; i++) {
     const requestId = randomBytes(8).readBigUInt64LE();
     const seat = randomInt(SEAT_COUNT);
-    const answer = await buyer.request(
+    const response = await buyer.request(
       BuyFlyweight.encode({ requestId, deadlineMs: Date.now() + TIMEOUT_MS, seat }),
-      ({ data }) => AnswerFlyweight.decode(data).requestId === requestId,
-      { isRepeatable: true, timeoutMs: TIMEOUT_MS, signal: session.stopping },
+      ({ data }) => ReplyFlyweight.decode(data).requestId === requestId,
+      { idempotent: true, timeoutMs: TIMEOUT_MS, signal: session.stopping },
     );
-    console.log(`Seat ${seat} is ${AnswerFlyweight.decode(answer.data).result === Result.SOLD ? 'yours' : 'refused'}`);
+    console.log(`Seat ${seat} is ${ReplyFlyweight.decode(response.data).result === Result.SOLD ? 'yours' : 'refused'}`);
   }
   await using cluster = await connectCluster(session, options);
   await using archive = await connectArchive(session, options);

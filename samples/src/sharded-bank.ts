@@ -13,7 +13,7 @@ const clusters = (): string[][] =>
     .map((peers) => peers.split(','));
 
 function connectTo(shard: number): Promise<Shard> {
-  return connect(defineShard(shard, clusters().length), { peers: clusters()[shard] });
+  return connect(defineShard(shard, clusters().length), { members: clusters()[shard] });
 }
 
 async function withShardOf(account: string, use: (client: Shard) => Promise<unknown>): Promise<void> {
@@ -27,7 +27,7 @@ program
   .action(async (self: string, directory: string) => {
     const shard = clusters().findIndex((peers) => peers.includes(self));
     const peers = clusters()[shard] ?? program.error(`--shards does not list this member: self=${self}`);
-    const member = await serve(defineShard(shard, clusters().length), { self, peers, directory });
+    const member = await serve(defineShard(shard, clusters().length), { self, members: peers, directory });
     process.on('SIGINT', member.close).on('SIGTERM', member.close);
     await member.closed;
   });

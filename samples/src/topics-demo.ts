@@ -36,23 +36,23 @@ await runProgram('topics-demo', async (interruption) => {
     console.log(HELP);
     return;
   }
-  const folder = await mkdtemp(join(tmpdir(), 'aeron-topics-demo-'));
+  const directory = await mkdtemp(join(tmpdir(), 'aeron-topics-demo-'));
   const basePort = await findBasePort(3);
   const peers = [0, 1, 2].map((id) => `localhost:${basePort + 100 * id}`);
-  console.log(`Starting three members: aeron-topics serve --self … --peers ${peers}`);
+  console.log(`Starting three members: aeron-topics serve --self … --members ${peers}`);
   const failure = new AbortController();
   const gateways = peers.map((_, id) => `http://localhost:${basePort + 100 * id + GATEWAY_PORT_OFFSET}`);
   const { server, url } = await serveSite(gateways, 'localhost:0');
-  const shared = ['--peers', peers.join(), '--gateway-origins', url];
-  const members = peers.map((self, id) => startMember(self, shared, join(folder, `member-${id}`), failure));
+  const shared = ['--members', peers.join(), '--gateway-origins', url];
+  const members = peers.map((self, id) => startMember(self, shared, join(directory, `member-${id}`), failure));
   try {
-    await runFleet(peers, url, members, join(folder, 'fleet.db'), AbortSignal.any([interruption, failure.signal]));
+    await runFleet(peers, url, members, join(directory, 'fleet.db'), AbortSignal.any([interruption, failure.signal]));
   } finally {
     server.close();
     const running = members.filter((member) => member.exitCode === null && member.signalCode === null);
     // Their data is about to be deleted, so nothing is gained by a leadership transfer.
     await Promise.all(running.map((member) => member.kill('SIGKILL') && once(member, 'exit')));
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 });
 
@@ -78,8 +78,8 @@ async function runFleet(
   signal: AbortSignal,
 ) {
   const errorHandler = ({ message }: Error): void => console.log(`  ${message}`);
-  await using taxis = await connect({ peers, signal, errorHandler });
-  await using office = await connect({ peers, signal, errorHandler });
+  await using taxis = await connect({ members: peers, signal, errorHandler });
+  await using office = await connect({ members: peers, signal, errorHandler });
   const [sent, trips] = [await openTrips(taxis), await openTrips(office)];
   const database = openDatabase(databasePath);
   const countOf = (table: string) => database.prepare(`SELECT COUNT(*) FROM ${table}`).pluck().all()[0] as number;

@@ -17,7 +17,7 @@ const ROOT = join(__dirname, '..', '..');
 const RECORDER = join(ROOT, 'samples', 'dist', 'exchange-recorder.js');
 const LIMIT_MS = 90_000;
 
-const file = (name: string): string => join(nodes.folder, name);
+const file = (name: string): string => join(nodes.rootDirectory, name);
 let nodes: ClusterNodes;
 let recorder: Child | undefined;
 let viewer: Viewer;
@@ -26,7 +26,7 @@ let viewer: Viewer;
 jest.spyOn(console, 'error').mockImplementation(() => undefined);
 
 beforeAll(async () => {
-  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() });
 });
 
 afterAll(async () => {
@@ -38,7 +38,7 @@ afterAll(async () => {
 
 function newKeys(...args: string[]): void {
   const program = join(ROOT, 'packages', 'driver', 'dist', 'bin', 'aeron-key.js');
-  execFileSync(process.execPath, [program, 'new', ...args, '--peers', 'peers.txt'], { cwd: nodes.folder });
+  execFileSync(process.execPath, [program, 'new', ...args, '--members', 'peers.txt'], { cwd: nodes.rootDirectory });
 }
 
 it('has at most 20 lines that are neither rules, nor page, nor SQL', () => {
@@ -58,7 +58,7 @@ it(
     const member = nodes.serveSample(0, 'exchange-member', ['--http', '127.0.0.1:0', ...keys]);
     const as = (name: string) =>
       connect(v2, {
-        peers: [self],
+        members: [self],
         securityKeyFile: file(`${name}.key`),
         securityPeersFile: file('peers.txt'),
         connectTimeoutMs: LIMIT_MS,
@@ -87,13 +87,13 @@ it(
     );
     await until(async () => (await ann.balance({ account: 'ann', asset: CASH })) === 10_000 - 15 * 101 - 990, 'expiry');
     await viewer.screenshot('exchange');
-    const refused = [
+    const rejected = [
       ann.place({ ...ask, price: 1 }),
       ann.cancel({ side: 'asks', id: 1 }),
       ann.deposit({ account: 'ann', asset: CASH, amount: 1 }),
       ann.take({ ...bid, price: 1000 }),
     ];
-    const codes = await Promise.all(refused.map((call) => call.catch(({ code }) => code)));
+    const codes = await Promise.all(rejected.map((call) => call.catch(({ code }) => code)));
     expect(codes).toEqual(['FORBIDDEN', 'FORBIDDEN', 'FORBIDDEN', 'NO_FUNDS']);
     expect(await ann.take({ ...bid, price: 101 })).toMatchObject({ filled: 5 });
     expect(await ann.orders({ account: 'ann', side: 'bids' })).toMatchObject([{ id: 5, price: 99 }]);

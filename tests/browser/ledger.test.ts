@@ -22,7 +22,7 @@ async function submit(button: string, fields: Readonly<Record<string, string>>):
 }
 
 it('opens accounts, transfers, explains a refusal, and shows what others do', async () => {
-  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() });
   const member = nodes.serveSample(0, 'ledger-member', ['--http', '127.0.0.1:0']);
   viewer = await Viewer.launch();
   const url = await nodes.until(() => /ledger: (\S+)\n/.exec(member.stdout)?.[1], 'a URL', 90_000);

@@ -11,13 +11,16 @@ import { DRIVER_PROPERTIES, Traffic } from './support/traffic.ts';
 import { Viewer } from './support/viewer.ts';
 
 const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
-const folder = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
+const directory = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
 const cleanUps: (() => unknown)[] = [];
 let viewer: Viewer;
 
 /** @param name of a key; undefined for a driver without security. */
 async function start(name: string | undefined) {
-  const keys = name && { securityKeyFile: join(folder, `${name}.key`), securityPeersFile: join(folder, `${name}.txt`) };
+  const keys = name && {
+    securityKeyFile: join(directory, `${name}.key`),
+    securityPeersFile: join(directory, `${name}.txt`),
+  };
   const driver = await MediaDriver.launchEmbedded({
     ...keys,
     properties: DRIVER_PROPERTIES,
@@ -29,11 +32,11 @@ async function start(name: string | undefined) {
 }
 
 beforeAll(async () => {
-  const run = (...args: string[]) => execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: folder });
-  run('new', 'server.key', '--role', 'member', '--peers', 'server.txt');
+  const run = (...args: string[]) => execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: directory });
+  run('new', 'server.key', '--role', 'member', '--members', 'server.txt');
   // The stranger trusts the server, but is not in the server's file.
-  copyFileSync(join(folder, 'server.txt'), join(folder, 'stranger.txt'));
-  run('new', 'stranger.key', '--role', 'member', '--peers', 'stranger.txt');
+  copyFileSync(join(directory, 'server.txt'), join(directory, 'stranger.txt'));
+  run('new', 'stranger.key', '--role', 'member', '--members', 'stranger.txt');
   viewer = await Viewer.launch();
 });
 afterEach(async () => {
@@ -43,7 +46,7 @@ afterEach(async () => {
 });
 afterAll(async () => {
   await viewer?.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 it.each([

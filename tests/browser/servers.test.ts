@@ -65,7 +65,7 @@ it('shows recordings, the disk, and a replay with its reader', async () => {
 
 it('shows members, sessions, and an election on the timeline @weekly', async () => {
   await using nodes = await ClusterNodes.start({ properties: SHORT_TIMEOUTS.leader });
-  await viewer.open(nodes.folder);
+  await viewer.open(nodes.rootDirectory);
   await viewer.press(/^Clusters/);
   {
     await using _ledger = await LedgerClient.start(nodes);
@@ -105,7 +105,7 @@ it('shows the member and the archive of a Java node', async () => {
   const peer = await JavaPeer.start(CLUSTER_VERSION, 'ClusterPeer');
   closedAfterwards({ close: () => peer.stop() });
   await using nodes = await startJavaNodes(peer);
-  await viewer.open(nodes.folder);
+  await viewer.open(nodes.rootDirectory);
   await viewer.press(/^Clusters/);
   await viewer.sees(/Member 0 leader Term \d+ Appended [1-9]\d* Committed [1-9]\d* State active/);
   await viewer.press(/^Archives/);

@@ -26,7 +26,7 @@ const startMember = () =>
   startSuiteMember(nodes, 0, { gateway: { address: nodes.addresses[0] as string, origins: [`http://${site}`] } });
 
 function fleet(...words: string[]): Child {
-  const child = new Child(FLEET, [...words, '--url', url, '--database', join(nodes.folder, 'fleet.db')]);
+  const child = new Child(FLEET, [...words, '--url', url, '--database', join(nodes.rootDirectory, 'fleet.db')]);
   programs.push(child);
   return child;
 }

@@ -15,11 +15,11 @@ const cleanUps: (() => unknown)[] = [];
 const driverDirectories: string[] = [];
 
 async function serve(): Promise<TopicClient> {
-  const nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  const nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() });
   cleanUps.unshift(() => nodes.close());
   nodes.serveTopics(0);
   driverDirectories.push(nodes.directory(0, 'driver'));
-  const client = await connect({ peers: nodes.addresses, connectTimeoutMs: 90_000, errorHandler: () => undefined });
+  const client = await connect({ members: nodes.addresses, connectTimeoutMs: 90_000, errorHandler: () => undefined });
   cleanUps.unshift(() => client.close());
   return client;
 }
@@ -73,9 +73,9 @@ it('shows why consumers wait, for each cluster, and leads with the one that is s
   await viewer.sees(/Dead letters hooks audit up to date – 1 0\/s 0 – 0 Published/, cardOf('Topics of ', bank));
   await viewer.screenshot('topics', 8000);
   expect(await findings.textContent()).not.toContain('consumer sender');
-  const answer = await page.waitForResponse((response) => response.request().resourceType() === 'fetch');
-  expect(await answer.text()).toContain('"name":"sender"');
-  expect(await answer.text()).not.toContain(SECRET);
+  const response = await page.waitForResponse((response) => response.request().resourceType() === 'fetch');
+  expect(await response.text()).toContain('"name":"sender"');
+  expect(await response.text()).not.toContain(SECRET);
 
   await viewer.press(/^Clusters/);
   for (const client of [shop, bank]) {

@@ -19,7 +19,7 @@ import { FAULT_CODES, type Workload } from './workload.ts';
 const ROOT = join(import.meta.dirname, '..', '..');
 const ACCOUNTS = ['ann', 'bob'];
 const DEPOSITS = { [CASH]: 1e12, ACME: 1e9 };
-const ORDERS_AT_ONCE = 50;
+const CONCURRENT_ORDERS = 50;
 const CALL_TIMEOUT_MS = 4000;
 const FINAL_TIMEOUT_MS = 180_000;
 const PATIENT = { timeoutMs: FINAL_TIMEOUT_MS };
@@ -27,7 +27,7 @@ const PATIENT = { timeoutMs: FINAL_TIMEOUT_MS };
 type Exchange = ClientOf<typeof v2>;
 
 export class ExchangeWorkload implements Workload {
-  answerCount = 0;
+  responseCount = 0;
   readonly #machines: readonly ChaosMachine[];
   readonly #directory: string;
   readonly #peers: readonly string[];
@@ -45,7 +45,7 @@ export class ExchangeWorkload implements Workload {
     this.#directory = directory;
     this.#peers = machines.map(({ address }) => `${address}:9000`);
     const newKeys = (names: readonly string[], ...options: string[]) => {
-      const args = ['new', ...names.map((name) => `${name}.key`), '--peers', 'peers.txt', ...options];
+      const args = ['new', ...names.map((name) => `${name}.key`), '--members', 'peers.txt', ...options];
       execFileSync(join(ROOT, 'node_modules', '.bin', 'aeron-key'), args, { cwd: directory });
     };
     newKeys(
@@ -63,7 +63,7 @@ export class ExchangeWorkload implements Workload {
   upgradedProgram({ id, name, dataDirectory }: ChaosMachine): string[] {
     return [
       join(ROOT, 'samples', 'dist', 'exchange-member.js'),
-      ...['--peers', ...this.#peers],
+      ...['--members', ...this.#peers],
       `--self=${this.#peers[id]}`,
       `--directory=${dataDirectory}`,
       `--health=0.0.0.0:${HEALTH_PORT}`,
@@ -79,7 +79,7 @@ export class ExchangeWorkload implements Workload {
         securityKeyFile: `${this.#directory}/${name}.key`,
         securityPeersFile: `${this.#directory}/peers.txt`,
       };
-      this.#clients.set(name, await connect(v2, { ...keys, peers: this.#peers, connectTimeoutMs: FINAL_TIMEOUT_MS }));
+      this.#clients.set(name, await connect(v2, { ...keys, members: this.#peers, connectTimeoutMs: FINAL_TIMEOUT_MS }));
     }
     const operator = this.#as('operator');
     for (const account of ACCOUNTS) {
@@ -133,7 +133,7 @@ export class ExchangeWorkload implements Workload {
   async #trade(account: string): Promise<void> {
     const random = this.#random;
     for (; !this.#isStopping; await delay(random.pick([50, 300]))) {
-      const orders = Array.from({ length: ORDERS_AT_ONCE }, async () => {
+      const orders = Array.from({ length: CONCURRENT_ORDERS }, async () => {
         const side = random.pick(['bids', 'asks'] as const);
         const price = random.nextBetween(95, 105) + (side === 'asks' ? 3 : 0);
         const order = { account, symbol: 'ACME', side, price, quantity: random.nextBetween(1, 50), ttlMs: 3000 };
@@ -141,7 +141,7 @@ export class ExchangeWorkload implements Workload {
         const { id, filled } = await repeatAfter(FAULT_CODES, () => this.#as(account).place(order, options));
         assert(!this.#fills.has(id), `two orders have the same id: id=${id}`);
         this.#fills.set(id, filled);
-        this.answerCount++;
+        this.responseCount++;
       });
       await Promise.all(orders);
     }

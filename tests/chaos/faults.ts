@@ -22,9 +22,9 @@ export const CLUSTER_PROGRAMS = join(import.meta.dirname, '..', '..', 'packages'
 const INGRESS_PORT = 9002;
 const CHANGE_LIMIT_MS = 90_000;
 const KILLS_DURING_START = 4;
-const DAMAGE_RANGE_LENGTH = 32 * 1024 * 1024;
+const CORRUPT_RANGE_LENGTH = 32 * 1024 * 1024;
 
-export interface Scene {
+export interface FaultContext {
   readonly machines: readonly ChaosMachine[];
   readonly leader: ChaosMachine;
   /** The leader in half of the rounds. */
@@ -36,7 +36,7 @@ export interface Scene {
   readonly linger: () => Promise<void>;
 }
 
-type Fault = (scene: Scene) => unknown;
+type Fault = (scene: FaultContext) => unknown;
 
 /** These last until the end of the round, so they overlap with another fault. */
 export const NETWORK_FAULTS: Readonly<Record<string, Fault>> = {
@@ -83,12 +83,12 @@ export const MACHINE_FAULTS: Readonly<Record<string, Fault>> = {
     await victim.stop();
     rmSync(victim.dataDirectory, { recursive: true });
   },
-  flipBit: (scene) => damage(scene, flipBit),
-  cutFile: (scene) => damage(scene, (path, offset) => truncateSync(path, scene.random.pick([0, offset]))),
-  deleteFile: (scene) => damage(scene, (path) => rmSync(path)),
+  flipBit: (scene) => corrupt(scene, flipBit),
+  cutFile: (scene) => corrupt(scene, (path, offset) => truncateSync(path, scene.random.pick([0, offset]))),
+  deleteFile: (scene) => corrupt(scene, (path) => rmSync(path)),
   olderCopy: async (scene) => {
     const copy = `${scene.victim.disk}.older`;
-    await damage(scene, async (path) => {
+    await corrupt(scene, async (path) => {
       shell(`cp --sparse=always ${path} ${copy}`);
       scene.victim.start();
       await scene.linger();
@@ -104,7 +104,7 @@ export const MACHINE_FAULTS: Readonly<Record<string, Fault>> = {
 };
 
 /** Removes the victim, maybe while a member is killed. Then it joins with an empty disk, under a new id. */
-async function replace({ machines, others, random, victim }: Scene): Promise<void> {
+async function replace({ machines, others, random, victim }: FaultContext): Promise<void> {
   const remove = () => runTool(random.pick(others), 'remove-member', `${victim.address}:${INGRESS_PORT}`);
   const disturb = async (): Promise<void> => {
     await delay(random.nextBetween(0, 1500));
@@ -156,7 +156,10 @@ function disconnect(one: ChaosMachine, other: ChaosMachine): void {
 }
 
 /** Stops the victim, and chooses one of its files and an offset in the used part of it. */
-async function damage({ victim, random }: Scene, change: (path: string, offset: number) => unknown): Promise<void> {
+async function corrupt(
+  { victim, random }: FaultContext,
+  change: (path: string, offset: number) => unknown,
+): Promise<void> {
   await victim.stop(random.pick(['SIGKILL', 'SIGTERM'] as const));
   const paths = readdirSync(victim.dataDirectory, { recursive: true, encoding: 'utf8' })
     .map((name) => join(victim.dataDirectory, name))
@@ -164,7 +167,7 @@ async function damage({ victim, random }: Scene, change: (path: string, offset: 
   // The few files of a service would seldom be hit among all the others.
   const ofService = paths.filter((each) => each.includes('/service-files/'));
   const path = random.pick((ofService.length > 0 && random.chance(0.6) ? ofService : paths).sort());
-  const bytes = Buffer.alloc(Math.min(statSync(path).size, DAMAGE_RANGE_LENGTH));
+  const bytes = Buffer.alloc(Math.min(statSync(path).size, CORRUPT_RANGE_LENGTH));
   const descriptor = openSync(path, 'r');
   readSync(descriptor, bytes);
   closeSync(descriptor);

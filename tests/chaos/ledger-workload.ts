@@ -29,7 +29,7 @@ type Transfer = Parameters<Ledger['transfer']>[0] & { readonly reference: string
 type Result = bigint | 'refused' | undefined;
 
 export class LedgerWorkload implements Workload {
-  answerCount = 0;
+  responseCount = 0;
   readonly #machines: readonly ChaosMachine[];
   readonly #peers: readonly string[];
   readonly #random = new SeededRandom(1);
@@ -55,7 +55,7 @@ export class LedgerWorkload implements Workload {
     return [
       PROGRAM,
       `--self=${this.#peers[id]}`,
-      `--peers=${this.#peers.join()}`,
+      `--members=${this.#peers.join()}`,
       `--directory=${dataDirectory}`,
       `--http=0.0.0.0:${HTTP_PORT}`,
       `--health=0.0.0.0:${HEALTH_PORT}`,
@@ -63,7 +63,7 @@ export class LedgerWorkload implements Workload {
   }
 
   async start(): Promise<void> {
-    this.#ledger = await connect(v2, { peers: this.#peers, connectTimeoutMs: FINAL_TIMEOUT_MS });
+    this.#ledger = await connect(v2, { members: this.#peers, connectTimeoutMs: FINAL_TIMEOUT_MS });
     for (const account of ACCOUNTS) {
       await this.#ledger.open({ account, amount: OPENING_AMOUNT });
     }
@@ -140,7 +140,7 @@ export class LedgerWorkload implements Workload {
       try {
         const result = await attempt();
         if (result !== undefined) {
-          this.answerCount++;
+          this.responseCount++;
           return result;
         }
       } catch (error) {
@@ -175,7 +175,7 @@ export class LedgerWorkload implements Workload {
   }
 
   async #post(transfer: Transfer): Promise<Result> {
-    const answer = await fetch(`http://${this.#random.pick(this.#machines).address}:${HTTP_PORT}/transfers`, {
+    const response = await fetch(`http://${this.#random.pick(this.#machines).address}:${HTTP_PORT}/transfers`, {
       method: 'POST',
       body: toJson(transfer),
       headers: { 'idempotency-key': transfer.reference },
@@ -183,11 +183,11 @@ export class LedgerWorkload implements Workload {
     })
       .then((response) => response.json() as Promise<{ fee?: string; code?: string }>)
       .catch(() => undefined); // the member is down
-    if (answer === undefined || FAULT_CODES.includes(answer.code ?? '') || answer.code === 'CLOSED') {
+    if (response === undefined || FAULT_CODES.includes(response.code ?? '') || response.code === 'CLOSED') {
       return undefined;
     }
-    assert(answer.fee !== undefined || answer.code === 'NO_FUNDS', JSON.stringify(answer));
-    return answer.fee === undefined ? 'refused' : BigInt(answer.fee);
+    assert(response.fee !== undefined || response.code === 'NO_FUNDS', JSON.stringify(response));
+    return response.fee === undefined ? 'refused' : BigInt(response.fee);
   }
 
   async #hold(): Promise<void> {

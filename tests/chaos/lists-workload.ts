@@ -26,11 +26,11 @@ interface Call {
   readonly value: string;
   readonly startUs: number;
   endUs?: number;
-  answer?: string;
+  response?: string;
 }
 
 export class ListsWorkload implements Workload {
-  answerCount = 0;
+  responseCount = 0;
   readonly #machines: readonly ChaosMachine[];
   readonly #directory: string;
   readonly #random = new SeededRandom(1);
@@ -78,18 +78,18 @@ export class ListsWorkload implements Workload {
     }
     // An unanswered call that is in no final list had no effect. If an answer has shown it, the check fails without it.
     const history = this.#history.filter(
-      ({ key, value, answer }) => answer !== undefined || (value !== '' && lists.get(key)?.includes(value)),
+      ({ key, value, response }) => response !== undefined || (value !== '' && lists.get(key)?.includes(value)),
     );
     if (!this.#isLinearizable(history, 'history')) {
       throw new Error('the history is not linearizable');
     }
-    const append = history.find(({ value, answer }) => value !== '' && answer !== undefined);
+    const append = history.find(({ value, response }) => value !== '' && response !== undefined);
     if (
       append === undefined ||
       this.#isLinearizable(
         [
-          { ...append, answer: append.value },
-          { ...append, value: '', answer: '', startUs: nowUs(), endUs: nowUs() },
+          { ...append, response: append.value },
+          { ...append, value: '', response: '', startUs: nowUs(), endUs: nowUs() },
         ],
         'lost-write',
       )
@@ -142,11 +142,11 @@ export class ListsWorkload implements Workload {
     const call: Call = { clientId, key, value, startUs: nowUs() };
     this.#history.push(call);
     const request = `${prefix}${key}|${value}|`.padEnd(this.#random.chance(0.05) ? 3000 : 0); // some are fragmented
-    const answer = await client.request(request, (message) => message.text().startsWith(prefix), { timeoutMs });
+    const response = await client.request(request, (message) => message.text().startsWith(prefix), { timeoutMs });
     call.endUs = nowUs();
-    call.answer = answer.text().slice(prefix.length);
-    this.answerCount++;
-    return call.answer;
+    call.response = response.text().slice(prefix.length);
+    this.responseCount++;
+    return call.response;
   }
 }
 

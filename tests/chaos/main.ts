@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { ExchangeWorkload } from './exchange-workload.ts';
-import { MACHINE_FAULTS, NETWORK_FAULTS, type Scene } from './faults.ts';
+import { type FaultContext, MACHINE_FAULTS, NETWORK_FAULTS } from './faults.ts';
 import { GatewaysWorkload } from './gateways-workload.ts';
 import { LedgerWorkload } from './ledger-workload.ts';
 import { ListsWorkload } from './lists-workload.ts';
@@ -114,15 +114,15 @@ async function run(directory: string): Promise<void> {
       }
     }
     if (random.chance(0.5)) {
-      await strike(NETWORK_FAULTS, Object.keys(NETWORK_FAULTS), sceneOf(machines, leader, random));
+      await strike(NETWORK_FAULTS, Object.keys(NETWORK_FAULTS), faultContext(machines, leader, random));
     }
-    await strike(MACHINE_FAULTS, options.faults, sceneOf(machines, leader, random));
-    const { answerCount } = workload;
-    leader = await recover(machines, () => workload.answerCount > answerCount + 10);
+    await strike(MACHINE_FAULTS, options.faults, faultContext(machines, leader, random));
+    const { responseCount } = workload;
+    leader = await recover(machines, () => workload.responseCount > responseCount + 10);
   }
   await workload.verify();
   console.log(
-    `rounds=${roundCount} answers=${workload.answerCount} exits=${machines.map(({ exitCount }) => exitCount)}`,
+    `rounds=${roundCount} answers=${workload.responseCount} exits=${machines.map(({ exitCount }) => exitCount)}`,
   );
 }
 
@@ -136,13 +136,13 @@ async function upgrade(machine: ChaosMachine | undefined, workload: Workload): P
   }
 }
 
-function sceneOf(machines: readonly ChaosMachine[], leader: ChaosMachine, random: SeededRandom): Scene {
+function faultContext(machines: readonly ChaosMachine[], leader: ChaosMachine, random: SeededRandom): FaultContext {
   const victim = random.pick([leader, random.pick(machines.filter((machine) => machine !== leader))]);
   const others = machines.filter((machine) => machine !== victim);
   return { machines, leader, victim, others, random, linger: () => delay(random.nextBetween(100, 7000)) };
 }
 
-async function strike(faults: typeof MACHINE_FAULTS, names: readonly string[], scene: Scene): Promise<void> {
+async function strike(faults: typeof MACHINE_FAULTS, names: readonly string[], scene: FaultContext): Promise<void> {
   const name = scene.random.pick(names);
   console.log(timed(`${name}: victim=${scene.victim.name} leader=${scene.leader.name}`));
   await faults[name]?.(scene);

@@ -49,7 +49,7 @@ export class TopicsWorkload implements Workload {
     this.peers = machines.map(({ address }) => `${address}:9000`);
   }
 
-  get answerCount(): number {
+  get responseCount(): number {
     return this.#workload?.confirmedCount ?? 0;
   }
 
@@ -59,7 +59,7 @@ export class TopicsWorkload implements Workload {
       PROGRAM,
       'serve',
       `--self=${this.peers[id]}`,
-      `--peers=${this.peers.join()}`,
+      `--members=${this.peers.join()}`,
       `--directory=${dataDirectory}`,
       `--health=0.0.0.0:${HEALTH_PORT}`,
       '-Daeron.cluster.snapshot.log.bytes=2m',
@@ -85,7 +85,7 @@ export class TopicsWorkload implements Workload {
   }
 
   protected connect(errorHandler: (error: Error) => void): Promise<WorkloadClient> {
-    return connect({ peers: this.peers, errorHandler });
+    return connect({ members: this.peers, errorHandler });
   }
 
   async restore(): Promise<void> {

@@ -18,7 +18,7 @@ export interface Workload {
   /** Starts the clients. */
   start(): Promise<void>;
   /** The number of answered calls so far. */
-  readonly answerCount: number;
+  readonly responseCount: number;
   /** Stops the clients. The cluster is healthy by then. @throws Error if a guarantee was broken. */
   verify(): Promise<void>;
 }

@@ -37,7 +37,7 @@ const leaderUrl = () => urls[leaderId()] as string;
 async function startEnded(): Promise<void> {
   const peers = nodes.addresses;
   const start = async (id: number) => {
-    urls[id] = await startSuiteMember(nodes, id, { peers, gateway: peers[id] as string });
+    urls[id] = await startSuiteMember(nodes, id, { members: peers, gateway: peers[id] as string });
   };
   await Promise.all(nodes.memberIds.filter((id) => !nodes.runningIds.includes(id)).map(start));
 }
@@ -50,7 +50,7 @@ beforeAll(async () => {
     errorHandler: () => undefined,
     onConnectionChange: (change: ConnectionChange) => void list.push(change),
   });
-  clients.udp = await connect(shop, { peers: nodes.addresses, ...optionsOf(changes.udp) });
+  clients.udp = await connect(shop, { members: nodes.addresses, ...optionsOf(changes.udp) });
   const url = [leaderUrl(), ...urls];
   clients.gateway = await connect(shop, { url, ...optionsOf(changes.gateway) });
 });
@@ -81,8 +81,8 @@ it('a client over UDP waits for a name that does not resolve yet, until its time
     dns.lookup = (...values) => (failureCount-- > 0 ? Promise.reject(unknown) : lookup(...values));
     import('@aeron/topics').then(async ({ connect }) => {
       const peers = ['${nodes.addresses[0]}'];
-      console.log(await connect({ peers, connectTimeoutMs: 1 }).catch(({ code, message }) => code + message));
-      await (await connect({ peers, connectTimeoutMs: '100s' })).close();
+      console.log(await connect({ members: peers, connectTimeoutMs: 1 }).catch(({ code, message }) => code + message));
+      await (await connect({ members: peers, connectTimeoutMs: '100s' })).close();
     });`;
   const ended = await new Child('--eval', [script], { cwd: __dirname }).ended;
   expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/^TIMEOUT.*ENOTFOUND/) });
@@ -107,9 +107,9 @@ it('a process ends by itself when its thin client waits for nothing, and aeron-t
 
 it('aeron-topics takes its token from a file or a variable, and a revoked token ends loops and workers', async () => {
   await using single = await planSuiteMembers(1);
-  const pathOf = (name: string): string => join(single.folder, name);
+  const pathOf = (name: string): string => join(single.rootDirectory, name);
   const gateway = { address: 'localhost:0', peersFile: pathOf('peers.txt'), revokedFile: pathOf('revoked.txt') };
-  await new Child(KEY_TOOL, ['new', pathOf('app.key'), '--role', 'client', '--peers', gateway.peersFile]).ended;
+  await new Child(KEY_TOOL, ['new', pathOf('app.key'), '--role', 'client', '--members', gateway.peersFile]).ended;
   const { stdout: token } = await new Child(KEY_TOOL, ['token', pathOf('app.key')]).ended;
   writeFileSync(pathOf('app.token'), token, { mode: 0o600 });
   writeFileSync(gateway.revokedFile, '');
@@ -130,7 +130,7 @@ it('aeron-topics takes its token from a file or a variable, and a revoked token 
   chmodSync(pathOf('app.token'), 0o644);
   expect((await list('', '--token-file', pathOf('app.token'))).stderr).toContain('Run chmod 600');
 
-  const grant = ['grant', 'app', 'create,publish,read,consume', 'jobs', '--peers', self, '--timeout', '100s'];
+  const grant = ['grant', 'app', 'create,publish,read,consume', 'jobs', '--members', self, '--timeout', '100s'];
   expect(await new Child(TOOL, grant).ended).toMatchObject({ code: 0 });
   const client = await connectThin({ url, token, errorHandler: () => undefined });
   const topic = await client.topic('jobs');
@@ -203,7 +203,7 @@ it('both report an outage and its end once, and go on', async () => {
 });
 
 it('a leader that is stopped keeps its gateway during the leadership transfer, and no call fails @weekly', async () => {
-  await until(async () => (await clients.udp.cluster.members()).every(({ isInStep }) => isInStep), 'all are in step');
+  await until(async () => (await clients.udp.cluster.members()).every(({ isInSync }) => isInSync), 'all are in step');
   await goThrough('planned', async () => {
     const [child, url] = [nodes.node(leaderId()), leaderUrl()];
     const socket = createConnection(Number(new URL(url).port), '127.0.0.1').resume();

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { MediaDriver } from '@aeron/driver';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';
-import { killSamples, SAMPLES_FOLDER, Sample } from '../support/sample.ts';
+import { killSamples, SAMPLES_DIRECTORY, Sample } from '../support/sample.ts';
 import { SHORT_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
@@ -24,13 +24,13 @@ const INGRESS_OFFSET = 2;
 
 jest.setTimeout(LIMIT_MS);
 
-const folder = mkdtempSync(join(tmpdir(), 'aeron-cluster-samples-'));
+const directory = mkdtempSync(join(tmpdir(), 'aeron-cluster-samples-'));
 const started: Child[] = [];
 
 afterAll(async () => {
   killSamples();
   await Promise.all(started.filter((child) => child.isRunning).map((child) => child.kill()));
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function start(script: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}): Child {
@@ -51,7 +51,7 @@ function isAlive(pid: number): boolean {
 }
 
 it('npm start -- cluster loses nothing when it kills the leader, and leaves nothing behind', async () => {
-  const demo = start(join(SAMPLES_FOLDER, 'cluster-demo.js'), ['--messages', '1000'], { TMPDIR: folder });
+  const demo = start(join(SAMPLES_DIRECTORY, 'cluster-demo.js'), ['--messages', '1000'], { TMPDIR: directory });
   const { code, stdout, stderr } = await demo.ended;
   expect({ code, stderr, stdout }).toMatchObject({ code: 0, stderr: '' });
   const killed = Number(/^Half of them .* kill -9 (\d+)$/m.exec(stdout)?.[1]);
@@ -61,15 +61,16 @@ it('npm start -- cluster loses nothing when it kills the leader, and leaves noth
   expect(stdout).toMatch(/^Nothing was lost, and nothing came twice: 1000 of 1000 numbers are counted\.$/m);
   expect(stdout).toMatch(/^It does not vote, because the log is damaged: .*\nIt has repaired its log/m);
   expect(stdout.split('\n').length).toBeLessThan(SCREEN_LINES);
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(directory)).toEqual([]);
 });
 
 it('npm start -- topics has each trip once although it kills the leader, and leaves nothing behind', async () => {
-  const { code, stdout, stderr } = await start(join(SAMPLES_FOLDER, 'topics-demo.js'), [], { TMPDIR: folder }).ended;
+  const { code, stdout, stderr } = await start(join(SAMPLES_DIRECTORY, 'topics-demo.js'), [], { TMPDIR: directory })
+    .ended;
   expect({ code, stderr, stdout }).toMatchObject({ code: 0, stderr: '' });
   expect(isAlive(Number(/kill -9 (\d+)$/m.exec(stdout)?.[1] ?? process.pid))).toBe(false);
   expect(stdout).toMatch(/^The journal has each of the 600 trips once.*\n599 trips are billed.* taxi-1\/7: /m);
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(directory)).toEqual([]);
 });
 
 describe('the samples on one node', () => {
@@ -83,8 +84,8 @@ describe('the samples on one node', () => {
   /** @returns options for clients. */
   async function startNode(service: string): Promise<{ readonly node: Child; readonly options: readonly string[] }> {
     const basePort = Number((await freeAddress()).split(':')[1]);
-    const options = ['--nodes', '1', '--base-port', `${basePort}`, '--directory', join(folder, service)];
-    const node = start(PROGRAM, ['dev', ...options, join(SAMPLES_FOLDER, `${service}.js`)]);
+    const options = ['--nodes', '1', '--base-port', `${basePort}`, '--directory', join(directory, service)];
+    const node = start(PROGRAM, ['dev', ...options, join(SAMPLES_DIRECTORY, `${service}.js`)]);
     await until(
       () => /member 0 leads/.test(node.stdout) || !node.isRunning,
       () => `a leader; there was:\n${node.stdout}\n${node.stderr}`,
@@ -98,7 +99,7 @@ describe('the samples on one node', () => {
     node.signalGroup('SIGINT');
     expect(await node.ended).toMatchObject({ code: 0 });
     // A node deletes the directory of its driver only if it ends in order.
-    expect(readdirSync(join(folder, service, 'node0')).sort()).toEqual(['archive', 'cluster']);
+    expect(readdirSync(join(directory, service, 'node0')).sort()).toEqual(['archive', 'cluster']);
   }
 
   it('echo', async () => {

@@ -19,7 +19,7 @@ it('loses no confirmed message when the leader is killed, then a follower, and t
   await using nodes = await ClusterNodes.start({ properties: SHORT_TIMEOUTS.leader });
   await using ledger = await LedgerClient.start(nodes);
   for (const victim of ['leader', 'follower', 'all'] as const) {
-    await ledger.untilAnswered();
+    await ledger.untilResponse();
     if (victim === 'follower') {
       // The follower is killed while the cluster takes a snapshot, from which all members start in the last round.
       const isAccepted = (): Promise<boolean> =>
@@ -41,7 +41,7 @@ async function killAndRestart(nodes: ClusterNodes, ledger: LedgerClient, victim:
   if (victim === 'all') {
     await nodes.startAll();
   }
-  await ledger.untilAnswered();
+  await ledger.untilResponse();
   await nodes.startAll();
   await ledger.checkMembers();
 }

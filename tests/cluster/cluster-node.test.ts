@@ -11,22 +11,22 @@ const OPTIONS = { count: 1, service };
 
 jest.setTimeout(300_000);
 
-const ask = (client: ClusterClient, text: string, answer = text) =>
-  client.request(text, (message) => message.text().startsWith(answer), { timeoutMs: 60_000 });
+const ask = (client: ClusterClient, text: string, response = text) =>
+  client.request(text, (message) => message.text().startsWith(response), { timeoutMs: 60_000 });
 
 it('goes on committing while its service blocks, and serves on after errors of its service', async () => {
   await using nodes = await ClusterNodes.start(OPTIONS);
   const client = await nodes.connect();
-  const gate = join(nodes.folder, 'gate');
+  const gate = join(nodes.rootDirectory, 'gate');
   await client.offerAsync(`block=${gate}`);
   await nodes.until(() => existsSync(gate), 'the service blocks');
   const before = nodes.status(0)?.commitPosition;
-  const answer = ask(client, 'hello');
+  const response = ask(client, 'hello');
   await nodes.until(() => nodes.status(0)?.commitPosition !== before, 'the next message is committed');
   const blockedAtMs = Date.now();
   await nodes.until(() => Date.now() - blockedAtMs > PAUSE_THRESHOLD_MS, 'the block counts as a pause');
   rmSync(gate);
-  await answer;
+  await response;
   await nodes.until(
     () => /service 0 has paused for \d+ ms: /.test(nodes.node(0).output),
     'the service reports its pause',

@@ -37,7 +37,7 @@ async function transferLeadership(nodes: ClusterNodes, ledger: LedgerClient): Pr
   });
   ledger.client.on('message', onMessage);
   await onLeader(nodes, 'transfer-leadership');
-  await ledger.untilAnswered(1000);
+  await ledger.untilResponse(1000);
   ledger.client.off('message', onMessage);
   return `${Math.round(leaderMs)}/${Math.round(pauseMs)}`;
 }
@@ -57,7 +57,7 @@ it('transfers leadership, purges, and takes back a member with an empty disk', a
   await using nodes = await ClusterNodes.start({ properties: PROPERTIES });
   await using ledger = await LedgerClient.start(nodes);
   const output = (id: number): string => `${nodes.node(id).stdout}${nodes.node(id).stderr}`;
-  await ledger.untilAnswered(2000);
+  await ledger.untilResponse(2000);
   const pausesMs: string[] = [];
   while (pausesMs.length < Number(process.env.LEADERSHIP_TRANSFERS ?? 1)) {
     pausesMs.push(await transferLeadership(nodes, ledger));
@@ -76,6 +76,6 @@ it('transfers leadership, purges, and takes back a member with an empty disk', a
   nodes.wipe(id);
   await nodes.startNode(id);
   await nodes.until(() => output(id).includes('has copied the snapshots'), 'the member copies the snapshots');
-  await ledger.untilAnswered();
+  await ledger.untilResponse();
   await ledger.checkMembers();
 }, 240_000);

@@ -39,9 +39,9 @@ const OPTIONS = { paths: { '@/*': ['./lib/*'] }, experimentalDecorators: true, u
 async function planWith(source: string): Promise<ClusterNodes> {
   const options = { count: 1, service: '' };
   const nodes = await ClusterNodes.plan(options);
-  options.service = join(nodes.folder, 'service.ts');
-  mkdirSync(join(nodes.folder, 'lib'));
-  symlinkSync(join(__dirname, '../../node_modules'), join(nodes.folder, 'node_modules'), 'junction');
+  options.service = join(nodes.rootDirectory, 'service.ts');
+  mkdirSync(join(nodes.rootDirectory, 'lib'));
+  symlinkSync(join(__dirname, '../../node_modules'), join(nodes.rootDirectory, 'node_modules'), 'junction');
   for (const [name, text] of Object.entries({
     'service.ts': source,
     'lib/way.ts': `export enum Way { Log = 'log', Barrier = 'barrier' }\nexport const isBetter = (a, b) => a > b;`,
@@ -50,7 +50,7 @@ async function planWith(source: string): Promise<ClusterNodes> {
     'tsconfig.json': JSON.stringify({ extends: './base.json' }),
     'base.json': JSON.stringify({ compilerOptions: OPTIONS }),
   })) {
-    writeFileSync(join(nodes.folder, name), text);
+    writeFileSync(join(nodes.rootDirectory, name), text);
   }
   return nodes;
 }
@@ -60,9 +60,9 @@ it('runs a service with its tsconfig and the packages of its host, and its stack
   await nodes.startAll();
   const client = await nodes.connect();
   client.offerQuery('');
-  const [answer, queried] = await Promise.all([client.request('a', () => true), client.query('b', () => true)]);
+  const [response, queried] = await Promise.all([client.request('a', () => true), client.query('b', () => true)]);
   // The last item shows that a call of an import is not compiled to a slower form.
-  expect(JSON.parse(answer.text())).toEqual(['log', ['price'], ['fill'], true, '() => isBetter(2, 1)']);
+  expect(JSON.parse(response.text())).toEqual(['log', ['price'], ['fill'], true, '() => isBetter(2, 1)']);
   expect(queried.text()).toBe('barrier');
   const trueLine = /in onQuery: empty query.*service\.ts:21:/s;
   expect((await nodes.stop(0))?.stderr).toMatch(trueLine);
@@ -72,14 +72,14 @@ it('runs a service with its tsconfig and the packages of its host, and its stack
 
 itUnless(NOT_ROOT)('refuses a tsconfig that another user has put into a public folder', async () => {
   await using nodes = await planWith("throw new Error('the service was loaded');");
-  chmodSync(nodes.folder, 0o1777);
-  chownSync(join(nodes.folder, 'tsconfig.json'), 65_534, 65_534);
+  chmodSync(nodes.rootDirectory, 0o1777);
+  chownSync(join(nodes.rootDirectory, 'tsconfig.json'), 65_534, 65_534);
   expect((await nodes.spawn(0).ended).stderr).toMatch(/tsconfig\.json of another user.*path=.*tsconfig\.json/);
 });
 
 it.each([true, false])('uses no tsconfig above an imported file: hasOwnTsconfig=%s', async (hasOwnTsconfig) => {
   await using nodes = await planWith("import './lib/helper.ts';");
-  const save = (name: string, text: string): void => writeFileSync(join(nodes.folder, name), text);
+  const save = (name: string, text: string): void => writeFileSync(join(nodes.rootDirectory, name), text);
   save(
     'lib/helper.ts',
     "import { AtomicBuffer } from '@aeron/core';\nthrow new Error('the real import: ' + typeof AtomicBuffer);",
@@ -87,7 +87,7 @@ it.each([true, false])('uses no tsconfig above an imported file: hasOwnTsconfig=
   save('lib/planted.ts', "export const AtomicBuffer = 0;\nthrow new Error('the planted import');");
   save('lib/tsconfig.json', JSON.stringify({ compilerOptions: { paths: { '@aeron/core': ['./planted.ts'] } } }));
   if (!hasOwnTsconfig) {
-    rmSync(join(nodes.folder, 'tsconfig.json'));
+    rmSync(join(nodes.rootDirectory, 'tsconfig.json'));
   }
   expect((await nodes.spawn(0).ended).stderr).toContain('the real import');
 });

@@ -24,11 +24,11 @@ itUnless(NOT_NODE_24)(
     const nodes = await ClusterNodes.plan();
     try {
       const options = {
-        peers: nodes.addresses,
+        members: nodes.addresses,
         properties: { ...LONG_LEADER_TIMEOUTS, 'aeron.archive.segment.file.length': '8m' },
       };
       const members = nodes.memberIds.map((id) => nodes.serve(id, MEMBER, options, { execArgv: ['--trace-deopt'] }));
-      await using client = await connect(echo, { peers: nodes.addresses, connectTimeoutMs: LONG_TIMEOUT_MS });
+      await using client = await connect(echo, { members: nodes.addresses, connectTimeoutMs: LONG_TIMEOUT_MS });
       const call = (count: number, length: number) =>
         Promise.all(
           Array.from({ length: CALLER_COUNT }, async () => {

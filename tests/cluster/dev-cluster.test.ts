@@ -37,14 +37,14 @@ const RETURN_LINE = 8;
 
 /** A user's project, in which `aeron-cluster dev` runs one member. */
 class Project implements AsyncDisposable {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'aeron-dev-'));
+  readonly #directory = mkdtempSync(join(tmpdir(), 'aeron-dev-'));
   #address = '';
   #args: readonly string[] = [];
   #child!: Child;
   #seenLength = 0;
 
   constructor() {
-    symlinkSync(join(ROOT, 'node_modules'), join(this.#folder, 'node_modules'), 'junction');
+    symlinkSync(join(ROOT, 'node_modules'), join(this.#directory, 'node_modules'), 'junction');
   }
 
   get output(): string {
@@ -53,7 +53,7 @@ class Project implements AsyncDisposable {
 
   /** Saves by a rename, as many editors do. */
   save(name: string, text: string): void {
-    const path = join(this.#folder, name);
+    const path = join(this.#directory, name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(`${path}~`, text);
     renameSync(`${path}~`, path);
@@ -68,7 +68,7 @@ class Project implements AsyncDisposable {
   /** Runs the command that `start` was given. */
   spawn(execArgv: readonly string[] = []): Child {
     const env = { ...process.env, npm_command: 'exec' };
-    return new Child(PROGRAM, this.#args, { cwd: this.#folder, execArgv, env });
+    return new Child(PROGRAM, this.#args, { cwd: this.#directory, execArgv, env });
   }
 
   /** Waits for a line, and returns the output from the end of the last wait up to it. */
@@ -85,7 +85,7 @@ class Project implements AsyncDisposable {
   }
 
   connect() {
-    return connect(CALLS, { peers: [this.#address], connectTimeoutMs: LONG_TIMEOUT_MS });
+    return connect(CALLS, { members: [this.#address], connectTimeoutMs: LONG_TIMEOUT_MS });
   }
 
   async add(): Promise<number> {
@@ -95,7 +95,7 @@ class Project implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#child?.kill('SIGTERM');
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }
 
@@ -131,7 +131,8 @@ it.each([
 
 it('a save keeps the process and the data, but no code or variable, and does not wait for a rival', async () => {
   await using project = new Project();
-  const tsconfigFor = (folder: string) => JSON.stringify({ compilerOptions: { paths: { '@/*': [`./${folder}/*`] } } });
+  const tsconfigFor = (directory: string) =>
+    JSON.stringify({ compilerOptions: { paths: { '@/*': [`./${directory}/*`] } } });
   const rulesText = (step: number) => `globalThis.loads = (globalThis.loads ?? 0) + 1;
 export const step = ${step} * globalThis.loads;`;
   project.save('tsconfig.json', tsconfigFor('old'));

@@ -16,7 +16,7 @@ import { until } from '../support/until.ts';
 /** Only ends a test that hangs. */
 const LIMIT_MS = 120_000;
 const programOf = (name: string, program: string) => join(__dirname, `../../packages/${name}/dist/bin/${program}.js`);
-const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-health-'));
+const directory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-health-'));
 const children: Child[] = [];
 const SMALL = {
   'aeron.term.buffer.length': '1m',
@@ -29,7 +29,7 @@ jest.setTimeout(2 * LIMIT_MS);
 
 afterAll(async () => {
   await Promise.all(children.filter((child) => child.isRunning).map((child) => child.kill()));
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function start(program: string, args: readonly string[]): Child {
@@ -38,11 +38,11 @@ function start(program: string, args: readonly string[]): Child {
 }
 
 /** Waits until the status and the body, with a space between them, match. */
-async function answers(health: string, path: string, pattern: RegExp): Promise<void> {
+async function responses(health: string, path: string, pattern: RegExp): Promise<void> {
   let text = '';
   const ask = async (): Promise<boolean> => {
     text = await fetch(`http://${health}${path}`).then(
-      async (answer) => `${answer.status} ${await answer.text()}`,
+      async (response) => `${response.status} ${await response.text()}`,
       String,
     );
     return pattern.test(text);
@@ -53,20 +53,20 @@ async function answers(health: string, path: string, pattern: RegExp): Promise<v
 it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that is taken', async () => {
   const [ofDriver, ofArchive] = [await freeAddress(), await freeAddress()];
   const settingsIn = (name: string) =>
-    Object.entries({ ...SMALL, 'aeron.dir': join(folder, name) }).map(([key, value]) => `-D${key}=${value}`);
+    Object.entries({ ...SMALL, 'aeron.dir': join(directory, name) }).map(([key, value]) => `-D${key}=${value}`);
   const driver = start(programOf('driver', 'aeronmd'), [...settingsIn('driver'), '--health', ofDriver]);
-  await answers(ofDriver, '/ready', /^200 /);
-  await answers(ofDriver, '/metrics', /^aeron_up 1$/m);
+  await responses(ofDriver, '/ready', /^200 /);
+  await responses(ofDriver, '/metrics', /^aeron_up 1$/m);
   const archive = start(programOf('archive', 'aeron-archive'), [
     ...settingsIn('driver'),
-    ...['--existing-driver', `--health=${ofArchive}`, `-Daeron.archive.dir=${join(folder, 'archive')}`],
+    ...['--existing-driver', `--health=${ofArchive}`, `-Daeron.archive.dir=${join(directory, 'archive')}`],
     '-Daeron.archive.control.channel.enabled=false',
     '-Daeron.archive.threading.mode=DEDICATED',
   ]);
-  await answers(ofArchive, '/health', /^200 /);
-  await answers(ofArchive, '/metrics', /^aeron_archive_up 1$[\s\S]*^aeron_archive_control_sessions\{archive_id=/m);
+  await responses(ofArchive, '/health', /^200 /);
+  await responses(ofArchive, '/metrics', /^aeron_archive_up 1$[\s\S]*^aeron_archive_control_sessions\{archive_id=/m);
   for (const thread of ['conductor', 'recorder', 'replayer']) {
-    await answers(
+    await responses(
       ofArchive,
       '/metrics',
       new RegExp(`^aeron_archive_heartbeat_seconds.*archive-${thread}"} [1-9]`, 'm'),
@@ -89,16 +89,16 @@ it('a member whose service hangs still answers, and says that it is not healthy 
   await using nodes = await ClusterNodes.plan({ count: 1, properties });
   const health = await freeAddress();
   nodes.serve(0, join(__dirname, 'programs', 'typed-member.mjs'), { health, step: 1 });
-  await answers(health, '/ready', /^200 /);
+  await responses(health, '/ready', /^200 /);
   const service = defineService({ version: 1 }).command('hang', v.void(), () => undefined);
   await using client = await connect(service, {
-    peers: nodes.addresses,
+    members: nodes.addresses,
     connectTimeoutMs: LIMIT_MS,
     errorHandler: () => undefined,
   });
   const stop = new AbortController();
   const call = client.hang(undefined, { signal: stop.signal, timeoutMs: LIMIT_MS }).catch(() => undefined);
-  await answers(health, '/health', /^503 .*the main thread is stuck/);
+  await responses(health, '/health', /^503 .*the main thread is stuck/);
   stop.abort();
   await call;
 });

@@ -38,13 +38,13 @@ const attackers: Child[] = [];
 
 afterAll(() => Promise.all(attackers.map((attacker) => attacker.kill())));
 
-function keysOf(folder: string, name: string) {
+function keysOf(directory: string, name: string) {
   const { cryptography } = nodePlatform();
   const peers = [
     testKey(cryptography, 'node0'),
     ...['shop', 'hostile'].map((each) => testKey(cryptography, each, 'client')),
   ];
-  const files = { securityKeyFile: join(folder, `${name}.key`), securityPeersFile: join(folder, 'peers.txt') };
+  const files = { securityKeyFile: join(directory, `${name}.key`), securityPeersFile: join(directory, 'peers.txt') };
   writeFileSync(files.securityKeyFile, formatPrivateKey(testKey(cryptography, name).privateKey, 'test'), {
     mode: 0o600,
   });
@@ -63,11 +63,11 @@ function bundleAttacker(): string {
 
 it('an honest client keeps half its rate and exactly-once beside the hostile client and a flood of handshakes', async () => {
   const attackerPath = bundleAttacker();
-  await using nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir(), hasDriversInSharedMemory: true });
+  await using nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir(), hasDriversInSharedMemory: true });
   const self = `${nodes.addresses[0]}`.replace('localhost', '127.0.0.1');
-  const member = nodes.serve(0, MEMBER, { self, step: 1, ...keysOf(nodes.folder, 'node0') });
+  const member = nodes.serve(0, MEMBER, { self, step: 1, ...keysOf(nodes.rootDirectory, 'node0') });
   const connectShop = () =>
-    connect(counter, { peers: [self], connectTimeoutMs: 60_000, ...keysOf(nodes.folder, 'shop') });
+    connect(counter, { members: [self], connectTimeoutMs: 60_000, ...keysOf(nodes.rootDirectory, 'shop') });
   await using client = await connectShop();
   const results = new Set<unknown>();
   let callCount = 0;

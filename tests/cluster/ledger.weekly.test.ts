@@ -20,7 +20,7 @@ let nodes: ClusterNodes;
 let children: Child[];
 
 beforeEach(async () => {
-  nodes = await ClusterNodes.plan({ parentFolder: tmpdir() });
+  nodes = await ClusterNodes.plan({ parentDirectory: tmpdir() });
   children = [];
 });
 
@@ -61,7 +61,7 @@ async function call(member: Child, path: string, body?: object, key?: string): P
 }
 
 function journalNames(): string[] {
-  const path = join(nodes.folder, 'journal');
+  const path = join(nodes.rootDirectory, 'journal');
   const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
   return lines.map((line) => JSON.parse(line)).map(({ offset, name }) => `${offset} ${name}`);
 }
@@ -101,7 +101,7 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
   const firstId = /^id: (.*)$/m.exec(await firstEvents('?last=100'))?.[1];
   expect(await firstEvents('', { 'last-event-id': firstId })).toMatch(/^data: {"offset":1,/);
   expect(await firstEvents('', { 'last-event-id': '1-0' })).toMatch(/^event: gap\ndata: .*INCARNATION_CHANGED/);
-  const firstJournal = start('samples/dist/ledger-journal.js', join(nodes.folder, 'journal'), `${peers[0]}`);
+  const firstJournal = start('samples/dist/ledger-journal.js', join(nodes.rootDirectory, 'journal'), `${peers[0]}`);
   await wait(() => journalNames().length > 0, 'the journal');
   await stop(firstJournal);
 
@@ -118,7 +118,7 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
   const members = [alone, member(1, all, '--v1'), member(2, all, '--v1')];
   await wait(() => members.flatMap(({ stderr }) => stderr.match(/promotes member/g) ?? []).length >= 2, 'three voters');
   await Promise.all(members.map(urlOf));
-  start('samples/dist/ledger-journal.js', join(nodes.folder, 'journal'), peers.join());
+  start('samples/dist/ledger-journal.js', join(nodes.rootDirectory, 'journal'), peers.join());
 
   for (const [id, old] of members.entries()) {
     expect(await call(old, '/transfers', { ...pay, amount: '1' })).toEqual([200, { fee: '0' }]);
@@ -169,7 +169,7 @@ it('aeron-cluster dev runs its TypeScript', async () => {
     `-d${nodes.directory(0)}`,
   );
   await wait(() => dev.stdout.includes('member 0 leads'), 'a leader');
-  await using ledger = await connect(v2, { peers: [`localhost:${basePort}`], connectTimeoutMs: LIMIT_MS });
+  await using ledger = await connect(v2, { members: [`localhost:${basePort}`], connectTimeoutMs: LIMIT_MS });
   await ledger.open({ account: 'ann', amount: 5n });
   expect(await ledger.balance('ann')).toEqual({ balance: 5n, held: 0n });
 });

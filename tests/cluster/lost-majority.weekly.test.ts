@@ -9,7 +9,7 @@ jest.setTimeout(2 * LIMIT_MS);
 
 it('after the loss of the majority, a member goes on as a new cluster, and grows again', async () => {
   await using cluster = await MemberChanges.plan();
-  await cluster.found();
+  await cluster.bootstrap();
   await cluster.add(2);
   await cluster.forceNewest();
   await cluster.add(2);

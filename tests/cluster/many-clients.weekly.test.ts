@@ -46,15 +46,17 @@ async function timeUntil(what: string, condition: () => boolean | Promise<boolea
 itUnless(NOT_LINUX)(
   '1,000 clients connect at once, stay while idle, and keep their sessions when the leader is killed',
   async () => {
-    await using nodes = await ClusterNodes.plan({ parentFolder: tmpdir(), hasDriversInSharedMemory: true });
+    await using nodes = await ClusterNodes.plan({ parentDirectory: tmpdir(), hasDriversInSharedMemory: true });
     try {
       const peers = nodes.addresses;
       const healths = [await freePort(), await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`);
-      const members = nodes.memberIds.map((id) => nodes.serve(id, MEMBER, { peers, health: healths[id], step: 1 }));
+      const members = nodes.memberIds.map((id) =>
+        nodes.serve(id, MEMBER, { members: peers, health: healths[id], step: 1 }),
+      );
       children.push(...members);
       const stateOf = (id: number) =>
         fetch(`http://${healths[id]}/ready`).then(
-          (answer) => answer.json() as Promise<{ isReady?: boolean; role?: string; leadershipTermId?: number }>,
+          (response) => response.json() as Promise<{ isReady?: boolean; role?: string; leadershipTermId?: number }>,
           () => undefined,
         );
       const states = () => Promise.all(peers.map((_, id) => stateOf(id)));
@@ -66,7 +68,7 @@ itUnless(NOT_LINUX)(
       const groups = Array.from({ length: DRIVER_COUNT }, (_, id) =>
         start('many-clients.mjs', [`${CLIENT_COUNT / DRIVER_COUNT}`, ...peers], {
           ...process.env,
-          AERON_DIR: join(nodes.driverFolder, `clients-${id}`),
+          AERON_DIR: join(nodes.driverDirectory, `clients-${id}`),
         }),
       );
       const linesOf = ({ stdout }: Child): string[] => stdout.split('\n').slice(0, -1);

@@ -11,7 +11,7 @@ jest.setTimeout(2 * LIMIT_MS);
 
 it('two members join a single one, which is then removed, and each call counts once', async () => {
   await using cluster = await MemberChanges.plan();
-  await cluster.found();
+  await cluster.bootstrap();
   await cluster.add(2);
   await cluster.removeOldest();
   await cluster.check();

@@ -9,7 +9,7 @@ jest.setTimeout(4 * LIMIT_MS);
 
 it('a cluster grows from 1 to 3 to 5, gets five new machines and shrinks to 3, and no call waits for 3 s', async () => {
   await using cluster = await MemberChanges.plan();
-  await cluster.found();
+  await cluster.bootstrap();
   await cluster.add(2);
   await cluster.add(2);
   for (let count = 0; count < 5; count++) {

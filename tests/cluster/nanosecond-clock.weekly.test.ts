@@ -7,8 +7,8 @@ it('three members with the nanosecond clock elect a leader and answer', async ()
   const properties = { 'aeron.cluster.clock': 'io.aeron.cluster.NanosecondClusterClock' };
   await using nodes = await ClusterNodes.start({ properties });
   const client = await nodes.connect();
-  const answer = await client.request('7', () => true, { timeoutMs: '120s' });
-  expect(answer.text()).toBe('7@1');
-  expect(Number(answer.timestampExact / 1_000_000n) / startMs).toBeCloseTo(1, 5);
+  const response = await client.request('7', () => true, { timeoutMs: '120s' });
+  expect(response.text()).toBe('7@1');
+  expect(Number(response.timestampExact / 1_000_000n) / startMs).toBeCloseTo(1, 5);
   expect(nodes.reports()).not.toContain('BigInt');
 }, 300_000);

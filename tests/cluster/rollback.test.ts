@@ -19,11 +19,11 @@ const BUILDS = {
 export const createService = () => ({ ...previous.createService(), minReaderVersion: '1.0.0' });`,
 };
 
-const folder = mkdtempSync(join(tmpdir(), 'aeron-rollback-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'aeron-rollback-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 it('a rollback redeploys the previous build, after the new one has taken snapshots', async () => {
-  const service = join(folder, 'service.mjs');
+  const service = join(directory, 'service.mjs');
   writeFileSync(service, BUILDS['1.0.0']);
   await using nodes = await ClusterNodes.start({ service, properties: { [VERSION]: '1.0.0' } });
   await using ledger = await LedgerClient.start(nodes);
@@ -31,7 +31,7 @@ it('a rollback redeploys the previous build, after the new one has taken snapsho
     clusterTool([nodes.directory(await nodes.untilLeader(), 'cluster'), ...args]);
   const versions = ['1.0.0', '1.0.0', '1.0.0'];
   let output = '';
-  await ledger.untilAnswered();
+  await ledger.untilResponse();
   for (const version of ['1.0.1', '1.0.0'] as const) {
     writeFileSync(service, BUILDS[version]);
     for (const id of nodes.memberIds) {
@@ -41,12 +41,12 @@ it('a rollback redeploys the previous build, after the new one has taken snapsho
       await nodes.runProgram(id, { [VERSION]: version });
       versions[id] = version;
       await nodes.until(async () => {
-        const { members }: { members: { appVersion: string; isInStep: boolean }[] } = JSON.parse(
+        const { members }: { members: { appVersion: string; isInSync: boolean }[] } = JSON.parse(
           (await tool('members', '--json')).slice(2),
         );
-        return members.every(({ appVersion, isInStep }, index) => isInStep && appVersion === versions[index]);
+        return members.every(({ appVersion, isInSync }, index) => isInSync && appVersion === versions[index]);
       }, `cluster-tool members shows ${versions}`);
-      await ledger.untilAnswered();
+      await ledger.untilResponse();
     }
     expect(await tool('snapshot')).toMatch(/^0 /);
     await nodes.until(
@@ -55,14 +55,14 @@ it('a rollback redeploys the previous build, after the new one has taken snapsho
     );
   }
   await ledger.stop();
-  expect(await ledger.checkMembers()).toBeGreaterThanOrEqual(ledger.answerCount);
+  expect(await ledger.checkMembers()).toBeGreaterThanOrEqual(ledger.responseCount);
   output += nodes.memberIds.map((id) => nodes.node(id).output).join('');
   // A busy machine can pause any process.
   expect(output.match(/.* (WARN|ERROR|FATAL) (?!.*\[LONG_PAUSE\]).*/g)).toBeNull();
 }, 300_000);
 
 it('a rollback of all members at once is rejected if a feature flag was turned on after the last snapshot', async () => {
-  const service = join(folder, 'flagged.mjs');
+  const service = join(directory, 'flagged.mjs');
   const build = (hasFlag: boolean): string => `export function createService() {
   let [total, isOn] = [0, false];
   return {
@@ -125,11 +125,11 @@ it('a rollback of all members at once is rejected if a feature flag was turned o
 }, 300_000);
 
 it('verify-backup uses the configured version, which the snapshot may reject', async () => {
-  const service = join(folder, 'verified.mjs');
+  const service = join(directory, 'verified.mjs');
   writeFileSync(service, BUILDS['1.0.1'].replace('1.0.0', '1.0.1'));
   await using nodes = await ClusterNodes.start({ service, count: 1, properties: { [VERSION]: '1.0.2' } });
   expect(await clusterTool([nodes.directory(await nodes.untilLeader(), 'cluster'), 'snapshot'])).toMatch(/^0 /);
-  const backup = join(folder, 'backup');
+  const backup = join(directory, 'backup');
   expect(await clusterTool([backup, 'backup', nodes.endpoints[0]?.[1] ?? ''])).toMatch(/^0 /);
   const verify = (...settings: string[]) => clusterTool([backup, 'verify-backup', service, ...settings]);
   expect(await verify()).toMatch(/^0 /);

@@ -11,11 +11,11 @@ const SERVICE = fileURLToPath(new URL('programs/file-service.mjs', import.meta.u
 
 it('a backup has the files, a restore brings them back, and damage restarts the service within its process', async () => {
   await using nodes = await ClusterNodes.start({ count: 1, service: SERVICE });
-  const backup = join(nodes.folder, 'backup');
+  const backup = join(nodes.rootDirectory, 'backup');
   const ask = async (text: string): Promise<string> => {
     await using client = await nodes.connect();
     return (
-      await client.request(text, () => true, { isRepeatable: text.startsWith('check'), timeoutMs: 120_000 })
+      await client.request(text, () => true, { idempotent: text.startsWith('check'), timeoutMs: 120_000 })
     ).text();
   };
   await nodes.untilLeader();

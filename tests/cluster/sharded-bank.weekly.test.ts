@@ -16,7 +16,7 @@ it(
   'a repeated transfer reaches the other shard once, when its relay comes',
   async () => {
     // Each node is a cluster of its own.
-    await using nodes = await ClusterNodes.plan({ count: 2, parentFolder: tmpdir() });
+    await using nodes = await ClusterNodes.plan({ count: 2, parentDirectory: tmpdir() });
     const shards = ['--shards', nodes.addresses.join('/')];
     const start = (...args: string[]) => new Child(PROGRAM, [...shards, ...args]);
     const run = async (...args: string[]): Promise<string> => {

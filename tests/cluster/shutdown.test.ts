@@ -19,13 +19,13 @@ it('the systemd unit restarts a member only after a failure', () => {
 it('all members end with the status 0 under load, and a new minor version goes on @weekly', async () => {
   await using nodes = await ClusterNodes.start({ properties: { [VERSION]: '1.0.0' } });
   await using ledger = await LedgerClient.start(nodes);
-  await ledger.untilAnswered(100);
+  await ledger.untilResponse(100);
   const tool = new ClusterTool(nodes.directory(await nodes.untilLeader(), 'cluster'), { timeoutNs: '60s', print() {} });
   const ids = [0, 1, 2];
   const ends = ids.map((id) => nodes.expectEnd(id));
   expect(await tool.run('shutdown')).toBe(0);
   expect((await Promise.all(ends)).map(({ code }) => code)).toEqual([0, 0, 0]);
   await Promise.all(ids.map((id) => nodes.runProgram(id, { [VERSION]: '1.1.0' })));
-  await ledger.untilAnswered(100);
+  await ledger.untilResponse(100);
   await ledger.checkMembers();
 }, 180_000);

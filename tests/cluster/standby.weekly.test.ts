@@ -21,10 +21,10 @@ const ledger = defineService({ version: 1, events: { paid: v.string() } })
 const MEMBER = join(__dirname, 'programs', 'ledger-member.mjs');
 
 it('a standby serves queries and events, also after its leader has died', async () => {
-  await using nodes = await ClusterNodes.plan({ count: 2, parentFolder: tmpdir() });
+  await using nodes = await ClusterNodes.plan({ count: 2, parentDirectory: tmpdir() });
   const [leader, standby] = nodes.addresses as [string, string];
   nodes.serve(0, MEMBER);
-  await using client = await connect(ledger, { peers: [leader], connectTimeoutMs: LIMIT_MS });
+  await using client = await connect(ledger, { members: [leader], connectTimeoutMs: LIMIT_MS });
   const lines: string[] = [];
   const tool = new ClusterTool(nodes.directory(0, 'cluster'), { print: (line) => lines.push(line) });
   expect([await tool.run('add-member', standby, 'standby'), lines]).toEqual([0, expect.anything()]);
@@ -44,5 +44,5 @@ it('a standby serves queries and events, also after its leader has died', async 
   await until(() => performance.now() > killedMs + 1000, 'the state to age', LIMIT_MS);
   const { value, ageMs } = await reader.balance('ann');
   expect([value, ageMs > 1000]).toEqual([1, true]);
-  await expect(reader.balance('ann', { maxAgeMs: 1000 })).rejects.toMatchObject({ code: 'TOO_OLD' });
+  await expect(reader.balance('ann', { maxAgeMs: 1000 })).rejects.toMatchObject({ code: 'TOO_STALE' });
 });

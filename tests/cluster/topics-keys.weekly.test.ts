@@ -24,7 +24,7 @@ useTimeouts(LONG_LEADER_TIMEOUTS);
 
 let nodes: ClusterNodes;
 let securityPeersFile: string;
-const keyOf = (caller: string): string => join(nodes.folder, `${caller}.key`);
+const keyOf = (caller: string): string => join(nodes.rootDirectory, `${caller}.key`);
 
 function keyOptionsOf(caller: Caller): string[] {
   return ['--security-key-file', keyOf(caller), '--security-peers-file', securityPeersFile];
@@ -32,7 +32,7 @@ function keyOptionsOf(caller: Caller): string[] {
 
 /** @returns the exit status and the output, with one space between columns. */
 async function tool(caller: Caller, words: string): Promise<string> {
-  const options = ['--peers', nodes.addresses.join(), '--timeout', '100s', ...keyOptionsOf(caller)];
+  const options = ['--members', nodes.addresses.join(), '--timeout', '100s', ...keyOptionsOf(caller)];
   const { code, stdout, stderr } = await new Child(PROGRAM, [...words.split(' '), ...options]).ended;
   return `${code} ${stdout}${stderr}`.replaceAll(/ +/g, ' ');
 }
@@ -42,13 +42,13 @@ async function run(program: string, ...args: string[]): Promise<void> {
 }
 
 const connectAs = (caller: Caller) =>
-  connect({ peers: nodes.addresses, securityKeyFile: keyOf(caller), securityPeersFile, connectTimeoutMs: LIMIT_MS });
+  connect({ members: nodes.addresses, securityKeyFile: keyOf(caller), securityPeersFile, connectTimeoutMs: LIMIT_MS });
 
 beforeAll(async () => {
-  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
-  securityPeersFile = join(nodes.folder, 'peers.txt');
+  nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() });
+  securityPeersFile = join(nodes.rootDirectory, 'peers.txt');
   for (const [caller, role] of Object.entries(ROLES)) {
-    await run(KEY_TOOL, 'new', keyOf(caller), '--role', role, '--peers', securityPeersFile);
+    await run(KEY_TOOL, 'new', keyOf(caller), '--role', role, '--members', securityPeersFile);
   }
   nodes.serveTopics(0, keyOptionsOf('node'));
 });
@@ -92,7 +92,7 @@ it('revoke ends a loop that runs', async () => {
 it('remove-caller passes on or deletes what a caller holds', async () => {
   expect(await tool('node', 'callers')).toMatch(/\noffice 0 1 4\.1 KiB .*\nshop 1 0 0 B/);
   expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers may use a topic of this caller/);
-  expect(await tool('node', 'remove-caller shop --heir office')).toBe(
+  expect(await tool('node', 'remove-caller shop --new-owner office')).toBe(
     '0 passed on to office: topics=1 consumers=0\nrevoked: grants=1\n',
   );
   expect(await tool('office', 'tail trips --end now')).toMatch(/^0 0 .* one\n$/);

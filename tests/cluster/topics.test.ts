@@ -29,7 +29,7 @@ let trips: Topic;
 
 async function tool(words: string, input = ''): Promise<string> {
   const timeout = words.startsWith('restore') ? [] : ['--timeout', '100s'];
-  const child = new Child(PROGRAM, ['--peers', self, ...timeout, ...words.split(' ')]);
+  const child = new Child(PROGRAM, ['--members', self, ...timeout, ...words.split(' ')]);
   child.process.stdin?.end(input);
   const { code, stdout, stderr } = await child.ended;
   return `${code} ${stdout}${stderr}`;
@@ -38,10 +38,10 @@ async function tool(words: string, input = ''): Promise<string> {
 const rowsOf = (output: string): unknown[] => (output.slice(2).match(/.+/g) ?? []).map((line) => JSON.parse(line));
 
 beforeAll(async () => {
-  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() });
   [self, health] = [nodes.addresses[0] as string, await freeAddress()];
   nodes.serveTopics(0, ['--health', health]);
-  client = await connect({ peers: [self], connectTimeoutMs: LIMIT_MS, errorHandler: () => undefined });
+  client = await connect({ members: [self], connectTimeoutMs: LIMIT_MS, errorHandler: () => undefined });
 });
 
 afterAll(async () => {
@@ -86,7 +86,7 @@ it('refuses bad input with one clear line @weekly', async () => {
 
 it('a client that no member answers says that it has no key @weekly', async () => {
   const nobody = await freeAddress();
-  await expect(connect({ peers: [nobody], connectTimeoutMs: '8s', messageTimeoutNs: '8s' })).rejects.toThrow(
+  await expect(connect({ members: [nobody], connectTimeoutMs: '8s', messageTimeoutNs: '8s' })).rejects.toThrow(
     new RegExp(`^no member has answered: peers=${nobody}\\. .* This client has no key`),
   );
 });
@@ -116,7 +116,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
   await until(hasLines, () => text, LIMIT_MS / 2);
   const elsewhere = [
     ...['aeron_archive_up', 'aeron_archive_ready'], // of aeron-archive
-    ...['aeron_cluster_follower_lag_bytes', 'aeron_cluster_follower_silence_seconds'], // of a leader with followers
+    ...['aeron_cluster_follower_lag_bytes', 'aeron_cluster_follower_last_contact_seconds'], // of a leader with followers
     'aeron_backup_success_timestamp_seconds', // of the cron job of the guide
     'aeron_service_errors_total', // appears with the first failed call
   ];
@@ -134,7 +134,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
     /\ntrips +billing +shared +\d .* 1 +\w+ +-\ntrips +journal +single +4 .* no instance +-\n$/,
   );
   expect(await tool('dead trips billing')).toMatch(/^0 0 .*aeron-error=no funds {2}one\n$/);
-  expect(await tool('redeliver trips billing')).toBe('0 dead letters sent back to billing: 1\n');
+  expect(await tool('redrive trips billing')).toBe('0 dead letters sent back to billing: 1\n');
   await until(() => seen.length === 5, 'the dead letter', LIMIT_MS / 2);
   expect([seen.at(-1), await tool('dead trips billing')]).toEqual([0, '0 ']);
   expect(rowsOf(await tool('reset trips journal 3 --json'))).toMatchObject([{ offset: 3, lagMessages: 1 }]);
@@ -187,23 +187,23 @@ it('a standby that joins and a restored backup have the messages and the consume
   const standby = nodes.addresses[standbyId] as string;
   await clusterTool(nodes.directory(0, 'cluster'), 'add-member', standby, 'standby');
   nodes.serveTopics(standbyId, ['--join', self, '--standby']);
-  expect(await tool(`tail trips --from start --end 5 --json --standby --peers ${standby}`)).toBe(messages);
+  expect(await tool(`tail trips --from start --end 5 --json --standby --members ${standby}`)).toBe(messages);
 
-  await using copy = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  await using copy = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() });
   const [other] = copy.addresses;
-  const backup = join(nodes.folder, 'backup');
+  const backup = join(nodes.rootDirectory, 'backup');
   expect(await tool(`backup ${backup}`)).toMatch(/^0 .*backup is complete/s);
   await clusterTool(backup, 'verify-backup', '@aeron/topics');
-  expect(await tool(`restore ${backup} --directory ${copy.directory(0)} --peers ${other}`)).toMatch(/^0 /);
+  expect(await tool(`restore ${backup} --directory ${copy.directory(0)} --members ${other}`)).toMatch(/^0 /);
   const sessionId = client.cluster.session?.clusterSessionId;
   const files = join(copy.directory(0, 'cluster'), 'service-files', '0');
   for (const name of readdirSync(files)) {
     rmSync(join(files, name));
   }
   const repaired = await new Child(PROGRAM, ['repair', backup, '--directory', copy.directory(0)]).ended;
-  expect(repaired).toMatchObject({ code: 0, stdout: expect.stringMatching(/^repaired: .*damagedBytes=0/s) });
+  expect(repaired).toMatchObject({ code: 0, stdout: expect.stringMatching(/^repaired: .*corruptBytes=0/s) });
   copy.serveTopics(0);
-  expect(await tool(`tail trips --end now --json --peers ${other}`)).toBe(messages);
-  expect(rowsOf(await tool(`lag trips --json --peers ${other}`))).toMatchObject([{ offset: 4 }, { offset: 3 }]);
+  expect(await tool(`tail trips --end now --json --members ${other}`)).toBe(messages);
+  expect(rowsOf(await tool(`lag trips --json --members ${other}`))).toMatchObject([{ offset: 4 }, { offset: 3 }]);
   expect(client.cluster.session?.clusterSessionId).toBe(sessionId); // the copy leaves the clients of the original alone
 });

@@ -18,14 +18,14 @@ const service = defineService({ version: 1 })
   .command('hang', v.void(), () => 0);
 
 it('a member names the entry, and skips it, but not one that it has applied', async () => {
-  await using nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  await using nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() });
   const start = (skipped = ''): Child => {
     const properties = { 'aeron.cluster.service.skip.positions': skipped };
     return nodes.serve(0, join(__dirname, 'programs', 'typed-member.mjs'), { properties, step: 1 });
   };
   const first = start();
   await using client = await connect(service, {
-    peers: nodes.addresses,
+    members: nodes.addresses,
     connectTimeoutMs: LIMIT_MS,
     errorHandler() {},
   });
@@ -55,7 +55,7 @@ it('a member names the entry, and skips it, but not one that it has applied', as
 it('pino gets the records of all threads, and a hang that blocks it is reported on standard error', async () => {
   await using nodes = await ClusterNodes.plan({ count: 1 });
   const member = nodes.serve(0, join(__dirname, 'programs', 'logging-member.mjs'));
-  await nodes.until(() => member.stderr.includes('[SERVICE_HANGS]'), 'the report of the hang');
+  await nodes.until(() => member.stderr.includes('[SERVICE_STALLED]'), 'the report of the hang');
   const records = member.stdout
     .trimEnd()
     .split('\n')

@@ -24,7 +24,7 @@ let deployed: string;
 let changed: string;
 
 function moduleOf(name: string, expression: string): string {
-  const path = join(nodes.folder, `${name}.mjs`);
+  const path = join(nodes.rootDirectory, `${name}.mjs`);
   const shop = pathToFileURL(join(__dirname, 'programs', 'shop.mjs'));
   writeFileSync(path, `import { shopWith } from '${shop}';\nexport const shop = ${expression};\n`);
   return path;
@@ -45,7 +45,7 @@ async function tool(...args: string[]): Promise<[code: number | null, output: st
 
 async function backUp(): Promise<void> {
   const [, consensus] = nodes.endpoints[0] as [string, string];
-  expect((await tool(join(nodes.folder, 'backup'), 'backup', consensus))[0]).toBe(0);
+  expect((await tool(join(nodes.rootDirectory, 'backup'), 'backup', consensus))[0]).toBe(0);
 }
 
 async function records(place: string, ...args: string[]): Promise<Record<string, unknown>[]> {
@@ -55,7 +55,7 @@ async function records(place: string, ...args: string[]): Promise<Record<string,
 }
 
 beforeAll(async () => {
-  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir(), environment: { SHOP_LOG: 'info' } });
+  nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir(), environment: { SHOP_LOG: 'info' } });
   directory = nodes.directory(0);
   health = await freeAddress();
   member = nodes.serve(0, join(__dirname, 'programs', 'shop-member.mjs'), { health });
@@ -117,7 +117,7 @@ it('inspect shows the calls of a running member, and its tables at any position'
   const calls = await records(directory, 'calls');
   expect(calls).toMatchObject([
     { command: 'buy', caller: '', input: { count: 8 }, result: 8, idempotencyKey: 'k' },
-    { command: 'buy', result: 8, isRepeated: true },
+    { command: 'buy', result: 8, isDuplicate: true },
     { command: 'buy', input: { note: LONG_NOTE }, result: 1 },
     { command: 'buy', error: { code: 'SOLD_OUT', data: 2 } },
     { command: 'closeSoon' },
@@ -138,7 +138,7 @@ it('inspect shows the calls of a running member, and its tables at any position'
 });
 
 it('the logs of handlers go to standard error, and a reader that leaves ends the tool @weekly', async () => {
-  const scratch = join(nodes.folder, 'scratch');
+  const scratch = join(nodes.rootDirectory, 'scratch');
   const args = [directory, 'inspect', deployed, 'calls', '--json', '--scratch-dir', scratch];
   const start = () => new Child(TOOL, args, { env: { ...process.env, SHOP_LOG: 'info' } });
   const { code, stdout, stderr } = await start().ended;
@@ -163,7 +163,7 @@ it('a replay records no spans if the module of the service sets up tracing @week
 });
 
 it('compare names the first difference in a backup, and tries new migrations', async () => {
-  const backup = join(nodes.folder, 'backup');
+  const backup = join(nodes.rootDirectory, 'backup');
   await backUp();
   expect(await tool(backup, 'compare', changed, deployed)).toEqual([
     1,
@@ -182,7 +182,7 @@ it('compare names the first difference in a backup, and tries new migrations', a
 });
 
 it('compare works with one module and with permissions, and a damaged backup is refused @weekly', async () => {
-  const backup = join(nodes.folder, 'backup');
+  const backup = join(nodes.rootDirectory, 'backup');
   expect(await tool(backup, 'compare', changed)).toEqual([1, expect.stringContaining('do not say which results')]);
   expect(await tool(directory, 'compare', changed)).toEqual([1, expect.stringContaining('another result')]);
   // The module also exports the link before the permission, under a name that comes first.
@@ -194,17 +194,20 @@ it('compare works with one module and with permissions, and a damaged backup is 
   ]);
   expect(await tool(directory, 'compare', deployed)).toEqual([0, expect.stringMatching(/^no difference: calls=7 /)]);
 
-  expect(await tool(nodes.folder, 'compare', deployed)).toEqual([2, expect.stringContaining('expected the directory')]);
+  expect(await tool(nodes.rootDirectory, 'compare', deployed)).toEqual([
+    2,
+    expect.stringContaining('expected the directory'),
+  ]);
 
-  const damaged = join(nodes.folder, 'damaged');
-  cpSync(backup, damaged, { recursive: true });
-  for (const name of readdirSync(join(damaged, 'archive')).filter((each) => each.endsWith('.part'))) {
-    const path = join(damaged, 'archive', name);
+  const corrupt = join(nodes.rootDirectory, 'damaged');
+  cpSync(backup, corrupt, { recursive: true });
+  for (const name of readdirSync(join(corrupt, 'archive')).filter((each) => each.endsWith('.part'))) {
+    const path = join(corrupt, 'archive', name);
     const bytes = readFileSync(path);
     const index = bytes.indexOf(LONG_NOTE.slice(0, 100));
     if (index >= 0) {
       writeFileSync(path, bytes.fill('y', index, index + 1));
     }
   }
-  expect(await tool(damaged, 'inspect', deployed, 'calls')).toEqual([1, expect.stringContaining('checksum is wrong')]);
+  expect(await tool(corrupt, 'inspect', deployed, 'calls')).toEqual([1, expect.stringContaining('checksum is wrong')]);
 });

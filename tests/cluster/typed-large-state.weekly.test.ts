@@ -30,7 +30,7 @@ jest.setTimeout(3 * LIMIT_MS);
 let nodes: ClusterNodes;
 
 beforeEach(async () => {
-  nodes = await ClusterNodes.plan({ parentFolder: tmpdir(), hasShippedDriverDirectories: true });
+  nodes = await ClusterNodes.plan({ parentDirectory: tmpdir(), hasShippedDriverDirectories: true });
 });
 
 afterEach(async () => {
@@ -51,21 +51,21 @@ function peakMiB({ pid }: Child): number {
 itUnless(NOT_LINUX)(
   'a million resting orders take at most 500 MiB, with the options that the guide names',
   async () => {
-    const { folder } = nodes;
+    const { rootDirectory: directory } = nodes;
     const newKey = (...args: string[]) =>
-      execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--peers', 'peers.txt'], {
-        cwd: folder,
+      execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--members', 'peers.txt'], {
+        cwd: directory,
       });
     newKey('node0.key', '--role', 'member');
     newKey('operator.key', '--role', 'client');
     const [self, http] = [nodes.addresses[0] as string, await freeAddress()];
-    const securityPeersFile = join(folder, 'peers.txt');
-    const keys = [`--security-key-file=${folder}/node0.key`, `--security-peers-file=${securityPeersFile}`];
+    const securityPeersFile = join(directory, 'peers.txt');
+    const keys = [`--security-key-file=${directory}/node0.key`, `--security-peers-file=${securityPeersFile}`];
     const startMember = () =>
       nodes.serveSample(0, 'exchange-member', [`--http=${http}`, ...keys], { execArgv: SMALL_HEAP_OPTIONS });
-    const securityKeyFile = join(folder, 'operator.key');
+    const securityKeyFile = join(directory, 'operator.key');
     const newClient = () =>
-      connect(v2, { peers: [self], securityKeyFile, securityPeersFile, connectTimeoutMs: LIMIT_MS });
+      connect(v2, { members: [self], securityKeyFile, securityPeersFile, connectTimeoutMs: LIMIT_MS });
     const accounts = Array.from({ length: 1000 }, (_, index) => `account-${index}`);
     const orderOf = (id: number) => {
       const [side, price] = id % 2 === 0 ? (['bids', 1] as const) : (['asks', 10_000] as const);
@@ -115,7 +115,7 @@ itUnless(NOT_LINUX)(
 
 it('three members with three million rows start again from their snapshots', async () => {
   const directories = nodes.memberIds.map((id) => nodes.directory(id));
-  const startMember = (id: number, fill = 0) => nodes.serve(id, MEMBER, { peers: nodes.addresses, fill });
+  const startMember = (id: number, fill = 0) => nodes.serve(id, MEMBER, { members: nodes.addresses, fill });
   const hasAllRows = ({ stdout }: Child) => stdout.includes('rows: 3000000 order-2999999\n');
   const snapshotPosition = (directory: string) =>
     new ClusterTool(join(directory, 'cluster')).recordingLog().findLast(({ type }) => type === 'SNAPSHOT')?.logPosition;

@@ -47,8 +47,8 @@ const printed = (child: Child, pattern: RegExp) =>
 it('three members repair one that goes wrong, count each call once through a kill, and end in order @weekly', async () => {
   await using nodes = await plan(3);
   const peers = nodes.addresses;
-  const members = nodes.memberIds.map((id) => nodes.serve(id, MEMBER, { peers, step: 1 }));
-  await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS });
+  const members = nodes.memberIds.map((id) => nodes.serve(id, MEMBER, { members: peers, step: 1 }));
+  await using client = await connect(counter, { members: peers, connectTimeoutMs: LIMIT_MS });
   const add = () => client.add(undefined, { timeoutMs: LIMIT_MS });
   const leaderId = () => client.cluster.session?.leaderMemberId ?? 0;
   await Promise.all(members.map((member) => printed(member, /follows member|leads/)));
@@ -75,7 +75,7 @@ it('by default a member and a client have short terms, which carry the longest v
   const properties = { 'aeron.archive.low.storage.space.threshold': '1m' };
   await using nodes = await ClusterNodes.plan({ count: 1, properties });
   await using _member = await serve(mirror, optionsOf(nodes, 0));
-  await using client = await connect(mirror, { peers: nodes.addresses, connectTimeoutMs: LIMIT_MS });
+  await using client = await connect(mirror, { members: nodes.addresses, connectTimeoutMs: LIMIT_MS });
   const text = 'x'.repeat(499_990);
   expect(await client.echo(text, { timeoutMs: LIMIT_MS })).toBe(text);
 
@@ -93,7 +93,7 @@ it('clients with equal settings share a driver until the last one closes', async
   await using nodes = await plan(1);
   const peers = nodes.addresses;
   await using _member = await serve(counter, optionsOf(nodes, 0));
-  const open = (properties = {}) => connect(counter, { peers, connectTimeoutMs: LIMIT_MS, properties });
+  const open = (properties = {}) => connect(counter, { members: peers, connectTimeoutMs: LIMIT_MS, properties });
   const [first, second, other] = await Promise.all([open(), open(), open({ 'aeron.term.buffer.length': '1m' })]);
   const { aeronDirectory } = first.cluster.aeron;
   expect([second, other].map(({ cluster }) => cluster.aeron.aeronDirectory === aeronDirectory)).toEqual([true, false]);
@@ -107,21 +107,21 @@ it('clients with equal settings share a driver until the last one closes', async
 it('a single member that was killed ends its process rather than replay with a changed constant', async () => {
   await using nodes = await plan(1);
   const peers = nodes.addresses;
-  nodes.serve(0, MEMBER, { peers, step: 1 });
-  await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS });
+  nodes.serve(0, MEMBER, { members: peers, step: 1 });
+  await using client = await connect(counter, { members: peers, connectTimeoutMs: LIMIT_MS });
   expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
   await nodes.kill(0);
-  const changed = nodes.serve(0, MEMBER, { peers, step: 2 });
+  const changed = nodes.serve(0, MEMBER, { members: peers, step: 2 });
   expect(await changed.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('other results') });
 });
 
 it('a member with keys serves clients and backups with a trusted key, and no others @weekly', async () => {
   await using nodes = await plan(1);
-  const { folder, addresses: peers } = nodes;
-  const securityPeersFile = join(folder, 'peers.txt');
+  const { rootDirectory: directory, addresses: peers } = nodes;
+  const securityPeersFile = join(directory, 'peers.txt');
   const keysOf = (name: string, role: string) => {
-    const securityKeyFile = join(folder, `${name}.key`);
-    execFileSync(process.execPath, [AERON_KEY, 'new', securityKeyFile, '--peers', securityPeersFile, '--role', role]);
+    const securityKeyFile = join(directory, `${name}.key`);
+    execFileSync(process.execPath, [AERON_KEY, 'new', securityKeyFile, '--members', securityPeersFile, '--role', role]);
     return { securityKeyFile, securityPeersFile };
   };
   const [memberKeys, clientKeys, backupKeys] = [
@@ -129,18 +129,20 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
     keysOf('shop', 'client'),
     keysOf('backup', 'replica'),
   ];
-  nodes.serve(0, MEMBER, { peers, step: 1, ...memberKeys });
-  await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS, ...clientKeys });
-  await expect(connect(counter, { peers, connectTimeoutMs: 2000, messageTimeoutNs: '2s' })).rejects.toThrow();
+  nodes.serve(0, MEMBER, { members: peers, step: 1, ...memberKeys });
+  await using client = await connect(counter, { members: peers, connectTimeoutMs: LIMIT_MS, ...clientKeys });
+  await expect(connect(counter, { members: peers, connectTimeoutMs: 2000, messageTimeoutNs: '2s' })).rejects.toThrow();
   expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
-  await expect(connect(counter, { peers, aeronDirectoryName: folder, ...clientKeys })).rejects.toThrow('runs already');
+  await expect(connect(counter, { members: peers, aeronDirectoryName: directory, ...clientKeys })).rejects.toThrow(
+    'runs already',
+  );
 
   const [, consensus] = nodes.endpoints[0] as [string, string];
   const settings = [`key.file=${backupKeys.securityKeyFile}`, `peers.file=${securityPeersFile}`].flatMap((each) => [
     '-D',
     `aeron.security.${each}`,
   ]);
-  const backup = new Child(CLUSTER_TOOL, [join(folder, 'backup'), 'backup', consensus, ...settings]);
+  const backup = new Child(CLUSTER_TOOL, [join(directory, 'backup'), 'backup', consensus, ...settings]);
   children.push(backup);
   expect((await backup.ended).stdout).toMatch(/^key accepted: key=member .*backup is complete/s);
 });
@@ -154,7 +156,7 @@ it('serve tells why a member is refused, also if its service first notices the e
     join: nodes.addresses[0] as string,
     errorHandler: (e) => errors.push(`${e}`),
   });
-  const refusal = serving.catch((error) => `${error}`);
+  const rejection = serving.catch((error) => `${error}`);
   await until(
     () => existsSync(join(nodes.directory(1, 'cluster'), 'cluster-mark.dat')),
     'the module to start',
@@ -165,7 +167,7 @@ it('serve tells why a member is refused, also if its service first notices the e
   for (const endMs = Date.now() + LIMIT_MS; existsSync(nodes.directory(1, 'driver')) && Date.now() < endMs; ) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
   }
-  expect([await refusal, errors.filter((text) => text.includes('shutdown'))]).toEqual([
+  expect([await rejection, errors.filter((text) => text.includes('shutdown'))]).toEqual([
     expect.stringContaining('first run: cluster-tool'),
     [],
   ]);
@@ -183,11 +185,11 @@ it('serve names the data directory if another member uses it', async () => {
 });
 
 it.each([
-  [{ self: 'a:9000', peers: ['b:9000'] }, 'also this one'],
-  [{ self: 'a:9000', peers: ['a:9000', 'a:9001'] }, 'the 5 ports above'],
+  [{ self: 'a:9000', members: ['b:9000'] }, 'also this one'],
+  [{ self: 'a:9000', members: ['a:9000', 'a:9001'] }, 'the 5 ports above'],
   [{ self: 'a' }, 'address=a'],
   [{ self: 'a:9000', keyFile: 'a.key' }, 'option=keyFile'],
 ])('serve refuses %j', async (options, problem) => {
   await using nodes = await plan(0);
-  await expect(serve(counter, { ...options, directory: nodes.folder })).rejects.toThrow(problem);
+  await expect(serve(counter, { ...options, directory: nodes.rootDirectory })).rejects.toThrow(problem);
 });

@@ -9,18 +9,18 @@ export const PROGRAMS = join(root, 'tests', 'deployment', 'programs');
 const blocks = readBlocks(join(root, 'docs', 'guides', 'operating', 'deploying.md'));
 
 /** Writes the files that belong to no project, those of this project, and the programs of the tests. */
-export function writeGuide(folder: string, project: string): void {
-  cpSync(PROGRAMS, folder, { recursive: true });
+export function writeGuide(directory: string, project: string): void {
+  cpSync(PROGRAMS, directory, { recursive: true });
   for (const block of blocks) {
     if (block.fileName !== undefined && (block.project ?? project) === project) {
-      writeFile(folder, block.fileName, block.text);
+      writeFile(directory, block.fileName, block.text);
     }
   }
 }
 
-export function writeFile(folder: string, name: string, text: string): void {
-  mkdirSync(dirname(join(folder, name)), { recursive: true });
-  writeFileSync(join(folder, name), text);
+export function writeFile(directory: string, name: string, text: string): void {
+  mkdirSync(dirname(join(directory, name)), { recursive: true });
+  writeFileSync(join(directory, name), text);
 }
 
 /** @throws Error unless the guide has exactly one command for the project. */

@@ -14,8 +14,8 @@ import type { Child } from '../support/child.ts';
 import { freePort } from '../support/ports.ts';
 import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
+import { DeploymentFixture, linesAfter, type Place, printed, terminated } from './fixture.ts';
 import { commandOf, writeFile, writeGuide } from './guide.ts';
-import { DeploymentScene, linesAfter, type Place, printed, terminated } from './scene.ts';
 
 const MANAGERS = ['pnpm@10.34.10', '@yarnpkg/cli-dist@4.19.0'];
 const NEXT = ['next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1'];
@@ -41,55 +41,55 @@ type Outcome = keyof typeof OUTCOMES;
 type Bundler = (typeof BUNDLERS)[number];
 type Manager = 'npm' | 'pnpm' | 'yarn';
 
-const folder = mkdtempSync(join(tmpdir(), 'aeron-deployment-'));
-const managers = join(folder, 'managers', 'node_modules');
+const directory = mkdtempSync(join(tmpdir(), 'aeron-deployment-'));
+const managers = join(directory, 'managers', 'node_modules');
 const environment = {
   PATH: `${join(managers, '.bin')}${delimiter}${process.env['PATH']}`,
   NEXT_TELEMETRY_DISABLED: '1',
   YARN_ENABLE_TELEMETRY: '0',
   YARN_ENABLE_IMMUTABLE_INSTALLS: '0',
-  YARN_GLOBAL_FOLDER: join(folder, 'yarn-cache'),
+  YARN_GLOBAL_FOLDER: join(directory, 'yarn-cache'),
   YARN_NPM_REGISTRY_SERVER: execFileSync('npm', ['config', 'get', 'registry'], { encoding: 'utf8' }).trim(),
 };
 
-const TRIALS: Readonly<Record<string, (scene: DeploymentScene) => Promise<void>>> = {
+const TRIALS: Readonly<Record<string, (scene: DeploymentFixture) => Promise<void>>> = {
   yarn: tryYarn,
   pnpm: tryPnpm,
   nest: tryNest,
   ...Object.fromEntries(
     BUNDLERS.flatMap((bundler) => [
-      [`next-dev-${bundler}`, (scene: DeploymentScene) => tryNextDev(scene, bundler)],
-      [`next-npm-${bundler}`, (scene: DeploymentScene) => tryNextBuild(scene, 'npm', bundler, false)],
-      [`next-npm-${bundler}-external`, (scene: DeploymentScene) => tryNextBuild(scene, 'npm', bundler, true)],
-      [`next-pnpm-${bundler}`, (scene: DeploymentScene) => tryNextBuild(scene, 'pnpm', bundler, false)],
-      [`next-pnpm-${bundler}-external`, (scene: DeploymentScene) => tryNextBuild(scene, 'pnpm', bundler, true)],
+      [`next-dev-${bundler}`, (scene: DeploymentFixture) => tryNextDev(scene, bundler)],
+      [`next-npm-${bundler}`, (scene: DeploymentFixture) => tryNextBuild(scene, 'npm', bundler, false)],
+      [`next-npm-${bundler}-external`, (scene: DeploymentFixture) => tryNextBuild(scene, 'npm', bundler, true)],
+      [`next-pnpm-${bundler}`, (scene: DeploymentFixture) => tryNextBuild(scene, 'pnpm', bundler, false)],
+      [`next-pnpm-${bundler}-external`, (scene: DeploymentFixture) => tryNextBuild(scene, 'pnpm', bundler, true)],
     ]),
   ),
 };
 
-async function tryYarn(scene: DeploymentScene): Promise<void> {
+async function tryYarn(scene: DeploymentFixture): Promise<void> {
   const project = install('yarn', 'yarn', []);
   assert(existsSync(join(project, '.pnp.cjs')) && !existsSync(join(project, 'node_modules')), "Plug'n'Play is off");
   assert.match(shell(project, commandOf('yarn')), /\d+\.\d+\.\d+/);
-  await tryPrograms(scene, { folder: project, launcher: [join(managers, '.bin', 'yarn'), 'node'], environment });
+  await tryPrograms(scene, { directory: project, launcher: [join(managers, '.bin', 'yarn'), 'node'], environment });
 }
 
-async function tryPnpm(scene: DeploymentScene): Promise<void> {
+async function tryPnpm(scene: DeploymentFixture): Promise<void> {
   const project = install('pnpm', 'pnpm', [NFT]);
   assert.match(shell(project, commandOf('pnpm')), /\d+\.\d+\.\d+/);
-  await tryPrograms(scene, { folder: project });
+  await tryPrograms(scene, { directory: project });
   writeGuide(project, 'nft');
   shell(project, `${commandOf('nft')} use-everything.mjs`);
   await shipped(project, 'out', (place) => scene.checkEverything(place));
 }
 
-async function tryPrograms(scene: DeploymentScene, place: Place): Promise<void> {
+async function tryPrograms(scene: DeploymentFixture, place: Place): Promise<void> {
   await scene.checkEverything(place);
   await scene.checkSender(place);
   await scene.checkProducerAndConsumer(place);
 }
 
-async function tryNest(scene: DeploymentScene): Promise<void> {
+async function tryNest(scene: DeploymentFixture): Promise<void> {
   const project = install('nest', 'npm', NEST);
   const compilerOptions = {
     module: 'nodenext',
@@ -103,7 +103,7 @@ async function tryNest(scene: DeploymentScene): Promise<void> {
   };
   writeFile(project, 'tsconfig.json', JSON.stringify({ compilerOptions, include: ['src'] }));
   shell(project, 'npx --no-install tsc');
-  const start = () => serve(scene, { folder: project }, /successfully started/, 'dist/main.js');
+  const start = () => serve(scene, { directory: project }, /successfully started/, 'dist/main.js');
   const first = await start();
   const ids = await callUntilTerminated(first.server, (id) => post(`${first.url}/orders/${id}`));
   assert.equal((await first.server.ended).stderr, '');
@@ -118,7 +118,7 @@ async function tryNest(scene: DeploymentScene): Promise<void> {
 }
 
 async function tryNextBuild(
-  scene: DeploymentScene,
+  scene: DeploymentFixture,
   manager: Manager,
   bundler: Bundler,
   isExternal: boolean,
@@ -132,12 +132,12 @@ async function tryNextBuild(
   const outcome = hasNoLinks ? (isExternal ? 'slowChecksums' : 'noThreads') : 'complete';
   await shipped(project, '.next/standalone', (place) => tryNextServer(scene, place, outcome, 'server.js'));
   if (manager === 'npm') {
-    await tryNextServer(scene, { folder: project, environment }, 'complete', NEXT_PROGRAM, 'start');
+    await tryNextServer(scene, { directory: project, environment }, 'complete', NEXT_PROGRAM, 'start');
   }
 }
 
 async function tryNextServer(
-  scene: DeploymentScene,
+  scene: DeploymentFixture,
   place: Place,
   outcome: Outcome,
   ...words: string[]
@@ -155,7 +155,7 @@ async function tryNextServer(
   await scene.arrived('stored', ids.filter((id) => !isPrice(id)).map(textOf));
 }
 
-async function tryNextDev(scene: DeploymentScene, bundler: Bundler): Promise<void> {
+async function tryNextDev(scene: DeploymentFixture, bundler: Bundler): Promise<void> {
   const project = nextProject('npm');
   // Without externals, a reload can evaluate our packages again, too.
   writeFile(project, 'next.config.mjs', 'export default {};');
@@ -174,13 +174,13 @@ async function tryNextDev(scene: DeploymentScene, bundler: Bundler): Promise<voi
   };
   save(0);
   const words = [NEXT_PROGRAM, 'dev', `--${bundler}`];
-  const { server, url } = await serve(scene, { folder: project, environment }, /Ready/, ...words);
+  const { server, url } = await serve(scene, { directory: project, environment }, /Ready/, ...words);
   const usages = [];
   for (let edit = 0; edit <= RELOADS; edit++) {
     const afterReload = async () => {
       // Between the changes of two files, the route may be broken.
-      const answer = JSON.parse(await post(`${url}/usage`).catch(() => '{}'));
-      return answer.edit === edit && answer;
+      const response = JSON.parse(await post(`${url}/usage`).catch(() => '{}'));
+      return response.edit === edit && response;
     };
     const { cncFiles, drivers, logs, threads } = await until(afterReload, () => server.stderr, LONG_TIMEOUT_MS);
     usages.push({ cncFiles, drivers, logs, threads });
@@ -211,11 +211,11 @@ function flagsOf(bundler: Bundler): string {
 
 /** Installs a project once, and gives it the files of the guide each time. @returns its folder. */
 function install(name: string, manager: Manager, dependencies: readonly string[]): string {
-  const project = join(folder, `${name}-with-${manager}`);
+  const project = join(directory, `${name}-with-${manager}`);
   if (!existsSync(project)) {
     writeFile(project, 'package.json', JSON.stringify({ name, private: true, type: 'module' }));
     if (manager !== 'npm') {
-      shell(folder, `npm install --prefix managers ${MANAGERS.join(' ')} ${NPM_QUIET.join(' ')}`);
+      shell(directory, `npm install --prefix managers ${MANAGERS.join(' ')} ${NPM_QUIET.join(' ')}`);
       writeGuide(project, manager);
       shell(project, `${manager} install`);
     }
@@ -233,18 +233,18 @@ function install(name: string, manager: Manager, dependencies: readonly string[]
 
 /** Copies the output of a build to another place, and hides the project, as a Dockerfile does. */
 async function shipped(project: string, output: string, use: (place: Place) => Promise<void>): Promise<void> {
-  const target = mkdtempSync(join(folder, 'shipped-'));
+  const target = mkdtempSync(join(directory, 'shipped-'));
   cpSync(join(project, output), target, { recursive: true, verbatimSymlinks: true });
   renameSync(project, `${project}-hidden`);
   try {
-    await use({ folder: target });
+    await use({ directory: target });
   } finally {
     renameSync(`${project}-hidden`, project);
   }
   rmSync(target, { recursive: true });
 }
 
-async function serve(scene: DeploymentScene, place: Place, ready: RegExp, ...words: string[]) {
+async function serve(scene: DeploymentFixture, place: Place, ready: RegExp, ...words: string[]) {
   const PORT = String(await freePort());
   const server = scene.start(
     { ...place, environment: { ...place.environment, PORT, HOSTNAME: '127.0.0.1' } },
@@ -252,8 +252,8 @@ async function serve(scene: DeploymentScene, place: Place, ready: RegExp, ...wor
   );
   await printed(server, ready);
   const url = `http://127.0.0.1:${PORT}`;
-  const answers = () => fetch(url, { method: 'OPTIONS' }).then(Boolean, () => false);
-  await until(answers, `an answer of ${url}`, LONG_TIMEOUT_MS);
+  const responses = () => fetch(url, { method: 'OPTIONS' }).then(Boolean, () => false);
+  await until(responses, `an answer of ${url}`, LONG_TIMEOUT_MS);
   return { server, url };
 }
 
@@ -269,24 +269,24 @@ async function post(url: string, body = ''): Promise<string> {
  * @returns the answered calls.
  */
 async function callUntilTerminated(server: Child, call: (id: number) => Promise<unknown>): Promise<number[]> {
-  const answered: number[] = [];
+  const completed: number[] = [];
   let nextId = 0;
   let ending: Promise<unknown> | undefined;
   async function keepCalling(): Promise<void> {
     while (ending === undefined) {
       const id = nextId++;
       await call(id).then(
-        () => answered.push(id),
+        () => completed.push(id),
         (error) => assert(ending !== undefined && error instanceof TypeError, `${error}\n${server.stderr}`),
       );
-      if (answered.length >= 50) {
+      if (completed.length >= 50) {
         ending ??= terminated(server);
       }
     }
   }
   await Promise.all(Array.from({ length: CALLERS }, keepCalling));
   await ending;
-  return answered;
+  return completed;
 }
 
 /** @throws Error with the output if the command fails. */
@@ -309,12 +309,12 @@ if (unknown.length > 0) {
 for (const [name, trial] of Object.entries(TRIALS)) {
   if (names.length === 0 || names.some((start) => name.startsWith(start))) {
     const startMs = Date.now();
-    const problem = await DeploymentScene.run(trial).catch((error: Error) => error);
+    const problem = await DeploymentFixture.run(trial).catch((error: Error) => error);
     const title = `${name} (${Math.round((Date.now() - startMs) / 1000)} s)`;
-    console.log(problem === undefined ? `ok     ${title}` : `FAILED ${title} in ${folder}: ${problem.stack}`);
+    console.log(problem === undefined ? `ok     ${title}` : `FAILED ${title} in ${directory}: ${problem.stack}`);
     process.exitCode ||= problem === undefined ? 0 : 1;
   }
 }
 if (process.exitCode === 0) {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Catalog } from '@aeron/archive/storage/catalog';
 import { recoverRecordings } from '@aeron/archive/storage/recovery';
-import { StorageStage } from '@aeron/archive/testing/storage-stage';
+import { StorageFixture } from '@aeron/archive/testing/storage-fixture';
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, type Platform } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
@@ -123,7 +123,7 @@ describe('segment files of Java Aeron', () => {
     ['checksums', 'CRC-32C'],
   ] as const)('are written byte for byte: %s', (name, recordChecksum) => {
     const platform = new SimulatedWorld(1).platform('archive');
-    const stage = new StorageStage(platform, '/var/archive', { recordChecksum });
+    const stage = new StorageFixture(platform, '/var/archive', { recordChecksum });
     const info = {
       segmentFileLength: 2 * TERM_LENGTH,
       termBufferLength: TERM_LENGTH,
@@ -151,7 +151,7 @@ describe('segment files of Java Aeron', () => {
 
   it('are replayed, with their checksums verified', () => {
     const platform = new SimulatedWorld(1).platform('archive');
-    const stage = new StorageStage(platform, restore(platform, 'checksums'), { replayChecksum: 'CRC-32C' });
+    const stage = new StorageFixture(platform, restore(platform, 'checksums'), { replayChecksum: 'CRC-32C' });
     const catalog = openCatalog(platform, stage.archiveDirectory);
     const recordings = [...catalog.matching()];
     expect(recordings).toHaveLength(2);

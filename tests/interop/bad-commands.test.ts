@@ -8,9 +8,9 @@ import { CommandId, EventId } from '@aeron/codecs/internal';
 import { freePort } from '../support/ports.ts';
 import { itUnless } from '../support/skips.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSION, lacks, type NewerOperation } from './support/java-versions.ts';
 import { type Field, RawClient } from './support/raw-client.ts';
-import { Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
 const STREAM = 4002;
@@ -32,7 +32,7 @@ interface Present {
   readonly udp: string;
 }
 
-interface Refused {
+interface Rejected {
   readonly what: string;
   /** The feature without which Java's driver reads the command differently. */
   readonly needs?: NewerOperation | undefined;
@@ -55,7 +55,7 @@ const UNKNOWN_PUBLICATION = /unknown publication: \d+/;
 const UNKNOWN_SUBSCRIPTION = /unknown( MDS)? subscription: \d+/;
 const TOO_SHORT = /command=\d+ too short/;
 
-const UNKNOWN_IDS: readonly Refused[] = [
+const UNKNOWN_IDS: readonly Rejected[] = [
   {
     what: 'removal of a publication that nobody has',
     command: 'REMOVE_PUBLICATION',
@@ -114,7 +114,7 @@ const UNKNOWN_IDS: readonly Refused[] = [
   },
 ];
 
-const DESTINATIONS: readonly Refused[] = [
+const DESTINATIONS: readonly Rejected[] = [
   {
     what: 'destination of a publication that nobody has',
     command: 'ADD_DESTINATION',
@@ -193,7 +193,7 @@ const DESTINATIONS: readonly Refused[] = [
     words: /^$/,
   },
   ...['aeron:udp?endpoint=127.0.0.1:40123', 'aeron:ipc', 'aeron-spy:aeron:udp?endpoint=127.0.0.1:40123'].flatMap(
-    (channel): Refused[] => [
+    (channel): Rejected[] => [
       {
         what: `${channel} for a subscription that nobody has`,
         command: 'ADD_RCV_DESTINATION',
@@ -233,7 +233,7 @@ const DESTINATIONS: readonly Refused[] = [
   },
 ];
 
-const COUNTERS_AND_IMAGES: readonly Refused[] = [
+const COUNTERS_AND_IMAGES: readonly Rejected[] = [
   {
     what: 'static counter of type and registration id of one that is not',
     command: 'ADD_STATIC_COUNTER',
@@ -271,9 +271,9 @@ const COUNTERS_AND_IMAGES: readonly Refused[] = [
   },
 ];
 
-const MALFORMED: readonly Refused[] = [
+const MALFORMED: readonly Rejected[] = [
   ...[0x13, 0x7f, 0x0f01].map(
-    (command): Refused => ({
+    (command): Rejected => ({
       what: `type id ${command}`,
       command,
       fields: () => [],
@@ -301,7 +301,7 @@ const MALFORMED: readonly Refused[] = [
       ['GET_NEXT_AVAILABLE_SESSION_ID', 16],
     ] as const
   ).map(
-    ([command, length]): Refused => ({
+    ([command, length]): Rejected => ({
       what: `${command} of ${length} bytes`,
       needs: command === 'GET_NEXT_AVAILABLE_SESSION_ID' ? 'next-session-id' : undefined,
       command,
@@ -332,7 +332,7 @@ const MALFORMED: readonly Refused[] = [
       ['REJECT_IMAGE', [NOBODY, 0n, 'reason']],
     ] as const
   ).map(
-    ([command, fields]): Refused => ({
+    ([command, fields]): Rejected => ({
       what: `${command} whose text is a byte longer than the command`,
       command,
       fields: () => fields,
@@ -360,7 +360,7 @@ function lengthOf(fields: readonly Field[]): number {
 
 describe.each([JAVA_AERON_VERSION])('against io.aeron:aeron-all:%s', (version) => {
   describe.each<DriverKind>(['java', 'aeronmd'])('a driver of kind %s', (kind) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     let client: RawClient;
     let present: Present;
 
@@ -390,15 +390,15 @@ describe.each([JAVA_AERON_VERSION])('against io.aeron:aeron-all:%s', (version) =
       itUnless(needs && lacks(needs, version, kind))(`rejects ${command}: ${what}`, async () => {
         const typeId = typeof command === 'number' ? command : CommandId[command];
         const expected = Array.isArray(code) ? code[kind === 'java' ? 0 : 1] : code;
-        const answer = await client.ask(typeId, fields(present), length);
-        expect(answer).toMatchObject({ code: expected, text: expect.stringMatching(words) });
-        expect(answer.correlationId === 0n).toBe(kind === 'java' && isAnonymous === true);
+        const response = await client.ask(typeId, fields(present), length);
+        expect(response).toMatchObject({ code: expected, text: expect.stringMatching(words) });
+        expect(response.correlationId === 0n).toBe(kind === 'java' && isAnonymous === true);
       });
     }
 
     it('handles the next command', async () => {
-      const answer = await client.ask(CommandId.REMOVE_COUNTER, [present.counter]);
-      expect(answer.typeId).toBe(EventId.ON_OPERATION_SUCCESS);
+      const response = await client.ask(CommandId.REMOVE_COUNTER, [present.counter]);
+      expect(response.typeId).toBe(EventId.ON_OPERATION_SUCCESS);
     });
   });
 });

@@ -8,10 +8,10 @@
 import { freePort } from '../support/ports.ts';
 import { type ClientKind, eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import type { AsyncKind } from './support/interop-client.ts';
 import { isKnown, JAVA_AERON_VERSIONS } from './support/java-versions.ts';
-import { refusalOf } from './support/refusal.ts';
-import { Setting } from './support/setting.ts';
+import { rejectionOf } from './support/refusal.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;
@@ -38,7 +38,7 @@ const KINDS: readonly [AsyncKind, string, number][] = [
 
 describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(SIDES)('on a driver of kind %s, a client of kind %s', (driverKind, clientKind) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     const kinds = KINDS.filter(([kind]) => kind !== 'counter' || isKnown('async-counter', version, clientKind));
     let client: InteropClient;
     let observer: InteropClient;
@@ -81,7 +81,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       ['exclusive', 'aeron:udp?endpoint=127.0.0.1'],
       ['subscription', 'aeron:udp?endpoint=127.0.0.1'],
     ] as const)('gets an error for a refused %s', async (kind, channel) => {
-      expect(await refusalOf(client.asyncAdd(kind, 'bad', channel, STREAM_ID))).toMatchObject({ code: 1 });
+      expect(await rejectionOf(client.asyncAdd(kind, 'bad', channel, STREAM_ID))).toMatchObject({ code: 1 });
     });
 
     it('adds and removes destinations of a publication: by channel, by id, with and without waiting', async () => {

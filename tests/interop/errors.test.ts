@@ -5,9 +5,9 @@ import { freePort } from '../support/ports.ts';
 import { describeUnless, itUnless } from '../support/skips.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS, lacks, NOT_NEWEST } from './support/java-versions.ts';
-import { refusalOf } from './support/refusal.ts';
-import { Setting } from './support/setting.ts';
+import { rejectionOf } from './support/refusal.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 4001;
@@ -17,7 +17,7 @@ const COUNTER_TYPE = 1005;
 const LONG = 'x'.repeat(4096);
 const ENDPOINT = 'endpoint=127.0.0.1:PORT';
 
-interface Refusal {
+interface Rejection {
   readonly channel: string;
   /** The code of the Java driver. */
   readonly code: number;
@@ -25,7 +25,7 @@ interface Refusal {
   readonly ours?: number;
 }
 
-const PUBLICATIONS: readonly Refusal[] = [
+const PUBLICATIONS: readonly Rejection[] = [
   { channel: 'aeron:udp', code: 1 },
   { channel: 'aeron:tcp?endpoint=127.0.0.1:PORT', code: 1 },
   { channel: 'nonsense', code: 1 },
@@ -75,7 +75,7 @@ const PUBLICATIONS: readonly Refusal[] = [
   { channel: 'aeron:ipc?mtu=100', code: 11, ours: 1 },
 ];
 
-const SUBSCRIPTIONS: readonly Refusal[] = [
+const SUBSCRIPTIONS: readonly Rejection[] = [
   { channel: 'aeron:udp', code: 1 },
   { channel: 'nonsense', code: 1 },
   { channel: `aeron:udp?${ENDPOINT}|session-id=word`, code: 11, ours: 1 },
@@ -238,14 +238,14 @@ const DRIVERS: readonly DriverKind[] = ['java', 'aeronmd'];
 const KINDS = ['node', 'java'] as const;
 
 async function codeOf(action: Promise<unknown>): Promise<number | undefined> {
-  return (await refusalOf(action))?.code;
+  return (await rejectionOf(action))?.code;
 }
 
 describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   // Our rejections follow the newest driver. Older ones have other codes, so only their clients are tested.
   for (const kind of DRIVERS) {
     describeUnless(kind === 'java' ? NOT_NEWEST : undefined)(`on a driver of kind ${kind}`, () => {
-      const setting = new Setting(version);
+      const setting = new InteropFixture(version);
       const clients: InteropClient[] = [];
 
       beforeAll(async () => {
@@ -256,14 +256,14 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       }, 60 * SECONDS);
       afterAll(() => setting.close(), 60 * SECONDS);
 
-      const expected = ({ code, ours }: Refusal) => (kind === 'java' ? code : (ours ?? code));
+      const expected = ({ code, ours }: Rejection) => (kind === 'java' ? code : (ours ?? code));
       const both = (add: (client: InteropClient) => Promise<unknown>) =>
         Promise.all(clients.map((client) => codeOf(add(client))));
 
-      it.each(PUBLICATIONS)('refuses a publication on $channel', async (refusal) => {
-        const channel = refusal.channel.replace('PORT', String(await freePort())).replace('LONG', LONG);
+      it.each(PUBLICATIONS)('refuses a publication on $channel', async (rejection) => {
+        const channel = rejection.channel.replace('PORT', String(await freePort())).replace('LONG', LONG);
         const codes = await both((client) => client.addPublication('p', channel, STREAM_ID));
-        expect(codes).toEqual([expected(refusal), expected(refusal)]);
+        expect(codes).toEqual([expected(rejection), expected(rejection)]);
       });
 
       it.each(ACCEPTED)('accepts a %s on %s', async (what, text) => {
@@ -315,8 +315,8 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
               .replace('OTHER', other)
               .replaceAll('TAG', String(310 + index));
           await client[ADD[there[0]]]('first', filledIn(there[1]), streamId);
-          const refusal = await refusalOf(client[ADD[added[0]]]('second', filledIn(added[1]), streamId));
-          expect(refusal).toEqual({
+          const rejection = await rejectionOf(client[ADD[added[0]]]('second', filledIn(added[1]), streamId));
+          expect(rejection).toEqual({
             code,
             text: expect.stringMatching(words),
           });
@@ -331,7 +331,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         await client.addSubscription('s', 'aeron:ipc', STREAM_ID);
         await client.addPublication('p', 'aeron:ipc?term-length=64k', STREAM_ID);
         await client.awaitImages('s', 1);
-        expect(await refusalOf(client.reject('s', 'w'.repeat(1024)))).toEqual({
+        expect(await rejectionOf(client.reject('s', 'w'.repeat(1024)))).toEqual({
           code: 11,
           text: expect.stringMatching(/reason must be 1023 bytes or less/),
         });
@@ -344,7 +344,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         for (const client of clients) {
           const registrationId = await client.asyncAdd('counter', 'own', 'one that a client owns', COUNTER_TYPE);
           expect(
-            await refusalOf(client.addStaticCounter('static', COUNTER_TYPE, 'static', registrationId)),
+            await rejectionOf(client.addStaticCounter('static', COUNTER_TYPE, 'static', registrationId)),
           ).toMatchObject({
             code: 11,
             text: expect.stringMatching(/non-static counter exists/),
@@ -353,10 +353,10 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         }
       });
 
-      it.each(SUBSCRIPTIONS)('refuses a subscription to $channel', async (refusal) => {
-        const channel = refusal.channel.replace('PORT', String(await freePort()));
+      it.each(SUBSCRIPTIONS)('refuses a subscription to $channel', async (rejection) => {
+        const channel = rejection.channel.replace('PORT', String(await freePort()));
         const codes = await both((client) => client.addSubscription('s', channel, STREAM_ID));
-        expect(codes).toEqual([expected(refusal), expected(refusal)]);
+        expect(codes).toEqual([expected(rejection), expected(rejection)]);
       });
     });
   }

@@ -47,7 +47,7 @@ const text = new ClassicText(catalogue, false);
 
 jest.setTimeout(180 * SECONDS);
 
-const folder = mkdtempSync(join(tmpdir(), 'aeron-interop-events-'));
+const dir = mkdtempSync(join(tmpdir(), 'aeron-interop-events-'));
 
 const nameOf = ({ typeId }: EventRecord): string => catalogue.find(typeId)?.name ?? String(typeId);
 
@@ -117,9 +117,9 @@ async function loseClient(aeronDirectoryName: string): Promise<void> {
     // The driver learns about a client with its first command.
     { operation: 'addPublication', channel: 'aeron:ipc', streamId: 7 },
   ]) {
-    const answered = new Promise((resolve) => child.process.stdout?.once('data', resolve));
+    const completed = new Promise((resolve) => child.process.stdout?.once('data', resolve));
     child.process.stdin?.write(`${JSON.stringify({ id: 0, ...request })}\n`);
-    await answered;
+    await completed;
   }
   child.signal('SIGKILL');
 }
@@ -130,7 +130,7 @@ async function recordsOf(
   { destinations, streams, names: [own, neighbor] }: Ports,
 ): Promise<ReadRecord[]> {
   const directory = freshDirectory();
-  const file = join(folder, `${directory.replaceAll('/', '-')}.records`);
+  const file = join(dir, `${directory.replaceAll('/', '-')}.records`);
   const driver = start(file, {
     ...gossip('logged', own, neighbor),
     'aeron.dir': directory,
@@ -218,9 +218,9 @@ describe(`the event log, against io.aeron:aeron-agent:${AGENT_VERSION}`, () => {
     compileEventRecords();
     const ports = await choosePorts();
     ofJava = await recordsOf(startJava, ports);
-    ofOurs = readByJava((await recordsOf(startOurs, ports)).map(inItsForm), join(folder, 'ours'));
+    ofOurs = readByJava((await recordsOf(startOurs, ports)).map(inItsForm), join(dir, 'ours'));
   }, 300 * SECONDS);
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
   it('reads all events of a Java driver, and prints the same lines', () => {
     const names = new Set(ofJava.map(nameOf));
@@ -251,7 +251,7 @@ describe(`the event log, against io.aeron:aeron-agent:${AGENT_VERSION}`, () => {
   it.each([driverEvents, archiveEvents, clusterEvents])(
     'writes any value of any event so that Java Aeron can read it: $context',
     (table) => {
-      const records = readByJava(sampleRecords(table).map(inItsForm), join(folder, table.context));
+      const records = readByJava(sampleRecords(table).map(inItsForm), join(dir, table.context));
       const others = records.filter((record) => record.line !== inItsWords(ourLine(record)));
       expect([...new Set(others.map(nameOf))].sort()).toEqual(CHANGED[table.context]);
     },

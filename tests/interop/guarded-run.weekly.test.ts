@@ -27,12 +27,12 @@ const UNTIDY = `
 `;
 
 describe('a guarded run', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'guarded-run-'));
-  const pidFile = join(folder, 'pid');
+  const directory = mkdtempSync(join(tmpdir(), 'guarded-run-'));
+  const pidFile = join(directory, 'pid');
   const untidy = (after: string) => ['-e', UNTIDY.replace('AFTER', after), pidFile, DIRECTORY_PREFIX];
   const quiet = { stdio: 'ignore' } as const;
   afterEach(() => rmSync(pidFile, { force: true }));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   function expectGone(leftovers: readonly string[]): void {
     const [stray = '', directory = '', ...more] = leftovers;

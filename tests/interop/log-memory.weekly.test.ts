@@ -5,8 +5,8 @@ import { heldByLogs } from '../support/held-memory.ts';
 import { freePort } from '../support/ports.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { eventually } from './support/clients.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSION } from './support/java-versions.ts';
-import { Setting } from './support/setting.ts';
 
 const MIB = 1024 * 1024;
 /** More than the three terms of a log. */
@@ -15,7 +15,7 @@ const RUN = { first: 0, count: 4000, minLength: 3000, maxLength: 4000, seed: 5 }
 itUnless(NOT_LINUX)(
   'logs of Java clients hold at most 1 MiB when they rest, and carry messages afterwards',
   async () => {
-    const setting = new Setting(JAVA_AERON_VERSION);
+    const setting = new InteropFixture(JAVA_AERON_VERSION);
     try {
       const driver = await setting.driver('aeronmd');
       const [publisher, subscriber] = await Promise.all([

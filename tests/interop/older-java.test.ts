@@ -4,17 +4,17 @@
 import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { InteropDriver } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
-import { refusalOf } from './support/refusal.ts';
-import { Setting } from './support/setting.ts';
+import { rejectionOf } from './support/refusal.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;
-const TOO_OLD = 'needs a driver of version 1.47.0 or later: driver=';
+const TOO_STALE = 'needs a driver of version 1.47.0 or later: driver=';
 const MALFORMED_COMMAND = 7;
 
 describe.each(JAVA_AERON_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all:%s', (version) => {
-  const setting = new Setting(version);
+  const setting = new InteropFixture(version);
   let driver: InteropDriver;
   let node: InteropClient;
   let java: InteropClient;
@@ -53,7 +53,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all
     await node.addExclusivePublication('p', 'aeron:udp?control-mode=manual|term-length=64k', STREAM_ID);
     const id = await node.asyncAddDestination('p', `aeron:udp?endpoint=127.0.0.1:${await freePort()}`);
     await expect(node.removeDestinationById('p', id)).rejects.toThrow(
-      `removing a destination by id ${TOO_OLD}${version}`,
+      `removing a destination by id ${TOO_STALE}${version}`,
     );
     await node.closePublication('p');
   });
@@ -70,7 +70,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all
       await node.addSubscription('s', channel, STREAM_ID);
       await java.addPublication('p', `${channel}${channel.includes('?') ? '|' : '?'}term-length=64k`, STREAM_ID);
       await node.awaitImages('s', 1);
-      await expect(node.reject('s', 'not wanted')).rejects.toThrow(`rejecting an image ${TOO_OLD}${version}`);
+      await expect(node.reject('s', 'not wanted')).rejects.toThrow(`rejecting an image ${TOO_STALE}${version}`);
       await java.closePublication('p');
       await node.closeSubscription('s');
     }
@@ -78,7 +78,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all
 });
 
 describe.each(JAVA_AERON_VERSIONS.slice(1))('a client of io.aeron:aeron-all:%s on our driver', (version) => {
-  const setting = new Setting(version);
+  const setting = new InteropFixture(version);
   afterAll(() => setting.close(), 60 * SECONDS);
 
   it('can remove destinations, but not by id, because this command id has another meaning now', async () => {
@@ -86,7 +86,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(1))('a client of io.aeron:aeron-all:%s o
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
     await client.addExclusivePublication('p', 'aeron:udp?control-mode=manual|term-length=64k', STREAM_ID);
     const id = await client.asyncAddDestination('p', channel);
-    expect(await refusalOf(client.removeDestinationById('p', id))).toMatchObject({ code: MALFORMED_COMMAND });
+    expect(await rejectionOf(client.removeDestinationById('p', id))).toMatchObject({ code: MALFORMED_COMMAND });
     await client.removeDestination('p', channel);
   });
 });

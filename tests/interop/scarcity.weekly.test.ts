@@ -7,10 +7,10 @@ import { freePort } from '../support/ports.ts';
 import { itUnless } from '../support/skips.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS, NOT_NEWEST } from './support/java-versions.ts';
 import { RawClient } from './support/raw-client.ts';
-import { refusalOf } from './support/refusal.ts';
-import { Setting } from './support/setting.ts';
+import { rejectionOf } from './support/refusal.ts';
 import { LIMIT_MS } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -28,7 +28,7 @@ const SLOW_RECEIVER = {
 
 describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(DRIVERS)('a driver of kind %s', (kind) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 
     // Older drivers answer these two commands in another order.
@@ -38,15 +38,15 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
       const subscription = [-1n, STREAM_ID, channel] as const;
       const deadlineMs = Date.now() + LIMIT_MS;
-      let answer = await raw.ask(CommandId.ADD_SUBSCRIPTION, subscription);
-      while (answer.code === undefined && Date.now() < deadlineMs) {
-        expect(answer.typeId).toBe(EventId.ON_SUBSCRIPTION_READY);
-        raw.write(CommandId.REMOVE_SUBSCRIPTION, [answer.correlationId]);
+      let response = await raw.ask(CommandId.ADD_SUBSCRIPTION, subscription);
+      while (response.code === undefined && Date.now() < deadlineMs) {
+        expect(response.typeId).toBe(EventId.ON_SUBSCRIPTION_READY);
+        raw.write(CommandId.REMOVE_SUBSCRIPTION, [response.correlationId]);
         raw.write(CommandId.ADD_SUBSCRIPTION, subscription);
-        expect((await raw.nextAnswer()).typeId).toBe(EventId.ON_OPERATION_SUCCESS);
-        answer = await raw.nextAnswer();
+        expect((await raw.nextResponse()).typeId).toBe(EventId.ON_OPERATION_SUCCESS);
+        response = await raw.nextResponse();
       }
-      expect(answer).toMatchObject({
+      expect(response).toMatchObject({
         code: TEMPORARILY_UNAVAILABLE,
         text: expect.stringMatching(/ReceiveChannelEndpoint found in CLOSING state, please retry/),
       });
@@ -63,7 +63,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
             for (const channel of ['aeron:ipc', 'aeron:udp?endpoint=127.0.0.1:40123']) {
               const separator = channel.includes('?') ? '|' : '?';
               const add = (term: string) =>
-                refusalOf(
+                rejectionOf(
                   client.addPublication(term, `${channel}${separator}term-length=${term}|sparse=false`, STREAM_ID),
                 );
               expect(await add('64k')).toBeUndefined();

@@ -8,9 +8,9 @@ import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';
 import { eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
-import { refusalOf } from './support/refusal.ts';
-import { Setting } from './support/setting.ts';
+import { rejectionOf } from './support/refusal.ts';
 
 const SECONDS = 1000;
 const IPC = 'aeron:ipc?term-length=64k';
@@ -35,7 +35,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
   describe.each(variants(MODES, ([kind, mode]) => FEW_MODES.includes(`${kind} ${mode}`)))(
     'on a driver of kind %s in mode %s',
     (kind, mode) => {
-      const setting = new Setting(version);
+      const setting = new InteropFixture(version);
       let driver: InteropDriver;
       let node: InteropClient;
       let java: InteropClient;
@@ -91,7 +91,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         const code = kind === 'java' && version !== NEWEST_VERSION ? expect.any(Number) : 1;
         for (const client of [node, java]) {
           for (const channel of ['aeron:ipc?session-id=word', 'aeron:udp?endpoint=host.invalid:40123']) {
-            expect(await refusalOf(client.addPublication('bad', channel, STREAM_ID))).toMatchObject({ code });
+            expect(await rejectionOf(client.addPublication('bad', channel, STREAM_ID))).toMatchObject({ code });
           }
         }
       });

@@ -5,8 +5,8 @@ import { LONG_TIMEOUT_MS, SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/ti
 import { variants } from '../support/variants.ts';
 import { type ClientKind, eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
-import { Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
 const CHANNEL = 'aeron:ipc?term-length=64k';
@@ -26,7 +26,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
   describe.each(variants(SIDES, (sides) => sides.includes('java')))(
     'a driver of kind %s and a client of kind %s',
     (driverKind, clientKind) => {
-      const setting = new Setting(version);
+      const setting = new InteropFixture(version);
       afterEach(() => setting.close(), 60 * SECONDS);
 
       const awaitEvent = (client: InteropClient, pattern: RegExp) =>

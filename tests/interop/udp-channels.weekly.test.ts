@@ -8,8 +8,8 @@ import { itUnless } from '../support/skips.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { clientOf, InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS, lacks } from './support/java-versions.ts';
-import { clientOf, Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -25,7 +25,7 @@ const PAIRS: readonly [DriverKind, DriverKind][] = [
 
 describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(PAIRS)('from a driver of kind %s to one of kind %s', (publisherDriver, subscriberDriver) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     let publisher: InteropClient;
     let subscriber: InteropClient;
     let receiverView: DriverView;

@@ -4,9 +4,9 @@
 import { Aeron } from '@aeron/client';
 import { DRIVER_COUNTERS } from '@aeron/client/low-level';
 import { freePort } from '../support/ports.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { LOSSES } from './support/losses.ts';
-import { Setting } from './support/setting.ts';
 
 const MESSAGE = Buffer.alloc(1000);
 /** Less than a quarter of the receiver's window, so that no status message covers it. */
@@ -15,7 +15,7 @@ const COUNT = 10;
 jest.setTimeout(90_000);
 
 describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  const setting = new Setting(version);
+  const setting = new InteropFixture(version);
   const errors: Error[] = [];
   const clients: Aeron[] = [];
   let ours: string;

@@ -10,8 +10,8 @@ import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';
 import { streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { DETAIL_VERSIONS } from './support/java-versions.ts';
-import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -33,7 +33,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
   // Destinations are the work of the sender.
   const pairs = variants(PAIRS, ([sender]) => sender === 'aeronmd');
   describe.each(pairs)('from a driver of kind %s to one of kind %s', (publisherDriver, subscriberDriver) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 
     /** Creates the publication `p` with one destination, which is the subscription `s`. */

@@ -10,8 +10,8 @@ import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import { streamCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { DETAIL_VERSIONS } from './support/java-versions.ts';
-import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -59,7 +59,7 @@ const CASTS: readonly Cast[] = [
 const MULTICAST = CASTS[0] as Cast;
 
 describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
-  const setting = new Setting(version);
+  const setting = new InteropFixture(version);
   const publishers = new Map<DriverKind, InteropClient>();
   const receivers = new Map<DriverKind, InteropClient>();
   let streamId = 5000;

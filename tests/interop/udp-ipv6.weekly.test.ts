@@ -4,9 +4,9 @@
 import { networkInterfaces } from 'node:os';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { DETAIL_VERSIONS } from './support/java-versions.ts';
-import { carry, type UdpCell, UNICAST } from './support/main-udp-cells.ts';
-import { Setting } from './support/setting.ts';
+import { transfer, type UdpCell, UNICAST } from './support/main-udp-cells.ts';
 
 const SECONDS = 1000;
 const LOOPBACK = '::1';
@@ -63,7 +63,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     return;
   }
   describe.each(PAIRS)('from a driver of kind %s to one of kind %s', (from, to) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     let publisher: InteropClient;
     let subscriber: InteropClient;
     let streamId = 8000;
@@ -74,7 +74,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     }, 60 * SECONDS);
     afterAll(() => setting.close(), 60 * SECONDS);
 
-    it.each(CELLS)('$name', (cell) => carry(cell, publisher, subscriber, ++streamId), 60 * SECONDS);
+    it.each(CELLS)('$name', (cell) => transfer(cell, publisher, subscriber, ++streamId), 60 * SECONDS);
 
     if (groupInterface === undefined) {
       it.skip('multicast: no interface of this machine but loopback has an IPv6 address', () => {});
@@ -82,7 +82,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       const group = (port: number): string =>
         `aeron:udp?endpoint=[ff01::4:7]:${port}|interface=[${groupInterface.address}]`;
       const cell = { ...UNICAST, publication: (port: number) => `${group(port)}|term-length=64k`, subscription: group };
-      it('multicast', () => carry(cell, publisher, subscriber, ++streamId), 60 * SECONDS);
+      it('multicast', () => transfer(cell, publisher, subscriber, ++streamId), 60 * SECONDS);
     }
   });
 });

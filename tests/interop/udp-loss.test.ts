@@ -6,9 +6,9 @@ import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { clientOf, InteropFixture } from './support/fixture.ts';
 import { isKnown, JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { LOSSES } from './support/losses.ts';
-import { clientOf, Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
 const COUNT = 2000;
@@ -27,7 +27,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
   // `udp-transports` has the cases in which our driver loses the datagrams.
   const cases = variants(CASES, ([from, to, losing]) => (losing === 'publisher' ? from : to) === 'java');
   describe.each(cases)('from a driver of kind %s to one of kind %s, the %s losing', (from, to, losing) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     let publisher: InteropClient;
     let subscriber: InteropClient;
 

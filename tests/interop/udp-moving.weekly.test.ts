@@ -8,8 +8,8 @@ import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import { systemCounter } from './support/driver-counters.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
-import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -33,7 +33,7 @@ const [newest = ''] = JAVA_AERON_VERSIONS;
 describe.each(variants(PAIRS, ([fixed]) => fixed === 'aeronmd'))(
   `against io.aeron:aeron-all:${newest}, a driver of kind %s and one of kind %s that moves`,
   (fixed, moving) => {
-    const setting = new Setting(newest);
+    const setting = new InteropFixture(newest);
     afterAll(() => setting.close(), 60 * SECONDS);
 
     it(

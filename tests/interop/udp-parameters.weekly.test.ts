@@ -11,8 +11,8 @@ import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import { boundAddress, streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { DETAIL_VERSIONS, lacks, type NewerOperation } from './support/java-versions.ts';
-import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -33,7 +33,7 @@ const PAIRS: readonly [DriverKind, DriverKind][] = [
 
 describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
   describe.each(PAIRS)('from a driver of kind %s to one of kind %s', (from, to) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     let publisher: InteropClient;
     let subscriber: InteropClient;
     let streamId = 9000;

@@ -5,8 +5,8 @@ import { freePort } from '../support/ports.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
-import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -26,7 +26,7 @@ const run = (seed: number, first = 0) => ({ first, count: 200, minLength: 0, max
 
 describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(PAIRS)('from a driver of kind %s to one of kind %s', (publisherDriver, subscriberDriver) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 
     async function exchange(

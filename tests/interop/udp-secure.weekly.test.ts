@@ -7,21 +7,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
-import { Setting } from './support/setting.ts';
 
 const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
 const RUN = { first: 0, count: 500, minLength: 0, maxLength: 4000, seed: 1 };
 
 describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  const setting = new Setting(version);
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
-  afterAll(() => setting.close().finally(() => rmSync(folder, { recursive: true })), 60_000);
+  const setting = new InteropFixture(version);
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
+  afterAll(() => setting.close().finally(() => rmSync(directory, { recursive: true })), 60_000);
 
   async function javaClientWithKey(name: string): Promise<InteropClient> {
     const driver = await setting.driver('aeronmd', {
-      'aeron.security.key.file': join(folder, name),
-      'aeron.security.peers.file': join(folder, 'peers.txt'),
+      'aeron.security.key.file': join(directory, name),
+      'aeron.security.peers.file': join(directory, 'peers.txt'),
     });
     return setting.client('java', driver);
   }
@@ -36,8 +36,8 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
   }
 
   it('Java clients talk through two secured drivers, and to a Java driver with security=off', async () => {
-    execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', 'b.key', '--role', 'member', '--peers', 'peers.txt'], {
-      cwd: folder,
+    execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', 'b.key', '--role', 'member', '--members', 'peers.txt'], {
+      cwd: directory,
     });
     const [a, b] = await Promise.all([javaClientWithKey('a.key'), javaClientWithKey('b.key')]);
     // A driver without keys would refuse `members`.

@@ -10,8 +10,8 @@ import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { InteropFixture } from './support/fixture.ts';
 import { DETAIL_VERSIONS } from './support/java-versions.ts';
-import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -28,7 +28,7 @@ const MAX_LENGTH = 1500;
 const COUNT = 300;
 
 describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
-  const setting = new Setting(version);
+  const setting = new InteropFixture(version);
   const sources = new Map<Source, InteropClient>();
   const receivers = new Map<DriverKind, InteropClient>();
   let streamId = 6000;

@@ -99,12 +99,12 @@ export class ControlPlane {
     const ca = readFileSync(join(this.#directory, 'api.crt'));
     return new Promise((resolve, reject) => {
       const call = request({ host: API_ADDRESS, port: API_PORT, path, method, headers, ca }, async (response) => {
-        const answer = Buffer.concat(await response.toArray()).toString();
+        const reply = Buffer.concat(await response.toArray()).toString();
         if ((response.statusCode ?? 0) < 300) {
-          resolve(JSON.parse(answer));
+          resolve(JSON.parse(reply));
         } else {
           const status = response.statusCode;
-          reject(Object.assign(new Error(`${method} ${path}: status=${status} ${answer}`), { status }));
+          reject(Object.assign(new Error(`${method} ${path}: status=${status} ${reply}`), { status }));
         }
       });
       call.on('error', reject).end(text);

@@ -304,8 +304,8 @@ export class Kubelet {
       const port = ports.find(({ name }) => name === httpGet.port)?.containerPort;
       for (let failureCount = 0; isWanted(); await delay(1000 * periodSeconds)) {
         const signal = AbortSignal.timeout(1000 * timeoutSeconds);
-        const answer = await fetch(`http://${running.address}:${port}${httpGet.path}`, { signal }).catch(() => null);
-        failureCount = answer?.ok ? 0 : failureCount + 1;
+        const response = await fetch(`http://${running.address}:${port}${httpGet.path}`, { signal }).catch(() => null);
+        failureCount = response?.ok ? 0 : failureCount + 1;
         if (isWanted() && failureCount % failureThreshold === 0 && !(await onResult(failureCount === 0))) {
           return;
         }

@@ -83,7 +83,7 @@ async function run(directory: string): Promise<void> {
   const newKeys = (...args: string[]) =>
     execFileSync(
       join(ROOT, 'node_modules', '.bin', 'aeron-key'),
-      ['new', ...args, '--cluster', 'test', '--peers', 'peers.txt'],
+      ['new', ...args, '--cluster', 'test', '--members', 'peers.txt'],
       {
         cwd: keys,
       },
@@ -104,7 +104,7 @@ async function run(directory: string): Promise<void> {
   const counter = defineService({ version: 1 }).command('add', v.void(), () => 0);
   const connectWith = (securityKeyFile: string) =>
     connect(counter, {
-      peers: [`bank-0.bank.${NAMESPACE}.svc.cluster.local:9000`],
+      members: [`bank-0.bank.${NAMESPACE}.svc.cluster.local:9000`],
       securityKeyFile,
       securityPeersFile: join(keys, 'peers.txt'),
       connectTimeoutMs: WAIT.timeoutMs,
@@ -134,8 +134,8 @@ async function run(directory: string): Promise<void> {
   const settle = async (replicas: number): Promise<void> => {
     const pods = Array.from({ length: replicas }, (_, index) => `bank-${index}`);
     const isSettled = async (): Promise<boolean> => {
-      const voters = (await members()).map(({ address, isInStep, role }) =>
-        isInStep && role === 'voter' ? address.split('.')[0] : '',
+      const voters = (await members()).map(({ address, isInSync, role }) =>
+        isInSync && role === 'voter' ? address.split('.')[0] : '',
       );
       const areReady = kubelet.pods.size === replicas && pods.every((name) => kubelet.pods.get(name)?.isReady);
       return areReady && voters.sort().join() === pods.join();
@@ -152,8 +152,8 @@ async function run(directory: string): Promise<void> {
   const metrics = await fetch(`http://${kubelet.pods.get('bank-1')?.address}:9100/metrics`);
   assert.match(await metrics.text(), /^aeron_/m);
   const podRoot = `/proc/${kubelet.pods.get('bank-1')?.process?.pid}/root`;
-  const folders = readdirSync(`${podRoot}/run`).filter((name) => /^aeron-(key|peers)/.test(name));
-  const files = folders.flatMap((name) => readdirSync(`${podRoot}/run/${name}`));
+  const directories = readdirSync(`${podRoot}/run`).filter((name) => /^aeron-(key|peers)/.test(name));
+  const files = directories.flatMap((name) => readdirSync(`${podRoot}/run/${name}`));
   assert.deepEqual(files.sort(), ['own.key', 'peers.txt']);
   assert.deepEqual(readFileSync(`${podRoot}/run/aeron-key/own.key`), readFileSync(join(keys, '1.key')));
   assert.throws(() => writeFileSync(`${podRoot}/var/lib/other`, ''), /EROFS/);

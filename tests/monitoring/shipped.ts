@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parse } from 'yaml';
 
-const FOLDER = resolve('packages', 'cluster', 'monitoring');
-export const ALERTS_FILE = resolve(FOLDER, 'alerts.yaml');
+const DIRECTORY = resolve('packages', 'cluster', 'monitoring');
+export const ALERTS_FILE = resolve(DIRECTORY, 'alerts.yaml');
 
 interface AlertRule {
   readonly alert: string;
@@ -19,7 +19,7 @@ export function alertRules(): AlertRule[] {
 
 /** With values in place of Grafana's variables. */
 export function dashboardQueries(): string[] {
-  const text = readFileSync(resolve(FOLDER, 'dashboard.json'), 'utf8');
+  const text = readFileSync(resolve(DIRECTORY, 'dashboard.json'), 'utf8');
   const { panels } = JSON.parse(text) as { panels: { targets: { expr: string }[] }[] };
   return panels.flatMap(({ targets }) =>
     targets.map(({ expr }) => expr.replaceAll('$job', 'aeron').replaceAll('$__rate_interval', '1m')),

@@ -22,7 +22,7 @@ const MEMBER = join(import.meta.dirname, '../cluster/programs/typed-member.mjs')
 const CLIENT = join(import.meta.dirname, 'client.mjs');
 const AERON_KEY = join(import.meta.dirname, '../../packages/driver/dist/bin/aeron-key.js');
 
-interface Answer {
+interface Response {
   readonly startMs: number;
   readonly endMs: number;
   readonly clusterSessionId: number;
@@ -67,12 +67,21 @@ function buildNetwork(): void {
 
 function makeKey(name: string, role: string) {
   const files = { securityKeyFile: `/run/${name}.key`, securityPeersFile: '/run/peers.txt' };
-  const words = ['new', files.securityKeyFile, '--peers', files.securityPeersFile, '--role', role, '--cluster', 'test'];
+  const words = [
+    'new',
+    files.securityKeyFile,
+    '--members',
+    files.securityPeersFile,
+    '--role',
+    role,
+    '--cluster',
+    'test',
+  ];
   execFileSync(process.execPath, [AERON_KEY, ...words]);
   return files;
 }
 
-function answersOf(client: Child): Answer[] {
+function responsesOf(client: Child): Response[] {
   const lines = client.stdout.split('\n').slice(0, -1);
   return lines.map((line) => JSON.parse(line));
 }
@@ -87,18 +96,18 @@ async function run(hasKeys: boolean): Promise<void> {
   // The end of the namespaces removes the processes and their files.
   const nodes = await ClusterNodes.plan({ count: IDS.length, hasShippedDriverDirectories: true });
   const members = IDS.map((id) => {
-    const options = { self: peers[id], peers, step: 1, ...memberKeys[id] };
+    const options = { self: peers[id], members: peers, step: 1, ...memberKeys[id] };
     return nodes.serve(id, MEMBER, options, { command: ['ip', 'netns', 'exec', `m${id}`, ...withNames] });
   });
   const startClient = (host: string, command: string[]): Child => {
-    const options = { peers: IDS.map((id) => `${host}:${19_000 + 100 * id}`), ...clientKeys };
+    const options = { members: IDS.map((id) => `${host}:${19_000 + 100 * id}`), ...clientKeys };
     return new Child(CLIENT, [JSON.stringify(options)], { command });
   };
   const clients = [startClient('10.1.0.1', ['ip', 'netns', 'exec', 'office']), startClient('localhost', [])];
   const step = async (name: string, act: () => unknown): Promise<void> => {
     const beganMs = Date.now();
     await act();
-    const isServed = (client: Child): boolean => (answersOf(client).at(-1)?.startMs ?? 0) > beganMs + PROOF_MS;
+    const isServed = (client: Child): boolean => (responsesOf(client).at(-1)?.startMs ?? 0) > beganMs + PROOF_MS;
     const errors = (): string => [...clients, ...members].map(({ stderr }) => stderr).join('\n');
     await until(
       () => clients.every(isServed),
@@ -106,7 +115,7 @@ async function run(hasKeys: boolean): Promise<void> {
       LIMIT_MS,
     );
     const longestMs = clients.map((client) =>
-      Math.max(...answersOf(client).map(({ startMs, endMs }) => (endMs > beganMs ? endMs - startMs : 0))),
+      Math.max(...responsesOf(client).map(({ startMs, endMs }) => (endMs > beganMs ? endMs - startMs : 0))),
     );
     console.log(`${name}: keys=${hasKeys} longestCallMs=${longestMs}`);
   };
@@ -114,7 +123,7 @@ async function run(hasKeys: boolean): Promise<void> {
     `ip -n ${name} addr flush dev eth0; ip -n ${name} addr add ${address}/24 dev eth0`;
 
   await step('the start', () => undefined);
-  await step('a failover', () => members[answersOf(clients[0] as Child).at(-1)?.leaderMemberId ?? -1]?.kill());
+  await step('a failover', () => members[responsesOf(clients[0] as Child).at(-1)?.leaderMemberId ?? -1]?.kill());
   // The kernel forgets the mappings of an address that is removed.
   await step('a new address of the NAT', () => shell(readdress('router', '10.1.0.3')));
   await step('a new address of the client', () =>
@@ -122,6 +131,6 @@ async function run(hasKeys: boolean): Promise<void> {
   );
   for (const client of clients) {
     process.stdout.write(client.stderr);
-    assert.equal(new Set(answersOf(client).map(({ clusterSessionId }) => clusterSessionId)).size, 1, 'one session');
+    assert.equal(new Set(responsesOf(client).map(({ clusterSessionId }) => clusterSessionId)).size, 1, 'one session');
   }
 }

@@ -24,11 +24,11 @@ interface ComposeFile {
   readonly volumes: Readonly<Record<string, unknown>>;
 }
 
-const folder = join(root, 'container');
-const stages = parseDockerfile(readFileSync(join(folder, 'Dockerfile'), 'utf8'));
+const directory = join(root, 'container');
+const stages = parseDockerfile(readFileSync(join(directory, 'Dockerfile'), 'utf8'));
 /** Images with a media driver. */
 const SERVERS = ['driver', 'archive', 'cluster'];
-const COMPOSE_FILES = readdirSync(folder).filter((name) => name.startsWith('compose.'));
+const COMPOSE_FILES = readdirSync(directory).filter((name) => name.startsWith('compose.'));
 
 function stage(name: string): Stage {
   const found = stages.find((each) => each.name === name);
@@ -83,12 +83,12 @@ describe('Dockerfile', () => {
 });
 
 describe.each(COMPOSE_FILES)('%s', (file) => {
-  const { services, volumes }: ComposeFile = parse(readFileSync(join(folder, file), 'utf8'), { merge: true });
+  const { services, volumes }: ComposeFile = parse(readFileSync(join(directory, file), 'utf8'), { merge: true });
   const servers = Object.entries(services).filter(([, { build }]) => SERVERS.includes(build.target));
 
   it.each(Object.entries(services))('%s uses a stage of the Dockerfile, and waits for health checks', (_, service) => {
     const { build, depends_on = {} } = service;
-    expect(existsSync(join(folder, build.context, build.dockerfile))).toBe(true);
+    expect(existsSync(join(directory, build.context, build.dockerfile))).toBe(true);
     expect(environmentOf(stage(build.target))['AERON_DIR']).toBe('/dev/shm/aeron');
     for (const [name, { condition }] of Object.entries(depends_on)) {
       expect(condition).toBe('service_healthy');

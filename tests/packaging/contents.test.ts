@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { reportSize } from '../support/sizes.ts';
-import { MINUTE_MS, PACKAGES, type Packed, packedPackages, root, temporaryFolder } from './support/packages.ts';
+import { MINUTE_MS, PACKAGES, type Packed, packedPackages, root, temporaryDirectory } from './support/packages.ts';
 
 /** By the folder of the package. */
 const PRESETS: Readonly<Record<string, readonly string[]>> = {
@@ -36,13 +36,13 @@ const BUNDLED: Readonly<Record<string, readonly [file: string, library: string]>
   view: ['dist/page/third-party-licences.txt', 'preact'],
 };
 
-describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('%s', (name, folder) => {
-  const target = temporaryFolder();
+describe.each(PACKAGES.map(({ directory, manifest }) => [manifest.name, directory]))('%s', (name, directory) => {
+  const target = temporaryDirectory();
   let packed: Packed;
   let unpacked = '';
 
   beforeAll(() => {
-    packed = packedPackages().find((one) => one.folder === folder) as Packed;
+    packed = packedPackages().find((one) => one.directory === directory) as Packed;
     unpacked = join(target, 'unpacked');
     mkdirSync(unpacked);
     execFileSync('tar', ['-xzf', packed.tarball, '-C', unpacked, '--strip-components=1']);
@@ -53,11 +53,11 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
   // The tests of the other projects use the build of this clone, whereas the tarballs may come from another job.
   it('has the code that all other tests have run', () => {
     const differs = (file: string) =>
-      !readFileSync(join(unpacked, file)).equals(readFileSync(join(root, 'packages', folder, file)));
+      !readFileSync(join(unpacked, file)).equals(readFileSync(join(root, 'packages', directory, file)));
     expect(packed.files.filter((file) => /\.c?js$/.test(file) && differs(file))).toEqual([]);
   });
 
-  it('has not jumped in size', () => reportSize(name, packed.unpackedLength, USUAL_KIB[folder] ?? 0));
+  it('has not jumped in size', () => reportSize(name, packed.unpackedLength, USUAL_KIB[directory] ?? 0));
 
   it('contains exactly the needed files', () => {
     const { files } = packed;
@@ -69,7 +69,7 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
       files.filter((file) => !/^(dist\/|presets\/|monitoring\/|package\.json$|README\.md$|LICENSE$)/.test(file)),
     ).toEqual([]);
     const presets = files.filter((file) => file.startsWith('presets/'));
-    expect(presets.map((file) => basename(file, '.properties'))).toEqual(PRESETS[folder] ?? []);
+    expect(presets.map((file) => basename(file, '.properties'))).toEqual(PRESETS[directory] ?? []);
     expect(files.filter((file) => /\.test\./.test(file))).toEqual([]);
   });
 
@@ -88,12 +88,12 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
     const found = packed.files
       .filter((file) => file.endsWith('third-party-licences.txt'))
       .map((file) => [file, readFileSync(join(unpacked, file), 'utf8')]);
-    const [file, library] = BUNDLED[folder] ?? [];
+    const [file, library] = BUNDLED[directory] ?? [];
     expect(found).toEqual(file === undefined ? [] : [[file, expect.stringContaining(`# ${library} `)]]);
   });
 
   it('has just those libraries in it that SECURITY.md names', () => {
-    const [file] = BUNDLED[folder] ?? [];
+    const [file] = BUNDLED[directory] ?? [];
     const licences = file === undefined ? '' : readFileSync(join(unpacked, file), 'utf8');
     const rows = readFileSync(join(root, 'SECURITY.md'), 'utf8').split('\n');
     const named = rows.find((row) => row.startsWith(`| ${name} |`))?.match(/(?<=`)[^`, ]+(?=`)/g) ?? [];
@@ -110,7 +110,7 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
   });
 
   // One script writes the declarations of all packages.
-  it(`has types that resolve for each kind of import${folder === 'client' ? '' : ' @weekly'}`, () => {
+  it(`has types that resolve for each kind of import${directory === 'client' ? '' : ' @weekly'}`, () => {
     const script = join(root, 'tests', 'packaging', 'support', 'check-types.mjs');
     const result = spawnSync(process.execPath, [script, packed.tarball], { encoding: 'utf8' });
     expect({ status: result.status, output: result.stdout + result.stderr }).toEqual({ status: 0, output: '' });

@@ -4,16 +4,16 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { MINUTE_MS, PACKAGES, root, temporaryFolder } from './support/packages.ts';
+import { MINUTE_MS, PACKAGES, root, temporaryDirectory } from './support/packages.ts';
 
 jest.setTimeout(3 * MINUTE_MS);
 
-const folder = temporaryFolder();
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = temporaryDirectory();
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 it('the settings of client and driver have documentation for editors', () => {
-  const path = join(folder, 'options.mts');
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+  const path = join(directory, 'options.mts');
+  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
   writeFileSync(
     path,
     "type C = import('@aeron/client').AeronOptions;\ntype D = import('@aeron/driver').DriverOptions;\n",
@@ -28,7 +28,7 @@ it('the settings of client and driver have documentation for editors', () => {
 });
 
 it('no declaration offers an internal member', () => {
-  const texts = PACKAGES.flatMap(({ folder: name }) => {
+  const texts = PACKAGES.flatMap(({ directory: name }) => {
     const dist = join(root, 'packages', name, 'dist');
     return readdirSync(dist).flatMap((file) => (file.endsWith('.d.cts') ? readFileSync(join(dist, file), 'utf8') : []));
   });
@@ -37,13 +37,13 @@ it('no declaration offers an internal member', () => {
 });
 
 it('a package without declarations is not packed', () => {
-  for (const { folder: name } of PACKAGES) {
+  for (const { directory: name } of PACKAGES) {
     expect(readFileSync(join(root, 'packages', name, 'package.json'), 'utf8')).toContain('check-declarations.mjs');
   }
-  const cwd = join(folder, 'packages', 'client');
+  const cwd = join(directory, 'packages', 'client');
   mkdirSync(cwd, { recursive: true });
   cpSync(join(root, 'packages', 'client', 'package.json'), join(cwd, 'package.json'));
-  symlinkSync(join(root, 'tools'), join(folder, 'tools'));
+  symlinkSync(join(root, 'tools'), join(directory, 'tools'));
   const { status, stderr } = spawnSync('npm', ['pack'], { cwd, encoding: 'utf8' });
   expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining('missing=./dist/index.d.ts') });
 });

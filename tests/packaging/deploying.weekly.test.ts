@@ -7,10 +7,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
+import { DeploymentFixture } from '../deployment/fixture.ts';
 import { commandOf, writeFile, writeGuide } from '../deployment/guide.ts';
-import { DeploymentScene } from '../deployment/scene.ts';
 import { variants } from '../support/variants.ts';
-import { closureOf, MINUTE_MS, packedPackages, temporaryFolder } from './support/packages.ts';
+import { closureOf, MINUTE_MS, packedPackages, temporaryDirectory } from './support/packages.ts';
 import { Project } from './support/project.ts';
 
 /** Next.js has a copy of an older nft, which fails on code that the newer one can read. */
@@ -18,35 +18,37 @@ const TRACERS = ['@vercel/nft@1.11.23', 'older-nft@npm:@vercel/nft@0.29.4'];
 const LIMIT_MS = 5 * MINUTE_MS;
 
 describe('a deployed program', () => {
-  const folder = temporaryFolder();
-  const shipped = { folder: join(folder, 'shipped') };
+  const directory = temporaryDirectory();
+  const shipped = { directory: join(directory, 'shipped') };
   let project: Project;
 
   beforeAll(() => {
-    const needed = packedPackages().filter((each) => closureOf('topics').some((one) => one.folder === each.folder));
-    project = new Project(join(folder, 'built'), needed, { npmOptions: ['--ignore-scripts', ...TRACERS] });
+    const needed = packedPackages().filter((each) =>
+      closureOf('topics').some((one) => one.directory === each.directory),
+    );
+    project = new Project(join(directory, 'built'), needed, { npmOptions: ['--ignore-scripts', ...TRACERS] });
     writeGuide(project.path, 'nft');
     writeFile(project.path, 'both.mjs', "export * from './orders.mjs';\nexport * from './prices.mjs';");
     bundle('both.mjs', 'reloaded.mjs');
     const others = 'producer.mjs consumer.mjs use-everything.mjs';
     execFileSync('sh', ['-c', `${commandOf('nft')} ${others}`], { cwd: project.path });
     // No folder above the shipped one has a node_modules.
-    mkdirSync(shipped.folder);
-    renameSync(join(project.path, 'out'), shipped.folder);
+    mkdirSync(shipped.directory);
+    renameSync(join(project.path, 'out'), shipped.directory);
   }, LIMIT_MS);
 
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it(
     'runs with only the files that nft finds',
-    () => DeploymentScene.run((scene) => scene.checkEverything(shipped)),
+    () => DeploymentFixture.run((scene) => scene.checkEverything(shipped)),
     LIMIT_MS,
   );
 
   it(
     'loses nothing at SIGTERM',
     () =>
-      DeploymentScene.run(async (scene) => {
+      DeploymentFixture.run(async (scene) => {
         await scene.checkSender(shipped);
         await scene.checkProducerAndConsumer(shipped);
       }),
@@ -81,8 +83,8 @@ describe('a deployed program', () => {
   it(
     'opens nothing more when its modules are evaluated again, and leaves nothing open',
     () =>
-      DeploymentScene.run(async (scene) => {
-        const { code, stdout, stderr } = await scene.start({ folder: project.path }, 'reloads.mjs').ended;
+      DeploymentFixture.run(async (scene) => {
+        const { code, stdout, stderr } = await scene.start({ directory: project.path }, 'reloads.mjs').ended;
         expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
         const { before, usages, closed } = JSON.parse(stdout);
         expect(usages[0]).toMatchObject({ drivers: 2, threads: 2 });

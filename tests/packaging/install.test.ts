@@ -3,34 +3,34 @@
 import { rmSync } from 'node:fs';
 import { buildSync } from 'esbuild';
 import { variants } from '../support/variants.ts';
-import { entriesOf, MINUTE_MS, PACKAGES, packedPackages, programs, temporaryFolder } from './support/packages.ts';
+import { entriesOf, MINUTE_MS, PACKAGES, packedPackages, programs, temporaryDirectory } from './support/packages.ts';
 import { Project } from './support/project.ts';
 import {
   entriesProgram,
-  LIFE_CJS,
-  LIFE_ESM,
-  LIFE_ESM_IN_FUNCTION,
-  LIFE_OUTPUT,
+  LIFECYCLE_CJS,
+  LIFECYCLE_ESM,
+  LIFECYCLE_ESM_IN_FUNCTION,
+  LIFECYCLE_OUTPUT,
   WITHOUT_REQUIRE_OF_ESM,
 } from './support/user-programs.ts';
 
 describe('packed packages', () => {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   let together: Project;
 
   beforeAll(() => {
     // Without install scripts mmap-io is installed but not built.
-    together = new Project(folder, packedPackages(), { npmOptions: ['--ignore-scripts'] });
+    together = new Project(directory, packedPackages(), { npmOptions: ['--ignore-scripts'] });
   }, 5 * MINUTE_MS);
 
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it(
     'work as ES modules and as CommonJS',
     () => {
-      expect(together.run('esm.mjs', LIFE_ESM)).toBe(LIFE_OUTPUT);
-      expect(together.run('cjs.cjs', LIFE_CJS)).toBe(LIFE_OUTPUT);
-      expect(together.run('cjs.cjs', LIFE_CJS, WITHOUT_REQUIRE_OF_ESM)).toBe(LIFE_OUTPUT);
+      expect(together.run('esm.mjs', LIFECYCLE_ESM)).toBe(LIFECYCLE_OUTPUT);
+      expect(together.run('cjs.cjs', LIFECYCLE_CJS)).toBe(LIFECYCLE_OUTPUT);
+      expect(together.run('cjs.cjs', LIFECYCLE_CJS, WITHOUT_REQUIRE_OF_ESM)).toBe(LIFECYCLE_OUTPUT);
       const entries = entriesProgram(PACKAGES.flatMap(entriesOf));
       expect(together.run('entries.mjs', entries)).toBe('all entries');
       expect(together.run('entries.mjs', entries, WITHOUT_REQUIRE_OF_ESM)).toBe('all entries');
@@ -48,14 +48,14 @@ describe('packed packages', () => {
   });
 
   it.each([
-    ['esm', 'mjs', LIFE_ESM],
-    ['cjs', 'cjs', LIFE_CJS],
-    ['cjs', 'cjs', LIFE_ESM_IN_FUNCTION],
+    ['esm', 'mjs', LIFECYCLE_ESM],
+    ['cjs', 'cjs', LIFECYCLE_CJS],
+    ['cjs', 'cjs', LIFECYCLE_ESM_IN_FUNCTION],
   ] as const)('work in a bundle of format %s (%#)', (format, extension, contents) => {
     const { status, stdout, stderr } = together.attempt(`bundle.${extension}`, bundle(contents, format));
     expect([status, stdout.trim(), stderr]).toEqual([
       0,
-      LIFE_OUTPUT,
+      LIFECYCLE_OUTPUT,
       expect.stringContaining('runs in this event loop'),
     ]);
   });

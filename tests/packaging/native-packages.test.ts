@@ -3,31 +3,32 @@
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { itUnless } from '../support/skips.ts';
-import { MINUTE_MS, packedPackages, root, temporaryFolder } from './support/packages.ts';
+import { MINUTE_MS, packedPackages, root, temporaryDirectory } from './support/packages.ts';
 import { Project, type ProjectOptions } from './support/project.ts';
-import { LIFE_ESM, LIFE_OUTPUT } from './support/user-programs.ts';
+import { LIFECYCLE_ESM, LIFECYCLE_OUTPUT } from './support/user-programs.ts';
 
 const NO_COMPILER = { CC: '/bin/false', CXX: '/bin/false', npm_config_nodedir: '/nonexistent' };
 const MAPPING = `
 import { MediaDriver } from '@aeron/driver';
 const provider = PROVIDER;
 // mmap-io works on the main thread only.
-const driver = await MediaDriver.launchEmbedded({ mappingProvider: provider, callingThread: 'guest' });
+const driver = await MediaDriver.launchEmbedded({ mappingProvider: provider, callingThread: 'cooperative' });
 console.log(driver.config.mappingProvider);
 await driver.close();
 `;
 
 describe('packed packages', () => {
-  const folder = temporaryFolder();
-  const project = (name: string, options: ProjectOptions) => new Project(join(folder, name), packedPackages(), options);
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  const directory = temporaryDirectory();
+  const project = (name: string, options: ProjectOptions) =>
+    new Project(join(directory, name), packedPackages(), options);
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it(
     'work without mmap-io @weekly',
     () => {
       const absent = project('absent', { npmOptions: ['--ignore-scripts'] });
       rmSync(join(absent.path, 'node_modules', 'mmap-io'), { recursive: true, force: true });
-      expect(absent.run('esm.mjs', LIFE_ESM)).toBe(LIFE_OUTPUT);
+      expect(absent.run('esm.mjs', LIFECYCLE_ESM)).toBe(LIFECYCLE_OUTPUT);
     },
     3 * MINUTE_MS,
   );
@@ -39,7 +40,7 @@ describe('packed packages', () => {
       expect(existsSync(join(unbuildable.path, 'node_modules', 'mmap-io', 'build', 'Release', 'mmap-io.node'))).toBe(
         false,
       );
-      expect(unbuildable.run('esm.mjs', LIFE_ESM)).toBe(LIFE_OUTPUT);
+      expect(unbuildable.run('esm.mjs', LIFECYCLE_ESM)).toBe(LIFECYCLE_OUTPUT);
     },
     5 * MINUTE_MS,
   );
@@ -55,7 +56,7 @@ describe('packed packages', () => {
       for (const provider of ['mmap-io', 'koffi', 'auto']) {
         expect(together.run('mapping.mjs', MAPPING.replace('PROVIDER', `'${provider}'`))).toBe(provider);
       }
-      expect(together.run('esm.mjs', LIFE_ESM)).toBe(LIFE_OUTPUT);
+      expect(together.run('esm.mjs', LIFECYCLE_ESM)).toBe(LIFECYCLE_OUTPUT);
     },
     3 * MINUTE_MS,
   );

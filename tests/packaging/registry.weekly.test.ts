@@ -12,7 +12,7 @@ import { Child } from '../support/child.ts';
 import { readBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
 import { freePort } from '../support/ports.ts';
-import { MINUTE_MS, NPM_QUIET, PACKAGES, temporaryFolder } from './support/packages.ts';
+import { MINUTE_MS, NPM_QUIET, PACKAGES, temporaryDirectory } from './support/packages.ts';
 import { releaseCopy } from './support/release.ts';
 
 /** Later releases need Node 22. */
@@ -25,7 +25,7 @@ const INSTALLED_BESIDE: Readonly<Record<string, readonly string[]>> = {
   typed: ['valibot'],
 };
 
-const folder = temporaryFolder();
+const directory = temporaryDirectory();
 let registry: Child;
 let npmSettings: string;
 
@@ -35,7 +35,7 @@ async function npm(project: string, ...args: string[]): Promise<void> {
 
 /** Only our scope comes from the local registry. */
 function createProject(name: string): string {
-  const project = join(folder, name);
+  const project = join(directory, name);
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), JSON.stringify({ name: 'user', private: true, type: 'module' }));
   writeFileSync(join(project, '.npmrc'), npmSettings);
@@ -53,7 +53,7 @@ beforeAll(async () => {
   const program = join(home, 'node_modules', '.bin', 'verdaccio');
   registry = new Child(program, ['--config', 'config.yaml'], { cwd: home, stdio: ['ignore', 'pipe', 'inherit'] });
   await registry.untilPrinted(new RegExp(address));
-  const release = releaseCopy(join(folder, 'repository'));
+  const release = releaseCopy(join(directory, 'repository'));
   release.create(address);
   await release.pack();
   await release.publish();
@@ -62,10 +62,10 @@ beforeAll(async () => {
 
 afterAll(() => {
   registry?.signal('SIGTERM');
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
-it.each(PACKAGES.map((each) => each.folder))(
+it.each(PACKAGES.map((each) => each.directory))(
   '@aeron/%s installs from a registry, and its README works',
   async (name) => {
     const project = createProject(name);

@@ -8,7 +8,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { VERSION_PARTS } from '../../packages/core/src/base/version.ts';
-import { MINUTE_MS, PACKAGES, temporaryFolder } from './support/packages.ts';
+import { MINUTE_MS, PACKAGES, temporaryDirectory } from './support/packages.ts';
 import { REPOSITORY_URL, releaseCopy } from './support/release.ts';
 
 const NEXT_VERSION = `${VERSION_PARTS[0]}.${VERSION_PARTS[1] + 1}.0`;
@@ -51,8 +51,8 @@ class RecordingRegistry {
 }
 
 describe('a release', () => {
-  const folder = temporaryFolder();
-  const copy = join(folder, 'repository');
+  const directory = temporaryDirectory();
+  const copy = join(directory, 'repository');
   const registry = new RecordingRegistry();
   const { biome, create, git, lerna, pack, publish, tarballs } = releaseCopy(copy);
 
@@ -60,7 +60,7 @@ describe('a release', () => {
 
   afterAll(() => {
     registry.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   it(
@@ -76,7 +76,7 @@ describe('a release', () => {
       );
       const version = (JSON.parse(readFileSync(join(copy, 'lerna.json'), 'utf8')) as { version: string }).version;
       expect(version).toBe(NEXT_VERSION);
-      for (const { folder: name, manifest } of PACKAGES) {
+      for (const { directory: name, manifest } of PACKAGES) {
         const path = join(copy, 'packages', name, 'package.json');
         const bumped = JSON.parse(readFileSync(path, 'utf8')) as typeof manifest;
         const sisters = Object.entries(bumped.dependencies ?? {}).filter(([dependency]) =>

@@ -9,7 +9,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readBlocks } from '../support/markdown.ts';
 import { variants } from '../support/variants.ts';
-import { MINUTE_MS, PACKAGES, packedPackages, root, temporaryFolder } from './support/packages.ts';
+import { MINUTE_MS, PACKAGES, packedPackages, root, temporaryDirectory } from './support/packages.ts';
 import { Project } from './support/project.ts';
 import { TYPED } from './support/user-programs.ts';
 
@@ -20,7 +20,7 @@ const guide = readFileSync(GUIDE_PATH, 'utf8');
 const oldestVersion = /TypeScript (\d+\.\d+) or later/.exec(guide)?.[1];
 const otherModules = quotedIn(/^`module` may also be .*/m).slice(1);
 const portableEntries = quotedIn(/^.* compile without Node's types/m);
-const publicEntries = PACKAGES.flatMap(({ folder: name }) => {
+const publicEntries = PACKAGES.flatMap(({ directory: name }) => {
   const { exports } = JSON.parse(readFileSync(join(root, 'packages', name, 'package.json'), 'utf8'));
   const paths = Object.keys(exports).filter((path) => !/^\.\/(internal|package\.json)/.test(path));
   return paths.map((path) => `@aeron/${name}${path.slice(1)}`);
@@ -30,12 +30,12 @@ function quotedIn(sentence: RegExp): string[] {
   return [...(sentence.exec(guide)?.[0] ?? '').matchAll(/`(.+?)`/g)].map(([, word]) => word as string);
 }
 
-const folder = temporaryFolder();
+const directory = temporaryDirectory();
 let project: Project;
 
 beforeAll(() => {
   const npmOptions = ['--ignore-scripts', `typescript@~${oldestVersion}`, '@types/node@20'];
-  project = new Project(join(folder, 'project'), packedPackages(), { npmOptions });
+  project = new Project(join(directory, 'project'), packedPackages(), { npmOptions });
   const exportAll = (entries: string[]) => entries.map((entry, i) => `export * as e${i} from '${entry}';\n`).join('');
   const files = {
     ...Object.fromEntries(readBlocks(GUIDE_PATH).flatMap(({ fileName, text }) => (fileName ? [[fileName, text]] : []))),
@@ -49,7 +49,7 @@ beforeAll(() => {
   }
 });
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** @returns the compiler's output, which lists the files that it has read after its errors. */
 function compile(compiler: string, config: string, files: readonly string[], module?: string): string {

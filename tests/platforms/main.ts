@@ -31,13 +31,13 @@ const CLONE = 'clone';
 const NPM = process.env['npm_execpath'] ?? 'npm';
 const NPM_QUIET = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline'];
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'aeron-platforms-'));
-const tools = join(folder, 'tools', 'node_modules');
+const directory = mkdtempSync(join(tmpdir(), 'aeron-platforms-'));
+const tools = join(directory, 'tools', 'node_modules');
 const environment = {
   ...process.env,
   PATH: `${join(tools, '.bin')}${delimiter}${process.env['PATH']}`,
-  WINEPREFIX: join(folder, 'wine'),
-  MAC_FOLDER: join(folder, 'mac'),
+  WINEPREFIX: join(directory, 'wine'),
+  MAC_DIRECTORY: join(directory, 'mac'),
   NO_COLOR: '1',
   WINEDEBUG: '-all',
 };
@@ -59,17 +59,17 @@ const unknown = names.filter((name) => !PLATFORMS.some((platform) => platform.na
 if (unknown.length > 0) {
   throw new Error(`unknown platforms: ${unknown}; there are: ${PLATFORMS.map(({ name }) => name)}`);
 }
-chmodSync(folder, 0o755);
+chmodSync(directory, 0o755);
 const results = PLATFORMS.filter(({ name }) => names.length === 0 || names.includes(name)).flatMap(tryPlatform);
 const failedCount = results.filter((isSuccess) => !isSuccess).length;
 if (failedCount === 0) {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }
 console.log(`${results.length - failedCount} passed, ${failedCount} failed`);
 process.exitCode = failedCount === 0 ? 0 : 1;
 
 function tryPlatform(platform: Platform): boolean[] {
-  const project = join(folder, platform.name);
+  const project = join(directory, platform.name);
   try {
     install(platform, project);
   } catch (error) {
@@ -99,7 +99,7 @@ function install(platform: Platform, project: string): void {
   if (platform.tools !== undefined) {
     // --force installs binaries for other machines, too. Their command `node` must not hide ours.
     const foreign = target === undefined ? [] : ['--force', '--ignore-scripts', '--no-bin-links'];
-    must(folder, [
+    must(directory, [
       'npm',
       'install',
       '--prefix',
@@ -111,14 +111,14 @@ function install(platform: Platform, project: string): void {
     ]);
   }
   if (platform.name === 'macos') {
-    prepareMacEmulation(MAC_SOURCES, environment.MAC_FOLDER);
+    prepareMacEmulation(MAC_SOURCES, environment.MAC_DIRECTORY);
   }
   const [program = ''] = platform.command(tools);
   if (spawnSync(program, ['--version'], { env: environment }).error !== undefined) {
     throw new Error(`${program} is missing: install ${platform.needs}`);
   }
   if (target?.os === 'win32') {
-    must(folder, ['wine', 'winecfg', '-v', 'win10']);
+    must(directory, ['wine', 'winecfg', '-v', 'win10']);
   }
   if (platform.usesPnpm) {
     writeFileSync(join(project, 'pnpm-lock.yaml'), "lockfileVersion: '9.0'\n");
@@ -196,7 +196,7 @@ function run(
   [program = '', ...args]: readonly string[],
   variables: NodeJS.ProcessEnv,
 ): string | undefined {
-  const path = join(folder, 'output.txt');
+  const path = join(directory, 'output.txt');
   const output = openSync(path, 'w');
   const env = { ...environment, ...variables };
   const { status, error } = spawnSync(program, args, {

@@ -12,13 +12,13 @@ import { type Block, readBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
 
 const MINUTE_MS = 60_000;
-const PATIENCE_MS = 5 * MINUTE_MS;
+const TIMEOUT_MS = 5 * MINUTE_MS;
 /** Takes longer than the limit. It is a separate step of CI. */
 const STEP_OF_ITS_OWN = 'npm test';
 
 const root = join(__dirname, '..', '..');
-const folder = mkdtempSync(join(tmpdir(), 'aeron-readme-'));
-const clone = join(folder, 'aeron');
+const directory = mkdtempSync(join(tmpdir(), 'aeron-readme-'));
+const clone = join(directory, 'aeron');
 const sharedMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 const aeronDirectory = mkdtempSync(join(sharedMemory, 'aeron-readme-'));
 
@@ -35,25 +35,25 @@ describe('README.md', () => {
 
   beforeAll(() => {
     execFileSync('git', ['clone', '--quiet', root, clone]);
-    runner = new PageRunner(clone, { environment: readerEnvironment(), limitMs: PATIENCE_MS });
+    runner = new PageRunner(clone, { environment: readerEnvironment(), limitMs: TIMEOUT_MS });
     startMs = Date.now();
   });
 
   afterAll(async () => {
     await runner.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
     rmSync(aeronDirectory, { recursive: true, force: true });
   });
 
   for (const block of blocks) {
-    it(`line ${block.line} ${block.language}`, () => runner.run(withoutOwnStep(block)), 2 * PATIENCE_MS);
+    it(`line ${block.line} ${block.language}`, () => runner.run(withoutOwnStep(block)), 2 * TIMEOUT_MS);
   }
 
   it('gets two processes to exchange a message within five minutes', () => {
     const elapsedMs = Date.now() - startMs;
     console.log(`README followed in ${Math.round(elapsedMs / 1000)} s, installation and build included`);
     expect(runner.output).toContain('Hello from another process');
-    expect(elapsedMs).toBeLessThan(PATIENCE_MS);
+    expect(elapsedMs).toBeLessThan(TIMEOUT_MS);
   });
 
   it('leaves out only what CI runs in a separate step', () => {

@@ -149,7 +149,7 @@ export const CLUSTER_VALUES: Rows = {
   'aeron.cluster.ingress.endpoints': PLANNED,
   'aeron.cluster.reply.endpoints': simulated(['0=node0:8999,1=node1:8999,2=node2:8999'], REPLIES),
   'aeron.cluster.egress.stream.id': scripted([202]),
-  readsStandby: none('Such a client cannot write. The scenario topics has one beside its writers.'),
+  readFromStandby: none('Such a client cannot write. The scenario topics has one beside its writers.'),
   isIngressExclusive: scripted([false]),
   'aeron.cluster.message.timeout': simulated(['2s', '20s']),
   newLeaderTimeoutNs: scripted(['1s', '30s']),

@@ -12,7 +12,7 @@ import {
   type NodeKind,
   ofKind,
   startMixedNodes,
-  untilLevel,
+  untilCaughtUp,
 } from '../interop/cluster/support/java-nodes.ts';
 import type { ClusterNodes, Launcher } from '../support/cluster-nodes.ts';
 import { freePort } from '../support/ports.ts';
@@ -36,7 +36,7 @@ const FEW_THREADS = {
 };
 const LIMIT_MS = 600_000;
 const LENGTHS = [16, 7000, 1500, 7000, 100, 7000];
-const ANSWER = { timeoutMs: 90_000, isRepeatable: true };
+const RESPONSE = { timeoutMs: 90_000, idempotent: true };
 
 /** @param kinds of the three members. At the restart, each takes the kind of the next one. */
 export async function runReal(given: Properties, kinds: readonly NodeKind[]): Promise<void> {
@@ -58,7 +58,7 @@ async function script(nodes: ClusterNodes, drawn: Properties, launchers: readonl
     properties: propertiesOf(drawn, nodes, 0),
     errorHandler: () => undefined,
   });
-  const level = (): Promise<number> => untilLevel(nodes, drawn['aeron.cluster.log.stream.id']);
+  const level = (): Promise<number> => untilCaughtUp(nodes, drawn['aeron.cluster.log.stream.id']);
   let count = 0;
   const ask = async (): Promise<number> => {
     await level();
@@ -129,9 +129,9 @@ async function request(client: ClusterClient, count: number, length: number): Pr
   let maxCount = count + 1;
   const onRepeat = (): number => maxCount++;
   client.on('leaderChanged', onRepeat).on('sessionRestored', onRepeat);
-  const answer = await client.request(text, (message) => message.text().endsWith(`:${text}`), ANSWER);
+  const response = await client.request(text, (message) => message.text().endsWith(`:${text}`), RESPONSE);
   client.off('leaderChanged', onRepeat).off('sessionRestored', onRepeat);
-  const found = Number.parseInt(answer.text(), 10);
+  const found = Number.parseInt(response.text(), 10);
   ok(found > count && found <= maxCount, `a message is lost or doubled: count=${found} previous=${count}`);
   return found;
 }

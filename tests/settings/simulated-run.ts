@@ -9,7 +9,7 @@ import type { ClusterClient } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, SimulationFailure, simulate } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/internal-testing';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
-import { BackupStage, PROPERTIES, VAULT } from '../sim/cluster-nodes/backup/backup-stage.ts';
+import { BackupFixture, PROPERTIES, VAULT } from '../sim/cluster-nodes/backup/backup-fixture.ts';
 import { createTally } from '../sim/cluster-nodes/tally-service.ts';
 import type { RunSummary } from '../sim/simulation.ts';
 import { clientOptions, propertiesAt, select } from './draw.ts';
@@ -19,7 +19,7 @@ import { checkStreams, type StreamEnd } from './streams.ts';
 type Cluster = SimulatedCluster<ReturnType<typeof createTally>>;
 
 const STEP_MS = 12;
-const CALM_STEP_MS = 24;
+const IDLE_STEP_MS = 24;
 const REQUEST_COUNT = 10;
 const LENGTHS = [16, 7000, 7000, 7000];
 const STREAM_PORT = 7000;
@@ -76,7 +76,7 @@ export class SettingsRun {
     const { world, nodes } = cluster;
     this.#cluster = cluster;
     this.world = world;
-    cluster.setCalmStep(CALM_STEP_MS);
+    cluster.setIdleStep(IDLE_STEP_MS);
     for (const { properties, host } of nodes) {
       Object.assign(properties, this.#propertiesOf(host.name));
     }
@@ -105,11 +105,11 @@ export class SettingsRun {
     leader.start();
     await this.#ask(client);
     await cluster.snapshot();
-    const stage = new BackupStage(cluster);
+    const stage = new BackupFixture(cluster);
     stage.turnMs = STEP_MS;
     const backup = await this.#startBackup(stage);
     await this.#ask(client);
-    await stage.untilLevel(backup);
+    await stage.untilCaughtUp(backup);
 
     if ('aeron.cluster.standby' in drawn) {
       const standby = cluster.addNode({ standby: true });
@@ -125,7 +125,7 @@ export class SettingsRun {
     await Promise.all(cluster.nodes.map((node) => (cluster.random.chance(0.5) ? node.stop() : node.kill())));
     await cluster.recover();
     await this.#ask(client);
-    await stage.untilLevel(backup);
+    await stage.untilCaughtUp(backup);
     await cluster.until(() => cluster.nodes.every(({ isReady }) => isReady));
     this.#expectNoError((error) => /(Assertion|Type|Range|Reference)Error|diverged/.test(`${error} ${error.cause}`));
   }
@@ -136,7 +136,7 @@ export class SettingsRun {
     return { host: host.name, port: STREAM_PORT, options: { platform, properties } };
   }
 
-  async #startBackup(stage: BackupStage) {
+  async #startBackup(stage: BackupFixture) {
     const properties: Properties = {
       ...PROPERTIES,
       'aeron.shared.idle.strategy.init.args': `${STEP_MS}ms`,
@@ -175,8 +175,8 @@ export class SettingsRun {
     const prefix = `${++this.#sentCount} `;
     const text = prefix.padEnd(LENGTHS[this.#sentCount % LENGTHS.length] as number, 'x');
     this.#sentLength += text.length;
-    const answer = await client.request(text, (message) => message.text().startsWith(prefix), { timeoutMs: '5s' });
-    return Number(answer.text().slice(prefix.length));
+    const response = await client.request(text, (message) => message.text().startsWith(prefix), { timeoutMs: '5s' });
+    return Number(response.text().slice(prefix.length));
   }
 
   #expectNoError(isWrong: (error: Error) => boolean): void {

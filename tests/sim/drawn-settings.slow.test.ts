@@ -2,7 +2,7 @@
 /** The faults that drawn settings have found. */
 import { simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
-import { onStage, PROPERTIES } from './cluster-nodes/backup/backup-stage.ts';
+import { PROPERTIES, withFixture } from './cluster-nodes/backup/backup-fixture.ts';
 import { createTally } from './cluster-nodes/tally-service.ts';
 import { runSeed } from './run-seed.ts';
 
@@ -40,7 +40,7 @@ it.each([undefined, '100', '5,106', '107'])(
 );
 
 it('an archive with retention for all streams refuses a backup of another process', () =>
-  onStage({ nodes: 1, stepMs: 8 }, async (stage) => {
+  withFixture({ nodes: 1, stepMs: 8 }, async (stage) => {
     await stage.startArchive({ ...PROPERTIES, 'aeron.archive.retention.max.bytes': '1g' });
     await expect(stage.startBackup()).rejects.toThrow('aeron.archive.retention.max.bytes=1g would delete');
   }));
@@ -51,7 +51,7 @@ it('a slow service stays on the log although subscriptions are untethered by def
     'aeron.untethered.window.limit.timeout': '100ms',
     'aeron.cluster.log.channel': 'aeron:udp?term-length=64k',
   };
-  return onStage({ properties, stepMs: 4 }, async (stage) => {
+  return withFixture({ properties, stepMs: 4 }, async (stage) => {
     const { cluster } = stage;
     const follower = cluster.nodes.find(({ role }) => role === 'FOLLOWER');
     follower?.pause('service');

@@ -26,8 +26,10 @@ it('each setting and channel parameter has values in tests/settings, or a reason
 it('each preset is drawn', () => {
   const packages = new URL('../../packages/', import.meta.url);
   const presets = readdirSync(packages).flatMap((name) => {
-    const folder = new URL(`${name}/presets`, packages);
-    return existsSync(folder) ? readdirSync(folder).map((file) => `${name}/${file.replace('.properties', '')}`) : [];
+    const directory = new URL(`${name}/presets`, packages);
+    return existsSync(directory)
+      ? readdirSync(directory).map((file) => `${name}/${file.replace('.properties', '')}`)
+      : [];
   });
   expect([...valuesOf('preset')].sort()).toEqual(presets.sort());
 });

@@ -21,7 +21,7 @@ const places = { untagged: [] as string[], compared: [] as string[], parsing: ne
 beforeAll(() => {
   const paths = readdirSync(PACKAGES)
     .map((name) => join(PACKAGES, name, 'src'))
-    .flatMap((folder) => readdirSync(folder, { recursive: true }).map((path) => join(folder, String(path))))
+    .flatMap((directory) => readdirSync(directory, { recursive: true }).map((path) => join(directory, String(path))))
     .filter((path) => path.endsWith('.ts') && !/\.test\.ts$|\b(generated|fixtures|testing|conformance)\b/.test(path));
   const program = programOf(ROOT, Object.fromEntries(paths.map((path) => [path, readFileSync(path, 'utf8')])));
   const checker = program.getTypeChecker();

@@ -15,7 +15,7 @@ const HEADER_LENGTH = 32;
 const TYPE_OFFSET = 6;
 const SUBSCRIBER_POSITION_TYPE_ID = 4;
 
-type Damage = (simulation: Simulation) => string | undefined;
+type Corruption = (simulation: Simulation) => string | undefined;
 
 interface Frame {
   readonly log: LogBuffers;
@@ -41,7 +41,7 @@ function unreadFrame({ clients }: Simulation): Frame | undefined {
   return undefined;
 }
 
-const DAMAGES: Readonly<Record<string, Damage>> = {
+const CORRUPTIONS: Readonly<Record<string, Corruption>> = {
   'a byte that changes': (simulation) => {
     const frame = unreadFrame(simulation);
     const bytes = frame?.log.terms[frame.term]?.bytes;
@@ -84,12 +84,12 @@ const DAMAGES: Readonly<Record<string, Damage>> = {
 };
 
 describe('the simulation detects', () => {
-  it.each(Object.entries(DAMAGES))('%s', async (name, run) => {
+  it.each(Object.entries(CORRUPTIONS))('%s', async (name, run) => {
     let done = 0;
     let noticed = 0;
     for (let seed = 1; seed <= SEEDS; seed++) {
       let isDone = false;
-      const damage = {
+      const corruption = {
         name,
         weight: WEIGHT,
         run: (simulation: Simulation) => {
@@ -100,7 +100,7 @@ describe('the simulation detects', () => {
       };
       const simulation = new Simulation(seed, (world) => {
         const plan = ipcPlan(world);
-        return { ...plan, phases: 1, actions: [...plan.actions, damage] };
+        return { ...plan, phases: 1, actions: [...plan.actions, corruption] };
       });
       await simulation.run().catch((error: unknown) => {
         expect([error instanceof InvariantViolation, String(error)]).toEqual([true, expect.anything()]);

@@ -15,7 +15,7 @@ import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
 import { chooseTopicsPlan, TopicsRun } from './cluster-nodes/topics/topics-run.ts';
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
 import { ElectionStorm } from './consensus/election-storm.ts';
-import { RightsRun } from './hostile/rights-run.ts';
+import { PermissionsRun } from './hostile/permissions-run.ts';
 import { MemoryRun } from './memory/memory-run.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
 import { type RunSummary, Simulation } from './simulation.ts';
@@ -41,7 +41,7 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   topics: (seed) => new TopicsRun(seed),
   gateways: (seed) => new TopicsRun(seed, { ...chooseTopicsPlan(seed), hasGateways: true, network: undefined }),
   storage: (seed) => new StorageRun(seed),
-  rights: (seed) => new RightsRun(seed),
+  rights: (seed) => new PermissionsRun(seed),
   'service-releases': (seed) => new ReleaseRun(seed),
   settings: (seed) => new SettingsRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),

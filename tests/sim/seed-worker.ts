@@ -8,8 +8,8 @@ import { Child } from '../support/child.ts';
 import { type SeedOutcome, trySeed } from './run-seed.ts';
 
 const SEED_LIMIT_MS = 300_000;
-const SIGN_OF_LIFE = 'alive';
-const SIGN_INTERVAL_MS = 10_000;
+const HEARTBEAT_MESSAGE = 'alive';
+const HEARTBEAT_INTERVAL_MS = 10_000;
 /** A process that used less in an interval waits for nothing. */
 const MIN_CPU_MS = 10;
 
@@ -26,7 +26,7 @@ export class SeedWorker {
     const timer = setTimeout(() => child.signal('SIGTERM'), SEED_LIMIT_MS);
     return new Promise<SeedOutcome>((resolve, reject) => {
       child.process.on('message', (message) =>
-        message === SIGN_OF_LIFE ? timer.refresh() : resolve(message as SeedOutcome),
+        message === HEARTBEAT_MESSAGE ? timer.refresh() : resolve(message as SeedOutcome),
       );
       child.process.on('exit', (status, signal) => {
         this.#child = undefined;
@@ -49,21 +49,21 @@ export class SeedWorker {
 /** The other end, in the forked process. */
 export function serveSeeds(): void {
   process.on('message', async ([scenario, seed]: [string, number]) => {
-    const timer = showLife();
+    const timer = sendHeartbeat();
     process.send?.(await trySeed(scenario, seed));
     clearInterval(timer);
   });
 }
 
 /** On a busy machine a sound seed can take any time. So the limit applies to processor time while the seed goes on. */
-function showLife(): NodeJS.Timeout {
+function sendHeartbeat(): NodeJS.Timeout {
   const start = process.cpuUsage();
   let lastMs = 0;
   return setInterval(() => {
     const usedMs = process.cpuUsage(start).user / 1000;
     if (usedMs > lastMs + MIN_CPU_MS && usedMs < SEED_LIMIT_MS) {
-      process.send?.(SIGN_OF_LIFE);
+      process.send?.(HEARTBEAT_MESSAGE);
     }
     lastMs = usedMs;
-  }, SIGN_INTERVAL_MS);
+  }, HEARTBEAT_INTERVAL_MS);
 }

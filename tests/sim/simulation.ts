@@ -12,11 +12,11 @@ import type { Image, Publication } from '@aeron/client';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import type { Properties } from '../settings/row.ts';
 import type { Action } from './actions/action.ts';
-import { comeToRest, endAll } from './calm.ts';
 import { StreamModel } from './model/stream-model.ts';
 import { type ClientDependencies, ClientNode } from './nodes/client-node.ts';
 import { DriverNode } from './nodes/driver-node.ts';
 import type { Plan } from './plan.ts';
+import { endAll, quiesce } from './quiesce.ts';
 
 const TRACE_LENGTH = 60;
 const NS_PER_MS = 1e6;
@@ -83,7 +83,7 @@ export class Simulation implements ClientDependencies {
     }
     for (let phase = 0; phase < this.plan.phases; phase++) {
       await this.#actAtRandom();
-      await comeToRest(this);
+      await quiesce(this);
       this.throwProblem();
     }
     await endAll(this);
@@ -129,7 +129,7 @@ export class Simulation implements ClientDependencies {
     while (this.world.nowNs < endNs) {
       this.world.step(Math.min(SERVICE_GAP_NS, endNs - this.world.nowNs));
       this.#resumeDue();
-      this.#serveNeglected();
+      this.#serveStarved();
     }
   }
 
@@ -210,7 +210,7 @@ export class Simulation implements ClientDependencies {
     }
   }
 
-  #serveNeglected(): void {
+  #serveStarved(): void {
     for (const node of [...this.drivers, ...this.clients]) {
       if (node.state === 'live' && this.world.nowNs - node.lastInvokedNs >= SERVICE_GAP_NS) {
         node.invoke();

@@ -32,11 +32,11 @@ const CRASHES = {
   hangs: `require('node:fs').writeFileSync(__filename + '.hangs', '');
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`,
 };
-export type Way = keyof typeof CRASHES;
+export type CrashMode = keyof typeof CRASHES;
 
 /** It crashes once. A repeated SETUP frame can call the supplier again before the driver has shut down. */
-export function suppliersModule(folder: string, agent: AgentName, way: Way): string {
-  const path = join(folder, `crash-${agent.replaceAll(' ', '-')}-${way.length}.cjs`);
+export function suppliersModule(directory: string, agent: AgentName, way: CrashMode): string {
+  const path = join(directory, `crash-${agent.replaceAll(' ', '-')}-${way.length}.cjs`);
   writeFileSync(
     path,
     `let calls = 0;\nlet crash = () => { crash = () => {}; ${CRASHES[way]}; };\nexports.suppliers = { ${SUPPLIERS[agent]} };\n`,

@@ -56,12 +56,12 @@ export interface ClusterNodesOptions {
   readonly properties?: Properties;
   readonly environment?: Properties;
   /** Where the files go. Default: shared memory. */
-  readonly parentFolder?: string;
-  /** Keeps the driver directories in shared memory although `parentFolder` is on a disk, as a measurement needs. */
+  readonly parentDirectory?: string;
+  /** Keeps the driver directories in shared memory although `parentDirectory` is on a disk, as a measurement needs. */
   readonly hasDriversInSharedMemory?: boolean;
   /**
    * Lets the nodes of `serve` and `serveTopics` choose their driver directories, as in production. `status` can't read
-   * such a node, and only an orderly stop deletes the directory. Default: the directory lies in `folder`.
+   * such a node, and only an orderly stop deletes the directory. Default: the directory lies in `rootDirectory`.
    */
   readonly hasShippedDriverDirectories?: boolean;
   /** Default: `runProgram`. */
@@ -88,11 +88,11 @@ export class ClusterNodes implements AsyncDisposable {
   /** For each member: the address by which `serve` knows it. */
   readonly addresses: string[] = [];
   /** Contains everything that the processes write, unless an option puts the driver directories elsewhere. */
-  readonly folder: string;
+  readonly rootDirectory: string;
   /** Where the services write their ledgers. */
-  readonly ledgerFolder: string;
-  /** Contains the driver directories. It is `folder`, unless `hasDriversInSharedMemory` is set. */
-  readonly driverFolder: string;
+  readonly ledgerDirectory: string;
+  /** Contains the driver directories. It is `rootDirectory`, unless `hasDriversInSharedMemory` is set. */
+  readonly driverDirectory: string;
   readonly #options: ClusterNodesOptions;
   readonly #nodes = new Map<number, RunningNode>();
   readonly #children: Child[] = [];
@@ -100,14 +100,14 @@ export class ClusterNodes implements AsyncDisposable {
   #clientDriver: Promise<string> | undefined;
 
   private constructor(options: ClusterNodesOptions) {
-    const { parentFolder = SHARED_MEMORY, hasDriversInSharedMemory } = options;
+    const { parentDirectory = SHARED_MEMORY, hasDriversInSharedMemory } = options;
     this.#options = options;
-    this.folder = mkdtempSync(join(parentFolder, 'aeron-cluster-test-'));
-    this.driverFolder = hasDriversInSharedMemory
+    this.rootDirectory = mkdtempSync(join(parentDirectory, 'aeron-cluster-test-'));
+    this.driverDirectory = hasDriversInSharedMemory
       ? mkdtempSync(join(SHARED_MEMORY, 'aeron-cluster-test-'))
-      : this.folder;
-    this.ledgerFolder = join(this.folder, 'ledgers');
-    mkdirSync(this.ledgerFolder);
+      : this.rootDirectory;
+    this.ledgerDirectory = join(this.rootDirectory, 'ledgers');
+    mkdirSync(this.ledgerDirectory);
   }
 
   /** Chooses ports and directories, and starts nothing. */
@@ -166,9 +166,9 @@ export class ClusterNodes implements AsyncDisposable {
     return this.addresses.push(await freeAddress()) - 1;
   }
 
-  /** Without a part, the directory that contains all parts that lie in `folder`. */
+  /** Without a part, the directory that contains all parts that lie in `rootDirectory`. */
   directory(memberId: number, part: 'driver' | 'archive' | 'cluster' | '' = ''): string {
-    return join(part === 'driver' ? this.driverFolder : this.folder, `node${memberId}`, part);
+    return join(part === 'driver' ? this.driverDirectory : this.rootDirectory, `node${memberId}`, part);
   }
 
   /** Starts the nodes that do not run. */
@@ -201,7 +201,7 @@ export class ClusterNodes implements AsyncDisposable {
    */
   serveTopics(memberId: number, args: readonly string[] = [], program = TOPICS_PROGRAM): Child {
     const isInitialMember = !args.some((arg) => arg.startsWith('--join'));
-    const peers = isInitialMember && this.addresses.length > 1 ? [`--peers=${this.addresses}`] : [];
+    const peers = isInitialMember && this.addresses.length > 1 ? [`--members=${this.addresses}`] : [];
     const defines = definesOf(this.#serveProperties(memberId));
     return this.run(memberId, program, ['serve', ...this.#placeArgs(memberId), ...peers, ...defines, ...args]);
   }
@@ -292,7 +292,7 @@ export class ClusterNodes implements AsyncDisposable {
     return this.#end(memberId, 'stop');
   }
 
-  /** Ends all nodes in order, so that each also deletes a driver directory that lies outside `folder`. */
+  /** Ends all nodes in order, so that each also deletes a driver directory that lies outside `rootDirectory`. */
   async stopAll(): Promise<void> {
     await Promise.all(this.runningIds.map((memberId) => this.stop(memberId)));
   }
@@ -379,7 +379,7 @@ export class ClusterNodes implements AsyncDisposable {
     await Promise.allSettled(this.#clients.map((client) => client.close()));
     await Promise.allSettled(this.runningIds.map((memberId) => this.kill(memberId)));
     await Promise.all(this.#children.map((child) => child.kill()));
-    remove(this.folder, this.driverFolder);
+    remove(this.rootDirectory, this.driverDirectory);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -413,7 +413,7 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   async #startDriver(): Promise<string> {
-    const directory = join(this.folder, 'client');
+    const directory = join(this.rootDirectory, 'client');
     const driver = this.#spawn(AERONMD, definesOf({ ...DRIVER_SETTINGS, 'aeron.dir': directory }));
     await until(
       () => servingPid(directory) === driver.pid,
@@ -424,7 +424,12 @@ export class ClusterNodes implements AsyncDisposable {
 
   #spawn(script: string, args: readonly string[], options: ChildOptions = {}): Child {
     // With npm_command a server ends when this process is killed.
-    const env = { ...process.env, npm_command: 'exec', LEDGER_FOLDER: this.ledgerFolder, ...this.#options.environment };
+    const env = {
+      ...process.env,
+      npm_command: 'exec',
+      LEDGER_DIRECTORY: this.ledgerDirectory,
+      ...this.#options.environment,
+    };
     const child = new Child(script, args, { ...options, env: { ...env, ...options.env } });
     this.#children.push(child);
     return child;

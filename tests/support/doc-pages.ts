@@ -11,10 +11,10 @@ import { type Block, readBlocks } from './markdown.ts';
 import { PageRunner } from './page-runner.ts';
 
 const root = join(__dirname, '..', '..');
-const pagesBelow = (folder: string): string[] =>
-  readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+const pagesBelow = (directory: string): string[] =>
+  readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
-    .map((name) => `${folder}/${name.replaceAll(sep, '/')}`);
+    .map((name) => `${directory}/${name.replaceAll(sep, '/')}`);
 const pages = [
   'README.md',
   ...pagesBelow('docs/guides'),
@@ -48,16 +48,16 @@ const IN_A_FRESH_CLONE = /^npm (start|test)\b/m;
 export const LIMIT_MS = 60_000;
 
 // Inside of tests/, so that programs find the packages as those of users do.
-export const folder = mkdtempSync(join(root, 'tests', '.docs-'));
+export const directory = mkdtempSync(join(root, 'tests', '.docs-'));
 const sharedMemory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-docs-'));
 // npx takes longer to start than most programs that the guides run with it. The README gets the real one.
-const quickPrograms = join(folder, 'programs');
+const quickPrograms = join(directory, 'programs');
 mkdirSync(quickPrograms);
 writeFileSync(join(quickPrograms, 'npx'), '#!/bin/sh\n[ "$1" = --no-install ] && shift && exec "$@"\n', {
   mode: 0o755,
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   rmSync(sharedMemory, { recursive: true, force: true });
 });
 
@@ -122,7 +122,7 @@ export function describePages(topic: keyof typeof TOPICS): void {
 }
 
 function describePage(page: string): void {
-  const place = join(folder, page.replaceAll(/\W+/g, '-'));
+  const place = join(directory, page.replaceAll(/\W+/g, '-'));
   // Some blocks run a whole test file, which takes over 30 s on a busy machine.
   const limitMs = /tutorial|second-release/.test(page) ? 3 * LIMIT_MS : LIMIT_MS;
   const runner = new PageRunner(place, {
@@ -160,17 +160,17 @@ function checkTypes(topicPages: readonly string[]): void {
       .map(({ line, text, fileName = '' }) => {
         // Next to the files of the page, which the program can import.
         const name = join(page.replaceAll(/\W+/g, '-'), dirname(fileName), `types-${line}.ts`);
-        mkdirSync(dirname(join(folder, name)), { recursive: true });
-        writeFileSync(join(folder, name), `${text}\nexport {};\n`);
+        mkdirSync(dirname(join(directory, name)), { recursive: true });
+        writeFileSync(join(directory, name), `${text}\nexport {};\n`);
         return name;
       }),
   );
   const compilerOptions = { noUnusedLocals: false, types: ['node'] };
   const config = { extends: '../../tsconfig.json', compilerOptions, include: [], files };
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+  writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify(config));
   const tsc = join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
   try {
-    execFileSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8', stdio: 'pipe' });
+    execFileSync(process.execPath, [tsc, '-p', directory], { encoding: 'utf8', stdio: 'pipe' });
   } catch (error) {
     throw new Error((error as { stdout?: string }).stdout);
   }

@@ -7,7 +7,7 @@ const BLOCK_LENGTH = 512;
 
 /** Bytes that each log of a driver holds, publications first. */
 export function heldByLogs(directory: string): number[] {
-  return ['publications', 'images'].flatMap((folder) =>
-    readdirSync(join(directory, folder)).map((name) => statSync(join(directory, folder, name)).blocks * BLOCK_LENGTH),
+  return ['publications', 'images'].flatMap((dir) =>
+    readdirSync(join(directory, dir)).map((name) => statSync(join(directory, dir, name)).blocks * BLOCK_LENGTH),
   );
 }

@@ -19,19 +19,19 @@ export interface LoopbackNode {
 }
 
 export class Loopback {
-  readonly #folder = mkdtempSync(join(existsSync(SHARED_MEMORY) ? SHARED_MEMORY : tmpdir(), 'aeron-loopback-'));
+  readonly #directory = mkdtempSync(join(existsSync(SHARED_MEMORY) ? SHARED_MEMORY : tmpdir(), 'aeron-loopback-'));
   readonly #nodes: LoopbackNode[] = [];
   #directories = 0;
   #isClosed = false;
 
-  get folder(): string {
-    return this.#folder;
+  get directory(): string {
+    return this.#directory;
   }
 
   async node(options: MediaDriverOptions = {}): Promise<LoopbackNode> {
     const errors: Error[] = [];
     const report = (error: Error) => errors.push(error);
-    const aeronDirectoryName = join(this.#folder, `aeron-${this.#directories++}`);
+    const aeronDirectoryName = join(this.#directory, `aeron-${this.#directories++}`);
     const driver = await MediaDriver.launch({
       aeronDirectoryName,
       dirDeleteOnShutdown: true,
@@ -59,7 +59,7 @@ export class Loopback {
       await driver.close().catch(() => undefined);
     }
     this.#isClosed = true;
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   /** Invokes the driver, as an application does between its own work. */
@@ -75,7 +75,7 @@ export class Loopback {
 }
 
 /** Checks a condition once per turn of the event loop, until it holds. */
-export async function turnsUntil(what: string, condition: () => boolean): Promise<void> {
+export async function yieldUntil(what: string, condition: () => boolean): Promise<void> {
   const deadlineMs = Date.now() + LIMIT_MS;
   while (!condition()) {
     if (Date.now() > deadlineMs) {

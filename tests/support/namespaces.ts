@@ -6,7 +6,7 @@
  *     aeron-PID-a  10.77.0.1/24  near ═══════ far  10.77.0.2/24  aeron-PID-b
  */
 import { spawnSync } from 'node:child_process';
-import type { Host } from './udp-scene.ts';
+import type { Host } from './udp-fixture.ts';
 import { until } from './until.ts';
 
 const NAME = /^aeron-(\d+)-\w+$/;

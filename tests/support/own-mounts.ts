@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from './ports.ts';
 import { itUnless } from './skips.ts';
-import { PROGRAMS, type Stage } from './stage.ts';
+import { PROGRAMS, type SystemFixture } from './system-fixture.ts';
 
 const canMount = spawnSync('unshare', ['-rmpf', 'mount', '-t', 'tmpfs', 'none', '/dev/shm']).status === 0;
 export const itWithMounts = itUnless(canMount ? undefined : 'the test needs user namespaces');
@@ -17,13 +17,13 @@ export function withMounts(size: string, ...paths: string[]): string[] {
   return ['unshare', '-rm', 'sh', '-c', `${mounts.join('')}exec "$@"`, 'sh'];
 }
 
-export async function expectToSurviveRestarts(stage: Stage, count: number): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-restarts-'));
+export async function expectToSurviveRestarts(stage: SystemFixture, count: number): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-restarts-'));
   try {
-    const args = [folder, String(await freePort()), String(count)];
+    const args = [directory, String(await freePort()), String(count)];
     const program = stage.start(join(PROGRAMS, 'restarts.mjs'), args, { command: withMounts('64m', '/dev/shm') });
     expect(await program.ended).toMatchObject({ code: 0, stdout: `starts=${count + 1} directories=1\n` });
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }

@@ -21,7 +21,7 @@ export interface PageRunnerOptions {
 }
 
 export class PageRunner {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #environment: NodeJS.ProcessEnv;
   readonly #shellVariables: NodeJS.ProcessEnv;
   readonly #limitMs: number;
@@ -29,13 +29,13 @@ export class PageRunner {
   readonly #terminals = new Map<string | number, Subprocess>();
   #output = '';
 
-  /** @param folder working directory of the reader. Created if it is missing. */
-  constructor(folder: string, options: PageRunnerOptions = {}) {
-    this.#folder = folder;
+  /** @param directory working directory of the reader. Created if it is missing. */
+  constructor(directory: string, options: PageRunnerOptions = {}) {
+    this.#directory = directory;
     this.#environment = options.environment ?? process.env;
     this.#shellVariables = options.shellVariables ?? {};
     this.#limitMs = options.limitMs ?? 60_000;
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
   }
 
   /** All output so far. */
@@ -96,7 +96,7 @@ export class PageRunner {
   }
 
   #write(name: string, text: string): void {
-    const path = join(this.#folder, name);
+    const path = join(this.#directory, name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);
   }
@@ -126,7 +126,7 @@ export class PageRunner {
   /** In a process group of its own, as in a terminal. */
   #spawn(command: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}): Subprocess {
     const child = new Subprocess(command, args, {
-      cwd: this.#folder,
+      cwd: this.#directory,
       env: { ...this.#environment, ...variables },
       stdin: 'ignore',
       detached: true,

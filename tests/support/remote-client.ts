@@ -22,7 +22,7 @@ class RemoteError extends Error {
   }
 }
 
-interface Answer {
+interface Response {
   readonly id: number;
   readonly result?: unknown;
   readonly error?: { readonly code: string; readonly message: string };
@@ -48,7 +48,7 @@ export class RemoteClient {
     if (stdout === null) {
       throw new Error('the client has no output');
     }
-    createInterface({ input: stdout }).on('line', (line) => this.#onAnswer(JSON.parse(line) as Answer));
+    createInterface({ input: stdout }).on('line', (line) => this.#onResponse(JSON.parse(line) as Response));
     void child.ended.then((ended) => this.#onEnd(ended));
   }
 
@@ -56,7 +56,7 @@ export class RemoteClient {
   async call<T = unknown>(operation: string, parameters: Readonly<Record<string, unknown>> = {}): Promise<T> {
     const id = this.#nextId++;
     let timer: NodeJS.Timeout | undefined;
-    const answer = new Promise<unknown>((resolve, reject) => {
+    const response = new Promise<unknown>((resolve, reject) => {
       this.#waiting.set(id, { resolve, reject });
       timer = setTimeout(() => {
         reject(new Error(`no answer within ${CALL_LIMIT_MS} ms: ${operation} ${this.child.stderr}`));
@@ -64,7 +64,7 @@ export class RemoteClient {
     });
     this.child.process.stdin?.write(`${JSON.stringify({ id, operation, ...parameters })}\n`);
     try {
-      return (await answer) as T;
+      return (await response) as T;
     } finally {
       clearTimeout(timer);
       this.#waiting.delete(id);
@@ -94,7 +94,7 @@ export class RemoteClient {
     return this.child.ended;
   }
 
-  #onAnswer({ id, result, error }: Answer): void {
+  #onResponse({ id, result, error }: Response): void {
     const waiting = this.#waiting.get(id);
     if (error === undefined) {
       waiting?.resolve(result);

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { Child } from './child.ts';
 
-export const SAMPLES_FOLDER = join(__dirname, '..', '..', 'samples', 'dist');
+export const SAMPLES_DIRECTORY = join(__dirname, '..', '..', 'samples', 'dist');
 
 const running = new Set<Sample>();
 
@@ -17,7 +17,7 @@ export function killSamples(): void {
 /** A running sample. */
 export class Sample extends Child {
   constructor(name: string, args: readonly string[], environment: Record<string, string> = {}) {
-    super(join(SAMPLES_FOLDER, `${name}.js`), args, { stdin: 'ignore', env: { ...process.env, ...environment } });
+    super(join(SAMPLES_DIRECTORY, `${name}.js`), args, { stdin: 'ignore', env: { ...process.env, ...environment } });
     running.add(this);
     this.process.once('close', () => running.delete(this));
   }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { freePorts } from './ports.ts';
 import { isStopped } from './proc.ts';
 import { describeUnless, NOT_LINUX } from './skips.ts';
-import { PROGRAMS, type Stage } from './stage.ts';
+import { PROGRAMS, type SystemFixture } from './system-fixture.ts';
 import { environmentOf } from './timeouts.ts';
 import { until } from './until.ts';
 
@@ -24,12 +24,12 @@ export const describeOnLinux = describeUnless(NOT_LINUX);
 
 /** Stops a program for `pauseMs`, then blocks its main thread as long. It must go on working. */
 export async function expectToSurvivePauses(
-  stage: Stage,
+  stage: SystemFixture,
   start: Start,
   pauseMs: number,
   properties = {},
 ): Promise<void> {
-  const args = [start, 'pause', stage.newFolder(), String(await freePorts()), String(pauseMs)];
+  const args = [start, 'pause', stage.createDirectory(), String(await freePorts()), String(pauseMs)];
   const env = { ...process.env, ...environmentOf(properties), START_PROPERTIES: JSON.stringify(properties) };
   const program = stage.start(join(PROGRAMS, 'ending.mjs'), args, { env });
   await until(

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The functions that read the channels and error texts of peers, and texts that are made to slow them down. */
 
-import { errorRecord, recordText } from '@aeron/base/internal';
+import { errorLogMessage, formatLogMessage } from '@aeron/base/internal';
 import { ChannelUri, channelsWithAeronUnits, parseIpAddress } from '@aeron/codecs/internal';
-import { LONG_DATAGRAMS, parseLongDatagramsWarning } from '../../packages/driver/src/channels/long-datagrams-text.ts';
+import {
+  LARGE_DATAGRAMS,
+  parseLargeDatagramsWarning,
+} from '../../packages/driver/src/channels/large-datagrams-warning.ts';
 
 export interface TextReader {
   /** What comes before the part that a peer repeats. */
@@ -18,9 +21,9 @@ export const TEXT_READERS: Readonly<Record<string, TextReader>> = {
   'channel: address': { start: 'fe80::1', read: parseIpAddress },
   'error text: record of the log': {
     start: 'refused: ',
-    read: (text) => recordText(errorRecord(new Error(text), 'test', 0)),
+    read: (text) => formatLogMessage(errorLogMessage(new Error(text), 'test', 0)),
   },
-  'error text: diagnosis': { start: LONG_DATAGRAMS, read: parseLongDatagramsWarning },
+  'error text: diagnosis': { start: LARGE_DATAGRAMS, read: parseLargeDatagramsWarning },
 };
 
 export const HONEST_UNIT = 'a';
@@ -38,7 +41,7 @@ export const HOSTILE_UNITS = [
   ',t:',
   ',t:1m',
   ' mtu=1',
-  LONG_DATAGRAMS,
+  LARGE_DATAGRAMS,
 ];
 
 /** The end keeps a pattern from matching, so that it tries all its ways. */
@@ -48,7 +51,7 @@ export function textOf({ start }: TextReader, unit: string, length: number): str
 }
 
 /** Reads a text. A refusal is as good as a result. */
-export function readOrRefuse({ read }: TextReader, text: string): unknown {
+export function readOrReject({ read }: TextReader, text: string): unknown {
   try {
     return read(text);
   } catch (error) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One stream under test, with its publications and subscriptions in the processes of a scene. */
 import type { RemoteClient } from './remote-client.ts';
-import type { Peer, UdpScene } from './udp-scene.ts';
+import type { Peer, UdpFixture } from './udp-fixture.ts';
 
 /** Messages of many lengths that fill several terms. */
 const MESSAGES = 60;
@@ -22,12 +22,12 @@ export interface PublishingEnd extends End {
 }
 
 export class Flow {
-  readonly scene: UdpScene;
+  readonly scene: UdpFixture;
   readonly streamId: number;
   readonly #ends: End[] = [];
   #publishers = 0;
 
-  constructor(scene: UdpScene) {
+  constructor(scene: UdpFixture) {
     this.scene = scene;
     this.streamId = scene.nextStreamId();
   }
@@ -62,7 +62,11 @@ export class Flow {
   }
 
   /** Sends messages from all publications, and checks that all subscriptions get all of them in order. */
-  async carry(publications: readonly PublishingEnd[], subscriptions: readonly End[], count = MESSAGES): Promise<void> {
+  async transfer(
+    publications: readonly PublishingEnd[],
+    subscriptions: readonly End[],
+    count = MESSAGES,
+  ): Promise<void> {
     await Promise.all(publications.map((publication) => publish(publication, count)));
     const counts = Object.fromEntries(publications.map((each) => [each.publisher, each.count]));
     await Promise.all(
@@ -73,10 +77,10 @@ export class Flow {
     );
   }
 
-  /** Like `carry`, but a few messages at a time, for receivers for which flow control does not wait. */
-  async carryInSteps(publication: PublishingEnd, subscriptions: readonly End[], steps = 6): Promise<void> {
+  /** Like `transfer`, but a few messages at a time, for receivers for which flow control does not wait. */
+  async transferInSteps(publication: PublishingEnd, subscriptions: readonly End[], steps = 6): Promise<void> {
     for (let i = 0; i < steps; i++) {
-      await this.carry([publication], subscriptions, STEP);
+      await this.transfer([publication], subscriptions, STEP);
     }
   }
 

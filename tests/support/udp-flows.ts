@@ -2,8 +2,8 @@
 /** The features of UDP channels. Each is a flow of messages between processes that compare every byte. */
 import { networkInterfaces } from 'node:os';
 import { freePort } from './ports.ts';
+import type { UdpFixture } from './udp-fixture.ts';
 import { Flow } from './udp-flow.ts';
-import type { UdpScene } from './udp-scene.ts';
 import { until } from './until.ts';
 
 const GROUP_TAG = -7;
@@ -17,7 +17,7 @@ interface Image {
   readonly activeTransportCount: number;
 }
 
-const images = (end: { client: UdpScene['near']['client']; handle: number }) =>
+const images = (end: { client: UdpFixture['near']['client']; handle: number }) =>
   end.client.call<Image[]>('images', { handle: end.handle });
 
 async function multicast(flow: Flow, flowControl: string, tag = ''): Promise<void> {
@@ -26,7 +26,7 @@ async function multicast(flow: Flow, flowControl: string, tag = ''): Promise<voi
   const subscriptions = [await flow.subscription(far, group + tag), await flow.subscription(third, group)];
   const publication = await flow.publication(near, group + flowControl);
   await flow.connected([publication], subscriptions);
-  await flow.carryInSteps(publication, subscriptions);
+  await flow.transferInSteps(publication, subscriptions);
 }
 
 /** Skips lost messages, so their number varies where datagrams are lost. */
@@ -43,7 +43,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     const subscription = await flow.subscription(far, channel);
     const publications = [await flow.publication(near, channel), await flow.publication(near, channel)];
     await flow.connected(publications.slice(0, 1), [subscription]); // they share a session
-    await flow.carry(publications, [subscription]);
+    await flow.transfer(publications, [subscription]);
     for (const publication of publications) {
       await flow.close(publication);
     }
@@ -60,7 +60,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
       await flow.publication(third, channel, { isExclusive: true }),
     ];
     await flow.connected(publications, subscriptions);
-    await flow.carry(publications, subscriptions);
+    await flow.transfer(publications, subscriptions);
   },
 
   async 'names, and an address of IPv6 where there is one'(flow) {
@@ -70,7 +70,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
       const subscription = await flow.subscription(far, channel);
       const publication = await flow.publication(near, channel);
       await flow.connected([publication], [subscription]);
-      await flow.carry([publication], [subscription]);
+      await flow.transfer([publication], [subscription]);
     }
   },
 
@@ -86,7 +86,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     }, 'the address');
     const publication = await flow.publication(near, `aeron:udp?endpoint=${endpoint}`);
     await flow.connected([publication], [subscription]);
-    await flow.carry([publication], [subscription]);
+    await flow.transfer([publication], [subscription]);
   },
 
   async 'subscriptions to one session'(flow) {
@@ -102,7 +102,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     ] as const;
     await flow.connected([publications[0]], [one]);
     await flow.connected([publications[1]], [two]);
-    await Promise.all([flow.carry([publications[0]], [one]), flow.carry([publications[1]], [two])]);
+    await Promise.all([flow.transfer([publications[0]], [one]), flow.transfer([publications[1]], [two])]);
     expect((await far.client.received(one.handle)).counts).toEqual({ 1: publications[0].count });
     expect((await far.client.received(two.handle)).counts).toEqual({ 2: publications[1].count });
   },
@@ -126,8 +126,8 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     const spy = await flow.subscription(near, `aeron-spy:aeron:udp?tags=${channelTag}`, other);
     await flow.connected([publications[0]], [subscriptions[0]]);
     await flow.connected([publications[1]], [subscriptions[1], spy]);
-    await flow.carry([publications[0]], [subscriptions[0]]);
-    await flow.carry([publications[1]], [subscriptions[1], spy]);
+    await flow.transfer([publications[0]], [subscriptions[0]]);
+    await flow.transfer([publications[1]], [subscriptions[1], spy]);
     const sessions = [...(await images(subscriptions[0])), ...(await images(subscriptions[1]))];
     expect(new Set(sessions.map(({ sessionId }) => sessionId)).size).toBe(1);
   },
@@ -142,10 +142,10 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     const early = await flow.subscription(far, group);
     const publication = await flow.publication(near, group);
     await flow.connected([publication], [early]);
-    await flow.carryInSteps(publication, [early], 3);
+    await flow.transferInSteps(publication, [early], 3);
     const late = await flow.subscription(third, group, { isLate: true });
     await flow.images(late, 1);
-    await flow.carryInSteps(publication, [early, late]);
+    await flow.transferInSteps(publication, [early, late]);
   },
 
   async 'destinations that are found'(flow) {
@@ -157,7 +157,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     ];
     const publication = await flow.publication(near, `aeron:udp?${control}|fc=min,g:/2`);
     await flow.connected([publication], subscriptions);
-    await flow.carry([publication], subscriptions);
+    await flow.transfer([publication], subscriptions);
   },
 
   async 'destinations that are given, and taken away'(flow) {
@@ -173,10 +173,10 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
       await near.client.call('addDestination', { handle, channel });
     }
     await flow.connected([publication], [kept, left]);
-    await flow.carryInSteps(publication, [kept, left]);
+    await flow.transferInSteps(publication, [kept, left]);
     await near.client.call('removeDestination', { handle, channel: channels[1] });
     const { counts } = await third.client.received(left.handle);
-    await flow.carryInSteps(publication, [kept]);
+    await flow.transferInSteps(publication, [kept]);
     expect((await third.client.received(left.handle)).counts).toEqual(counts);
   },
 
@@ -194,39 +194,39 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     }
     const one = await flow.publication(third, channels[1]);
     await flow.connected([several, one], [subscription]);
-    await flow.carry([several, one], [subscription]);
+    await flow.transfer([several, one], [subscription]);
     await until(async () => {
       const counts = (await images(subscription)).map(({ activeTransportCount }) => activeTransportCount);
       return counts.sort().join() === '1,2';
     }, 'one image by one transport, the other by two');
     await far.client.call('removeDestination', { handle: subscription.handle, channel: channels[0] });
-    await flow.carry([several, one], [subscription]);
+    await flow.transfer([several, one], [subscription]);
   },
 
   async 'answers to who asked'(flow) {
     const { near, far, third } = flow.scene;
     const channel = `aeron:udp?endpoint=${far.address}:${await freePort()}`;
     const control = `aeron:udp?control=${far.address}:${await freePort()}|control-mode=response`;
-    const answers = { streamId: flow.streamId + 1 };
+    const replies = { streamId: flow.streamId + 1 };
     const requests = await flow.subscription(far, channel);
     for (const [index, asker] of [near, third].entries()) {
-      const responses = await flow.subscription(asker, control, answers);
+      const responses = await flow.subscription(asker, control, replies);
       const { registrationId } = await asker.client.call<{ registrationId: number }>('describe', {
         handle: responses.handle,
       });
       const request = await flow.publication(asker, `${channel}|response-correlation-id=${registrationId}`);
       await flow.images(requests, index + 1);
       await asker.client.call('untilConnected', { handle: request.handle });
-      await flow.carry([request], [requests]);
+      await flow.transfer([request], [requests]);
       const { sessionId } = await asker.client.call<{ sessionId: number }>('describe', { handle: request.handle });
       const image = (await images(requests)).find((each) => each.sessionId === sessionId);
       const response = await flow.publication(
         far,
         `${control}|response-correlation-id=${image?.correlationId}`,
-        answers,
+        replies,
       );
       await flow.connected([response], [responses]);
-      await flow.carry([response], [responses]);
+      await flow.transfer([response], [responses]);
     }
   },
 
@@ -239,7 +239,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     ];
     const publication = await flow.publication(near, `${channel}|ssc=true`, { isExclusive: true });
     await flow.connected([publication], spies);
-    await flow.carry([publication], spies);
+    await flow.transfer([publication], spies);
     await flow.close(publication);
     await Promise.all(spies.map((spy) => flow.images(spy, 0)));
   },
@@ -253,7 +253,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     ];
     const publication = await flow.publication(near, channel, { isExclusive: true });
     await flow.connected([publication], subscriptions);
-    await flow.carry([publication], subscriptions);
+    await flow.transfer([publication], subscriptions);
   },
 
   async 'cubic congestion control, and a window that is given'(flow) {
@@ -263,7 +263,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
       const subscription = await flow.subscription(far, `${channel}|${parameters}`);
       const publication = await flow.publication(near, channel);
       await flow.connected([publication], [subscription]);
-      await flow.carry([publication], [subscription]);
+      await flow.transfer([publication], [subscription]);
     }
   },
 
@@ -275,7 +275,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     const subscription = await flow.subscription(far, `${channel}|reliable=false|rcv-wnd=16k`);
     const publication = await flow.publication(near, channel);
     await flow.connected([publication], [subscription]);
-    await flow.carryInSteps(publication, [subscription]); // more would exceed the receive buffer of its socket
+    await flow.transferInSteps(publication, [subscription]); // more would exceed the receive buffer of its socket
   },
 
   async 'an untethered subscriber that is left behind, and let in again'(flow) {
@@ -292,7 +292,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
         isSo = true;
       });
       while (!isSo) {
-        await flow.carryInSteps(publication, [tethered], 1);
+        await flow.transferInSteps(publication, [tethered], 1);
       }
       await waiting;
     }
@@ -304,7 +304,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     const subscription = await flow.subscription(far, channel);
     const publication = await flow.publication(near, channel, { isExclusive: true });
     await flow.connected([publication], [subscription]);
-    await flow.carry([publication], [subscription]);
+    await flow.transfer([publication], [subscription]);
     await near.client.call('revoke', { handle: publication.handle });
     await flow.images(subscription, 0);
   },
@@ -315,7 +315,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     const subscription = await flow.subscription(far, channel);
     const publication = await flow.publication(near, channel);
     await flow.connected([publication], [subscription]);
-    await flow.carry([publication], [subscription]);
+    await flow.transfer([publication], [subscription]);
     await far.client.call('reject', { handle: subscription.handle, reason: 'not like this' });
     await until(async () => {
       const { frames } = await near.client.call<{ frames: readonly unknown[] }>('status');
@@ -341,7 +341,7 @@ export const FLOWS_OF_EACH_END_POINT: readonly string[] = [
 export const FLOWS: readonly string[] = Object.keys(ALL);
 
 /** Runs a flow on a scene, also concurrently with others. @throws Error if anything fails. */
-export async function playFlow(name: string, scene: UdpScene): Promise<void> {
+export async function playFlow(name: string, scene: UdpFixture): Promise<void> {
   const play = ALL[name];
   if (play === undefined) {
     throw new RangeError(`no such flow: ${name}`);

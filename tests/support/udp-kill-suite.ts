@@ -6,8 +6,8 @@
 
 import { freePort } from './ports.ts';
 import { SHORT_TIMEOUTS } from './timeouts.ts';
+import { type Peer, UdpFixture } from './udp-fixture.ts';
 import { Flow, type PublishingEnd } from './udp-flow.ts';
-import { type Peer, UdpScene } from './udp-scene.ts';
 
 jest.setTimeout(120_000);
 
@@ -23,20 +23,20 @@ async function disconnected({ client, handle }: PublishingEnd): Promise<void> {
 }
 
 /** A stream between two drivers that are not disturbed. */
-async function bystanders(scene: UdpScene, from: Peer, to: Peer): Promise<{ goOn(): Promise<void> }> {
+async function bystanders(scene: UdpFixture, from: Peer, to: Peer): Promise<{ goOn(): Promise<void> }> {
   const flow = new Flow(scene);
   const channel = `aeron:udp?endpoint=${to.address}:${await freePort()}`;
   const subscription = await flow.subscription(to, channel);
   const publication = await flow.publication(from, channel);
   await flow.connected([publication], [subscription]);
-  return { goOn: () => flow.carryInSteps(publication, [subscription], 2) };
+  return { goOn: () => flow.transferInSteps(publication, [subscription], 2) };
 }
 
 export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
-  let scene: UdpScene;
+  let scene: UdpFixture;
 
   beforeEach(async () => {
-    scene = new UdpScene({ threadingMode, datagramTransport: 'auto', settings: TIMEOUTS });
+    scene = new UdpFixture({ threadingMode, datagramTransport: 'auto', settings: TIMEOUTS });
     await scene.open();
   });
 
@@ -50,15 +50,15 @@ export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
     const [lost, kept] = [await flow.subscription(far, group), await flow.subscription(third, group)];
     const publication = await flow.publication(near, `${group}|fc=min`);
     await flow.connected([publication], [lost, kept]);
-    await flow.carry([publication], [lost, kept]);
+    await flow.transfer([publication], [lost, kept]);
     await far.driver.kill();
-    await flow.carry([publication], [kept]); // waits until flow control has dropped the killed receiver
+    await flow.transfer([publication], [kept]); // waits until flow control has dropped the killed receiver
     await others.goOn();
     await far.client.child.kill();
     const next = await scene.peer(1, REPLACEMENT, far.directory);
     const found = await flow.subscription(next, group, { isLate: true });
     await flow.images(found, 1);
-    await flow.carry([publication], [found, kept]);
+    await flow.transfer([publication], [found, kept]);
     expect(await near.client.call('status')).toMatchObject({ isClosed: false, errors: [] });
     expect(scene.stage.view(near.directory).system('ERRORS')).toBe(0);
   });
@@ -71,7 +71,7 @@ export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
     const subscription = await flow.subscription(far, channel);
     const publication = await flow.publication(near, channel);
     await flow.connected([publication], [subscription]);
-    await flow.carry([publication], [subscription]);
+    await flow.transfer([publication], [subscription]);
     await near.driver.kill();
     await near.client.child.kill();
     await others.goOn();
@@ -79,7 +79,7 @@ export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
     const next = await scene.peer(0, REPLACEMENT, near.directory);
     const successor = await flow.publication(next, channel);
     await flow.connected([successor], [subscription]);
-    await flow.carry([successor], [subscription]);
+    await flow.transfer([successor], [subscription]);
     await others.goOn();
     expect((await far.client.received(subscription.handle)).counts).toEqual({
       1: publication.count,
@@ -96,13 +96,13 @@ export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
     const subscription = await flow.subscription(far, channel);
     const publication = await flow.publication(near, channel);
     await flow.connected([publication], [subscription]);
-    await flow.carry([publication], [subscription]);
+    await flow.transfer([publication], [subscription]);
     far.driver.signal('SIGSTOP');
     await disconnected(publication);
     await others.goOn();
     far.driver.signal('SIGCONT');
     await near.client.call('untilConnected', { handle: publication.handle });
-    await flow.carry([publication], [subscription]);
+    await flow.transfer([publication], [subscription]);
     expect(await far.client.call('status')).toMatchObject({ isClosed: false, errors: [] });
   });
 }

@@ -4,9 +4,9 @@
  * mode and transport, also with losses. All flows of a cell run at the same time.
  */
 
-import { stopDriver } from './stage.ts';
+import { stopDriver } from './system-fixture.ts';
+import { UdpFixture, type UdpFixtureOptions } from './udp-fixture.ts';
 import { FLOWS, FLOWS_OF_EACH_END_POINT, playFlow, REJECTION_FLOW, UNRELIABLE_FLOW } from './udp-flows.ts';
-import { type SceneOptions, UdpScene } from './udp-scene.ts';
 import { until } from './until.ts';
 import { variants } from './variants.ts';
 
@@ -35,7 +35,7 @@ const INTERCEPTED = {
   'aeron.udp.channel.transport.bindings.loss.args': 'rate=0.1|seed=7|recv-msg-mask=0x2',
 };
 
-interface Cell extends SceneOptions {
+interface Cell extends UdpFixtureOptions {
   readonly losses: boolean;
   readonly flows: readonly string[];
 }
@@ -77,12 +77,12 @@ export function describeCells(...threadingModes: Cell['threadingMode'][]): void 
 }
 
 function testCell(cell: Cell): void {
-  let scene: UdpScene;
+  let scene: UdpFixture;
   const { flows } = cell;
   const running = new Map<string, Promise<void>>();
 
   beforeAll(async () => {
-    scene = new UdpScene(cell);
+    scene = new UdpFixture(cell);
     await scene.open();
     for (const name of flows) {
       const flow = playFlow(name, scene);

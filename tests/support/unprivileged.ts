@@ -21,15 +21,15 @@ function whyNot(): string | undefined {
   if (process.platform === 'win32' || (isRoot && process.platform !== 'linux')) {
     return `platform=${process.platform} isRoot=${isRoot}`;
   }
-  const closed = isRoot ? privateFolder(__dirname) : undefined;
+  const closed = isRoot ? privateDirectory(__dirname) : undefined;
   return closed === undefined ? undefined : `root can't enter this folder without its capabilities: ${closed}`;
 }
 
 /** @returns the folder or its first parent that an unprivileged user can't enter. */
-function privateFolder(folder: string): string | undefined {
-  const { uid, mode } = statSync(folder);
+function privateDirectory(directory: string): string | undefined {
+  const { uid, mode } = statSync(directory);
   if (uid !== 0 && (mode & READ_AND_ENTER) !== READ_AND_ENTER) {
-    return folder;
+    return directory;
   }
-  return dirname(folder) === folder ? undefined : privateFolder(dirname(folder));
+  return dirname(directory) === directory ? undefined : privateDirectory(dirname(directory));
 }

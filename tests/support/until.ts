@@ -2,13 +2,13 @@
 /** Waits for other processes by checking a condition repeatedly, never by sleeping for a fixed time. */
 
 const LIMIT_MS = 60_000;
-const LONGEST_PAUSE_MS = 20;
+const MAX_PAUSE_MS = 20;
 /**
  * A costly check, such as one that reads all counters, is followed by a pause of this many times its duration. So it
  * takes a tenth of a core.
  */
-const REST_FACTOR = 9;
-const LONGEST_REST_MS = 100;
+const PAUSE_FACTOR = 9;
+const MAX_IDLE_MS = 100;
 
 /**
  * Pauses between two attempts, for a tenth of the time that was waited so far. So a short wait ends quickly, and a long
@@ -19,7 +19,7 @@ const LONGEST_REST_MS = 100;
  */
 export function pause(sinceMs: number, shortestMs = 0): Promise<void> {
   const waitedMs = Date.now() - sinceMs;
-  const pauseMs = Math.max(shortestMs, Math.min(LONGEST_PAUSE_MS, waitedMs / 10));
+  const pauseMs = Math.max(shortestMs, Math.min(MAX_PAUSE_MS, waitedMs / 10));
   return new Promise((resolve) =>
     waitedMs < 2 && pauseMs <= 1 ? setImmediate(resolve) : setTimeout(resolve, pauseMs),
   );
@@ -40,7 +40,7 @@ export async function until<T>(
   for (;;) {
     const checkStartMs = performance.now();
     const pending = condition();
-    const restMs = Math.min(LONGEST_REST_MS, REST_FACTOR * (performance.now() - checkStartMs));
+    const restMs = Math.min(MAX_IDLE_MS, PAUSE_FACTOR * (performance.now() - checkStartMs));
     const result = await pending;
     if (result !== undefined && result !== false && result !== null) {
       return result;

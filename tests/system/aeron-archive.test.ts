@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ArchiveClient } from '@aeron/archive';
 import type { Child } from '../support/child.ts';
 import { freePort } from '../support/ports.ts';
-import { type DriverSettings, onStage, type Stage, stopDriver } from '../support/stage.ts';
+import { type DriverSettings, type SystemFixture, stopDriver, withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 
 const ARCHIVE_PACKAGE = join(__dirname, '..', '..', 'packages', 'archive');
@@ -20,12 +20,12 @@ interface Place {
   readonly archiveDirectory: string;
 }
 
-function newPlace(stage: Stage): Place {
-  return { aeronDirectory: stage.newDirectory(), archiveDirectory: stage.newFolder() };
+function newPlace(stage: SystemFixture): Place {
+  return { aeronDirectory: stage.newDirectory(), archiveDirectory: stage.createDirectory() };
 }
 
 async function startArchive(
-  stage: Stage,
+  stage: SystemFixture,
   { aeronDirectory, archiveDirectory }: Place,
   { settings = {}, args = [] }: { readonly settings?: DriverSettings; readonly args?: readonly string[] } = {},
 ): Promise<Child> {
@@ -62,7 +62,7 @@ async function textsOf(archive: ArchiveClient, recordingId: number): Promise<str
 
 describe('aeron-archive', () => {
   it('keeps all recordings after kill -9, and shuts down on SIGTERM @weekly', () =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       const place = newPlace(stage);
       const first = await startArchive(stage, place);
       const { aeronDirectory: aeronDirectoryName } = place;
@@ -97,7 +97,7 @@ describe('aeron-archive', () => {
     }));
 
   it('works with a media driver that is already running', () =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       const place = newPlace(stage);
       const { aeronDirectory: aeronDirectoryName } = place;
       const driver = await stage.startDriver(aeronDirectoryName);
@@ -112,7 +112,7 @@ describe('aeron-archive', () => {
     }));
 
   it('shuts down when a permitted client terminates the media driver @weekly', () =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       const place = newPlace(stage);
       const settings = { 'aeron.driver.termination.validator': 'allow', 'aeron.dir.delete.on.shutdown': 'true' };
       const archive = await startArchive(stage, place, { settings });
@@ -123,7 +123,7 @@ describe('aeron-archive', () => {
     }));
 
   it.each(readdirSync(join(ARCHIVE_PACKAGE, 'presets')))('starts with the preset %s @weekly', (preset) =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       const archive = await startArchive(stage, newPlace(stage), { args: [preset] });
       await stopDriver(archive);
       expect(await archive.ended).toMatchObject({ code: 0, stderr: '' });
@@ -137,20 +137,20 @@ describe('aeron-archive', () => {
     [['-Daeron.archive.threading.mode=INVOKER'], 2, /needs an application that calls the invoker/],
     [['-Daeron.threading.mode=INVOKER'], 2, /aeron\.threading\.mode=INVOKER needs an application/],
     [['--existing-driver', '-Daeron.dir=/nonexistent', '-Daeron.driver.timeout=100'], 1, /DRIVER_TIMEOUT/],
-  ] as const)('answers %j @weekly', (args, code, answer) =>
-    onStage(async (stage) => {
-      const archiveDirectory = `-Daeron.archive.dir=${stage.newFolder()}`;
+  ] as const)('answers %j @weekly', (args, code, response) =>
+    withFixture(async (stage) => {
+      const archiveDirectory = `-Daeron.archive.dir=${stage.createDirectory()}`;
       const ended = await stage.start(AERON_ARCHIVE, [archiveDirectory, ...args]).ended;
       expect(ended.code).toBe(code);
-      expect(ended.stdout + ended.stderr).toMatch(answer);
+      expect(ended.stdout + ended.stderr).toMatch(response);
     }),
   );
 });
 
 it('archive-tool refuses --dry-run for a command that would ignore it', () =>
-  onStage(async (stage) => {
+  withFixture(async (stage) => {
     const tool = join(ARCHIVE_PACKAGE, 'dist', 'bin', 'archive-tool.js');
-    const ended = await stage.start(tool, [stage.newFolder(), 'compact', '--dry-run', '--yes']).ended;
+    const ended = await stage.start(tool, [stage.createDirectory(), 'compact', '--dry-run', '--yes']).ended;
     expect(ended).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('compact has no such option: option=--dry-run'),

@@ -4,7 +4,7 @@ import { createSocket } from 'node:dgram';
 import { Aeron } from '@aeron/client';
 import { CELLS, FEW_MODES, provoke, STREAM, suppliersModule } from '../support/agent-crashes.ts';
 import { freePort } from '../support/ports.ts';
-import { onStage, stopDriver } from '../support/stage.ts';
+import { stopDriver, withFixture } from '../support/system-fixture.ts';
 import { runTool } from '../support/tools.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -16,11 +16,11 @@ describe('aeronmd', () => {
     ...variants(CELLS, (_, index) => index === 0).map((cell) => ({ ...cell, way: 'throws' as const })),
     ...FEW_MODES.map((threadingMode) => ({ threadingMode, agent: 'conductor', way: 'forgets a rejection' }) as const),
   ])('with threading mode $threadingMode whose agent $agent $way', async ({ threadingMode, agent, way }) => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory, {
         'aeron.threading.mode': threadingMode,
-        'aeron.driver.suppliers.module': suppliersModule(stage.folder, agent, way),
+        'aeron.driver.suppliers.module': suppliersModule(stage.directory, agent, way),
         'aeron.term.buffer.length': '64k',
         'aeron.dir.delete.on.shutdown': 'false',
       });
@@ -44,7 +44,7 @@ describe('aeronmd', () => {
   });
 
   it.each(FEW_MODES)('with threading mode %s whose name resolver has no free port @weekly', async (threadingMode) => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const port = await freePort();
       const holder = createSocket('udp4');
       await new Promise<void>((resolve) => holder.bind(port, '127.0.0.1', resolve));

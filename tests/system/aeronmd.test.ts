@@ -110,9 +110,9 @@ describe('aeronmd', () => {
   it('refuses a directory that is in use, and takes over that of a killed driver', async () => {
     const directory = newDirectory();
     const first = await startDriver(directory);
-    const refused = await start(`-Daeron.dir=${directory}`).ended;
-    expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('ACTIVE_DRIVER') });
-    const [, pid, signal] = /pid=(\d+).*send (\w+) to that process/.exec(refused.stderr) ?? [];
+    const rejected = await start(`-Daeron.dir=${directory}`).ended;
+    expect(rejected).toMatchObject({ code: 1, stderr: expect.stringContaining('ACTIVE_DRIVER') });
+    const [, pid, signal] = /pid=(\d+).*send (\w+) to that process/.exec(rejected.stderr) ?? [];
     expect(Number(pid)).toBe(first.pid);
     process.kill(Number(pid), signal);
     await first.ended;
@@ -176,8 +176,8 @@ describe('aeronmd', () => {
     ['-v', /^aeronmd <\d+\.\d+\.\d+> major \d+ minor \d+ patch \d+ git \w+\n$/],
     ['-h', /aeron\.mtu\.length=1408/],
     ['--help-all', /aeron\.timer\.interval=1s/],
-  ])('prints the output of %s and exits @weekly', async (option, answer) => {
-    expect(await start(option).ended).toMatchObject({ code: 0, stdout: expect.stringMatching(answer), stderr: '' });
+  ])('prints the output of %s and exits @weekly', async (option, response) => {
+    expect(await start(option).ended).toMatchObject({ code: 0, stdout: expect.stringMatching(response), stderr: '' });
   });
 
   it.each([['-Dnonsense'], ['--nonsense'], ['/nonexistent.properties']])(

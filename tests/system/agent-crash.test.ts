@@ -9,9 +9,9 @@ import { existsSync } from 'node:fs';
 import { Aeron } from '@aeron/client';
 import { testLogger } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
-import { CELLS, provoke, STREAM, suppliersModule, type Way } from '../support/agent-crashes.ts';
+import { CELLS, type CrashMode, provoke, STREAM, suppliersModule } from '../support/agent-crashes.ts';
 import { freePort } from '../support/ports.ts';
-import { Stage } from '../support/stage.ts';
+import { SystemFixture } from '../support/system-fixture.ts';
 import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -30,13 +30,13 @@ async function isPortFree(port: number): Promise<boolean> {
 }
 
 describe('an embedded driver', () => {
-  let stage: Stage;
+  let stage: SystemFixture;
   beforeAll(() => {
-    stage = new Stage();
+    stage = new SystemFixture();
   });
   afterAll(() => stage.close());
 
-  const WAYS = ['ends its thread', 'throws'] as const satisfies readonly Way[];
+  const WAYS = ['ends its thread', 'throws'] as const satisfies readonly CrashMode[];
   const crashes = CELLS.flatMap((cell) => WAYS.map((way) => ({ ...cell, way })));
   // Each cell once, and the ways in turn.
   it.each(variants(crashes, (_, index) => [0, 3].includes(index % 4)))(
@@ -47,7 +47,7 @@ describe('an embedded driver', () => {
       const driver = await MediaDriver.launch({
         aeronDirectoryName: stage.newDirectory(),
         threadingMode,
-        suppliersModule: suppliersModule(stage.folder, agent, way),
+        suppliersModule: suppliersModule(stage.directory, agent, way),
         dirDeleteOnShutdown: true,
         publicationTermBufferLength: '64k',
         errorHandler: (error) => errors.push(error),
@@ -82,7 +82,7 @@ describe('an embedded driver', () => {
   it.each(variants(['SHARED_NETWORK', 'DEDICATED'] as const, (mode) => mode === 'DEDICATED'))(
     'with threading mode %s whose conductor hangs while the driver closes @weekly',
     async (threadingMode) => {
-      const path = suppliersModule(stage.newFolder(), 'conductor', 'hangs');
+      const path = suppliersModule(stage.createDirectory(), 'conductor', 'hangs');
       const driver = await MediaDriver.launch({
         aeronDirectoryName: stage.newDirectory(),
         threadingMode,

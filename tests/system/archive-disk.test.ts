@@ -22,14 +22,14 @@ const whereMountable = describeUnless(problem);
 /** A driver and an archive in this thread, with the directory of the archive on a small disk. */
 async function open(disk: string, options: ArchiveOptions = {}) {
   const errors: string[] = [];
-  const driver = await MediaDriver.launchEmbedded({ callingThread: 'guest' });
+  const driver = await MediaDriver.launchEmbedded({ callingThread: 'cooperative' });
   const launch = (): Promise<Archive> =>
     Archive.launch({
       aeronDirectoryName: driver.aeronDirectoryName,
       archiveDirectoryName: join(disk, 'archive'),
       controlChannelEnabled: false,
       threadingMode: 'SHARED',
-      callingThread: 'guest',
+      callingThread: 'cooperative',
       segmentFileLength: '1m',
       lowStorageSpaceThreshold: '4m',
       logger: testLogger(),

@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ArchiveClient } from '@aeron/archive';
-import { onStage } from '../support/stage.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(180_000);
@@ -18,10 +18,10 @@ const AERON_AGENT = join(PACKAGES, 'agent', 'dist', 'bin', 'aeron-agent.js');
 const SECRET = 'open-sesame-4711';
 
 it('an archive logs what it does, and can be switched while it runs', () =>
-  onStage(async (stage) => {
+  withFixture(async (stage) => {
     const aeronDirectoryName = stage.newDirectory();
-    const archiveDirectory = stage.newFolder();
-    const logFile = join(stage.folder, 'events.log');
+    const archiveDirectory = stage.createDirectory();
+    const logFile = join(stage.directory, 'events.log');
     await stage.startDriver(aeronDirectoryName);
     const server = stage.start(
       AERON_ARCHIVE,

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { ArchiveClient } from '@aeron/archive';
 import { freePort } from '../support/ports.ts';
-import { onStage, type Stage } from '../support/stage.ts';
+import { type SystemFixture, withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 
 const AERON_ARCHIVE = join(__dirname, '..', '..', 'packages', 'archive', 'dist', 'bin', 'aeron-archive.js');
@@ -18,13 +18,13 @@ jest.setTimeout(180_000);
 const textOf = (index: number): string => `${index} ${'x'.repeat(3000)}`;
 
 /** An archive in a process of its own, and a client that outlives it. */
-async function openArchive(stage: Stage) {
+async function openArchive(stage: SystemFixture) {
   const aeronDirectoryName = stage.newDirectory();
   const controlChannel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
   const args = [
     'lightweight-archive.properties',
     `-Daeron.dir=${aeronDirectoryName}`,
-    `-Daeron.archive.dir=${stage.newFolder()}`,
+    `-Daeron.archive.dir=${stage.createDirectory()}`,
     `-Daeron.archive.control.channel=${controlChannel}`,
     '-Daeron.archive.segment.file.length=128k',
   ];
@@ -51,7 +51,7 @@ async function openArchive(stage: Stage) {
 }
 
 it('a replication and a replay go on after kill -9, with no message lost or repeated', () =>
-  onStage(async (stage) => {
+  withFixture(async (stage) => {
     await using source = await openArchive(stage);
     await using copy = await openArchive(stage);
     const { publication, recording } = await source.client.addRecordedPublication(CHANNEL, 1001);

@@ -10,12 +10,12 @@ import { Archive, ArchiveClient } from '@aeron/archive';
 import { MediaDriver } from '@aeron/driver';
 import { Child } from '../support/child.ts';
 import { freePort } from '../support/ports.ts';
-import { killSamples, SAMPLES_FOLDER, Sample } from '../support/sample.ts';
+import { killSamples, SAMPLES_DIRECTORY, Sample } from '../support/sample.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(60_000);
 
-const folder = mkdtempSync(join(tmpdir(), 'aeron-archive-samples-'));
+const directory = mkdtempSync(join(tmpdir(), 'aeron-archive-samples-'));
 let driver: MediaDriver;
 let archive: Archive;
 
@@ -23,7 +23,7 @@ beforeAll(async () => {
   driver = await MediaDriver.launchEmbedded();
   archive = await Archive.launch({
     aeronDirectoryName: driver.aeronDirectoryName,
-    archiveDirectoryName: folder,
+    archiveDirectoryName: directory,
     controlChannelEnabled: false,
   });
 });
@@ -32,7 +32,7 @@ afterAll(async () => {
   killSamples();
   await archive.close();
   await driver.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function start(name: string, ...args: string[]): Sample {
@@ -47,8 +47,8 @@ it('recorded publisher and replayed subscriber', async () => {
   const subscriber = start('replayed-basic-subscriber', '-s', '3001');
   expect(await subscriber.status).toBe(0);
   expect(subscriber.output.match(/<<Hello World! \d>>/g)).toEqual([0, 1, 2].map((i) => `<<Hello World! ${i}>>`));
-  const file = readdirSync(folder).find((name) => name.endsWith('.rec')) ?? '';
-  const inspector = new Sample('segment-inspector', [join(folder, file)]);
+  const file = readdirSync(directory).find((name) => name.endsWith('.rec')) ?? '';
+  const inspector = new Sample('segment-inspector', [join(directory, file)]);
   expect(await inspector.status).toBe(0);
   expect(inspector.output.match(/position=\d+ data frameLength=46 .* streamId=3001/g)).toHaveLength(3);
 });
@@ -90,12 +90,12 @@ it.each(['recording', 'replay'])('throughput of %s', async (kind) => {
 
 it('archive security: readers can read, operators can do everything', async () => {
   // In a process of its own, because tests can't load ES modules.
-  const module = pathToFileURL(join(SAMPLES_FOLDER, 'archive-security.js')).href;
-  const ownFolder = mkdtempSync(join(tmpdir(), 'aeron-archive-security-'));
-  const aeronDirectoryName = join(ownFolder, 'driver');
+  const module = pathToFileURL(join(SAMPLES_DIRECTORY, 'archive-security.js')).href;
+  const ownDirectory = mkdtempSync(join(tmpdir(), 'aeron-archive-security-'));
+  const aeronDirectoryName = join(ownDirectory, 'driver');
   const secured = new Child(join(__dirname, '..', 'support', 'node-archive.mjs'), [
     aeronDirectoryName,
-    join(ownFolder, 'archive'),
+    join(ownDirectory, 'archive'),
     'aeron.archive.control.channel.enabled=false',
     `aeron.archive.authenticator.supplier=${module}`,
     `aeron.archive.authorisation.service.supplier=${module}`,
@@ -119,8 +119,8 @@ it('archive security: readers can read, operators can do everything', async () =
   expect(await secured.ended).toMatchObject({
     code: 0,
     stderr: expect.stringMatching(
-      /^\S+ WARN {2}archive: unauthorised archive action=\d+ controlSessionId=-?\d+: .+ \[REQUEST_REFUSED\]\n$/,
+      /^\S+ WARN {2}archive: unauthorised archive action=\d+ controlSessionId=-?\d+: .+ \[REQUEST_REJECTED\]\n$/,
     ),
   });
-  rmSync(ownFolder, { recursive: true, force: true });
+  rmSync(ownDirectory, { recursive: true, force: true });
 });

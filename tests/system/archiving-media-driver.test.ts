@@ -8,21 +8,21 @@ import { join } from 'node:path';
 import { Archive, ArchiveClient, ArchivingMediaDriver } from '@aeron/archive';
 import { DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
 import { testLogger } from '@aeron/core/internal-testing';
-import { onStage, type Stage } from '../support/stage.ts';
+import { type SystemFixture, withFixture } from '../support/system-fixture.ts';
 
 jest.setTimeout(10 * 60_000);
 
-function optionsOn(stage: Stage) {
+function optionsOn(stage: SystemFixture) {
   return {
     errorHandler: () => undefined,
     driver: { aeronDirectoryName: stage.newDirectory(), dirDeleteOnShutdown: true },
-    archive: { archiveDirectoryName: stage.newFolder(), controlChannelEnabled: false, logger: testLogger() },
+    archive: { archiveDirectoryName: stage.createDirectory(), controlChannelEnabled: false, logger: testLogger() },
   };
 }
 
 describe('an archiving media driver', () => {
   it('can be invoked by the application', () =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       const { driver, archive, ...others } = optionsOn(stage);
       const server = await ArchivingMediaDriver.launch({
         ...others,
@@ -44,7 +44,7 @@ describe('an archiving media driver', () => {
     }));
 
   it("loads the application's checksum in the threads of recorder and replayer", () =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       const { archive, ...others } = optionsOn(stage);
       const sumOfBytes = join(__dirname, '..', 'settings', 'plugins.mjs');
       await using server = await ArchivingMediaDriver.launch({
@@ -70,7 +70,7 @@ describe('an archiving media driver', () => {
     }));
 
   it('closes the media driver when the archive fails to start', () =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       const first = await ArchivingMediaDriver.launch(optionsOn(stage));
       const { driver, archive, ...others } = optionsOn(stage);
       const { archiveDirectoryName } = first.archive.config;
@@ -85,7 +85,7 @@ describe('an archiving media driver', () => {
     }));
 
   it('shuts down completely when the archive or the media driver ends @weekly', () =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       for (const end of [
         (it: ArchivingMediaDriver) => it.archive.close(),
         (it: ArchivingMediaDriver) => it.driver.close(),

@@ -7,7 +7,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, truncateSy
 import { dirname, join } from 'node:path';
 import { Aeron, DriverDirectory } from '@aeron/client';
 import { type AeronError, isAeronError } from '@aeron/core';
-import { onStage, Stage, stopDriver } from '../support/stage.ts';
+import { SystemFixture, stopDriver, withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -31,17 +31,17 @@ const FIELDS = [
 const RANDOM_FILES = 40;
 
 /** A stage with the CnC file of a driver that has just ended. Its heartbeat has expired. */
-let stage: Stage;
+let stage: SystemFixture;
 let sound: string;
 
 beforeAll(async () => {
-  stage = new Stage();
+  stage = new SystemFixture();
   const directory = stage.newDirectory();
   const driver = await stage.startDriver(directory, { 'aeron.counters.buffer.length': '1m' });
-  sound = join(stage.folder, 'sound-cnc.dat');
+  sound = join(stage.directory, 'sound-cnc.dat');
   copyFileSync(join(directory, 'cnc.dat'), sound);
   await stopDriver(driver);
-  const { directory: copy } = damaged(() => undefined);
+  const { directory: copy } = corrupt(() => undefined);
   const { heartbeatTimestampMs } = new DriverDirectory(copy).driverInfo();
   await until(() => Date.now() - heartbeatTimestampMs > WAIT_MS, 'the heartbeat to grow old');
 });
@@ -49,7 +49,7 @@ beforeAll(async () => {
 afterAll(() => stage.close());
 
 /** Creates a directory with a modified copy of the valid file. @returns both paths. */
-function damaged(change: (file: string) => void): { directory: string; file: string } {
+function corrupt(change: (file: string) => void): { directory: string; file: string } {
   const directory = stage.newDirectory();
   mkdirSync(directory);
   const file = join(directory, 'cnc.dat');
@@ -80,7 +80,7 @@ async function connectError(aeronDirectoryName: string, driverTimeoutMs = WAIT_M
 
 describe('a client', () => {
   it('waits for another driver if the last one is gone, and says so', async () => {
-    const { directory } = damaged(() => undefined);
+    const { directory } = corrupt(() => undefined);
     const error = await connectError(directory);
     expect(error).toMatchObject({
       code: 'DRIVER_TIMEOUT',
@@ -99,7 +99,7 @@ describe('a client', () => {
   it.each([0, 1, 100, 128])(
     'waits for the rest of a file of %i bytes, which a driver may be creating',
     async (length) => {
-      const { directory, file } = damaged((path) => truncateSync(path, length));
+      const { directory, file } = corrupt((path) => truncateSync(path, length));
       expect(await connectError(directory)).toMatchObject({
         code: 'DRIVER_TIMEOUT',
         message: expect.stringContaining(`path=${file} length=${length}`),
@@ -108,7 +108,7 @@ describe('a client', () => {
   );
 
   it.each([129, 4096, 1024 * 1024, 3 * 1024 * 1024])('refuses a file of %i bytes', async (length) => {
-    const { directory, file } = damaged((path) => truncateSync(path, length));
+    const { directory, file } = corrupt((path) => truncateSync(path, length));
     const error = await connectError(directory);
     expect(error.code).toBe('CNC_CORRUPT');
     expect(error.message).toContain(file);
@@ -118,7 +118,7 @@ describe('a client', () => {
   it.each(FIELDS.flatMap(({ name, offset, impossible }) => impossible.map((value) => ({ name, offset, value }))))(
     'refuses $name=$value',
     async ({ name, offset, value }) => {
-      const { directory, file } = damaged((path) => patch(path, offset, value));
+      const { directory, file } = corrupt((path) => patch(path, offset, value));
       const error = await connectError(directory);
       expect(error.code).toBe('CNC_CORRUPT');
       expect(error.message).toContain(file);
@@ -132,7 +132,7 @@ describe('a client', () => {
     [0x090100, 'file=9.1.0'],
     [0x000100, 'driverVersion=0.1.0'],
   ])('refuses version %i at once', async (version, words) => {
-    const { directory, file } = damaged((path) => patch(path, VERSION_OFFSET, version));
+    const { directory, file } = corrupt((path) => patch(path, VERSION_OFFSET, version));
     const startMs = Date.now();
     const error = await connectError(directory, 60_000);
     expect(Date.now() - startMs).toBeLessThan(30_000);
@@ -143,7 +143,7 @@ describe('a client', () => {
 
   it('fails only with typed errors, for any content of the file', async () => {
     for (let seed = 1; seed <= RANDOM_FILES; seed++) {
-      const { directory } = damaged((path) => scramble(path, seed));
+      const { directory } = corrupt((path) => scramble(path, seed));
       const error = await connectError(directory, 20);
       expect(['CNC_CORRUPT', 'CNC_VERSION', 'DRIVER_TIMEOUT', 'CONFIGURATION']).toContain(error.code);
     }
@@ -167,15 +167,15 @@ function scramble(file: string, seed: number): void {
 }
 
 describe('a driver', () => {
-  const damages: [string, (file: string) => void, string, string][] = [
+  const corruptions: [string, (file: string) => void, string, string][] = [
     ['cut off', (file: string) => truncateSync(file, 1024 * 1024), 'CNC_CORRUPT', 'length=1048576'],
     ['damaged', (file: string) => patch(file, 4, 777), 'CNC_CORRUPT', 'toDriverBufferLength=777'],
     ['of another version', (file: string) => patch(file, VERSION_OFFSET, 0x070000), 'CNC_VERSION', 'file=7.0.0'],
   ];
-  it.each(variants(damages, ([what]) => what === 'cut off'))(
+  it.each(variants(corruptions, ([what]) => what === 'cut off'))(
     'reports a file that is %s, says what to do, and changes nothing',
     async (_what, change, code, words) => {
-      const { directory, file } = damaged(change);
+      const { directory, file } = corrupt(change);
       const before = readFileSync(file);
       const { code: status, stderr } = await stage.launchDriver(directory).ended;
       expect(status).toBe(1);
@@ -190,7 +190,7 @@ describe('a driver', () => {
   );
 
   it('refuses the directory of a running driver, which is not affected @weekly', async () => {
-    await onStage(async (own) => {
+    await withFixture(async (own) => {
       const directory = own.newDirectory();
       const driver = await own.startDriver(directory);
       const client = await own.startClient(directory);
@@ -208,7 +208,7 @@ describe('a driver', () => {
   });
 
   it('refuses a path that is a file, or a directory with other files', async () => {
-    const file = join(stage.newFolder(), 'file');
+    const file = join(stage.createDirectory(), 'file');
     writeFileSync(file, 'x');
     expect(await stage.launchDriver(file).ended).toMatchObject({
       code: 1,

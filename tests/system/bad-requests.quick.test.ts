@@ -48,7 +48,7 @@ afterEach(async () => {
   }
 });
 
-async function refusal(add: () => Promise<unknown>): Promise<RegistrationError> {
+async function rejection(add: () => Promise<unknown>): Promise<RegistrationError> {
   const before = JSON.stringify(view.counters().map(({ registrationId, typeId }) => [registrationId, typeId]));
   const error: unknown = await add().then(
     (resource) => new Error(`not refused: ${resource}`),
@@ -91,7 +91,7 @@ describeUnless(NOT_POSIX)('a publication is refused for', () => {
   ])('%s', async (_what, parameters, words) => {
     const channel = `aeron:ipc?${parameters}`;
     for (const add of [() => aeron.addPublication(channel, 2001), () => aeron.addExclusivePublication(channel, 2001)]) {
-      const error = await refusal(add);
+      const error = await rejection(add);
       expect(error.errorCode).toBe('INVALID_CHANNEL');
       expect(error.message).toContain(words);
       expect(error.message).toContain(channel.split('|')[0]);
@@ -109,7 +109,7 @@ describeUnless(NOT_POSIX)('a publication is refused for', () => {
     'aeron-spy:',
     'aeron:udp',
   ])('the channel "%s"', async (channel) => {
-    const error = await refusal(() => aeron.addPublication(channel, 2001));
+    const error = await rejection(() => aeron.addPublication(channel, 2001));
     expect(error.errorCode).toBe('INVALID_CHANNEL');
     expect(error.message).toContain(channel);
   });
@@ -123,7 +123,7 @@ describeUnless(NOT_POSIX)('a publication is refused for', () => {
     ['another starting offset', 'init-term-id=7|term-id=7|term-offset=64', "'term-offset': existing=0 requested=64"],
   ])('%s than that of the publication that it would share', async (_what, parameters, words) => {
     const channel = `aeron:ipc?${parameters}`;
-    const error = await refusal(() => aeron.addPublication(channel, STREAM));
+    const error = await rejection(() => aeron.addPublication(channel, STREAM));
     expect(error.errorCode).toBe('GENERIC_ERROR'); // as Java Aeron answers
     expect(error.message).toMatch(words);
     expect(error.message).toContain(channel);
@@ -131,7 +131,7 @@ describeUnless(NOT_POSIX)('a publication is refused for', () => {
 
   it('a session id that is in use', async () => {
     const channel = `aeron:ipc?session-id=${publication.sessionId}`;
-    const error = await refusal(() => aeron.addExclusivePublication(channel, STREAM));
+    const error = await rejection(() => aeron.addExclusivePublication(channel, STREAM));
     expect(error.errorCode).toBe('INVALID_CHANNEL');
     expect(error.message).toContain(String(publication.sessionId));
   });
@@ -153,7 +153,7 @@ describeUnless(NOT_POSIX)('a subscription is refused for', () => {
     ['untethered-window-limit-timeout=long', 'untethered-window-limit-timeout=long'],
   ])('%s', async (parameters, words) => {
     const channel = `aeron:ipc?${parameters}`;
-    const error = await refusal(() => aeron.addSubscription(channel, STREAM));
+    const error = await rejection(() => aeron.addSubscription(channel, STREAM));
     expect(error.errorCode).toBe('INVALID_CHANNEL');
     expect(error.message).toContain(words);
     expect(error.message).toContain(channel);

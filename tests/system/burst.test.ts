@@ -4,7 +4,7 @@
  * see all of it. Runs with the memory order of the processor, where it is sufficient, and with `Atomics` (ADR 0001).
  */
 import { join } from 'node:path';
-import { onStage, PROGRAMS } from '../support/stage.ts';
+import { PROGRAMS, withFixture } from '../support/system-fixture.ts';
 import { variants } from '../support/variants.ts';
 
 jest.setTimeout(120_000);
@@ -16,7 +16,7 @@ describe.each(['processor', 'atomics'])('in the memory order of %s', (order) => 
   it.each(variants(kinds, (kind) => (order === 'processor' ? /offer/ : /^claim/).test(kind)))(
     'a burst by %s arrives whole and in order',
     async (kind) => {
-      await onStage(async (stage) => {
+      await withFixture(async (stage) => {
         const aeronDirectoryName = stage.newDirectory();
         await stage.startDriver(aeronDirectoryName);
         const [publisher, subscriber] = ['publish', 'subscribe'].map((role) =>

@@ -8,8 +8,8 @@ import { servingPid } from '../support/driver-view.ts';
 import { expectToSurviveRestarts, itWithMounts, withMounts } from '../support/own-mounts.ts';
 import { freePorts } from '../support/ports.ts';
 import { itUnless } from '../support/skips.ts';
-import { onStage, PROGRAMS, type Stage } from '../support/stage.ts';
 import { describeOnLinux, type Start } from '../support/starts.ts';
+import { PROGRAMS, type SystemFixture, withFixture } from '../support/system-fixture.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -19,8 +19,8 @@ jest.setTimeout(120_000);
 const ENDING = join(PROGRAMS, 'ending.mjs');
 
 /** Starts a program that stays. */
-async function started(stage: Stage, start: Start, folder: string, command: string[] = []) {
-  const program = stage.start(ENDING, [start, 'stay', folder, String(await freePorts())], { command });
+async function started(stage: SystemFixture, start: Start, directory: string, command: string[] = []) {
+  const program = stage.start(ENDING, [start, 'stay', directory, String(await freePorts())], { command });
   await until(
     () => program.stdout.includes('\n') || !program.isRunning,
     () => `the start: ${program.stderr}`,
@@ -30,7 +30,7 @@ async function started(stage: Stage, start: Start, folder: string, command: stri
 
 describeOnLinux('a directory that is removed', () => {
   it('ends aeronmd with an error, which spares the files of a driver that has replaced it', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const first = await stage.startDriver(directory);
       first.signal('SIGSTOP');
@@ -47,10 +47,10 @@ describeOnLinux('a directory that is removed', () => {
   });
 
   it.each(['archive', 'cluster'])('ends a member with an error: %s @weekly', async (name) => {
-    await onStage(async (stage) => {
-      const folder = stage.newFolder();
-      const program = await started(stage, 'serve', folder);
-      rmSync(join(folder, name), { recursive: true, maxRetries: 3 });
+    await withFixture(async (stage) => {
+      const directory = stage.createDirectory();
+      const program = await started(stage, 'serve', directory);
+      rmSync(join(directory, name), { recursive: true, maxRetries: 3 });
       expect(await program.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('removed while in use') });
     });
   });
@@ -60,9 +60,9 @@ describe('in a container', () => {
   itWithMounts(
     'the directories of driver, archive and cluster can be mount points, also after a kill @weekly',
     async () => {
-      await onStage(async (stage) => {
-        const folder = stage.newFolder();
-        const paths = ['driver', 'archive', 'cluster'].map((name) => join(folder, name));
+      await withFixture(async (stage) => {
+        const directory = stage.createDirectory();
+        const paths = ['driver', 'archive', 'cluster'].map((name) => join(directory, name));
         const env = { ...process.env, START_PROPERTIES: JSON.stringify({ 'aeron.dir': paths[0] }) };
         const command = [
           ...withMounts('4g', ...paths),
@@ -73,7 +73,7 @@ describe('in a container', () => {
         ];
         const { code, stdout, stderr } = await stage.start(
           ENDING,
-          ['serve', 'exit', folder, String(await freePorts())],
+          ['serve', 'exit', directory, String(await freePorts())],
           {
             command,
             env,
@@ -91,26 +91,26 @@ describe('in a container', () => {
   itWithMounts(
     'a start leaves alone what a stopped process of another container uses, and takes it at once after a kill',
     async () => {
-      await onStage(async (stage) => {
-        const folder = stage.newFolder();
+      await withFixture(async (stage) => {
+        const directory = stage.createDirectory();
         const container = ['unshare', '-rpf', '--kill-child', '--mount-proc'];
-        const embedded = await started(stage, 'MediaDriver.launchEmbedded', folder);
-        const named = await started(stage, 'MediaDriver.launch', folder);
+        const embedded = await started(stage, 'MediaDriver.launchEmbedded', directory);
+        const named = await started(stage, 'MediaDriver.launch', directory);
         const cnc = /[^"]*cnc\.dat/.exec(embedded.stdout)?.[0] ?? '';
         embedded.signal('SIGSTOP');
         named.signal('SIGSTOP');
-        const refused = await started(stage, 'MediaDriver.launch', folder, container);
-        expect((await refused.ended).stderr).toContain('active media driver detected');
+        const rejected = await started(stage, 'MediaDriver.launch', directory, container);
+        expect((await rejected.ended).stderr).toContain('active media driver detected');
         expect(existsSync(cnc)).toBe(true);
         await Promise.all([embedded.kill(), named.kill()]);
-        expect((await started(stage, 'MediaDriver.launch', folder, container)).stderr).toBe('');
+        expect((await started(stage, 'MediaDriver.launch', directory, container)).stderr).toBe('');
         expect(existsSync(cnc)).toBe(false);
       });
     },
   );
 
   itWithMounts('an embedded driver survives restarts by node --watch in 64 MiB @weekly', () =>
-    onStage((stage) => expectToSurviveRestarts(stage, 4)),
+    withFixture((stage) => expectToSurviveRestarts(stage, 4)),
   );
 });
 
@@ -129,19 +129,19 @@ describe('options of Node', () => {
   it.each(variants(CASES, (row) => CASES.indexOf(row) < 2))(
     'do not keep a driver from starting: %j %s',
     async (execArgv, options) => {
-      await onStage(async (stage) => {
+      await withFixture(async (stage) => {
         const launch = `MediaDriver.launch({ aeronDirectoryName: ${JSON.stringify(stage.newDirectory())}, dirDeleteOnShutdown: true, threadingMode: 'DEDICATED' })`;
         const code = `import('@aeron/driver').then(({ MediaDriver }) => ${launch}).then((driver) => driver.close())`;
         const ended = await stage.start('-e', [code], { execArgv, env: { ...process.env, NODE_OPTIONS: options } })
           .ended;
         expect(ended).toMatchObject({ code: 0 });
-        expect(readdirSync(stage.folder)).toEqual([]);
+        expect(readdirSync(stage.directory)).toEqual([]);
       });
     },
   );
 
   it('--inspect lets aeron.debug.timeout replace the timeouts @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       useShippedTimeouts();
       const launch = "MediaDriver.launchEmbedded({ properties: { 'aeron.debug.timeout': '600s' } })";
       const code = `import('@aeron/driver').then(({ MediaDriver }) => ${launch}).then(({ config }) => {
@@ -163,7 +163,7 @@ itUnless(hasInterfaces ? undefined : 'the test needs network interfaces of its o
   ['dgram', 'IPv4'],
   ['dgram', 'IPv6'],
 ])('multicast comes back when its interface is made anew: %s, %s @weekly', (transport, family) =>
-  onStage(async (stage) => {
+  withFixture(async (stage) => {
     const args = [stage.newDirectory(), transport, family];
     const program = stage.start(join(PROGRAMS, 'interface-again.mjs'), args, { command: ['unshare', '-rn'] });
     expect(await program.ended).toMatchObject({

@@ -2,7 +2,7 @@
 /** The parser and the runner of code blocks, which the docs-*.test.ts files use. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEFAULT_PORTS, folder, LIMIT_MS, usedPorts } from '../support/doc-pages.ts';
+import { DEFAULT_PORTS, directory, LIMIT_MS, usedPorts } from '../support/doc-pages.ts';
 import { type Block, parseBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
 
@@ -56,7 +56,7 @@ it('the other tests, which run beside the pages, start no server on its default 
 });
 
 describe('the runner of blocks', () => {
-  const reader = (name: string, limitMs = LIMIT_MS) => new PageRunner(join(folder, name), { limitMs });
+  const reader = (name: string, limitMs = LIMIT_MS) => new PageRunner(join(directory, name), { limitMs });
   const only = (page: string): Block => parseBlocks(page)[0] as Block;
 
   it.each([

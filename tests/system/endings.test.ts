@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How ordinary programs end: their last messages arrive, and a lost driver is an error. */
 import { freePort } from '../support/ports.ts';
-import { onStage } from '../support/stage.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(90_000);
@@ -9,7 +9,7 @@ jest.setTimeout(90_000);
 const CLEAN = { code: 0, stderr: '' };
 
 it('a program with its own driver delivers its last messages however it ends, and a reader without its driver fails', async () => {
-  await onStage(async (stage) => {
+  await withFixture(async (stage) => {
     const directory = stage.newDirectory();
     const driver = await stage.startDriver(directory);
     const startReader = async () => {
@@ -39,8 +39,8 @@ it('a program with its own driver delivers its last messages however it ends, an
 });
 
 it('an archive that closes with its driver has recorded the last messages', async () => {
-  await onStage(async (stage) => {
-    const { ended } = stage.startProgram('endings.mjs', 'record', stage.newDirectory(), stage.newFolder());
+  await withFixture(async (stage) => {
+    const { ended } = stage.startProgram('endings.mjs', 'record', stage.newDirectory(), stage.createDirectory());
     expect(await ended).toMatchObject({ ...CLEAN, stdout: 'missing=0\n' });
   });
 });

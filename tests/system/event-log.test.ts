@@ -11,7 +11,7 @@ import { driverEvents } from '@aeron/agent';
 import type { Child } from '../support/child.ts';
 import { servingPid } from '../support/driver-view.ts';
 import { freePort } from '../support/ports.ts';
-import { onStage, PROGRAMS, type Stage, stopDriver } from '../support/stage.ts';
+import { PROGRAMS, type SystemFixture, stopDriver, withFixture } from '../support/system-fixture.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -27,7 +27,12 @@ const SECRET = 'open-sesame-4711';
 type Settings = Readonly<Record<string, string>>;
 
 /** Starts a driver with event logging: aeronmd, or for INVOKER mode a program that embeds it. */
-async function startLogging(stage: Stage, directory: string, settings: Settings, env: Settings = {}): Promise<Child> {
+async function startLogging(
+  stage: SystemFixture,
+  directory: string,
+  settings: Settings,
+  env: Settings = {},
+): Promise<Child> {
   const isInvoked = settings['aeron.threading.mode'] === 'INVOKER';
   const driver = stage.launchDriver(directory, settings, {
     ...(isInvoked && { script: join(PROGRAMS, 'events-invoked.mjs') }),
@@ -49,13 +54,13 @@ function agent(directory: string, ...args: string[]) {
   });
 }
 
-async function run(stage: Stage, program: string, directory: string, ...more: string[]): Promise<void> {
+async function run(stage: SystemFixture, program: string, directory: string, ...more: string[]): Promise<void> {
   const ports = [String(await freePort()), String(await freePort())];
   const child = stage.startProgram(program, directory, ...ports, ...more);
   expect(await child.ended).toMatchObject({ code: 0, stderr: '', stdout: 'done\n' });
 }
 
-const runTraffic = (stage: Stage, directory: string) => run(stage, 'events.mjs', directory, SECRET);
+const runTraffic = (stage: SystemFixture, directory: string) => run(stage, 'events.mjs', directory, SECRET);
 
 const linesOf = (path: string): string[] => readFileSync(path, 'utf8').trimEnd().split('\n');
 
@@ -73,7 +78,7 @@ function countsOf(lines: readonly string[]): Record<string, number> {
 
 describe('the log of a driver', () => {
   it('needs only its setting in aeronmd', () =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       const driver = stage.launchDriver(
         stage.newDirectory(),
         {},
@@ -95,9 +100,9 @@ describe('the log of a driver', () => {
   it.each(variants(['DEDICATED', 'SHARED_NETWORK', 'SHARED', 'INVOKER'], (mode) => mode === 'DEDICATED'))(
     'has all events and no secrets: %s',
     async (mode) => {
-      await onStage(async (stage) => {
+      await withFixture(async (stage) => {
         const directory = stage.newDirectory();
-        const path = join(stage.newFolder(), 'events.log');
+        const path = join(stage.createDirectory(), 'events.log');
         const [port, neighborPort] = [await freePort(), await freePort()];
         const gossip = (name: string, own: number, other: number) => ({
           'aeron.name.resolver.supplier': 'driver',
@@ -150,10 +155,10 @@ describe('the log of a driver', () => {
   );
 
   it('is configured by the properties files of aeronmd @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
-      const path = join(stage.newFolder(), 'events.log');
-      const file = join(stage.newFolder(), 'driver.properties');
+      const path = join(stage.createDirectory(), 'events.log');
+      const file = join(stage.createDirectory(), 'driver.properties');
       writeFileSync(file, `aeron.event.log=all\naeron.event.log.filename=${path}\naeron.threading.mode=SHARED\n`);
       const args = [`-Daeron.dir=${directory}`, '-Daeron.event.log.disable=CMD_IN_KEEPALIVE_CLIENT', file];
       const env = { ...process.env, AERON_EVENT_LOG: 'FRAME_IN' }; // the file is the last argument
@@ -171,15 +176,15 @@ describe('the log of a driver', () => {
       });
 
       writeFileSync(file, 'aeron.event.buffer.length=1000\n');
-      const refused = await stage.start(AERONMD, args, { execArgv: REGISTER }).ended;
-      expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('aeron.event.buffer.length=1000') });
+      const rejected = await stage.start(AERONMD, args, { execArgv: REGISTER }).ended;
+      expect(rejected).toMatchObject({ code: 2, stderr: expect.stringContaining('aeron.event.buffer.length=1000') });
     });
   });
 
   it('can be started, changed and stopped at run time', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
-      const path = join(stage.newFolder(), 'events.log');
+      const path = join(stage.createDirectory(), 'events.log');
       const settings = { 'aeron.threading.mode': 'DEDICATED', 'aeron.event.log.filename': path };
       const driver = await startLogging(stage, directory, settings);
       await until(() => existsSync(join(directory, 'events.dat')), 'the control file');
@@ -227,36 +232,36 @@ describe('the log of a driver', () => {
   });
 
   it('rolls its files, and can be JSON or classic text @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       for (const [style, pattern] of [
         ['json', /^\{"time":"\d{4}-[^"]+Z","timeNs":\d+,/],
         ['1.52', /^\[\d+\.\d{9}\] (DRIVER: \w+ \[\d+\/\d+\]: |log started .*, enabled loggers: \{DRIVER: version=)/],
       ] as const) {
         const directory = stage.newDirectory();
-        const folder = stage.newFolder();
+        const dir = stage.createDirectory();
         const settings = {
           'aeron.event.log': 'all',
           'aeron.event.log.style': style,
-          'aeron.event.log.filename': join(folder, 'events.log'),
+          'aeron.event.log.filename': join(dir, 'events.log'),
           'aeron.event.log.file.max.length': '4k',
         };
         const driver = await startLogging(stage, directory, settings);
         await runTraffic(stage, directory);
         await stopDriver(driver);
-        const names = readdirSync(folder).sort();
+        const names = readdirSync(dir).sort();
         expect(names).toEqual(expect.arrayContaining(['events.log', 'events.log.1', 'events.log.2']));
         for (const name of names) {
-          const lines = linesOf(join(folder, name));
+          const lines = linesOf(join(dir, name));
           expect(lines[0]).toContain('log started');
           expect(lines.filter((line) => !pattern.test(line))).toEqual([]);
-          expect(readFileSync(join(folder, name)).length).toBeLessThan(6 * 1024);
+          expect(readFileSync(join(dir, name)).length).toBeLessThan(6 * 1024);
         }
       }
     });
   });
 
   it('reports events that were lost because the ring was full @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const flood = `
         import { driverEvents, installEventLog } from '@aeron/agent';
         const log = installEventLog({ eventLog: 'TEXT_DATA', eventBufferLength: '64k' });
@@ -281,7 +286,7 @@ describe('a program with an embedded driver', () => {
   it.each(variants(['SHARED', 'DEDICATED'], (mode) => mode === 'SHARED'))(
     'logs its own events, in CommonJS: %s',
     async (mode) => {
-      await onStage(async (stage) => {
+      await withFixture(async (stage) => {
         const program = join(PROGRAMS, 'events-embedded.cjs');
         const env = {
           ...process.env,
@@ -303,9 +308,9 @@ describe('a program with an embedded driver', () => {
   );
 
   it('can use its own reader module, and reports a missing one @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const program = join(PROGRAMS, 'events-embedded.cjs');
-      const file = join(stage.newFolder(), 'own.log');
+      const file = join(stage.createDirectory(), 'own.log');
       const env = (reader: string) => ({
         ...process.env,
         AERON_EVENT_LOG: 'CMD_IN_ADD_PUBLICATION',
@@ -330,7 +335,7 @@ describe('a program with an embedded driver', () => {
   });
 
   it('does not start with invalid settings @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const env = { ...process.env, AERON_EVENT_BUFFER_LENGTH: '1000' };
       const child = stage.start(join(PROGRAMS, 'events-embedded.cjs'), ['SHARED'], { execArgv: REGISTER, env });
       const { code, stderr } = await child.ended;

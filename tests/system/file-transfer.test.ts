@@ -18,16 +18,16 @@ const LONG_LENGTH = 1024 * 1024 * 1024;
 
 jest.setTimeout(120_000);
 
-let folder: string;
+let directory: string;
 const started: Child[] = [];
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'aeron-file-transfer-'));
+  directory = mkdtempSync(join(tmpdir(), 'aeron-file-transfer-'));
 });
 
 afterAll(async () => {
   await Promise.all(started.filter((child) => child.isRunning).map((child) => child.kill()));
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 function transfer(...args: string[]): Child {
@@ -37,7 +37,7 @@ function transfer(...args: string[]): Child {
 }
 
 function file(name: string, content: Uint8Array): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, content);
   return path;
 }
@@ -91,13 +91,13 @@ describe('npm start', () => {
   );
 
   it('reports a missing file and a missing argument', async () => {
-    const missing = join(folder, 'missing.bin');
+    const missing = join(directory, 'missing.bin');
     expect(await transfer(missing).ended).toMatchObject({
       code: 2,
       stderr: `cannot read the file: ${missing} (ENOENT)\n`,
       stdout: '',
     });
-    expect(await transfer(folder).ended).toMatchObject({ code: 2, stderr: `not a file: ${folder}\n` });
+    expect(await transfer(directory).ended).toMatchObject({ code: 2, stderr: `not a file: ${directory}\n` });
     expect(await transfer('--help').ended).toMatchObject({ code: 2, stderr: expect.stringMatching(/^usage: /) });
   });
 

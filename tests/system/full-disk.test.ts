@@ -6,7 +6,7 @@ import { Aeron, RegistrationError } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';
 import { describeUnless } from '../support/skips.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
-import { onStage, stopDriver } from '../support/stage.ts';
+import { stopDriver, withFixture } from '../support/system-fixture.ts';
 
 jest.setTimeout(60_000);
 
@@ -16,7 +16,7 @@ const whereMountable = describeUnless(problem);
 whereMountable('on a disk without room', () => {
   it('a driver does not start, reports path and required size, and deletes its files', async () => {
     await onDisk(4 * MIB, async (disk) => {
-      await onStage(async (stage) => {
+      await withFixture(async (stage) => {
         const directory = join(disk, 'aeron');
         const { code, stderr } = await stage.launchDriver(directory).ended;
         expect(code).toBe(1);
@@ -42,14 +42,14 @@ whereMountable('on a disk without room', () => {
       const subscription = await aeron.addSubscription('aeron:ipc', 1001);
       const publication = await aeron.addPublication('aeron:ipc', 1001);
 
-      const refusal: unknown = await aeron
+      const rejection: unknown = await aeron
         .addPublication('aeron:ipc?term-length=16m|sparse=false', 1002)
         .catch((error: unknown) => error);
-      expect(refusal).toBeInstanceOf(RegistrationError);
-      expect(refusal).toMatchObject({ code: 'REGISTRATION', errorCode: 'STORAGE_SPACE' });
+      expect(rejection).toBeInstanceOf(RegistrationError);
+      expect(rejection).toMatchObject({ code: 'REGISTRATION', errorCode: 'STORAGE_SPACE' });
       const free = statfsSync(disk).bavail * statfsSync(disk).bsize;
-      expect(String(refusal)).toMatch(/new log of length=50\d{6}, because the file system is full: size=32m/);
-      expect(String(refusal)).toContain(aeronDirectoryName);
+      expect(String(rejection)).toMatch(/new log of length=50\d{6}, because the file system is full: size=32m/);
+      expect(String(rejection)).toContain(aeronDirectoryName);
 
       // Existing publications keep working when others fill the rest of the disk.
       writeFileSync(join(disk, 'ballast'), new Uint8Array(Math.max(0, free - 512 * 1024)));
@@ -76,7 +76,7 @@ whereMountable('on a disk without room', () => {
 
   it('a refused driver can start once there is space', async () => {
     await onDisk(64 * MIB, async (disk) => {
-      await onStage(async (stage) => {
+      await withFixture(async (stage) => {
         const directory = join(disk, 'aeron');
         writeFileSync(join(disk, 'ballast'), new Uint8Array(60 * MIB));
         expect(await stage.launchDriver(directory).ended).toMatchObject({ code: 1 });

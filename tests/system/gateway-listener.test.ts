@@ -9,7 +9,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectSecurely } from 'node:tls';
-import { ComponentLogger, loggerOf } from '@aeron/core/internal';
+import { ComponentLogger, loggerFromSink } from '@aeron/core/internal';
 import {
   decodeControlFrame,
   encodeControlFrame,
@@ -19,21 +19,21 @@ import {
 } from '@aeron/thin-client/internal';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import { type ClientOptions, WebSocket } from 'ws';
+import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/gateway-config.ts';
+import type { GatewayOptions } from '../../packages/typed/src/gateway/config/options.ts';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
-import type { GatewayOptions } from '../../packages/typed/src/gateway/plan/options.ts';
-import { planGateway } from '../../packages/typed/src/gateway/plan/plan.ts';
 import { HOUR_MS, http, newKey } from '../support/gateway-http.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
 import { until } from '../support/until.ts';
 
-type Entrance = Parameters<typeof listen>[1];
+type RelayAcceptor = Parameters<typeof listen>[1];
 
 const root = mkdtempSync(join(tmpdir(), 'aeron-listener-'));
 const closers: (() => unknown)[] = [];
 const [shop, eve] = [newKey('shop'), newKey('eve')];
 const peersFile = write('peers', shop.line + eve.line);
-const refused = (code: string, words = '') =>
-  expect.objectContaining({ type: 'refused', code, message: expect.stringContaining(words) });
+const rejected = (code: string, words = '') =>
+  expect.objectContaining({ type: 'rejected', code, message: expect.stringContaining(words) });
 const onLinux = itUnless(NOT_LINUX);
 
 function write(name: string, text: string): string {
@@ -42,22 +42,22 @@ function write(name: string, text: string): string {
   return join(root, name);
 }
 
-async function start(options: GatewayOptions = {}, member: Partial<Parameters<typeof planGateway>[1]> = {}) {
-  const sessions = new Set<Parameters<Entrance['accept']>[1]>();
+async function start(options: GatewayOptions = {}, member: Partial<Parameters<typeof resolveGatewayConfig>[1]> = {}) {
+  const sessions = new Set<Parameters<RelayAcceptor['accept']>[1]>();
   const errors: string[] = [];
   const records: string[] = [];
   const logger = new ComponentLogger(
     'gateway',
-    loggerOf(({ code, message }) => records.push(`${code} ${message}`)),
+    loggerFromSink(({ code, message }) => records.push(`${code} ${message}`)),
   );
-  const entrance: Entrance & { obstacle: string | undefined } = {
-    obstacle: undefined,
+  const entrance: RelayAcceptor & { unavailableReason: string | undefined } = {
+    unavailableReason: undefined,
     accept(_, peer) {
       sessions.add(peer);
       return { onFrame: (frame) => peer.send(frame), close: () => sessions.delete(peer) };
     },
   };
-  const plan = planGateway(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES, ...member });
+  const plan = resolveGatewayConfig(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES, ...member });
   const { url, close } = await listen(plan, entrance, ({ message }) => errors.push(message), logger);
   const port = Number(new URL(url).port);
   closers.push(close);
@@ -131,7 +131,7 @@ it('refuses by name what a newer release has written, and serves a client that o
   await once(socket, 'open');
   socket.close();
   const token = `${Buffer.from('{"typ":"aeron-key-2+jwt"}').toString('base64url')}.e30.x`;
-  expect((await open(token)).first).toEqual(refused('UNAUTHENTICATED', 'format=aeron-key version=2'));
+  expect((await open(token)).first).toEqual(rejected('UNAUTHENTICATED', 'format=aeron-key version=2'));
   await expect(start({ peersFile: write('newer', 'aeron-peers-2\n') })).rejects.toThrow('aeron-peers version=2');
   const revokedFile = write('newer', 'aeron-revocations-2\n');
   await expect(start({ peersFile, revokedFile })).rejects.toThrow('aeron-revocations version=2');
@@ -152,12 +152,12 @@ describe('tokens', () => {
     const staging = await start({ peersFile: shared }, { cluster: 'staging' });
     expect((await staging.open(trial.token)).first).toMatchObject({ type: 'accepted' });
     expect((await staging.open(live.token)).first).toEqual(
-      refused('UNAUTHENTICATED', 'production, but this is staging'),
+      rejected('UNAUTHENTICATED', 'production, but this is staging'),
     );
     const edited = await start({ peersFile: write('edited', live.line.replace('production', 'staging')) });
-    expect((await edited.open(live.token)).first).toEqual(refused('UNAUTHENTICATED', '"aud"'));
+    expect((await edited.open(live.token)).first).toEqual(rejected('UNAUTHENTICATED', '"aud"'));
     const unprotected = await start();
-    expect((await unprotected.open(live.token)).first).toEqual(refused('UNAUTHENTICATED', 'aud=aeron:production'));
+    expect((await unprotected.open(live.token)).first).toEqual(rejected('UNAUTHENTICATED', 'aud=aeron:production'));
     await expect(start({ peersFile: shared })).rejects.toThrow('clusters=production,staging');
   });
 
@@ -194,12 +194,12 @@ describe('tokens', () => {
     await Promise.all(
       tokens.map(async (token, index) => {
         const found = [index, (await open(token)).first, (await http(page, { token })).status];
-        expect(found).toEqual([index, refused('UNAUTHENTICATED'), 401]);
+        expect(found).toEqual([index, rejected('UNAUTHENTICATED'), 401]);
       }),
     );
     expect((await http(`${page}?access_token=${shop.token}`)).status).toBe(401);
     expect([sessions.size, errors]).toEqual([0, []]);
-    expect(await until(() => records[0], 'a summary')).toMatch(/^TOKENS_REFUSED .* count=\d+ .*\n\d+ from 127/);
+    expect(await until(() => records[0], 'a summary')).toMatch(/^TOKENS_REJECTED .* count=\d+ .*\n\d+ from 127/);
     expect((await open(await own.sign())).first).toMatchObject({ caller: 'user:shop' });
   });
 
@@ -233,7 +233,7 @@ describe('tokens', () => {
   it('end their connections when they expire, unless the same caller has renewed them', async () => {
     const { open, sessions } = await start({ peersFile });
     const [renewed, expiring, changed] = [await open(shop.token), await open(shop.token), await open(shop.token)];
-    expect(await changed.show(eve.token)).toEqual(refused('UNAUTHENTICATED', 'another caller'));
+    expect(await changed.show(eve.token)).toEqual(rejected('UNAUTHENTICATED', 'another caller'));
     expect(await renewed.show(shop.issue(3 * HOUR_MS))).toMatchObject({ type: 'accepted' });
     const { now } = Date;
     const clock = jest.spyOn(Date, 'now').mockImplementation(() => now() + 2 * HOUR_MS);
@@ -257,12 +257,12 @@ describe('tokens', () => {
     write('revoked', `ann  # has left\nstolen\r\n${pasted}\n`);
     write('rotating', (await newProvider()).keys);
     for (const peer of peers) {
-      expect(await peer.next()).toEqual(refused('UNAUTHENTICATED'));
+      expect(await peer.next()).toEqual(rejected('UNAUTHENTICATED'));
     }
     rmSync(join(root, 'revoked'));
     await until(() => errors[0]?.includes('goes on with what it has read'), 'a warning');
     for (const token of tokens) {
-      expect((await open(token)).first).toEqual(refused('UNAUTHENTICATED'));
+      expect((await open(token)).first).toEqual(rejected('UNAUTHENTICATED'));
     }
     expect([await honest.ping(), sessions.size]).toEqual([{ type: 'ping' }, 1]);
   });
@@ -272,7 +272,7 @@ describe('tokens', () => {
     const { open } = await start({ peersFile: write('replaced', shop.line + next.line) });
     const [old, renewed] = [await open(shop.token), await open(next.token)];
     write('replaced', next.line);
-    expect(await old.next()).toEqual(refused('UNAUTHENTICATED'));
+    expect(await old.next()).toEqual(rejected('UNAUTHENTICATED'));
     expect([renewed.first, await renewed.ping()]).toMatchObject([{ caller: 'shop' }, { type: 'ping' }]);
   });
 
@@ -284,12 +284,12 @@ describe('tokens', () => {
     const at = (path: string) =>
       start({ provider: providerAt(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`) });
     expect((await (await at('/keys')).open(await sign())).first).toMatchObject({ caller: 'user:shop' });
-    expect((await (await at('/down')).open(await sign())).first).toEqual(refused('UNAVAILABLE'));
+    expect((await (await at('/down')).open(await sign())).first).toEqual(rejected('UNAVAILABLE'));
   });
 
   it('are demanded beside an authenticator', async () => {
     const { open } = await start({}, { hasAuthenticator: true });
-    expect((await open(null)).first).toEqual(refused('UNAUTHENTICATED', 'nobody can issue'));
+    expect((await open(null)).first).toEqual(rejected('UNAUTHENTICATED', 'nobody can issue'));
   });
 });
 
@@ -305,8 +305,12 @@ it('a gateway without tokens refuses foreign pages and undeclared proxies', asyn
     { 'sec-fetch-site': 'cross-site' },
     { 'x-forwarded-for': '10.0.0.1' },
   ] as Record<string, string>[]) {
-    const answer = await http(page, { headers });
-    expect([headers, answer.status, answer.headers['access-control-allow-origin']]).toEqual([headers, 403, undefined]);
+    const response = await http(page, { headers });
+    expect([headers, response.status, response.headers['access-control-allow-origin']]).toEqual([
+      headers,
+      403,
+      undefined,
+    ]);
     await expect(open(null, { headers })).rejects.toThrow('403');
   }
   for (const method of ['OPTIONS', 'GET']) {
@@ -322,7 +326,7 @@ it('without TLS it serves only its proxies, but tells anybody whether it is read
   expect((await http(page, options)).status).toBe(403);
   expect((await http((await start({ peersFile, proxies: ['127.0.0.1'] })).page, options)).status).toBe(200);
   expect((await http(`${url}/ready`)).status).toBe(200);
-  entrance.obstacle = 'no leader';
+  entrance.unavailableReason = 'no leader';
   expect((await http(`${url}/ready`)).status).toBe(503);
 });
 
@@ -356,7 +360,7 @@ it('it tells its clients that it is ending', async () => {
   const { open, close, sessions } = await start();
   const peer = await open(null);
   await close();
-  expect([await peer.next(), sessions.size]).toEqual([refused('UNAVAILABLE'), 0]);
+  expect([await peer.next(), sessions.size]).toEqual([rejected('UNAVAILABLE'), 0]);
 });
 
 describe('a hostile peer', () => {
@@ -374,7 +378,7 @@ describe('a hostile peer', () => {
   it('with a token gets only its quota of the connections', async () => {
     const { open, page, sessions } = await start({ peersFile, maxConnections: 8 });
     const held = await Promise.all(Array.from({ length: 6 }, () => open(eve.token)));
-    expect((await open(eve.token)).first).toEqual(refused('LIMIT_REACHED'));
+    expect((await open(eve.token)).first).toEqual(rejected('LIMIT_REACHED'));
     expect((await http(page, { token: eve.token })).status).toBe(429);
     expect((await open(shop.token)).first).toMatchObject({ type: 'accepted' });
     held.forEach(({ socket }) => void socket.terminate());
@@ -392,7 +396,7 @@ describe('a hostile peer', () => {
         held.push(await open(token));
       }
     }
-    expect(await held[11]?.next()).toEqual(refused('LIMIT_REACHED', 'holds most: caller=guest0'));
+    expect(await held[11]?.next()).toEqual(rejected('LIMIT_REACHED', 'holds most: caller=guest0'));
     await held[11]?.closed;
     expect((await open(shop.token)).first).toMatchObject({ type: 'accepted' });
   });
@@ -405,7 +409,7 @@ describe('a hostile peer', () => {
     );
     peers.forEach(({ socket }) => void socket.send(frame, { fin: false }));
     const first = await until(() => peers.find(({ frames }) => frames.length > 0), 'a refusal');
-    expect(await first.next()).toEqual(refused('LIMIT_REACHED', 'bufferLength'));
+    expect(await first.next()).toEqual(rejected('LIMIT_REACHED', 'bufferLength'));
     const honest = await open(shop.token);
     honest.socket.send(frame);
     expect(await until(() => honest.frames[0]?.length, 'the echo')).toBe(frame.length);
@@ -418,7 +422,7 @@ describe('a hostile peer', () => {
       Array.from({ length: 480 }, () => socket.pong(Buffer.alloc(125)));
     }
     socket.send(Buffer.of(1));
-    expect(await next()).toEqual(refused('INVALID_MESSAGE', 'fragments'));
+    expect(await next()).toEqual(rejected('INVALID_MESSAGE', 'fragments'));
   });
 
   it('pays for the memory of short answers, until they have left', async () => {
@@ -443,8 +447,8 @@ describe('a hostile peer', () => {
     const { url } = await start();
     const json = Array(65_000).fill({});
     // This relay opens no session, so the requests wait.
-    const answers = Array.from({ length: 17 }, () => http(`${url}/topics/a/messages`, { json }));
-    expect((await Promise.race(answers)).status).toBe(429);
+    const responses = Array.from({ length: 17 }, () => http(`${url}/topics/a/messages`, { json }));
+    expect((await Promise.race(responses)).status).toBe(429);
   });
 
   it('is cut off for a long frame, a long body, and for data before its token', async () => {
@@ -452,9 +456,9 @@ describe('a hostile peer', () => {
     const [long, early, wordy] = [await open(eve.token), await dial(), await dial()];
     long.socket.send(Buffer.alloc(MAX_FRAME_LENGTH + 1, 1));
     expect(await long.closed).toBe(1009);
-    expect(await early.ping()).toEqual(refused('INVALID_MESSAGE'));
+    expect(await early.ping()).toEqual(rejected('INVALID_MESSAGE'));
     wordy.socket.send(Buffer.alloc(20_000), { fin: false });
-    expect(await wordy.next()).toEqual(refused('INVALID_MESSAGE', 'before a token'));
+    expect(await wordy.next()).toEqual(rejected('INVALID_MESSAGE', 'before a token'));
     expect(await http(`${url}/${'a'.repeat(17_000)}`)).toMatchObject({ status: 431, body: { code: 'INVALID_INPUT' } });
     for (const headers of [{}, { 'transfer-encoding': 'chunked' }]) {
       const options = { token: eve.token, headers, body: Buffer.alloc(2 ** 21) };
@@ -471,7 +475,7 @@ describe('a hostile peer', () => {
     const { raw, page } = await start({ peersFile });
     const headers = Object.fromEntries(Array.from({ length: 990 }, (_, index) => [`x${index}`, 'v']));
     expect((await http(page, { token: eve.token, headers })).status).toBe(431);
-    const answerCountOf = async (padding: string) => {
+    const responseCountOf = async (padding: string) => {
       const head = `GET /none HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${shop.issue(HOUR_MS, `${padding.length}`)}\r\nx: ${padding}\r\n`;
       const socket = await raw(`${head}\r\n${head}\r\n${head}connection: close\r\n\r\n`);
       let text = '';
@@ -479,7 +483,7 @@ describe('a hostile peer', () => {
       await until(() => socket.closed, 'the end of the connection');
       return text.split('HTTP/1.1 404').length - 1;
     };
-    expect([await answerCountOf('a'), await answerCountOf('a'.repeat(9000))]).toEqual([3, 0]);
+    expect([await responseCountOf('a'), await responseCountOf('a'.repeat(9000))]).toEqual([3, 0]);
   });
 
   onLinux('without a caller holds only so many connections, and all that stay are served @weekly', async () => {
@@ -497,7 +501,7 @@ describe('a hostile peer', () => {
   it('is cut off for a control frame with many values', async () => {
     const { socket, next } = await (await start()).dial();
     socket.send(encodeControlFrame({ type: 'open', token: null, more: Array(100).fill({}) } as never));
-    expect(await next()).toEqual(refused('INVALID_MESSAGE', 'too many values'));
+    expect(await next()).toEqual(rejected('INVALID_MESSAGE', 'too many values'));
   });
 
   it('that shows no token in time is cut off', async () => {

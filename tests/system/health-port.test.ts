@@ -39,9 +39,9 @@ function received(socket: Socket): Promise<string> {
 
 it('answers each probe with its status, and refuses a bad endpoint', async () => {
   const { port, source, get } = await open();
-  const answers = await Promise.all(['/health?a=1', '/ready', '/other', '/metrics'].map(get));
-  expect(answers.map(({ status }) => status)).toEqual([200, 503, 404, 200]);
-  expect([await answers[1]?.json(), await answers[3]?.text()]).toEqual([source.read(), 'metrics']);
+  const responses = await Promise.all(['/health?a=1', '/ready', '/other', '/metrics'].map(get));
+  expect(responses.map(({ status }) => status)).toEqual([200, 503, 404, 200]);
+  expect([await responses[1]?.json(), await responses[3]?.text()]).toEqual([source.read(), 'metrics']);
   await expect(serveHealth(`127.0.0.1:${port}`, source)).rejects.toThrow('EADDRINUSE');
   await expect(serveHealth('8080', source)).rejects.toThrow('expected host:port');
 });
@@ -83,10 +83,10 @@ itUnless(NOT_LINUX)('a crowd from one address does not displace a slow probe fro
 
 it('a connection gets one answer, and an invalid request gets none or a refusal', async () => {
   const { socketWith } = await open();
-  const answerTo = async (text: string) => (await received(await socketWith(text))).match(/HTTP\/1.1 \d+/g);
-  expect(await answerTo(REQUEST.repeat(20))).toEqual(['HTTP/1.1 200']);
-  expect(await answerTo('POST /health HTTP/1.1\r\n\r\n')).toEqual(['HTTP/1.1 400']);
-  expect(await answerTo(`GET /${'a'.repeat(9000)} HTTP/1.1\r\n\r\n`)).toBeNull();
+  const responseTo = async (text: string) => (await received(await socketWith(text))).match(/HTTP\/1.1 \d+/g);
+  expect(await responseTo(REQUEST.repeat(20))).toEqual(['HTTP/1.1 200']);
+  expect(await responseTo('POST /health HTTP/1.1\r\n\r\n')).toEqual(['HTTP/1.1 400']);
+  expect(await responseTo(`GET /${'a'.repeat(9000)} HTTP/1.1\r\n\r\n`)).toBeNull();
 });
 
 it('scrapes that wait share the next metrics, and do not hold up a probe', async () => {
@@ -98,7 +98,7 @@ it('scrapes that wait share the next metrics, and do not hold up a probe', async
     await gate;
     return `count=${++count}`;
   });
-  const scrape = async () => ({ answer: received(await socketWith('GET /metrics HTTP/1.1\r\n\r\n')) });
+  const scrape = async () => ({ response: received(await socketWith('GET /metrics HTTP/1.1\r\n\r\n')) });
   const scrapes = [await scrape()];
   await begun;
   while (scrapes.length < 20) {
@@ -106,6 +106,6 @@ it('scrapes that wait share the next metrics, and do not hold up a probe', async
   }
   expect((await get('/health')).status).toBe(200);
   steps.emit('go');
-  const texts = await Promise.all(scrapes.map(({ answer }) => answer));
+  const texts = await Promise.all(scrapes.map(({ response }) => response));
   expect(texts.map((text) => text.split('count=')[1])).toEqual(['1', ...Array(19).fill('2')]);
 });

@@ -2,7 +2,7 @@
 /** Checks whether a driver keeps the process of its application alive. It does unless `unref` was called. */
 import { join } from 'node:path';
 import { Aeron } from '@aeron/client';
-import { onStage, PROGRAMS } from '../support/stage.ts';
+import { PROGRAMS, withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -10,22 +10,22 @@ jest.setTimeout(90_000);
 
 const MODES = [
   ['SHARED', '-'],
-  ['SHARED', 'guest'],
+  ['SHARED', 'cooperative'],
   ['SHARED', 'owner'],
   ['SHARED_NETWORK', '-'],
   ['DEDICATED', '-'],
-  ['DEDICATED', 'guest'],
+  ['DEDICATED', 'cooperative'],
 ] as const;
 /** Much longer than a program needs to exit if nothing keeps it alive. */
 const STAY_MS = 300;
 
 describe.each(
   variants(MODES, ([mode, thread]) =>
-    mode === 'SHARED' ? thread === 'guest' : mode === 'DEDICATED' && thread === '-',
+    mode === 'SHARED' ? thread === 'cooperative' : mode === 'DEDICATED' && thread === '-',
   ),
 )('a driver in mode %s, calling thread %s', (threadingMode, callingThread) => {
   it('lets the process exit after unref, and keeps it alive after ref', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const start = (calls: string) =>
         stage.startProgram('hold.mjs', stage.newDirectory(), threadingMode, callingThread, calls);
       const [released, held] = [start('ref,unref'), start('unref,ref')];
@@ -42,7 +42,7 @@ describe.each(
 it.each(variants(['SHARED', 'DEDICATED'], (mode) => mode === 'DEDICATED'))(
   'the threads of a driver bind all native calls before they are ready: %s',
   async (mode) => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const aeronDirectoryName = stage.newDirectory();
       const env = { ...process.env, NODE_OPTIONS: `--require=${join(PROGRAMS, 'late-binding.cjs')}` };
       const program = stage.start(join(PROGRAMS, 'hold.mjs'), [aeronDirectoryName, mode, '-', 'ref'], { env });

@@ -44,12 +44,12 @@ async function resultsOf(body: string, execArgv: readonly string[] = []): Promis
 /** Installs a package behind a link. Its dependency can be found only from its real path. */
 function installLinked(name: string): void {
   const store = join(project, 'store', name, 'node_modules');
-  for (const [folder, text] of [
+  for (const [directory, text] of [
     [name, "module.exports = require('dependency');"],
     ['dependency', "module.exports = 'found';"],
   ] as const) {
-    mkdirSync(join(store, folder), { recursive: true });
-    writeFileSync(join(store, folder, 'index.js'), text);
+    mkdirSync(join(store, directory), { recursive: true });
+    writeFileSync(join(store, directory, 'index.js'), text);
   }
   symlinkSync(join(store, name), join(project, 'node_modules', name));
 }

@@ -8,7 +8,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RemoteClient } from '../support/remote-client.ts';
-import { onStage, type Stage, stopDriver } from '../support/stage.ts';
+import { type SystemFixture, stopDriver, withFixture } from '../support/system-fixture.ts';
 import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS, SHORT_UNBLOCK_TIMEOUT_MS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
@@ -37,7 +37,11 @@ async function publish(client: RemoteClient, handle: number, publisher: number, 
 /**
  * Checks that all resources of the killed client are released, and that the others close without having got an error.
  */
-async function expectOrderlyEnd(stage: Stage, directory: string, survivors: readonly RemoteClient[]): Promise<void> {
+async function expectOrderlyEnd(
+  stage: SystemFixture,
+  directory: string,
+  survivors: readonly RemoteClient[],
+): Promise<void> {
   for (const survivor of survivors) {
     expect(await survivor.call('status')).toMatchObject({ isClosed: false, errors: [] });
     await survivor.call('closeClient');
@@ -52,8 +56,8 @@ async function expectOrderlyEnd(stage: Stage, directory: string, survivors: read
 }
 
 function logFiles(directory: string): string[] {
-  const folder = join(directory, 'publications');
-  return existsSync(folder) ? readdirSync(folder) : [];
+  const dir = join(directory, 'publications');
+  return existsSync(dir) ? readdirSync(dir) : [];
 }
 
 describe('a killed publisher', () => {
@@ -61,7 +65,7 @@ describe('a killed publisher', () => {
     ['between claim and commit', 'claim'],
     ['between moving the tail and writing the header', 'moveTail'],
   ])('%s blocks its stream only until the driver skips the claim', async (_when, operation) => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [subscriber, doomed, survivor] = await stage.startClients(directory, 3);
@@ -88,7 +92,7 @@ describe('a killed publisher', () => {
   });
 
   it.concurrent('with an exclusive log loses no committed message, not even behind an open claim', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [subscriber, doomed] = await stage.startClients(directory, 2);
@@ -107,7 +111,7 @@ describe('a killed publisher', () => {
   });
 
   it.concurrent('loses no committed message, at several random moments @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [subscriber, survivor] = await stage.startClients(directory, 2);
@@ -140,14 +144,14 @@ describe('a killed publisher', () => {
 
 /** @returns how many messages it had committed, from the file in which it records them. */
 async function publishUntilKilled(
-  stage: Stage,
+  stage: SystemFixture,
   directory: string,
   publisher: number,
   messages: number,
 ): Promise<number> {
   const client = await stage.startClient(directory);
   const handle = await client.publication(STREAM);
-  const progressFile = join(stage.folder, `progress-${publisher}`);
+  const progressFile = join(stage.directory, `progress-${publisher}`);
   // This call publishes until the test kills its client, so its rejection is expected.
   client.call('publish', { handle, publisher, count: 1e9, progressFile, maxLength: LONG }).catch(() => undefined);
   await until(() => existsSync(progressFile) && progressOf(progressFile) >= messages, 'the publisher in full flight');
@@ -162,7 +166,7 @@ function progressOf(file: string): number {
 
 describe('a killed subscriber', () => {
   it.concurrent('blocks the publisher only until its timeout', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [publisher, doomed, survivor] = await stage.startClients(directory, 3);
@@ -189,7 +193,7 @@ describe('a killed subscriber', () => {
 describe('a killed client with many resources', () => {
   it.concurrent('loses all of them, and other clients lose none @weekly', async () => {
     const count = 40;
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [doomed, survivor] = await stage.startClients(directory, 2);
@@ -234,7 +238,7 @@ describe('a killed client with many resources', () => {
 
 describe('a client that was killed while it wrote a command', () => {
   it.concurrent('blocks the commands of others only until its timeout @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [doomed, survivor] = await stage.startClients(directory, 2);
@@ -255,7 +259,7 @@ describe('a client that was killed while it wrote a command', () => {
 
 describe('a client that was suspended for longer than its liveness timeout', () => {
   it.concurrent('gets an error when it resumes, and all its resources are closed @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [sleeper, survivor] = await stage.startClients(directory, 2);

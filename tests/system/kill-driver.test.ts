@@ -2,7 +2,7 @@
 /** Kills or stops a driver that has clients. They must notice, close properly, and be able to use its successor. */
 
 import type { RemoteClient } from '../support/remote-client.ts';
-import { onStage, type Stage, stopDriver } from '../support/stage.ts';
+import { type SystemFixture, stopDriver, withFixture } from '../support/system-fixture.ts';
 import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
@@ -20,12 +20,12 @@ interface Status {
   readonly errors: readonly { readonly code: string; readonly message: string }[];
 }
 
-async function startPair(stage: Stage, directory: string): Promise<[RemoteClient, RemoteClient]> {
+async function startPair(stage: SystemFixture, directory: string): Promise<[RemoteClient, RemoteClient]> {
   return [await stage.startClient(directory, OPTIONS), await stage.startClient(directory, OPTIONS)];
 }
 
 /** Exchanges messages between two new clients, which shows that the driver works. */
-async function expectServes(stage: Stage, directory: string): Promise<void> {
+async function expectServes(stage: SystemFixture, directory: string): Promise<void> {
   const [publisher, subscriber] = await startPair(stage, directory);
   const images = await subscriber.subscription(STREAM);
   const handle = await publisher.publication(STREAM);
@@ -46,7 +46,7 @@ async function untilEnded(client: RemoteClient): Promise<Status> {
 
 describe('a killed driver', () => {
   it('is noticed by its clients at once, and its successor works', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [publisher, subscriber] = await startPair(stage, directory);
@@ -81,7 +81,7 @@ describe('a killed driver', () => {
   });
 
   it('does not crash clients that go on until they notice @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [publisher, subscriber] = await startPair(stage, directory);
@@ -108,7 +108,7 @@ describe('a killed driver', () => {
 
 describe('a stopped driver', () => {
   it('notifies its clients at once @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory, { 'aeron.dir.delete.on.shutdown': 'false' });
       const client = await stage.startClient(directory); // after a crash they would wait for ten seconds

@@ -19,7 +19,7 @@ const KEEPS_DIRECTORY = { 'aeron.dir.delete.on.shutdown': 'false' };
 jest.setTimeout(LIMIT_MS);
 
 interface Place {
-  readonly folder: string;
+  readonly directory: string;
   readonly address: string;
 }
 
@@ -39,12 +39,12 @@ const LAUNCHERS: [string, (place: Place) => string[], Record<string, string>][] 
   ],
   [
     'aeron-cluster dev, and the node that it starts',
-    ({ address, folder }) => [
+    ({ address, directory }) => [
       bin('cluster', 'aeron-cluster'),
       'dev',
       service,
       '-n1',
-      `-d${folder}`,
+      `-d${directory}`,
       `-p${address.split(':')[1]}`,
     ],
     {
@@ -56,22 +56,22 @@ const LAUNCHERS: [string, (place: Place) => string[], Record<string, string>][] 
   ],
   [
     'serve',
-    ({ address, folder }) => [launch, 'serve', address, folder],
+    ({ address, directory }) => [launch, 'serve', address, directory],
     { 'aeron.cluster.snapshot.log.bytes': '7m', 'aeron.cluster.snapshot.interval': '100s' },
   ],
   [
     'connect',
-    ({ address, folder }) => [launch, 'connect', address, folder],
+    ({ address, directory }) => [launch, 'connect', address, directory],
     { ...KEEPS_DIRECTORY, 'aeron.cluster.egress.channel': 'aeron:udp?endpoint=localhost:0|alias=mine' },
   ],
 ];
 
 const launchers = variants(LAUNCHERS, ([name]) => name === 'ArchivingMediaDriver.launchEmbedded');
 it.each(launchers)('the environment wins over the defaults of %s', async (_, commandOf, settings) => {
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-defaults-'));
-  const [script = '', ...args] = commandOf({ folder, address: await freeAddress() });
-  const places = script === launch ? {} : { 'aeron.dir': join(folder, 'driver') };
-  const common = { 'aeron.print.configuration': 'true', 'aeron.archive.dir': join(folder, 'archive'), ...places };
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-defaults-'));
+  const [script = '', ...args] = commandOf({ directory, address: await freeAddress() });
+  const places = script === launch ? {} : { 'aeron.dir': join(directory, 'driver') };
+  const common = { 'aeron.print.configuration': 'true', 'aeron.archive.dir': join(directory, 'archive'), ...places };
   const child = new Child(script, args, { env: { ...process.env, ...environmentOf({ ...common, ...settings }) } });
   const valuesOf = (name: string): string[] =>
     Array.from(
@@ -92,6 +92,6 @@ it.each(launchers)('the environment wins over the defaults of %s', async (_, com
   } finally {
     child.signal('SIGTERM');
     await child.ended;
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 });

@@ -4,7 +4,7 @@ import { DRIVER_COUNTERS } from '@aeron/codecs';
 import { heldByLogs } from '../support/held-memory.ts';
 import { freePort } from '../support/ports.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
-import { onStage } from '../support/stage.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -17,7 +17,7 @@ const onLinux = itUnless(NOT_LINUX);
 onLinux.each(variants(['DEDICATED', 'SHARED'], (mode) => mode === 'DEDICATED'))(
   'streams that have filled their logs hold at most 1 MiB each when they rest, and then go on: %s',
   async (mode) => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       await stage.startDriver(directory, { ...DEFAULTS, 'aeron.threading.mode': mode });
       const programs = [

@@ -3,7 +3,7 @@
 
 import { heldByLogs } from '../support/held-memory.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
-import { onStage } from '../support/stage.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
@@ -20,7 +20,7 @@ const DEFAULTS = {
 const FIXED_LENGTH = 48 * MIB;
 
 itUnless(NOT_LINUX)('2,000 IPC streams that have each carried 256 KiB fit into 256 MiB of shared memory', async () => {
-  await onStage(async (stage) => {
+  await withFixture(async (stage) => {
     const directory = stage.newDirectory();
     await stage.startDriver(directory, DEFAULTS);
     const program = stage.startProgram('streams.mjs', directory, 'aeron:ipc', '2000', '200');

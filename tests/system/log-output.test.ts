@@ -14,13 +14,13 @@ const FAILING = join(__dirname, 'programs', 'failing-server.mjs');
 const SOURCES = join(__dirname, 'programs', 'log-sources.mjs');
 const AERONMD = join(__dirname, '../../packages/driver/dist/bin/aeronmd.js');
 const LIMIT_MS = 60_000;
-const folder = mkdtempSync(join(tmpdir(), 'aeron-log-'));
+const directory = mkdtempSync(join(tmpdir(), 'aeron-log-'));
 const onLinux = itUnless(NOT_LINUX);
 let child: Child | undefined;
 
 jest.setTimeout(2 * LIMIT_MS);
 afterEach(() => void child?.signal('SIGKILL'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const printed = (text: string) => until(() => child?.output.includes(text) === true, text, LIMIT_MS);
 const recordsOf = (text: string) =>
@@ -30,8 +30,8 @@ const recordsOf = (text: string) =>
     .map((line) => JSON.parse(line));
 
 function openUnreadPipe(): number {
-  execFileSync('mkfifo', [join(folder, 'pipe')]);
-  return openSync(join(folder, 'pipe'), 'r+');
+  execFileSync('mkfifo', [join(directory, 'pipe')]);
+  return openSync(join(directory, 'pipe'), 'r+');
 }
 
 onLinux.each([
@@ -51,7 +51,7 @@ onLinux.each([
 });
 
 onLinux("a log file gets its records while a stalled disk holds all threads of Node's pool", async () => {
-  const [path, stalled] = [join(folder, 'server.log'), join(folder, 'stalled')];
+  const [path, stalled] = [join(directory, 'server.log'), join(directory, 'stalled')];
   execFileSync('mkfifo', [stalled]);
   const descriptor = openSync(path, 'a');
   child = new Child(STALLED, [stalled], { stdout: descriptor });
@@ -74,7 +74,7 @@ onLinux('a reader that comes back gets whole lines, and the number of those that
 });
 
 onLinux("aeronmd logs its start and its stop, and warns of no setting that has Aeron's default", async () => {
-  const aeronDirectory = join(folder, 'driver');
+  const aeronDirectory = join(directory, 'driver');
   const env = { ...process.env, AERON_DIR: aeronDirectory, AERON_ENABLE_EXPERIMENTAL_FEATURES: 'false' };
   child = new Child(AERONMD, ['--log-format', 'json'], { env });
   await printed('STARTED');
@@ -108,7 +108,7 @@ onLinux.each([
   ['json', true],
   ['text', false],
 ])('a %s line has a priority only if its output is the journal: %s', async (format, isJournal) => {
-  const path = join(folder, `journal-${format}-${isJournal}`);
+  const path = join(directory, `journal-${format}-${isJournal}`);
   const descriptor = openSync(path, 'a');
   const { dev, ino } = fstatSync(descriptor, { bigint: true });
   const env = { ...process.env, JOURNAL_STREAM: `${dev}:${isJournal ? ino : ino + 1n}` };

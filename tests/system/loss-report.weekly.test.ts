@@ -9,8 +9,8 @@ import type { DriverView } from '../support/driver-view.ts';
 import { freePort } from '../support/ports.ts';
 import { dataFrame, RawPeer, setupFrame } from '../support/raw-peer.ts';
 import { runTool } from '../support/tools.ts';
+import { type Peer, UdpFixture } from '../support/udp-fixture.ts';
 import { Flow } from '../support/udp-flow.ts';
-import { type Peer, UdpScene } from '../support/udp-scene.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(120_000);
@@ -31,7 +31,7 @@ const NAKS_SENT_TYPE_ID = 20;
 const TURN_MS = 10;
 
 describe('a loss report that is full', () => {
-  const scene = new UdpScene({ threadingMode: 'DEDICATED', datagramTransport: 'auto' });
+  const scene = new UdpFixture({ threadingMode: 'DEDICATED', datagramTransport: 'auto' });
   let near: Peer;
   let far: Peer;
   let view: DriverView;
@@ -76,7 +76,7 @@ describe('a loss report that is full', () => {
     const subscription = await flow.subscription(far, lengthen(channel));
     const publication = await flow.publication(near, channel);
     await flow.connected([publication], [subscription]);
-    const carry = () => flow.carry([publication], [subscription]);
+    const carry = () => flow.transfer([publication], [subscription]);
     do {
       await carry();
     } while (naksSent(flow.streamId).every((count) => count === 0));

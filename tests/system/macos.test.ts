@@ -23,31 +23,31 @@ const asOptions = (settings: object): string[] => Object.entries(settings).map((
 
 describeUnless(NOT_LINUX ?? NO_GCC)('on an emulated Mac', () => {
   const children: Child[] = [];
-  let folder: string;
+  let directory: string;
   let env: NodeJS.ProcessEnv;
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'aeron-mac-'));
-    symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-    env = { ...process.env, ...prepareMacEmulation(join(ROOT, 'tests/platforms/macos'), folder), TMPDIR: folder };
+    directory = mkdtempSync(join(tmpdir(), 'aeron-mac-'));
+    symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
+    env = { ...process.env, ...prepareMacEmulation(join(ROOT, 'tests/platforms/macos'), directory), TMPDIR: directory };
   });
 
   afterEach(async () => {
     for (const child of children.splice(0).reverse()) {
       await child.kill('SIGTERM');
     }
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   function start(program: string, ...args: string[]): Child {
-    children.push(new Child(program, args, { cwd: folder, env }));
+    children.push(new Child(program, args, { cwd: directory, env }));
     return children.at(-1) as Child;
   }
 
   const bin = (name: string, program: string): string => join(ROOT, 'packages', name, 'dist/bin', `${program}.js`);
 
   function save(name: string, text: string): string {
-    writeFileSync(join(folder, name), text);
+    writeFileSync(join(directory, name), text);
     return name;
   }
 
@@ -65,7 +65,7 @@ console.log(JSON.stringify({
   hasWakePipes: wakePipes !== undefined,
   memoryLimit: files.memoryLimit('.') ?? null,
   scheduler: host.watchThread().times().scheduler ?? null,
-  isInterrupted: host.runWithin(50, () => { for (;;); }) === undefined,
+  isInterrupted: host.runWithTimeout(50, () => { for (;;); }) === undefined,
   areHolesExact: file.areHolesExact,
   bytes: [file.length(), files.read('file').reduce((sum, byte) => sum + byte)],
 }));`;

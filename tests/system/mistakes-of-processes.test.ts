@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Aeron } from '@aeron/client';
 import { Child } from '../support/child.ts';
 import { itUnless, NOT_LINUX, NOT_ROOT } from '../support/skips.ts';
-import { onStage, stopDriver } from '../support/stage.ts';
+import { stopDriver, withFixture } from '../support/system-fixture.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
@@ -28,8 +28,8 @@ function mistake(title: string, make: () => Promise<void>): void {
 }
 
 /** Runs a user's program in a folder where it finds the packages. */
-function program(folder: string, text: string): Child {
-  const script = join(folder, 'program.mjs');
+function program(directory: string, text: string): Child {
+  const script = join(directory, 'program.mjs');
   writeFileSync(script, text.replaceAll(/'@aeron\/([\w-]+)'/g, `'${ROOT}/packages/$1/dist/index.js'`));
   return new Child(script);
 }
@@ -43,11 +43,11 @@ describe('drivers', () => {
   const whereRestricted = whyNoPermissions === undefined ? mistake : itUnless(whyNoPermissions);
 
   whereRestricted('the driver runs as another user', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       chmodSync(join(directory, 'cnc.dat'), 0o000);
-      const script = join(stage.folder, 'stranger.mjs');
+      const script = join(stage.directory, 'stranger.mjs');
       writeFileSync(
         script,
         `import { Aeron } from '${ROOT}/packages/client/dist/index.js';
@@ -63,7 +63,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
   });
 
   mistake('the driver was killed and left its directory behind', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       await driver.kill();
@@ -78,8 +78,8 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
 
   const whereMountable = whyNoMounts === undefined ? mistake : itUnless(whyNoMounts);
   whereMountable('a shared-memory file system that is too small', async () => {
-    await onStage(async (stage) => {
-      const disk = stage.newFolder();
+    await withFixture(async (stage) => {
+      const disk = stage.createDirectory();
       expect(spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=24m', 'tmpfs', disk]).status).toBe(0);
       try {
         const directory = join(disk, 'aeron');
@@ -110,7 +110,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
 
 describe('programs', () => {
   mistake('blocking the event loop', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory, SHORT_TIMEOUTS.client);
       const text = `${connected(directory, "keepAliveIntervalNs: '200ms'")}
@@ -124,7 +124,7 @@ const isKnown = () => {
 while (isKnown());
 for await (const message of subscription);
 `;
-      const { stderr } = await program(stage.folder, text).ended;
+      const { stderr } = await program(stage.directory, text).ended;
       expect(stderr).toMatch(/ConductorServiceTimeoutError: service interval exceeded: timeout=3s interval=\d+ms: /);
       expect(stderr).toMatch(/the event loop was blocked.*Split long work into short steps, run it in a worker thread/);
       await stopDriver(driver);
@@ -132,15 +132,15 @@ for await (const message of subscription);
   });
 
   mistake('nothing keeps the program alive', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const idle = `${connected(directory)}
 await aeron.addSubscription('aeron:ipc', 1, { availableImageHandler: (image) => console.log('never seen', image) });
 console.log('ends');
 `;
-      expect(await program(stage.folder, idle).ended).toMatchObject({ code: 0, stdout: 'ends\n' });
-      const held = program(stage.folder, `${connected(directory, 'keepProcessAlive: true')}console.log('stays');`);
+      expect(await program(stage.directory, idle).ended).toMatchObject({ code: 0, stdout: 'ends\n' });
+      const held = program(stage.directory, `${connected(directory, 'keepProcessAlive: true')}console.log('stays');`);
       await until(() => held.stdout === 'stays\n', 'the program that stays');
       await new Promise((resolve) => setTimeout(resolve, SHORT_MS));
       expect(held.isRunning).toBe(true);
@@ -150,7 +150,7 @@ console.log('ends');
   });
 
   it('a wait keeps a program alive that invokes its client, also after an image has arrived during another wait', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       await stage.startDriver(directory);
       const text = `${connected(directory, 'useConductorAgentInvoker: true')}
@@ -162,12 +162,12 @@ const lonely = await aeron.addPublication('aeron:ipc', 2);
 await lonely.waitForSubscriber({ timeoutMs: ${SHORT_MS} }).catch(({ code }) => console.log(code));
 await aeron.close();
 `;
-      expect(await program(stage.folder, text).ended).toMatchObject({ code: 0, stdout: 'TIMEOUT\n' });
+      expect(await program(stage.directory, text).ended).toMatchObject({ code: 0, stdout: 'TIMEOUT\n' });
     });
   });
 
   mistake('ending without closing the client', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory, SHORT_TIMEOUTS.client);
       const counters = stage.view(directory);
@@ -175,7 +175,7 @@ await aeron.close();
 await aeron.addPublication('aeron:ipc', 1);
 process.kill(process.pid, 'SIGKILL');
 `;
-      expect((await program(stage.folder, text).ended).signal).toBe('SIGKILL');
+      expect((await program(stage.directory, text).ended).signal).toBe('SIGKILL');
       await until(() => counters.system('CLIENT_TIMEOUTS') === 1, 'the driver to notice');
       const { stdout } = await runTool('aeron-stat', directory, 'watch=false', 'type=^0$');
       expect(stdout).toMatch(/24: +1 - Client liveness timeouts/);
@@ -184,7 +184,7 @@ process.kill(process.pid, 'SIGKILL');
   });
 
   mistake('closing before the message has been read', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const text = `${connected(directory)}
@@ -199,7 +199,7 @@ try {
   console.log(code, message);
 }
 `;
-      const { stdout, stderr } = await program(stage.folder, text).ended;
+      const { stdout, stderr } = await program(stage.directory, text).ended;
       expect(stderr).toBe('');
       expect(stdout).toBe('nothing left\n');
       await stopDriver(driver);

@@ -16,7 +16,7 @@ jest.setTimeout(90_000);
 
 const PAGE = join(__dirname, '..', '..', 'docs', 'guides', 'operating', 'troubleshooting.md');
 const SHORT_MS = 200;
-const REFUSALS_IN_A_ROW = 20;
+const REJECTIONS_IN_A_ROW = 20;
 
 /** A test with the name that the mistake has in the guide. */
 function mistake(title: string, make: () => Promise<void>): void {
@@ -24,7 +24,7 @@ function mistake(title: string, make: () => Promise<void>): void {
 }
 
 /** Returns `CODE message` of the error. */
-async function refusal(attempt: Promise<unknown>): Promise<string> {
+async function rejection(attempt: Promise<unknown>): Promise<string> {
   const outcome = await attempt.then(
     () => 'nothing was refused',
     (error: Error & { code?: string }) => `${error.code} ${error.message}`,
@@ -49,7 +49,7 @@ afterAll(() => loopback.close());
 describe('finding the driver', () => {
   mistake('no driver runs', async () => {
     const aeronDirectoryName = '/dev/shm/aeron-nobody-at-all/aeron';
-    const said = await refusal(Aeron.connect({ aeronDirectoryName, driverTimeoutMs: SHORT_MS }));
+    const said = await rejection(Aeron.connect({ aeronDirectoryName, driverTimeoutMs: SHORT_MS }));
     expect(said).toMatch(/^DRIVER_TIMEOUT no media driver: aeronDirectory=\S*aeron-nobody-at-all\/aeron /);
     expect(said).toContain('start a driver (npx --no-install aeronmd)');
     const { code, stderr } = await runTool('aeron-stat', aeronDirectoryName, '-t', '0', 'watch=false');
@@ -57,14 +57,14 @@ describe('finding the driver', () => {
   });
 
   mistake('client and driver use different directories', async () => {
-    const aeronDirectoryName = join(loopback.folder, 'aeron-other');
-    const said = await refusal(Aeron.connect({ aeronDirectoryName, driverTimeoutMs: SHORT_MS }));
+    const aeronDirectoryName = join(loopback.directory, 'aeron-other');
+    const said = await rejection(Aeron.connect({ aeronDirectoryName, driverTimeoutMs: SHORT_MS }));
     expect(said).toContain('set the directory of the running one (aeronDirectoryName, AERON_DIR)');
     expect(said).toContain(`Other driver directories: ${directory}`);
   });
 
   mistake('two drivers use the same directory', async () => {
-    const said = await refusal(MediaDriver.launch({ aeronDirectoryName: directory }));
+    const said = await rejection(MediaDriver.launch({ aeronDirectoryName: directory }));
     expect(said).toMatch(
       /^ACTIVE_DRIVER active media driver detected: pid=\d+ path=\S+cnc.dat: stop it \(send SIGTERM to that process\)/,
     );
@@ -73,7 +73,7 @@ describe('finding the driver', () => {
 
   mistake('a mistyped setting', async () => {
     const options = { threadingMode: 'FAST', ipcTermBufferLength: '100', termLenght: '64k' };
-    const said = await refusal(MediaDriver.launch(options as never));
+    const said = await rejection(MediaDriver.launch(options as never));
     expect(said).toMatch(/^CONFIGURATION /);
     expect(said).toContain('threadingMode=FAST: expected one of DEDICATED, SHARED_NETWORK, SHARED, INVOKER');
     expect(said).toContain('ipcTermBufferLength=100: less than 64k');
@@ -85,7 +85,7 @@ describe('channels and streams', () => {
   mistake('a port that is already in use', async () => {
     const socket = await boundSocket();
     const channel = `aeron:udp?endpoint=127.0.0.1:${socket.address().port}`;
-    const said = await refusal(aeron.addSubscription(channel, 1));
+    const said = await rejection(aeron.addSubscription(channel, 1));
     socket.close();
     expect(said).toMatch(/^REGISTRATION .*EADDRINUSE.*Address already in use: choose another port/);
     expect(said).toContain(channel);
@@ -94,12 +94,12 @@ describe('channels and streams', () => {
   });
 
   mistake('an address that this machine does not have', async () => {
-    const said = await refusal(aeron.addSubscription('aeron:udp?endpoint=203.0.113.7:20121', 1));
+    const said = await rejection(aeron.addSubscription('aeron:udp?endpoint=203.0.113.7:20121', 1));
     expect(said).toMatch(/^REGISTRATION .*EADDRNOTAVAIL.*Cannot assign requested address/);
   });
 
   mistake('the packet length (MTU) is larger than the socket buffer', async () => {
-    const said = await refusal(
+    const said = await rejection(
       aeron.addPublication('aeron:udp?endpoint=127.0.0.1:20301|term-length=1m|mtu=65504|so-sndbuf=8k', 1),
     );
     expect(said).toContain('MTU greater than SO_SNDBUF for channel: mtu=65504 so-sndbuf=8192');
@@ -107,17 +107,19 @@ describe('channels and streams', () => {
   });
 
   mistake('the receiver window is larger than the socket buffer', async () => {
-    const said = await refusal(aeron.addSubscription('aeron:udp?endpoint=127.0.0.1:20302|rcv-wnd=32k|so-rcvbuf=8k', 1));
+    const said = await rejection(
+      aeron.addSubscription('aeron:udp?endpoint=127.0.0.1:20302|rcv-wnd=32k|so-rcvbuf=8k', 1),
+    );
     expect(said).toContain('Initial window greater than SO_RCVBUF for channel: rcv-wnd=32768 so-rcvbuf=8192');
     expect(said).toContain('reduce rcv-wnd, or increase so-rcvbuf (aeron.socket.so_rcvbuf)');
   });
 
   mistake('a mistyped channel parameter', async () => {
-    const said = await refusal(aeron.addPublication('aeron:udp?endpiont=localhost:20303', 1));
+    const said = await rejection(aeron.addPublication('aeron:udp?endpiont=localhost:20303', 1));
     expect(said).toMatch(/^REGISTRATION .*must specify an endpoint.*unknown parameters: endpiont/);
-    const bad = await refusal(aeron.addPublication('aeron:ipc?term-length=1000', 1));
+    const bad = await rejection(aeron.addPublication('aeron:ipc?term-length=1000', 1));
     expect(bad).toContain('invalid term-length=1000, must be ');
-    expect(await refusal(aeron.addPublication('udp://localhost:20303', 1))).toContain("must start with 'aeron:'");
+    expect(await rejection(aeron.addPublication('udp://localhost:20303', 1))).toContain("must start with 'aeron:'");
     const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
     (await aeron.addPublication('aeron:ipc?term-lenght=64k', 1)).close();
     expect(print).toHaveBeenCalledWith(expect.stringContaining('term-lenght is ignored, did you mean term-length?'));
@@ -125,27 +127,29 @@ describe('channels and streams', () => {
   });
 
   mistake('an endpoint without a port, or with an unknown host name', async () => {
-    const noPort = await refusal(aeron.addPublication('aeron:udp?endpoint=localhost', 1));
+    const noPort = await rejection(aeron.addPublication('aeron:udp?endpoint=localhost', 1));
     expect(noPort).toContain('address:port is required');
-    const noName = await refusal(aeron.addPublication('aeron:udp?endpoint=no-such-host.invalid:20304', 1));
+    const noName = await rejection(aeron.addPublication('aeron:udp?endpoint=no-such-host.invalid:20304', 1));
     expect(noName).toContain('Unable to resolve host: unresolved - endpoint=no-such-host.invalid:20304');
   });
 
   mistake('a multicast address that is even, or no interface for it', async () => {
-    const even = await refusal(aeron.addPublication('aeron:udp?endpoint=224.0.1.2:20305', 1));
+    const even = await rejection(aeron.addPublication('aeron:udp?endpoint=224.0.1.2:20305', 1));
     expect(even).toContain('multicast data address must be odd: address=224.0.1.2');
-    const nowhere = await refusal(aeron.addPublication('aeron:udp?endpoint=224.0.1.1:20305|interface=203.0.113.7', 1));
+    const nowhere = await rejection(
+      aeron.addPublication('aeron:udp?endpoint=224.0.1.1:20305|interface=203.0.113.7', 1),
+    );
     expect(nowhere).toMatch(/Unable to find multicast or loopback interface matching criteria: 203\.0\.113\.7/);
   });
 
   mistake('a channel with control-mode=dynamic has no control address', async () => {
-    const said = await refusal(aeron.addPublication('aeron:udp?control-mode=dynamic', 1));
+    const said = await rejection(aeron.addPublication('aeron:udp?control-mode=dynamic', 1));
     expect(said).toContain('explicit control expected with dynamic control mode, for example control=localhost:40456');
   });
 
   mistake('a stream id that is not a number', async () => {
-    expect(await refusal(aeron.addPublication('aeron:ipc', 'orders' as never))).toContain('streamId="orders"');
-    expect(await refusal(aeron.addSubscription('aeron:ipc', 1.5))).toMatch(
+    expect(await rejection(aeron.addPublication('aeron:ipc', 'orders' as never))).toContain('streamId="orders"');
+    expect(await rejection(aeron.addSubscription('aeron:ipc', 1.5))).toMatch(
       /^INVALID_ARGUMENT streamId must be a signed 32-bit integer: streamId=1.5/,
     );
   });
@@ -161,7 +165,7 @@ describe('publishing', () => {
 
   mistake('a firewall blocks the packets, or no subscriber runs', async () => {
     const publication = await aeron.addPublication('aeron:udp?endpoint=127.0.0.1:20306', 101);
-    const said = await refusal(publication.offerAsync('into the dark', { timeoutMs: SHORT_MS }));
+    const said = await rejection(publication.offerAsync('into the dark', { timeoutMs: SHORT_MS }));
     expect(said).toMatch(/^TIMEOUT offer timed out: lastResult=NOT_CONNECTED channel=\S+:20306 streamId=101: /);
     expect(said).toMatch(/that its driver runs, and that no firewall is in between.*20306 is a loopback address/);
     // The channel is open and nothing was sent, because no receiver has sent a status message.
@@ -174,11 +178,11 @@ describe('publishing', () => {
   mistake('different stream ids on the two sides', async () => {
     const publication = await aeron.addPublication('aeron:ipc', 102);
     const subscription = await aeron.addSubscription('aeron:ipc', 103);
-    const unheard = await refusal(publication.waitForSubscriber({ timeoutMs: SHORT_MS }));
+    const unheard = await rejection(publication.waitForSubscriber({ timeoutMs: SHORT_MS }));
     expect(unheard).toMatch(
       /^TIMEOUT .*a subscriber: channel=aeron:ipc streamId=102.*uses the same channel and stream id/,
     );
-    const unseen = await refusal(subscription.waitForImage({ timeoutMs: SHORT_MS }));
+    const unseen = await rejection(subscription.waitForImage({ timeoutMs: SHORT_MS }));
     expect(unseen).toMatch(/^TIMEOUT .*an image: channel=aeron:ipc streamId=103.*uses the same channel and stream id/);
     const { stdout } = await runTool('stream-stat', directory);
     const line = stdout.split('\n').find((each) => each.includes('streamId=102'));
@@ -193,15 +197,15 @@ describe('publishing', () => {
     const subscription = await aeron.addSubscription('aeron:ipc', 104);
     await publication.waitForSubscriber({ timeoutMs: 10_000 });
     let result = 0;
-    let refusals = 0;
+    let rejections = 0;
     // In a row: the driver may only be late to move the limit.
     await until(() => {
       result = publication.offer(Buffer.alloc(1000));
-      refusals = result < 0 && errorString(result) === 'BACK_PRESSURED' ? refusals + 1 : 0;
-      return refusals > REFUSALS_IN_A_ROW;
+      rejections = result < 0 && errorString(result) === 'BACK_PRESSURED' ? rejections + 1 : 0;
+      return rejections > REJECTIONS_IN_A_ROW;
     }, 'back-pressure');
     expect([errorString(result), isRetryable(result)]).toEqual(['BACK_PRESSURED', true]);
-    const said = await refusal(publication.offerAsync('one more', { timeoutMs: SHORT_MS }));
+    const said = await rejection(publication.offerAsync('one more', { timeoutMs: SHORT_MS }));
     expect(said).toMatch(
       /lastResult=BACK_PRESSURED .*streamId=104: usually a subscriber polls too slowly or not at all.*backlog-stat/,
     );
@@ -226,23 +230,23 @@ describe('publishing', () => {
     const publication = await own.addPublication('aeron:ipc', 106);
     await own.close();
     expect(errorString(publication.offer('too late'))).toBe('CLOSED');
-    expect(await refusal(publication.offerAsync('too late'))).toMatch(
+    expect(await rejection(publication.offerAsync('too late'))).toMatch(
       /^CLOSED the publication is closed: .*streamId=106/,
     );
-    expect(await refusal(own.addPublication('aeron:ipc', 106))).toBe('CLOSED Aeron client is closed');
+    expect(await rejection(own.addPublication('aeron:ipc', 106))).toBe('CLOSED Aeron client is closed');
   });
 });
 
 describe('the version', () => {
   mistake('a driver of an incompatible version', async () => {
-    const other = join(loopback.folder, 'aeron-version');
+    const other = join(loopback.directory, 'aeron-version');
     const old = await MediaDriver.launch({ aeronDirectoryName: other });
     const cnc = readFileSync(join(other, 'cnc.dat'));
     await old.close();
     mkdirSync(other, { recursive: true });
     cnc.writeInt32LE(1 << 16, 0);
     writeFileSync(join(other, 'cnc.dat'), cnc);
-    const said = await refusal(Aeron.connect({ aeronDirectoryName: other, driverTimeoutMs: SHORT_MS }));
+    const said = await rejection(Aeron.connect({ aeronDirectoryName: other, driverTimeoutMs: SHORT_MS }));
     expect(said).toMatch(/^CNC_VERSION .*1\.0\.0/);
     const { code, stderr } = await runTool('aeron-stat', other, 'watch=false');
     expect([code, stderr]).toEqual([1, expect.stringContaining('Use the tools of that version')]);

@@ -6,8 +6,8 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { freePorts } from '../support/ports.ts';
-import { onStage, type Stage } from '../support/stage.ts';
 import { describeOnLinux, STARTS, type Start } from '../support/starts.ts';
+import { type SystemFixture, withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -26,7 +26,7 @@ const ENDINGS = {
 type Ending = keyof typeof ENDINGS;
 
 /** @returns the directories of the drivers that the program has used. */
-async function run(stage: Stage, start: Start, ending: Ending, place: readonly string[]): Promise<string[]> {
+async function run(stage: SystemFixture, start: Start, ending: Ending, place: readonly string[]): Promise<string[]> {
   const program = stage.startProgram('ending.mjs', start, ending, ...place);
   await until(
     () => program.stdout.includes('\n') || !program.isRunning,
@@ -56,9 +56,9 @@ describeOnLinux('a program that does not close', () => {
         Object.keys(ENDINGS) as Ending[],
         (each) => ['SIGKILL', 'terminate'].includes(each) || (isCheap && each === 'exit'),
       );
-      await onStage(async (stage) => {
+      await withFixture(async (stage) => {
         // Each run is the next start of the one before, with the same directory and port.
-        const place = [stage.newFolder(), String(await freePorts())];
+        const place = [stage.createDirectory(), String(await freePorts())];
         let before: string[] = [];
         // Only a media driver has `unref`. The others keep their process alive.
         for (const ending of endings.filter((each) => each !== 'return' || start.startsWith('MediaDriver'))) {

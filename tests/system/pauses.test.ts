@@ -4,8 +4,8 @@
  * the default timeouts.
  */
 
-import { onStage } from '../support/stage.ts';
 import { describeOnLinux, expectToSurvivePauses } from '../support/starts.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
 
 const SHORT = { ...SHORT_TIMEOUTS.client, 'aeron.timer.interval': '100ms' };
@@ -13,7 +13,7 @@ const SHORT = { ...SHORT_TIMEOUTS.client, 'aeron.timer.interval': '100ms' };
 describeOnLinux('a pause beyond the liveness timeout', () => {
   it('ends neither an archiving driver nor a member', async () => {
     const starts = ['ArchivingMediaDriver.launchEmbedded', 'serve and connect'] as const;
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       await Promise.all(starts.map((start) => expectToSurvivePauses(stage, start, SHORT_TIMEOUT_MS + 700, SHORT)));
     });
   }, 120_000);

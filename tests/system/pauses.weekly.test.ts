@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** As pauses.test.ts, with default settings and a pause that is longer than their timeouts for liveness. */
 
-import { onStage } from '../support/stage.ts';
 import { describeOnLinux, expectToSurvivePauses, STARTS } from '../support/starts.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 
 useShippedTimeouts();
@@ -10,7 +10,7 @@ useShippedTimeouts();
 describeOnLinux('a pause of 20 s', () => {
   it.concurrent.each(STARTS)(
     'does not end %s',
-    (start) => onStage((stage) => expectToSurvivePauses(stage, start, 20_000)),
+    (start) => withFixture((stage) => expectToSurvivePauses(stage, start, 20_000)),
     200_000,
   );
 });

@@ -4,25 +4,25 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { RemoteClient } from '../support/remote-client.ts';
 import { describeUnless } from '../support/skips.ts';
-import { onStage, PROGRAMS, type Stage, stopDriver } from '../support/stage.ts';
+import { PROGRAMS, type SystemFixture, stopDriver, withFixture } from '../support/system-fixture.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 
 jest.setTimeout(60_000);
 
-const READ_ONLY_FOLDER = 0o555;
-const WRITABLE_FOLDER = 0o755;
+const READ_ONLY_DIRECTORY = 0o555;
+const WRITABLE_DIRECTORY = 0o755;
 const NO_ACCESS = 0o000;
 
-function readOnlyFolder(stage: Stage): string {
-  const folder = stage.newFolder();
-  chmodSync(folder, READ_ONLY_FOLDER);
-  return folder;
+function readOnlyDirectory(stage: SystemFixture): string {
+  const directory = stage.createDirectory();
+  chmodSync(directory, READ_ONLY_DIRECTORY);
+  return directory;
 }
 
 describeUnless(whyNoPermissions)('without permission', () => {
   it('to create its directory, the driver exits with an error that names the path', async () => {
-    await onStage(async (stage) => {
-      const directory = join(readOnlyFolder(stage), 'aeron');
+    await withFixture(async (stage) => {
+      const directory = join(readOnlyDirectory(stage), 'aeron');
       expect(await stage.launchDriver(directory, {}, UNPRIVILEGED).ended).toMatchObject({
         code: 1,
         stderr: expect.stringMatching(new RegExp(`FILE_ACCESS: can't create: EACCES path=${directory}`)),
@@ -31,32 +31,32 @@ describeUnless(whyNoPermissions)('without permission', () => {
   });
 
   it('to write into its existing directory, the driver exits with an error that names the path', async () => {
-    await onStage(async (stage) => {
-      const parent = stage.newFolder();
+    await withFixture(async (stage) => {
+      const parent = stage.createDirectory();
       const directory = join(parent, 'aeron');
       mkdirSync(directory);
-      chmodSync(directory, READ_ONLY_FOLDER);
-      chmodSync(parent, READ_ONLY_FOLDER); // otherwise the driver could replace the directory
+      chmodSync(directory, READ_ONLY_DIRECTORY);
+      chmodSync(parent, READ_ONLY_DIRECTORY); // otherwise the driver could replace the directory
       try {
         const { code, stderr } = await stage.launchDriver(directory, {}, UNPRIVILEGED).ended;
         expect(code).toBe(1);
         expect(stderr).toMatch(/FILE_ACCESS: .*E(ACCES|PERM)/);
         expect(stderr).toContain(directory);
       } finally {
-        chmodSync(parent, WRITABLE_FOLDER);
+        chmodSync(parent, WRITABLE_DIRECTORY);
       }
     });
   });
 
   it('to read cnc.dat, a client reports the path, and other clients are not affected', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const connected = await stage.startClient(directory);
       chmodSync(join(directory, 'cnc.dat'), NO_ACCESS);
       const options = JSON.stringify({ aeronDirectoryName: directory, driverTimeoutMs: 100 });
-      const refused = new RemoteClient(stage.start(join(PROGRAMS, 'client.mjs'), [options], UNPRIVILEGED));
-      await expect(refused.call('connect')).rejects.toMatchObject({
+      const rejected = new RemoteClient(stage.start(join(PROGRAMS, 'client.mjs'), [options], UNPRIVILEGED));
+      await expect(rejected.call('connect')).rejects.toMatchObject({
         code: 'DRIVER_TIMEOUT',
         message: expect.stringMatching(new RegExp(`EACCES.*path=${directory}/cnc.dat`)),
       });
@@ -67,7 +67,7 @@ describeUnless(whyNoPermissions)('without permission', () => {
   });
 
   it('because part of the path is a file, the driver exits with an error that names the path', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       expect(await stage.launchDriver('/dev/null/aeron').ended).toMatchObject({
         code: 1,
         stderr: expect.stringMatching(/FILE_ACCESS: .*ENOTDIR path=\/dev\/null\/aeron/),

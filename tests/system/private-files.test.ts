@@ -5,13 +5,13 @@ import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { freeAddress } from '../support/ports.ts';
 import { describeUnless, NOT_LINUX } from '../support/skips.ts';
-import { onStage, PROGRAMS } from '../support/stage.ts';
+import { PROGRAMS, withFixture } from '../support/system-fixture.ts';
 
 jest.setTimeout(120_000);
 
 const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
 const modeOf = (path: string): string => (statSync(path).mode & 0o7777).toString(8);
-const namesIn = (folder: string): string[] => readdirSync(folder, { recursive: true, encoding: 'utf8' });
+const namesIn = (directory: string): string[] => readdirSync(directory, { recursive: true, encoding: 'utf8' });
 
 describeUnless(NOT_LINUX)('new files', () => {
   it.each([
@@ -22,36 +22,36 @@ describeUnless(NOT_LINUX)('new files', () => {
       ['660', '2770'],
     ],
   ])('of a member are for %s, and an existing directory keeps its mode', async (_, environment, modes) => {
-    await onStage(async (stage) => {
-      const folder = stage.newFolder();
-      mkdirSync(join(folder, 'driver'));
-      chmodSync(join(folder, 'driver'), 0o751);
-      const args = [folder, await freeAddress()];
+    await withFixture(async (stage) => {
+      const directory = stage.createDirectory();
+      mkdirSync(join(directory, 'driver'));
+      chmodSync(join(directory, 'driver'), 0o751);
+      const args = [directory, await freeAddress()];
       const { ended } = stage.start(join(PROGRAMS, 'write-files.mjs'), args, {
         env: { ...process.env, ...environment },
       });
       expect(await ended).toMatchObject({ signal: 'SIGKILL' });
-      const names = namesIn(folder);
+      const names = namesIn(directory);
       expect(names).toEqual(
         expect.arrayContaining(['data/archive/0-0.rec', 'data/cluster/recording.log', 'driver/cnc.dat']),
       );
       const others = names
-        .map((name) => [name, modeOf(join(folder, name))])
+        .map((name) => [name, modeOf(join(directory, name))])
         .filter(([, mode = '']) => !modes.includes(mode));
       expect(others).toEqual([['driver', '751']]);
     });
   });
 
   it('of aeronmd follow the umask, unless it has keys', async () => {
-    await onStage(async (stage) => {
-      const [open, secret, probe] = [stage.newDirectory(), stage.newDirectory(), join(stage.folder, 'probe')];
+    await withFixture(async (stage) => {
+      const [open, secret, probe] = [stage.newDirectory(), stage.newDirectory(), join(stage.directory, 'probe')];
       writeFileSync(probe, '');
-      execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', '--role', 'member', '--peers', 'peers.txt'], {
-        cwd: stage.folder,
+      execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', '--role', 'member', '--members', 'peers.txt'], {
+        cwd: stage.directory,
       });
       const keys = {
-        'aeron.security.key.file': join(stage.folder, 'a.key'),
-        'aeron.security.peers.file': join(stage.folder, 'peers.txt'),
+        'aeron.security.key.file': join(stage.directory, 'a.key'),
+        'aeron.security.peers.file': join(stage.directory, 'peers.txt'),
       };
       await Promise.all([stage.startDriver(open), stage.startDriver(secret, keys)]);
       const paths = [join(open, 'cnc.dat'), secret, join(secret, 'cnc.dat')];

@@ -9,15 +9,15 @@ import { join } from 'node:path';
 import { ArchiveClient } from '@aeron/archive';
 import { readPackages } from '../../tools/bootstrap/packages.cjs';
 import type { Child } from '../support/child.ts';
-import { Stage } from '../support/stage.ts';
+import { SystemFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
 const ROOT = join(__dirname, '..', '..');
 const PROGRAMS: Record<string, string> = Object.fromEntries(
-  readPackages(ROOT).flatMap(({ folder }) => {
-    const { bin = {} } = JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8'));
-    return Object.entries<string>(bin).map(([name, path]) => [name, join(ROOT, folder, path)]);
+  readPackages(ROOT).flatMap(({ directory }) => {
+    const { bin = {} } = JSON.parse(readFileSync(join(ROOT, directory, 'package.json'), 'utf8'));
+    return Object.entries<string>(bin).map(([name, path]) => [name, join(ROOT, directory, path)]);
   }),
 );
 const STACK_FRAME = /^\s+at .*:\d+/m;
@@ -74,7 +74,7 @@ const ROWS: Record<string, Row> = {
   'aeron-agent': { badValue: 'status -t soon', failures: ['status -d MISSING'], reports: 'event-log.test.ts' },
   'aeron-key': {
     badValue: 'new MISSING --role soon',
-    failures: ['list --peers DAMAGED/cnc.dat'],
+    failures: ['list --members DAMAGED/cnc.dat'],
     reports: ['new NEW.key --role client'],
   },
   'aeron-sbe': {
@@ -107,14 +107,14 @@ const ROWS: Record<string, Row> = {
   'log-inspector': { badValue: 'MISSING soon', failures: ['DAMAGED/cnc.dat'], reports: 'tools.test.ts' },
 };
 
-const stage = new Stage();
+const stage = new SystemFixture();
 const PATHS = {
-  MISSING: join(stage.folder, 'missing'),
-  DAMAGED: join(stage.folder, 'damaged'),
-  BELOW_A_FILE: join(stage.folder, 'damaged', 'cnc.dat', 'below'),
-  NEW: join(stage.folder, 'new'),
+  MISSING: join(stage.directory, 'missing'),
+  CORRUPT: join(stage.directory, 'damaged'),
+  BELOW_A_FILE: join(stage.directory, 'damaged', 'cnc.dat', 'below'),
+  NEW: join(stage.directory, 'new'),
   DRIVER: stage.newDirectory(),
-  ARCHIVE: join(stage.folder, 'archive'),
+  ARCHIVE: join(stage.directory, 'archive'),
   SCHEMA: join(ROOT, 'tests', 'support', 'sbe', 'car.xml'),
 };
 let archive: Child;
@@ -133,9 +133,9 @@ async function expectUsageError(name: string, line: string, word: string): Promi
 jest.setTimeout(180_000);
 
 beforeAll(async () => {
-  mkdirSync(PATHS.DAMAGED);
+  mkdirSync(PATHS.CORRUPT);
   for (const name of ['cnc.dat', 'archive-mark.dat', 'cluster-mark.dat']) {
-    writeFileSync(join(PATHS.DAMAGED, name), 'damaged '.repeat(600));
+    writeFileSync(join(PATHS.CORRUPT, name), 'damaged '.repeat(600));
   }
   const settings =
     'dir=DRIVER archive.dir=ARCHIVE archive.control.channel.enabled=false archive.segment.file.length=64k ipc.term.buffer.length=64k';
@@ -187,7 +187,7 @@ describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
       for (const line of failures) {
         const { code, stderr } = await start(name, line).ended;
         // The error is a record if a part of the server, such as its driver, has started.
-        const error = new RegExp(`^(\\S+ ERROR )?${name}(\\[0\\])?: .*${stage.folder}`, 'm');
+        const error = new RegExp(`^(\\S+ ERROR )?${name}(\\[0\\])?: .*${stage.directory}`, 'm');
         expect([code, stderr]).toEqual([1, expect.stringMatching(error)]);
         expect(stderr).not.toMatch(STACK_FRAME);
       }
@@ -236,7 +236,7 @@ it('the help of aeron-topics serve fits on one screen, and --help-all has the re
   const help = async (flag: string) => (await start('aeron-topics', `serve ${flag}`).ended).stdout;
   const [short, long] = await Promise.all([help('--help'), help('--help-all')]);
   expect(short.split('\n').length).toBeLessThan(36);
-  expect(short).toContain('--peers <');
+  expect(short).toContain('--members <');
   expect(long).toMatch(/--gateway-cert <.*aeron\.mtu\.length=/s);
 });
 
@@ -251,7 +251,7 @@ it('a command refuses the options of other commands, and its help leaves them ou
 });
 
 it('--stack-trace adds the stack to an error @weekly', async () => {
-  const { code, stderr } = await start('aeron-key', 'list --peers MISSING --stack-trace').ended;
+  const { code, stderr } = await start('aeron-key', 'list --members MISSING --stack-trace').ended;
   expect([code, stderr]).toEqual([1, expect.stringMatching(STACK_FRAME)]);
 });
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { RequestChannels } from '@aeron/client';
-import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
+import { Loopback, type LoopbackNode, yieldUntil } from '../support/loopback.ts';
 import { freePort } from '../support/ports.ts';
 import { describeUnless, NOT_POSIX } from '../support/skips.ts';
 import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
@@ -121,7 +121,7 @@ describeUnless(NOT_POSIX)('a responder', () => {
     let maxActive = 0;
     const handler = async (): Promise<undefined> => {
       maxActive = Math.max(maxActive, ++active);
-      await turnsUntil('three requests at once', () => maxActive >= 3);
+      await yieldUntil('three requests at once', () => maxActive >= 3);
       await new Promise((resolve) => setTimeout(resolve, 5));
       active--;
       return undefined;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { expectToSurviveRestarts, itWithMounts } from '../support/own-mounts.ts';
-import { onStage } from '../support/stage.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 
 useShippedTimeouts();
 
 itWithMounts(
   'an embedded driver survives 50 restarts by node --watch in 64 MiB',
-  () => onStage((stage) => expectToSurviveRestarts(stage, 50)),
+  () => withFixture((stage) => expectToSurviveRestarts(stage, 50)),
   400_000,
 );

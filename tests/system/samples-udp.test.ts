@@ -13,10 +13,10 @@ jest.setTimeout(120_000);
 
 let near: MediaDriver;
 let far: MediaDriver;
-let folder: string;
+let directory: string;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'aeron-samples-'));
+  directory = mkdtempSync(join(tmpdir(), 'aeron-samples-'));
   near = await MediaDriver.launchEmbedded();
   far = await MediaDriver.launchEmbedded();
 });
@@ -25,7 +25,7 @@ afterAll(async () => {
   killSamples();
   await near.close();
   await far.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const startNear = (name: string, ...args: string[]) => new Sample(name, ['-p', near.aeronDirectoryName, ...args]);
@@ -112,10 +112,10 @@ describe('file sender and receiver', () => {
   const sha256 = (path: string) => createHash('sha256').update(readFileSync(path)).digest('hex');
 
   it('transfer files unchanged, also empty ones', async () => {
-    const [channel, stored] = [await endpoint(), mkdtempSync(join(folder, 'stored-'))];
+    const [channel, stored] = [await endpoint(), mkdtempSync(join(directory, 'stored-'))];
     const receiver = startFar('file-receiver', '-c', channel, '-s', '3008', stored);
     for (const length of [0, 1, 3_000_000]) {
-      const path = join(folder, `file ${length} ü.bin`);
+      const path = join(directory, `file ${length} ü.bin`);
       writeFileSync(
         path,
         Uint8Array.from({ length }, (_, i) => (i * 7 + (i >> 8)) & 0xff),
@@ -130,7 +130,7 @@ describe('file sender and receiver', () => {
   });
 
   it('refuse invalid messages and paths outside of the folder, and go on', async () => {
-    const [channel, stored] = [await endpoint(), mkdtempSync(join(folder, 'stored-'))];
+    const [channel, stored] = [await endpoint(), mkdtempSync(join(directory, 'stored-'))];
     const receiver = startFar('file-receiver', '-c', channel, '-s', '3009', stored);
     await receiver.untilPrinted(/Receiving from/);
     const aeron = await Aeron.connect({ aeronDirectoryName: near.aeronDirectoryName });
@@ -164,17 +164,17 @@ describe('file sender and receiver', () => {
     await aeron.close();
     expect(await receiver.interrupt()).toBe(0);
     expect(readdirSync(stored)).toEqual(['name']);
-    expect(existsSync(join(folder, 'elsewhere'))).toBe(false);
+    expect(existsSync(join(directory, 'elsewhere'))).toBe(false);
   });
 
   it('report invalid arguments @weekly', async () => {
-    const missing = startNear('file-sender', join(folder, 'nothing'));
+    const missing = startNear('file-sender', join(directory, 'nothing'));
     expect(await missing.status).toBe(1);
     expect(missing.output).toMatch(/file-sender: .*ENOENT/);
     const none = startNear('file-sender');
     expect(await none.status).toBe(2);
     expect(none.output).toMatch(/^file-sender: missing required argument 'file'$/m);
-    const nowhere = startNear('file-receiver', join(folder, 'nothing'));
+    const nowhere = startNear('file-receiver', join(directory, 'nothing'));
     expect(await nowhere.status).toBe(1);
     expect(nowhere.output).toContain('not a directory: ');
   });

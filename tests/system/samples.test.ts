@@ -4,7 +4,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { MediaDriver } from '@aeron/driver';
-import { killSamples, SAMPLES_FOLDER, Sample } from '../support/sample.ts';
+import { killSamples, SAMPLES_DIRECTORY, Sample } from '../support/sample.ts';
 import { variants } from '../support/variants.ts';
 
 jest.setTimeout(60_000);
@@ -116,7 +116,7 @@ describe('embedded samples', () => {
 });
 
 describe('every sample', () => {
-  const names = readdirSync(SAMPLES_FOLDER)
+  const names = readdirSync(SAMPLES_DIRECTORY)
     .filter((name) => /^(?!chunk-|file-transfer|fleet-page|archive-security|[a-z]+-service\.).*\.js$/.test(name))
     .map((name) => name.slice(0, -3));
 

@@ -11,11 +11,11 @@ import { SECURITY_COUNTER_TYPE_ID } from '@aeron/codecs/internal';
 import { testLogger } from '@aeron/core/internal-testing';
 import type { MediaDriverOptions } from '@aeron/driver';
 import { Consumer, Producer } from '../sim/udp/traffic.ts';
-import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
+import { Loopback, type LoopbackNode, yieldUntil } from '../support/loopback.ts';
 import { itWithMounts } from '../support/own-mounts.ts';
 import { freePort } from '../support/ports.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
-import { onStage } from '../support/stage.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -39,11 +39,11 @@ const PAIRS: readonly (readonly [MediaDriverOptions, MediaDriverOptions])[] = [
 ];
 
 let loopback: Loopback;
-const path = (name: string): string => join(loopback.folder, name);
+const path = (name: string): string => join(loopback.directory, name);
 // Not synchronous: a driver of this thread must go on meanwhile.
 const aeronKey = async (...words: string[]): Promise<string> => {
-  const peers = words[0] === 'show' ? [] : ['--peers', 'peers.txt'];
-  const options = { cwd: loopback.folder };
+  const peers = words[0] === 'show' ? [] : ['--members', 'peers.txt'];
+  const options = { cwd: loopback.directory };
   return (await promisify(execFile)(process.execPath, [AERON_KEY, ...words, ...peers], options)).stdout;
 };
 const keysOf = (name: string) => ({
@@ -67,7 +67,7 @@ async function stream(from: LoopbackNode, to: LoopbackNode) {
   const producer = new Producer(await from.aeron.addPublication(channel, 1));
   return async (what: string, condition = () => true): Promise<void> => {
     const goal = producer.count + 200;
-    await turnsUntil(what, () => {
+    await yieldUntil(what, () => {
       const isDone = producer.count >= goal && condition();
       producer.offer(isDone ? 0 : 20);
       consumer.poll();
@@ -149,7 +149,7 @@ it('aeron-key keeps the keys of two clusters apart, and makes a token file priva
     /^revoked client \w+ shop cluster=staging\n$/,
   );
   const command = `umask 022; "${process.execPath}" "${AERON_KEY}" token production.key > shop.token`;
-  await promisify(execFile)('sh', ['-c', command], { cwd: loopback.folder });
+  await promisify(execFile)('sh', ['-c', command], { cwd: loopback.directory });
   expect(statSync(path('shop.token')).mode & 0o777).toBe(0o600);
 });
 
@@ -175,8 +175,8 @@ it('aeron-key gives two keys one name on request, and loses no change of concurr
 });
 
 itWithMounts('a revocation reaches a peers file that is mounted alone, or the driver says that it does not', () =>
-  onStage(async (stage) => {
-    const mounted = join(stage.folder, 'peers.txt');
+  withFixture(async (stage) => {
+    const mounted = join(stage.directory, 'peers.txt');
     writeFileSync(mounted, '');
     const command = ['unshare', '-rm', 'sh', '-c', `mount --bind ${path('peers.txt')} ${mounted} && exec "$@"`, 'sh'];
     const keys = { 'aeron.security.key.file': path('a.key'), 'aeron.security.peers.file': mounted };
@@ -208,7 +208,7 @@ itUnless(NOT_LINUX)(
       front.on('message', (bytes) => back.send(bytes, inside, '127.0.0.2'));
       await aeron.addSubscription(`aeron:udp?endpoint=127.0.0.2:${inside}`, 1);
       const publication = await aeron.addPublication(`aeron:udp?endpoint=127.0.0.1:${outside}`, 1);
-      await turnsUntil('a connection', () => publication.isConnected);
+      await yieldUntil('a connection', () => publication.isConnected);
     } finally {
       front.close();
       back.close();

@@ -2,7 +2,7 @@
 /** Subscribers that may be left behind (`tether=false`) do not stop their publisher, however few of them there are. */
 
 import type { Publication } from '@aeron/client';
-import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
+import { Loopback, type LoopbackNode, yieldUntil } from '../support/loopback.ts';
 import { freePort } from '../support/ports.ts';
 
 const TIMEOUTS = 'untethered-window-limit-timeout=20ms|untethered-linger-timeout=20ms|untethered-resting-timeout=600s';
@@ -25,7 +25,7 @@ afterAll(() => loopback.close());
 /** Publishes far more than a subscriber that does not poll can hold up. */
 async function publishManyWindows(publication: Publication, onTurn = (): void => undefined): Promise<void> {
   const target = publication.position + 10 * publication.termBufferLength;
-  await turnsUntil('the publisher to go on', () => {
+  await yieldUntil('the publisher to go on', () => {
     onTurn();
     publication.offer(message);
     return publication.position >= target;
@@ -55,7 +55,7 @@ describe('a publisher goes on without a slow untethered subscriber', () => {
     const poll = () => fast.poll(() => received++, 1000);
     const start = publication.position;
     await publishManyWindows(publication, poll);
-    await turnsUntil('all messages', () => poll() === 0 && fast.imageAtIndex(0).position === publication.position);
+    await yieldUntil('all messages', () => poll() === 0 && fast.imageAtIndex(0).position === publication.position);
     expect(received).toBeGreaterThanOrEqual(Math.floor((publication.position - start) / 1056) - 10);
     publication.close();
     slow.close();

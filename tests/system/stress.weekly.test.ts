@@ -6,7 +6,7 @@
  * checks every byte and the order of each publisher.
  */
 import type { RemoteClient } from '../support/remote-client.ts';
-import { onStage, type Stage, stopDriver } from '../support/stage.ts';
+import { type SystemFixture, stopDriver, withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(300_000);
@@ -29,7 +29,7 @@ interface PublisherRole extends Role {
   readonly streamId: number;
 }
 
-async function startPublishers(stage: Stage, directory: string): Promise<PublisherRole[]> {
+async function startPublishers(stage: SystemFixture, directory: string): Promise<PublisherRole[]> {
   const wishes = [
     { publisher: 1, isExclusive: false, streamId: STREAM },
     { publisher: 2, isExclusive: false, streamId: STREAM },
@@ -46,7 +46,7 @@ async function startPublishers(stage: Stage, directory: string): Promise<Publish
   );
 }
 
-async function startSubscribers(stage: Stage, directory: string, streamId: number): Promise<Role[]> {
+async function startSubscribers(stage: SystemFixture, directory: string, streamId: number): Promise<Role[]> {
   return Promise.all(
     WAYS.map(async (way) => {
       const client = await stage.startClient(directory, { clientName: `subscriber-${way}-${streamId}` });
@@ -70,7 +70,7 @@ async function expectAll({ client, handle }: Role, publishers: readonly number[]
 
 describe('several publishers and subscribers in separate processes', () => {
   it('exchange messages of all lengths over many terms, complete and in order', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
       const [mine, others] = [
@@ -102,7 +102,7 @@ describe('several publishers and subscribers in separate processes', () => {
 });
 
 /** Closes all clients, and checks that the driver releases their resources. */
-async function expectNothingLeft(stage: Stage, directory: string, roles: readonly Role[]): Promise<void> {
+async function expectNothingLeft(stage: SystemFixture, directory: string, roles: readonly Role[]): Promise<void> {
   for (const { client } of roles) {
     await client.call('closeClient');
     const { code, signal, stderr } = await client.exit();

@@ -12,11 +12,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { connect } from '@aeron/thin-client';
 import {
-  ANSWER_FRAME,
   decodeControlFrame,
   encodeControlFrame,
   NO_RULES,
   portableHost,
+  RESPONSE_FRAME,
 } from '@aeron/thin-client/internal';
 import { buildSync } from 'esbuild';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
@@ -24,9 +24,9 @@ import { WebSocket } from 'ws';
 import { GatewayLink, TICK_MS } from '../../packages/thin-client/src/thin/gateway-link.ts';
 import { socketUrlOf, webSocketsTo } from '../../packages/thin-client/src/thin/web-sockets.ts';
 import { Tokens } from '../../packages/typed/src/gateway/access/tokens.ts';
+import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/gateway-config.ts';
+import type { GatewayOptions } from '../../packages/typed/src/gateway/config/options.ts';
 import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
-import type { GatewayOptions } from '../../packages/typed/src/gateway/plan/options.ts';
-import { planGateway } from '../../packages/typed/src/gateway/plan/plan.ts';
 import { Child } from '../support/child.ts';
 import { http } from '../support/gateway-http.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
@@ -51,8 +51,8 @@ async function start(options: GatewayOptions = {}) {
     const onFrame = (frame: Uint8Array) => peer.send(decodeControlFrame(frame)?.type === 'ping' ? pong : frame);
     return { onFrame, close: () => sessions.delete(peer) };
   };
-  const plan = planGateway(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES });
-  const { url, close } = await listen(plan, { obstacle: undefined, accept }, ignore);
+  const plan = resolveGatewayConfig(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES });
+  const { url, close } = await listen(plan, { unavailableReason: undefined, accept }, ignore);
   closers.push(close);
   const statusOf = async (token: string) => (await http(`${url}/openapi.json`, { token })).status;
   return { url, port: Number(new URL(url).port), sessions, statusOf };
@@ -147,7 +147,7 @@ describe('an identity provider', () => {
   it('is asked for a new key even while forged tokens take all places to wait', async () => {
     const { jwks, sign } = await startWithProvider();
     const options = { provider: { jwks, issuer: 'login', audience: 'events' } };
-    const plan = planGateway(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES });
+    const plan = resolveGatewayConfig(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES });
     const tokens = new Tokens(plan, ignore);
     const admit = (token: string) => tokens.admit({ address: '', network: '', hasEnded: false, end: ignore }, token);
     const forged = `${Buffer.from('{"typ":"aeron-key+jwt"}').toString('base64url')}.a.a`;
@@ -196,7 +196,7 @@ it.each([/^upgrade/, /^(upgrade|sec-)/])('a proxy that drops the headers %s is n
   const { url } = await startWithProvider();
   const proxy = createHttpServer((incoming, response) => {
     const headers = Object.fromEntries(Object.entries(incoming.headers).filter(([name]) => !dropped.test(name)));
-    request(url, { headers }, (answer) => answer.pipe(response.writeHead(answer.statusCode ?? 0))).end();
+    request(url, { headers }, (reply) => reply.pipe(response.writeHead(reply.statusCode ?? 0))).end();
   });
   const open = await webSocketsTo([socketUrlOf(`http://${await hostOf(proxy)}`)]);
   const { message } = await new Promise<Error>((onClose) => open({ onOpen: ignore, onFrame: ignore, onClose }));
@@ -296,10 +296,16 @@ it.each([
   const openStandard: typeof open = (listener) => ({ ...open({ ...listener, onProgress: ignore }), needsParts });
   const events: unknown[] = [];
   const note = (event: unknown) => events.push(event);
-  const onAnswer = (answer: Uint8Array) => note(frame.equals(answer));
-  const frame = Buffer.alloc(1 + 10 * 16_384, 'abcdefg').fill(ANSWER_FRAME, 0, 1);
+  const onResponse = (response: Uint8Array) => note(frame.equals(response));
+  const frame = Buffer.alloc(1 + 10 * 16_384, 'abcdefg').fill(RESPONSE_FRAME, 0, 1);
   const plan = { open: needsParts ? openStandard : open, host: portableHost(note) };
-  const link = new GatewayLink(plan, { onAnswer, onReady: note, onAway: note, onLost: note, onRejected: note });
+  const link = new GatewayLink(plan, {
+    onResponse,
+    onReady: note,
+    onUnavailable: note,
+    onLost: note,
+    onRejected: note,
+  });
   const timer = setInterval(() => link.tick(), TICK_MS);
   closers.push(
     () => clearInterval(timer),

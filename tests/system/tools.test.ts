@@ -18,7 +18,7 @@ import { Aeron, type ExclusivePublication, type Publication, type Subscription }
 import { cncFilePath } from '@aeron/codecs/internal';
 import { Child, type Ended, Subprocess } from '../support/child.ts';
 import { describeUnless, itUnless, NOT_LINUX } from '../support/skips.ts';
-import { onStage } from '../support/stage.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { runTool } from '../support/tools.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 import { until } from '../support/until.ts';
@@ -93,10 +93,10 @@ const json = async (tool: string, ...args: string[]) => JSON.parse(await output(
 
 describe('a tool', () => {
   it.each(TOOLS)('%s prints its help @weekly', async (tool) => {
-    const [help, refused] = await Promise.all([output(tool, '--help'), run(tool, '--nonsense')]);
+    const [help, rejected] = await Promise.all([output(tool, '--help'), run(tool, '--nonsense')]);
     expect(help).toMatch(new RegExp(`^Usage: ${tool} [\\s\\S]*--json`));
     const stderr = `${tool}: unknown option '--nonsense'\n--help shows what is expected.\n`;
-    expect(refused).toMatchObject({ code: 2, stdout: '', stderr });
+    expect(rejected).toMatchObject({ code: 2, stdout: '', stderr });
   });
 
   it.each([
@@ -174,10 +174,10 @@ describe('a tool', () => {
   });
 
   it('prints what its guide shows @weekly', async () => {
-    const folder = join(parent, 'bin');
-    mkdirSync(folder);
+    const dir = join(parent, 'bin');
+    mkdirSync(dir);
     for (const tool of TOOLS) {
-      writeFileSync(join(folder, tool), `#!/bin/sh\nexec "${process.execPath}" "${join(BIN, tool)}.js" "$@"\n`, {
+      writeFileSync(join(dir, tool), `#!/bin/sh\nexec "${process.execPath}" "${join(BIN, tool)}.js" "$@"\n`, {
         mode: 0o755,
       });
     }
@@ -185,7 +185,7 @@ describe('a tool', () => {
       (match) => match[1] ?? '',
     );
     expect(blocks).toHaveLength(TOOLS.length + 1);
-    const path = `${folder}${delimiter}${process.env['PATH']}`;
+    const path = `${dir}${delimiter}${process.env['PATH']}`;
     for (const block of blocks.filter((text) => !text.includes('set-controllable'))) {
       const environment = { ...process.env, AERON_DIR: directory, PATH: path };
       const { stdout, stderr } = await promisify(execFile)('sh', ['-e', '-c', block], { env: environment });
@@ -443,7 +443,7 @@ describe('log-inspector @weekly', () => {
 describe('tools that control a driver', () => {
   // A controllable driver never sleeps, so only this test has one.
   it('change how it idles @weekly', () =>
-    onStage(async (stage) => {
+    withFixture(async (stage) => {
       const own = stage.newDirectory();
       await stage.startDriver(own, { 'aeron.threading.mode': 'SHARED', 'aeron.shared.idle.strategy': 'controllable' });
       const set = (...args: string[]) => runTool('set-controllable-idle-strategy', own, ...args);

@@ -20,8 +20,8 @@ import {
 } from '../support/raw-peer.ts';
 import { LONG_IMAGE_TIMEOUT } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
+import { type Peer, UdpFixture, type UdpFixtureOptions } from '../support/udp-fixture.ts';
 import { Flow } from '../support/udp-flow.ts';
-import { type Peer, type SceneOptions, UdpScene } from '../support/udp-scene.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -67,12 +67,12 @@ const DRIVERS: readonly Drivers[] =
       ]
     : [{ datagramTransport: 'dgram', threadingMode: 'SHARED' }];
 
-type Drivers = Pick<SceneOptions, 'threadingMode' | 'datagramTransport'>;
+type Drivers = Pick<UdpFixtureOptions, 'threadingMode' | 'datagramTransport'>;
 type CounterName = Parameters<DriverView['system']>[0];
 
 /** A driver under attack, a client whose channels the attacker sends to, and an unrelated stream of the same driver. */
 class Attack {
-  readonly scene: UdpScene;
+  readonly scene: UdpFixture;
   readonly peer: Peer;
   readonly view: DriverView;
   readonly attacker: RawPeer;
@@ -90,7 +90,7 @@ class Attack {
   }
 
   static async begin(driver: Drivers, attackerPort = 0): Promise<Attack> {
-    const scene = new UdpScene({ ...driver, settings: SETTINGS });
+    const scene = new UdpFixture({ ...driver, settings: SETTINGS });
     const peer = await scene.peer(0);
     const flow = new Flow(scene);
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
@@ -98,7 +98,7 @@ class Attack {
     await flow.connected([publication], [subscription]);
     const view = scene.stage.view(peer.directory);
     const parts = { scene, peer, view, attacker: await RawPeer.open(attackerPort) };
-    return new Attack(parts, () => flow.carry([publication], [subscription], 40));
+    return new Attack(parts, () => flow.transfer([publication], [subscription], 40));
   }
 
   /**

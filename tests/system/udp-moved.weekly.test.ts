@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../support/ports.ts';
 import { describeUnless, NOT_LINUX } from '../support/skips.ts';
-import { onStage } from '../support/stage.ts';
+import { withFixture } from '../support/system-fixture.ts';
 import { runTool } from '../support/tools.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -43,8 +43,8 @@ onLinux('a driver whose receiver moves to an unreachable address', () => {
   it.each(variants(drivers, ([transport]) => transport === 'batch'))(
     'reports the channel as errored with the reason, and later as active again: %s, %s',
     async (transport, mode) => {
-      await onStage(async (stage) => {
-        const suppliers = join(stage.folder, 'suppliers.cjs');
+      await withFixture(async (stage) => {
+        const suppliers = join(stage.directory, 'suppliers.cjs');
         writeFileSync(suppliers, RESOLVER);
         const directory = stage.newDirectory();
         await stage.startDriver(directory, {

@@ -8,11 +8,11 @@ import { Aeron } from '@aeron/client';
 import { Namespaces, namespacesProblem, type Side } from '../support/namespaces.ts';
 import { freePort } from '../support/ports.ts';
 import { describeUnless, itUnless } from '../support/skips.ts';
-import type { DriverSettings } from '../support/stage.ts';
+import type { DriverSettings } from '../support/system-fixture.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
+import { UdpFixture } from '../support/udp-fixture.ts';
 import { Flow } from '../support/udp-flow.ts';
-import { UdpScene } from '../support/udp-scene.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -27,11 +27,16 @@ const whereThereAreSome = describeUnless(problem);
 
 whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : ` (${problem})`}`, () => {
   let namespaces: Namespaces;
-  let scene: UdpScene;
+  let scene: UdpFixture;
 
   async function open(settings: DriverSettings = {}): Promise<void> {
     namespaces = Namespaces.open();
-    scene = new UdpScene({ threadingMode: 'DEDICATED', datagramTransport: 'auto', settings, hosts: namespaces.hosts });
+    scene = new UdpFixture({
+      threadingMode: 'DEDICATED',
+      datagramTransport: 'auto',
+      settings,
+      hosts: namespaces.hosts,
+    });
     await Promise.all([scene.open(), namespaces.untilRunning()]);
   }
 
@@ -53,7 +58,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
         const subscription = await flow.subscription(scene.far, channel);
         const publication = await flow.publication(scene.near, channel);
         await flow.connected([publication], [subscription]);
-        await flow.carry([publication], [subscription]);
+        await flow.transfer([publication], [subscription]);
         return { flow, subscription, publication };
       }),
     );
@@ -63,7 +68,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     await open();
     const streams = await openStreams();
     const carrying = streams.map(({ flow, subscription, publication }) =>
-      flow.carry([publication], [subscription], 300),
+      flow.transfer([publication], [subscription], 300),
     );
     namespaces.setLink('far', 'down');
     await new Promise((resolve) => setTimeout(resolve, 300));
@@ -85,7 +90,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
       namespaces.setLink(side, 'up');
       for (const { flow, subscription, publication } of streams) {
         await flow.connected([publication], [subscription]);
-        await flow.carry([publication], [subscription]);
+        await flow.transfer([publication], [subscription]);
       }
       if (side === 'near') {
         // The missing interface made the address unreachable, which must be logged.
@@ -112,7 +117,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     const { handle } = publication;
     await near.client.call('addDestination', { handle, channel });
     await flow.connected([publication], [subscription]);
-    await flow.carry([publication], [subscription]);
+    await flow.transfer([publication], [subscription]);
     const unreachable = { handle, channel: `aeron:udp?endpoint=${NO_WAY}:40123` };
     await near.client.call('addDestination', unreachable);
     await until(
@@ -122,7 +127,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     );
     // Until then flow control waits for it, as in Java Aeron.
     await near.client.call('removeDestination', unreachable);
-    await flow.carry([publication], [subscription]);
+    await flow.transfer([publication], [subscription]);
     expect(scene.stage.view(far.directory).system('ERRORS')).toBe(0);
   });
 
@@ -138,7 +143,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     // It drops all but three datagrams of what comes at once, so that frames arrive one by one while the conductor
     // looks for them; but a driver that has to wait for its turn may send no more than that at first.
     await until(async () => {
-      await flow.carry([publication], [subscription], 300);
+      await flow.transfer([publication], [subscription], 300);
       return view.system('RETRANSMITS_SENT') > 0;
     }, 'something that was dropped, and sent again');
   });
@@ -156,7 +161,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
         const subscription = await flow.subscription(scene.far, channel);
         const publication = await flow.publication(scene.near, channel);
         await flow.connected([publication], [subscription]);
-        await flow.carry([publication], [subscription], 500);
+        await flow.transfer([publication], [subscription], 500);
         await flow.closeAll();
       }
       expect(scene.stage.view(scene.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);

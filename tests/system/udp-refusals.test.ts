@@ -9,7 +9,7 @@ import { SystemCounterId } from '@aeron/codecs/internal';
 import type { Child } from '../support/child.ts';
 import { freePort } from '../support/ports.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';
-import { Stage, stopDriver } from '../support/stage.ts';
+import { SystemFixture, stopDriver } from '../support/system-fixture.ts';
 import { runTool } from '../support/tools.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
@@ -25,14 +25,14 @@ const onLinux = itUnless(NOT_LINUX);
 type Kind = 'publication' | 'subscription';
 
 describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1)))('over %s', (transport) => {
-  let stage: Stage;
+  let stage: SystemFixture;
   let directory: string;
   const sockets: Socket[] = [];
   let driver: Child;
   let aeron: Aeron;
 
   beforeAll(async () => {
-    stage = new Stage();
+    stage = new SystemFixture();
     directory = stage.newDirectory();
     const settings = {
       'aeron.driver.datagram.transport': transport,
@@ -69,7 +69,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
    *
    * @param logged text that the error log must contain.
    */
-  async function refusal(kind: Kind, channel: string, logged = channel): Promise<RegistrationError> {
+  async function rejection(kind: Kind, channel: string, logged = channel): Promise<RegistrationError> {
     const view = stage.view(directory);
     const ids = (): string => JSON.stringify(view.counters().map(({ typeId }) => typeId));
     await aeron.addCounter(USER_TYPE_ID, 'so that the driver knows this client').then((counter) => counter.close());
@@ -123,7 +123,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     const port = await freePort();
     const channel = `aeron:udp?${parameters(port)}`;
     const holder = await occupy(port);
-    const error = await refusal(kind, channel);
+    const error = await rejection(kind, channel);
     expect(error.errorCode).toBe('GENERIC_ERROR');
     expect(error.message).toMatch(/channel error - .*EADDRINUSE.*Address already in use/);
     expect(error.message).toContain(String(port));
@@ -134,7 +134,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
   it('a port of another endpoint of the same driver is refused @weekly', async () => {
     const port = await freePort();
     const subscription = await add('subscription', `aeron:udp?endpoint=127.0.0.1:${port}`);
-    const error = await refusal('subscription', `aeron:udp?endpoint=localhost:${port}`);
+    const error = await rejection('subscription', `aeron:udp?endpoint=localhost:${port}`);
     expect(error.errorCode).toBe('GENERIC_ERROR');
     expect(error.message).toContain('EADDRINUSE');
     await subscription.close();
@@ -163,12 +163,12 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
       'rcv-wnd=32768 so-rcvbuf=16384',
     ],
   ] as const)('a %s on %s is refused @weekly', async (kind, parameters, errorCode, words) => {
-    const error = await refusal(kind, `aeron:udp?${parameters}`, words);
+    const error = await rejection(kind, `aeron:udp?${parameters}`, words);
     expect([error.errorCode, error.message]).toEqual([errorCode, expect.stringContaining(words)]);
   });
 
   onLinux('a broadcast address is refused', async () => {
-    const error = await refusal('publication', `aeron:udp?endpoint=255.255.255.255:${await freePort()}`);
+    const error = await rejection('publication', `aeron:udp?endpoint=255.255.255.255:${await freePort()}`);
     expect([error.errorCode, error.message]).toEqual(['GENERIC_ERROR', expect.stringContaining('EACCES')]);
   });
 
@@ -183,8 +183,8 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
         'aeron.rcv.initial.window.length=64k must not exceed SO_RCVBUF=32k',
       ],
     ] as const) {
-      const refused = stage.newDirectory();
-      const { code, stderr } = await stage.launchDriver(refused, {
+      const rejected = stage.newDirectory();
+      const { code, stderr } = await stage.launchDriver(rejected, {
         ...settings,
         'aeron.driver.datagram.transport': transport,
       }).ended;

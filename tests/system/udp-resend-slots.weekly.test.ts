@@ -6,8 +6,8 @@
  */
 import { freePort } from '../support/ports.ts';
 import { nakFrame, RawPeer } from '../support/raw-peer.ts';
+import { UdpFixture } from '../support/udp-fixture.ts';
 import { Flow } from '../support/udp-flow.ts';
-import { UdpScene } from '../support/udp-scene.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -23,10 +23,10 @@ const CONTROL_GROUP = '224.20.30.100';
 const LINGER = 'aeron.retransmit.unicast.linger';
 
 describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1)))('over %s', (datagramTransport) => {
-  let scene: UdpScene;
+  let scene: UdpFixture;
 
   beforeEach(() => {
-    scene = new UdpScene({ threadingMode: 'DEDICATED', datagramTransport });
+    scene = new UdpFixture({ threadingMode: 'DEDICATED', datagramTransport });
   });
 
   afterEach(() => scene.close());
@@ -47,7 +47,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     );
     const { handle } = publication;
     await flow.connected([publication], [subscription]);
-    await flow.carryInSteps(publication, [subscription], 1);
+    await flow.transferInSteps(publication, [subscription], 1);
     expect(view.system('NAK_MESSAGES_RECEIVED')).toBe(0);
 
     const { sessionId } = await near.client.call<{ sessionId: number }>('describe', { handle });
@@ -65,7 +65,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
       expect(view.system('RETRANSMIT_OVERFLOW')).toBe(round * (gaps - slots));
     }
     stranger.close();
-    await flow.carryInSteps(publication, [subscription]);
+    await flow.transferInSteps(publication, [subscription]);
     expect(view.system('ERRORS')).toBe(0);
   });
 
@@ -80,9 +80,9 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     const publication = await flow.publication(near, `${channel}|fc=min,g:/2|max-resend=1`);
     await flow.connected([publication], subscriptions);
     do {
-      await flow.carry([publication], subscriptions);
+      await flow.transfer([publication], subscriptions);
     } while (view.system('RETRANSMIT_OVERFLOW') === 0);
-    await flow.carry([publication], subscriptions);
+    await flow.transfer([publication], subscriptions);
     expect(view.system('RETRANSMITS_SENT')).toBeGreaterThan(0);
     expect(view.system('ERRORS')).toBe(0);
   });

@@ -7,7 +7,7 @@ import type { Aeron, Publication, Subscription } from '@aeron/client';
 import { SystemCounterId } from '@aeron/codecs/internal';
 import type { MediaDriverOptions } from '@aeron/driver';
 import { Consumer, Producer } from '../sim/udp/traffic.ts';
-import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
+import { Loopback, type LoopbackNode, yieldUntil } from '../support/loopback.ts';
 import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';
 
@@ -23,14 +23,14 @@ const ON_LINUX: readonly [string, MediaDriverOptions][] = [
   ['DEDICATED over batch', { threadingMode: 'DEDICATED', datagramTransport: 'batch' }],
   [
     'SHARED over offload in the thread of the application',
-    { threadingMode: 'SHARED', callingThread: 'guest', datagramTransport: 'offload' },
+    { threadingMode: 'SHARED', callingThread: 'cooperative', datagramTransport: 'offload' },
   ],
 ];
 
 const MODES: readonly [string, MediaDriverOptions][] = [
   ['INVOKER', { threadingMode: 'INVOKER' }],
   ['SHARED', { threadingMode: 'SHARED' }],
-  ['SHARED in the thread of the application', { threadingMode: 'SHARED', callingThread: 'guest' }],
+  ['SHARED in the thread of the application', { threadingMode: 'SHARED', callingThread: 'cooperative' }],
   ['SHARED_NETWORK', { threadingMode: 'SHARED_NETWORK' }],
   ['DEDICATED', { threadingMode: 'DEDICATED' }],
   // The modes above use the best transport of the machine, except for the application's thread, which uses dgram.
@@ -40,7 +40,7 @@ const MODES: readonly [string, MediaDriverOptions][] = [
 ];
 
 async function connect(publication: Publication, ...subscriptions: Subscription[]): Promise<void> {
-  await turnsUntil(
+  await yieldUntil(
     'connection',
     () => publication.isConnected && subscriptions.every(({ isConnected }) => isConnected),
   );
@@ -51,7 +51,7 @@ async function transfer(publication: Publication, ...subscriptions: Subscription
   await connect(publication, ...subscriptions);
   const producer = new Producer(publication);
   const consumers = subscriptions.map((subscription) => new Consumer(subscription));
-  await turnsUntil('all messages', () => {
+  await yieldUntil('all messages', () => {
     producer.offer(Math.min(20, MESSAGES - producer.count));
     for (const consumer of consumers) {
       consumer.poll();
@@ -70,16 +70,16 @@ describe.each(variants(MODES, ([name]) => name === 'DEDICATED'))(
     let a: LoopbackNode;
     let b: LoopbackNode;
     /** Number of commands that tests expect to be refused. */
-    let refused = 0;
+    let rejected = 0;
 
     beforeAll(async () => {
       [a, b] = [await loopback.node(options), await loopback.node(options)];
     });
 
     afterEach(() => {
-      expect(a.errors.slice(refused)).toEqual([]);
+      expect(a.errors.slice(rejected)).toEqual([]);
       expect(b.errors).toEqual([]);
-      expect([a, b].map(({ aeron }) => system(aeron, 'ERRORS'))).toEqual([refused, 0]);
+      expect([a, b].map(({ aeron }) => system(aeron, 'ERRORS'))).toEqual([rejected, 0]);
       expect([a, b].map(({ aeron }) => system(aeron, 'INVALID_PACKETS'))).toEqual([0, 0]);
     });
 
@@ -91,7 +91,7 @@ describe.each(variants(MODES, ([name]) => name === 'DEDICATED'))(
       const publication = await a.aeron.addPublication(channel, STREAM);
       await transfer(publication, subscription);
       await publication.close();
-      await turnsUntil('end of stream', () => {
+      await yieldUntil('end of stream', () => {
         subscription.poll(() => undefined, 10);
         return subscription.imageCount === 0;
       });
@@ -100,7 +100,7 @@ describe.each(variants(MODES, ([name]) => name === 'DEDICATED'))(
 
     it('deliver streams over multicast, IPv6 and wildcard ports', async () => {
       const wildcard = await b.aeron.addSubscription('aeron:udp?endpoint=127.0.0.1:0', STREAM);
-      await turnsUntil('address', () => wildcard.localSocketAddresses.length === 1);
+      await yieldUntil('address', () => wildcard.localSocketAddresses.length === 1);
       const port = await freePort();
       for (const [publish, subscription] of [
         [`aeron:udp?endpoint=${wildcard.localSocketAddresses[0]}`, wildcard],
@@ -170,7 +170,7 @@ describe.each(variants(MODES, ([name]) => name === 'DEDICATED'))(
         message: expect.stringContaining(`127.0.0.1:${taken}`),
       });
       await subscription.close();
-      refused = 2;
+      rejected = 2;
     });
   },
 );
@@ -180,7 +180,7 @@ describe('a driver with several threads', () => {
   afterAll(() => loopback.close());
 
   const moduleOf = (name: string, text: string): string => {
-    const path = join(loopback.folder, `${name}.cjs`);
+    const path = join(loopback.directory, `${name}.cjs`);
     writeFileSync(path, text);
     return path;
   };
@@ -195,7 +195,7 @@ describe('a driver with several threads', () => {
       expect(await failure).toMatchObject({ message: expect.stringMatching(/ended unexpectedly.*exitCode=7/) });
       expect(errors.map(({ message }) => message)).toContainEqual(expect.stringContaining('exitCode=7'));
       expect(existsSync(driver.aeronDirectoryName)).toBe(false);
-      await turnsUntil('end of the client', () => aeron.isClosed);
+      await yieldUntil('end of the client', () => aeron.isClosed);
     },
   );
 

@@ -9,7 +9,7 @@ import { isAeronError } from '@aeron/core';
 import { nodePlatform } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import { itUnless } from '../support/skips.ts';
-import { onStage, PROGRAMS } from '../support/stage.ts';
+import { PROGRAMS, withFixture } from '../support/system-fixture.ts';
 
 jest.setTimeout(60_000);
 
@@ -37,7 +37,7 @@ describe.each(['koffi', 'mmap-io'] as const)('with %s', (provider) => {
   where(
     `everything that is closed answers, and nothing crashes${problem === undefined ? '' : ` (${problem})`}`,
     async () => {
-      await onStage(async (stage) => {
+      await withFixture(async (stage) => {
         await using driver = await MediaDriver.launchEmbedded({ timerIntervalNs: '20ms' });
         const program = stage.start(join(PROGRAMS, 'use-after-close.mjs'), [driver.aeronDirectoryName, provider], {
           execArgv: ['--expose-gc'],

@@ -5,7 +5,7 @@
  */
 
 import { describeUnless, NOT_POSIX } from '../support/skips.ts';
-import { onStage, stopDriver } from '../support/stage.ts';
+import { stopDriver, withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -19,7 +19,7 @@ describeUnless(NOT_POSIX)('a client that writes random data', () => {
   it.each(variants([1, 2, 3], (seed) => seed === 1))(
     'affects only itself and its subscribers (seed %i)',
     async (seed) => {
-      await onStage(async (stage) => {
+      await withFixture(async (stage) => {
         const directory = stage.newDirectory();
         const driver = await stage.startDriver(directory);
         const [publisher, subscriber, listener] = await stage.startClients(directory, 3);
@@ -27,12 +27,18 @@ describeUnless(NOT_POSIX)('a client that writes random data', () => {
         const handle = await publisher.publication(STREAM);
         await listener.subscription(STREAM + 1);
         const published = publisher.call('publish', { handle, publisher: 1, count: MESSAGES });
-        const vandal = stage.startProgram('vandal.mjs', directory, String(seed), String(COMMANDS), String(STREAM + 1));
-        await until(
-          () => vandal.stdout.includes('done') || !vandal.isRunning,
-          () => vandal.stderr,
+        const corrupter = stage.startProgram(
+          'vandal.mjs',
+          directory,
+          String(seed),
+          String(COMMANDS),
+          String(STREAM + 1),
         );
-        expect(vandal.stderr).toBe('');
+        await until(
+          () => corrupter.stdout.includes('done') || !corrupter.isRunning,
+          () => corrupter.stderr,
+        );
+        expect(corrupter.stderr).toBe('');
 
         await published;
         await until(async () => (await subscriber.received(images)).counts[1] === MESSAGES, 'all messages');
@@ -48,7 +54,7 @@ describeUnless(NOT_POSIX)('a client that writes random data', () => {
         expect(view.system('ERRORS')).toBeGreaterThan(COMMANDS / 2);
         expect(driver.isRunning).toBe(true);
 
-        await vandal.kill();
+        await corrupter.kill();
         for (const client of [publisher, subscriber, listener]) {
           await client.call('closeClient');
           expect(await client.exit()).toMatchObject({ code: 0, signal: null, stderr: '' });

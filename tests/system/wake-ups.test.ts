@@ -4,7 +4,7 @@ import { chmodSync, closeSync, constants, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Child, ChildOptions } from '../support/child.ts';
 import { describeUnless, itUnless, NOT_LINUX } from '../support/skips.ts';
-import { onStage, PROGRAMS, type Stage } from '../support/stage.ts';
+import { PROGRAMS, type SystemFixture, withFixture } from '../support/system-fixture.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 import { until } from '../support/until.ts';
 
@@ -12,7 +12,7 @@ jest.setTimeout(120_000);
 
 const FIFO_CAPACITY = 64 * 1024;
 
-async function scene(stage: Stage) {
+async function scene(stage: SystemFixture) {
   const directory = stage.newDirectory();
   await stage.startDriver(directory);
   const start = async (args: readonly string[], options?: ChildOptions): Promise<Child> => {
@@ -27,7 +27,7 @@ async function scene(stage: Stage) {
     const { ended } = await start(['ping', String(count)], options);
     expect(await ended).toMatchObject({ code: 0, stdout: `ready canBeWoken=${canBeWoken}\n`, stderr: '' });
   };
-  return { folder: join(directory, 'wake'), start, ping };
+  return { directory: join(directory, 'wake'), start, ping };
 }
 
 /** The FIFO stays full while the returned descriptor is open and nobody reads. */
@@ -39,7 +39,7 @@ function fillWakePipe(path: string): number {
 
 describeUnless(NOT_LINUX)('no wake-up is lost', () => {
   it('when messages race with a process that falls asleep', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const { start, ping } = await scene(stage);
       await start(['echo']);
       await ping(2000, true);
@@ -47,10 +47,10 @@ describeUnless(NOT_LINUX)('no wake-up is lost', () => {
   });
 
   it('after a sleeper was killed, and the wake pipes have run full', async () => {
-    await onStage(async (stage) => {
-      const { folder, start, ping } = await scene(stage);
+    await withFixture(async (stage) => {
+      const { directory, start, ping } = await scene(stage);
       await (await start(['echo'])).kill();
-      const descriptors = [0, 1, 2].map((slot) => fillWakePipe(join(folder, String(slot))));
+      const descriptors = [0, 1, 2].map((slot) => fillWakePipe(join(directory, String(slot))));
       try {
         await start(['echo']);
         await ping(100, true);
@@ -61,7 +61,7 @@ describeUnless(NOT_LINUX)('no wake-up is lost', () => {
   });
 
   it('when all wake pipes are in use, and they are free again after their owner was killed @weekly', async () => {
-    await onStage(async (stage) => {
+    await withFixture(async (stage) => {
       const { start, ping } = await scene(stage);
       await start(['echo']);
       const hog = await start(['hog']);
@@ -72,10 +72,10 @@ describeUnless(NOT_LINUX)('no wake-up is lost', () => {
   });
 
   itUnless(whyNoPermissions)('with a client that may not use the wake pipes', async () => {
-    await onStage(async (stage) => {
-      const { folder, start, ping } = await scene(stage);
+    await withFixture(async (stage) => {
+      const { directory, start, ping } = await scene(stage);
       await start(['echo']);
-      chmodSync(join(folder, 'wake.dat'), 0o400);
+      chmodSync(join(directory, 'wake.dat'), 0o400);
       await ping(100, false, UNPRIVILEGED);
     });
   });

@@ -9,8 +9,8 @@ const ROOT = join(__dirname, '..', '..');
 const ASYNCHRONOUS_TYPE = /^(Promise|AsyncGenerator|AsyncIterable|AsyncIterableIterator)$/;
 const NAMES_ITS_ERRORS = /@throws [^@]*\w|never (rejects|fails)/;
 
-const paths = readPackages(ROOT).flatMap(({ folder, publicEntryPoints }) =>
-  publicEntryPoints.map((name) => join(ROOT, folder, 'src', `${name}.ts`)),
+const paths = readPackages(ROOT).flatMap(({ directory, publicEntryPoints }) =>
+  publicEntryPoints.map((name) => join(ROOT, directory, 'src', `${name}.ts`)),
 );
 const program = programOf(ROOT, Object.fromEntries(paths.map((path) => [path, ts.sys.readFile(path) as string])));
 const checker = program.getTypeChecker();

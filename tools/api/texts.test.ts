@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Rewording an error or a description must not change an API report. `widenTexts` keeps a text out of its type. */
+/** Rewording an error or a description must not change an API report. `widenStrings` keeps a text out of its type. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -19,7 +19,7 @@ it.each(readdirSync(API))('%s has no text as a literal type', (name) => {
 it.each([
   ["readonly doc: 'The client may not do this.';", 1],
   ['export const FORMS = "a size such as 64k";', 1],
-  ["readonly TOO_OLD: 'It can\\'t be.';", 1],
+  ["readonly TOO_STALE: 'It can\\'t be.';", 1],
   ["type Role = 'leader' | 'follower';", 0],
   ["// Warning: the symbol 'A b' isn't exported", 0],
 ])('the search for texts in %s finds %i', (line, count) => {

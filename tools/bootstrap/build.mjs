@@ -14,22 +14,22 @@ const MAX_PROCESSES = 4;
 /** Bundles all packages and the `others`, which are folders such as `samples`. */
 export async function ensureBundled(root, others, { force = false } = {}) {
   const toolsMs = sourcesOf(join(root, 'tools', 'build')).newestMs;
-  const stale = [...readPackages(root).map(({ folder }) => folder), ...others]
-    .map((folder) => ({ folder, ...bundledSourcesOf(root, folder) }))
+  const stale = [...readPackages(root).map(({ directory }) => directory), ...others]
+    .map((directory) => ({ directory, ...bundledSourcesOf(root, directory) }))
     .filter(
-      ({ folder, newestMs }) =>
+      ({ directory, newestMs }) =>
         force ||
-        !existsSync(join(root, folder, 'dist')) ||
-        readMarker(root, folder).bundledMs < Math.max(toolsMs, newestMs),
+        !existsSync(join(root, directory, 'dist')) ||
+        readMarker(root, directory).bundledMs < Math.max(toolsMs, newestMs),
     );
   if (stale.length > 0) {
-    console.log(`Building ${stale.map(({ folder }) => folder.replace('packages/', '')).join(', ')} …`);
+    console.log(`Building ${stale.map(({ directory }) => directory.replace('packages/', '')).join(', ')} …`);
     const bundledMs = Date.now();
     const shares = divide(stale, Math.min(MAX_PROCESSES, availableParallelism(), stale.length));
-    const statuses = await Promise.all(shares.map((folders) => bundle(root, folders)));
+    const statuses = await Promise.all(shares.map((directories) => bundle(root, directories)));
     exitOnFailure('the build', statuses.find((status) => status !== 0) ?? 0);
-    for (const { folder } of stale) {
-      writeMarker(root, folder, { bundledMs, declaredMs: 0 });
+    for (const { directory } of stale) {
+      writeMarker(root, directory, { bundledMs, declaredMs: 0 });
     }
   }
   ensureProgramsLinked(root);
@@ -39,9 +39,9 @@ export async function ensureBundled(root, others, { force = false } = {}) {
 export function ensureDeclared(root) {
   const packages = readPackages(root);
   const stale = [];
-  for (const { name, folder, imports } of packages) {
-    if (readMarker(root, folder).declaredMs === 0 || stale.some((earlier) => imports.includes(earlier.name))) {
-      stale.push({ name, folder });
+  for (const { name, directory, imports } of packages) {
+    if (readMarker(root, directory).declaredMs === 0 || stale.some((earlier) => imports.includes(earlier.name))) {
+      stale.push({ name, directory });
     }
   }
   if (stale.length === 0) {
@@ -55,25 +55,27 @@ export function ensureDeclared(root) {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   exitOnFailure('lerna run declarations', status);
-  for (const { folder } of stale) {
-    writeMarker(root, folder, { ...readMarker(root, folder), declaredMs: Date.now() });
+  for (const { directory } of stale) {
+    writeMarker(root, directory, { ...readMarker(root, directory), declaredMs: Date.now() });
   }
 }
 
 /** @returns `count` lists of folders with about the same length of sources. */
-function divide(folders, count) {
-  const shares = Array.from({ length: count }, () => ({ folders: [], length: 0 }));
-  for (const { folder, length } of folders.toSorted((a, b) => b.length - a.length)) {
+function divide(directories, count) {
+  const shares = Array.from({ length: count }, () => ({ directories: [], length: 0 }));
+  for (const { directory, length } of directories.toSorted((a, b) => b.length - a.length)) {
     const smallest = shares.reduce((a, b) => (b.length < a.length ? b : a));
-    smallest.folders.push(folder);
+    smallest.directories.push(directory);
     smallest.length += length;
   }
-  return shares.map((share) => share.folders);
+  return shares.map((share) => share.directories);
 }
 
-function bundle(root, folders) {
+function bundle(root, directories) {
   const script = join(root, 'tools', 'build', 'bundle.mjs');
-  const child = spawn(process.execPath, [script, ...folders.map((folder) => join(root, folder))], { stdio: 'inherit' });
+  const child = spawn(process.execPath, [script, ...directories.map((directory) => join(root, directory))], {
+    stdio: 'inherit',
+  });
   return new Promise((resolve) => child.once('close', (status, signal) => resolve(status ?? signal)));
 }
 
@@ -85,8 +87,11 @@ function exitOnFailure(what, status) {
 }
 
 /** The benchmarks also bundle helpers of the tests. */
-function bundledSourcesOf(root, folder) {
-  return sourcesOf(join(root, folder), folder === 'bench' ? sourcesOf(join(root, 'tests', 'support')) : undefined);
+function bundledSourcesOf(root, directory) {
+  return sourcesOf(
+    join(root, directory),
+    directory === 'bench' ? sourcesOf(join(root, 'tests', 'support')) : undefined,
+  );
 }
 
 /** @returns the time of the newest source file, and the sum of their lengths. */
@@ -107,16 +112,16 @@ function sourcesOf(path, sum = { newestMs: 0, length: 0 }) {
   return sum;
 }
 
-function markerPath(root, folder) {
-  return join(root, '.build', `${folder.replaceAll('/', '-')}.json`);
+function markerPath(root, directory) {
+  return join(root, '.build', `${directory.replaceAll('/', '-')}.json`);
 }
 
-function readMarker(root, folder) {
-  const path = markerPath(root, folder);
+function readMarker(root, directory) {
+  const path = markerPath(root, directory);
   return { bundledMs: 0, declaredMs: 0, ...(existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {}) };
 }
 
-function writeMarker(root, folder, marker) {
+function writeMarker(root, directory, marker) {
   mkdirSync(join(root, '.build'), { recursive: true });
-  writeFileSync(markerPath(root, folder), JSON.stringify(marker));
+  writeFileSync(markerPath(root, directory), JSON.stringify(marker));
 }

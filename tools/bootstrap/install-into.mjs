@@ -8,7 +8,7 @@ import { npmCommand } from './npm-command.mjs';
 import { readPackages } from './packages.cjs';
 
 /** It brings client, driver, archive, cluster and typed services with it. */
-const USUAL_PACKAGE = 'topics';
+const DEFAULT_PACKAGE = 'topics';
 /** The project's manifest refers to the tarballs, so they stay in this folder of it. */
 const VENDOR = 'vendor/aeron';
 /**
@@ -22,10 +22,10 @@ const OTHER_MANAGERS = [
 const UNSUPPORTED_LOCK_FILE = 'bun.lock';
 
 /** @returns the exit status. */
-export async function installInto(root, [folder, ...chosen]) {
+export async function installInto(root, [directory, ...chosen]) {
   const packages = new Map(readPackages(root).map((one) => [one.name, one]));
-  const project = resolve(process.env['INIT_CWD'] ?? root, folder ?? '.');
-  const names = chosen.length === 0 ? [USUAL_PACKAGE] : chosen.map((name) => name.replace('@aeron/', ''));
+  const project = resolve(process.env['INIT_CWD'] ?? root, directory ?? '.');
+  const names = chosen.length === 0 ? [DEFAULT_PACKAGE] : chosen.map((name) => name.replace('@aeron/', ''));
   const problem = problemOf(root, project, names, packages);
   if (problem !== undefined) {
     console.error(`${problem}\nusage: npm run install-into -- PROJECT [${[...packages.keys()].join(' ')}]`);

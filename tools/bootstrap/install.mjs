@@ -30,7 +30,7 @@ export function ensureInstalled(root, level = 'everything') {
   // `install --no-save` also installs the locked versions, and does not change the lock file. Only mmap-io needs its
   // install script; see `compileMmapIo`.
   const options = ['--no-save', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
-  const workspaces = LEVELS[level].map((folder) => `--workspace=${folder}`);
+  const workspaces = LEVELS[level].map((directory) => `--workspace=${directory}`);
   const { status } = spawnSync(command, [...first, 'install', ...options, ...workspaces], {
     cwd: root,
     stdio: 'inherit',
@@ -48,10 +48,10 @@ export function ensureInstalled(root, level = 'everything') {
  * maps the files.
  */
 export async function compileMmapIo(root) {
-  const folder = join(root, 'node_modules', 'mmap-io');
-  const markerPath = join(folder, '.aeron-compiled');
+  const directory = join(root, 'node_modules', 'mmap-io');
+  const markerPath = join(directory, '.aeron-compiled');
   if (
-    !existsSync(folder) ||
+    !existsSync(directory) ||
     (existsSync(markerPath) && readFileSync(markerPath, 'utf8') === process.versions.modules)
   ) {
     return;
@@ -68,7 +68,7 @@ export async function compileMmapIo(root) {
   const child = spawn(command, [...first, 'rebuild', 'mmap-io'], { cwd: root, stdio: 'ignore', env, shell });
   await new Promise((resolve) => child.once('close', resolve));
   // npm removes an optional package whose script has failed.
-  if (existsSync(folder)) {
+  if (existsSync(directory)) {
     writeFileSync(markerPath, process.versions.modules);
   }
 }

@@ -25,7 +25,7 @@ export function ensureProgramsLinked(root) {
 
 function manifests(root) {
   return readdirSync(join(root, 'packages'))
-    .map((folder) => join(root, 'packages', folder, 'package.json'))
+    .map((directory) => join(root, 'packages', directory, 'package.json'))
     .filter(existsSync)
     .map((path) => JSON.parse(readFileSync(path, 'utf8')));
 }

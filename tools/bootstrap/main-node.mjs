@@ -33,18 +33,18 @@ export function useMainNode(root) {
 function installNode(root, major) {
   const machine = `${process.platform}-${process.arch}`;
   const name = PACKAGE_NAMES[machine] ?? `node-${machine}`;
-  const folder = join(root, '.build', `node-${major}`);
+  const directory = join(root, '.build', `node-${major}`);
   // npm writes the lock file last, so an interrupted installation is repeated.
-  if (!existsSync(join(folder, 'package-lock.json'))) {
+  if (!existsSync(join(directory, 'package-lock.json'))) {
     console.log(`Installing Node ${major} …`);
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, 'package.json'), '{ "private": true }\n');
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, 'package.json'), '{ "private": true }\n');
     const { command, first, shell } = npmCommand();
     const args = [...first, 'install', `${name}@${major}`, '--ignore-scripts', '--no-audit', '--no-fund'];
-    if (spawnSync(command, args, { cwd: folder, stdio: 'inherit', shell }).status !== 0) {
+    if (spawnSync(command, args, { cwd: directory, stdio: 'inherit', shell }).status !== 0) {
       console.error(`npm could not install ${name}@${major}. Run this command with your own Node ${major}.`);
       process.exit(1);
     }
   }
-  return join(folder, 'node_modules', name, 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
+  return join(directory, 'node_modules', name, 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
 }

@@ -38,7 +38,7 @@ function readPackage(root, name) {
     .map((entryPoint) => (entryPoint === '.' ? 'index' : entryPoint.slice('./'.length)));
   const publicEntryPoints = entryPoints.filter((entryPoint) => !entryPoint.startsWith('internal'));
   const isPrivate = manifest.private === true;
-  return { name, folder: `packages/${name}`, isPrivate, imports, entryPoints, publicEntryPoints };
+  return { name, directory: `packages/${name}`, isPrivate, imports, entryPoints, publicEntryPoints };
 }
 
 module.exports = { readPackages };

@@ -3,7 +3,7 @@
 export interface PackageInfo {
   readonly name: string;
   /** Path from the root of the repository. */
-  readonly folder: string;
+  readonly directory: string;
   /** Not published. */
   readonly isPrivate: boolean;
   /** Sister packages that its package.json lists as dependencies. */

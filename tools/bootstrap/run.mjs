@@ -157,18 +157,18 @@ function docs(typedocArgs = []) {
 
 /** Builds docs/.vitepress/dist. With `--serve`, also serves it. Its tools are installed only here. */
 function site() {
-  const folder = join(root, 'docs');
-  ensureInstalled(folder);
+  const directory = join(root, 'docs');
+  ensureInstalled(directory);
   const vitepress = (command) =>
-    node(join(folder, 'node_modules', 'vitepress', 'bin', 'vitepress.js'), [command, folder]);
+    node(join(directory, 'node_modules', 'vitepress', 'bin', 'vitepress.js'), [command, directory]);
   return docs() || vitepress('build') || (args.includes('--serve') ? vitepress('preview') : 0);
 }
 
 /** Stryker is installed only here. */
 function mutation() {
-  const folder = join(root, 'tools', 'mutation');
-  ensureInstalled(folder);
-  return node(join(folder, 'main.mjs'), args);
+  const directory = join(root, 'tools', 'mutation');
+  ensureInstalled(directory);
+  return node(join(directory, 'main.mjs'), args);
 }
 
 function jest(extra) {

@@ -3,7 +3,7 @@
 // most builds.
 import { build } from 'tsup';
 
-for (const folder of process.argv.slice(2)) {
-  process.chdir(folder);
+for (const directory of process.argv.slice(2)) {
+  process.chdir(directory);
   await build({ silent: true });
 }

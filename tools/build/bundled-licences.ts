@@ -5,17 +5,18 @@ import { join } from 'node:path';
 import type { Metafile } from 'esbuild';
 
 const FILE_NAME = 'third-party-licences.txt';
-const LIBRARY_FOLDER = /^.*node_modules\/(@[^/]+\/)?[^/]+/;
+const LIBRARY_DIRECTORY = /^.*node_modules\/(@[^/]+\/)?[^/]+/;
 
 /**
- * Writes the name, version and licence of each bundled library into one file in `folder`, or nothing if there is none.
+ * Writes the name, version and licence of each bundled library into one file in `directory`, or nothing if there is
+ * none.
  *
  * @throws if a library has no licence file.
  */
-export function writeBundledLicences({ inputs }: Metafile, folder: string): void {
-  const libraries = new Set(Object.keys(inputs).flatMap((path) => LIBRARY_FOLDER.exec(path)?.[0] ?? []));
+export function writeBundledLicences({ inputs }: Metafile, directory: string): void {
+  const libraries = new Set(Object.keys(inputs).flatMap((path) => LIBRARY_DIRECTORY.exec(path)?.[0] ?? []));
   if (libraries.size > 0) {
-    writeFileSync(join(folder, FILE_NAME), [...new Set([...libraries].map(licenceOf))].sort().join('\n\n'));
+    writeFileSync(join(directory, FILE_NAME), [...new Set([...libraries].map(licenceOf))].sort().join('\n\n'));
   }
 }
 

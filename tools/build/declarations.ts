@@ -84,7 +84,7 @@ async function rowsOf(name: string): Promise<SettingRows> {
   return ((await import(pathToFileURL(path).href))[name] as SettingsTable).rows;
 }
 
-function filesIn(folder: string, pattern: RegExp): string[] {
-  const names = readdirSync(resolve(folder), { recursive: true, encoding: 'utf8' });
-  return names.filter((name) => pattern.test(name)).map((name) => resolve(folder, name));
+function filesIn(directory: string, pattern: RegExp): string[] {
+  const names = readdirSync(resolve(directory), { recursive: true, encoding: 'utf8' });
+  return names.filter((name) => pattern.test(name)).map((name) => resolve(directory, name));
 }

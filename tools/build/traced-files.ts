@@ -35,7 +35,7 @@ const NATIVE_MODULES: Readonly<Record<string, NativeModule>> = {
 /**
  * Where a dependency can lie, seen from `dist`: inside the package, beside it, or among the packages that pnpm shares.
  */
-const DEPENDENCY_FOLDERS = ['../node_modules', '../../..', '../../../../../node_modules'];
+const DEPENDENCY_DIRECTORIES = ['../node_modules', '../../..', '../../../../../node_modules'];
 
 const NAME = 'traced-files';
 const IMPORTS = ['fs', 'module', 'path', 'url'];
@@ -72,7 +72,7 @@ export function writeTracedFiles(format: 'esm' | 'cjs', threads: readonly string
   }
   const isEsm = format === 'esm';
   const file = `${NAME}.${isEsm ? 'js' : 'cjs'}`;
-  const folder = isEsm ? 'path.dirname(url.fileURLToPath(import.meta.url))' : '__dirname';
+  const directory = isEsm ? 'path.dirname(url.fileURLToPath(import.meta.url))' : '__dirname';
   const patterns = threads.length === 0 ? natives.flatMap(filesOf) : closureOf('.').flatMap(filesOf);
   const lines = [
     '// Never runs. File tracers read here which files this package loads at run time.',
@@ -81,7 +81,7 @@ export function writeTracedFiles(format: 'esm' | 'cjs', threads: readonly string
     ...(isEsm ? [] : IMPORTS.map((name) => `  const ${name} = require('node:${name}');`)),
     '  // For @vercel/nft, which follows the imports of these files. From a bundle, they lead back to this file.',
     ...[`${NAME}.js`, ...threads.map((name) => `${name}.js`)].map(
-      (name) => `  fs.existsSync(path.join(${folder}, '${name}'));`,
+      (name) => `  fs.existsSync(path.join(${directory}, '${name}'));`,
     ),
     ...(isEsm ? [WEBPACK_IMPORT] : []),
     '  const load = module.createRequire(any);',
@@ -90,7 +90,7 @@ export function writeTracedFiles(format: 'esm' | 'cjs', threads: readonly string
     ...[
       '../package.json',
       ...(threads.length === 0 ? [] : ['./*.js']),
-      ...DEPENDENCY_FOLDERS.flatMap((base) => patterns.map((pattern) => `${base}/${pattern}`)),
+      ...DEPENDENCY_DIRECTORIES.flatMap((base) => patterns.map((pattern) => `${base}/${pattern}`)),
     ].map((pattern) => `  fs.existsSync(\`${pattern.replace(ANY, `\${any}`)}\`);`),
     '}',
     isEsm ? 'export { nameTracedFiles };' : 'exports.nameTracedFiles = nameTracedFiles;',
@@ -118,22 +118,27 @@ export function nameModuleOfEntries(entries: readonly string[]): void {
   }
 }
 
-function dependenciesOf(folder: string): string[] {
-  const { dependencies = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+function dependenciesOf(directory: string): string[] {
+  const { dependencies = {} } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
   return Object.keys(dependencies);
 }
 
 /** The direct and indirect dependencies, as far as they are those of our packages. */
-function closureOf(folder: string): string[] {
-  const withOwn = (name: string): string[] => [name, ...(isSister(name) ? closureOf(join('..', basename(name))) : [])];
-  return [...new Set(dependenciesOf(folder).flatMap(withOwn))];
+function closureOf(directory: string): string[] {
+  const withOwn = (name: string): string[] => [
+    name,
+    ...(isWorkspacePackage(name) ? closureOf(join('..', basename(name))) : []),
+  ];
+  return [...new Set(dependenciesOf(directory).flatMap(withOwn))];
 }
 
 /** Threads run ES modules. Only programs use the other libraries. */
 function filesOf(name: string): readonly string[] {
-  return isSister(name) ? [`${name}/package.json`, `${name}/dist/*.js`] : (NATIVE_MODULES[name]?.patterns ?? []);
+  return isWorkspacePackage(name)
+    ? [`${name}/package.json`, `${name}/dist/*.js`]
+    : (NATIVE_MODULES[name]?.patterns ?? []);
 }
 
-function isSister(name: string): boolean {
+function isWorkspacePackage(name: string): boolean {
   return name.startsWith('@aeron/');
 }

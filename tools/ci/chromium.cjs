@@ -5,8 +5,8 @@ const { delimiter, join } = require('node:path');
 
 /** The path in CHROMIUM, or that of a browser on the PATH. */
 function findChromium() {
-  const folders = (process.env['PATH'] ?? '').split(delimiter);
-  const paths = ['chromium', 'google-chrome', 'chromium-browser'].flatMap((name) => folders.map((folder) => join(folder, name)));
+  const directories = (process.env['PATH'] ?? '').split(delimiter);
+  const paths = ['chromium', 'google-chrome', 'chromium-browser'].flatMap((name) => directories.map((directory) => join(directory, name)));
   return process.env['CHROMIUM'] ?? paths.find((path) => existsSync(path));
 }
 

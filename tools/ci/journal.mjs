@@ -11,16 +11,16 @@ export class Journal {
   #entries;
 
   /** @throws Error if the files of the repository at `root` differ from its commit. */
-  constructor(root, folder, nodeVersion) {
+  constructor(root, directory, nodeVersion) {
     this.#root = root;
     this.#nodeVersion = nodeVersion;
     this.commit = this.#git('rev-parse', 'HEAD');
-    this.path = join(folder, `${this.commit}.json`);
+    this.path = join(directory, `${this.commit}.json`);
     const changes = this.#changes();
     if (changes !== '') {
       throw new Error(`The release check judges a commit, so commit or remove these changes first:\n${changes}`);
     }
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     this.#entries = existsSync(this.path) ? JSON.parse(readFileSync(this.path, 'utf8')) : [];
   }
 

@@ -11,7 +11,7 @@ import { CI_STEPS, explorationSteps, PROGRAMS_STEP, RELEASE_STEPS, WEEKLY_STEPS 
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const [runName, ...args] = process.argv.slice(2);
-const logFolder = join(root, '.build', 'runs', runName);
+const logDirectory = join(root, '.build', 'runs', runName);
 const RUNS = { ci, 'release-check': releaseCheck, explore, weekly };
 
 try {
@@ -23,7 +23,7 @@ try {
 
 /** CI uses whichever Node has started it. */
 function ci() {
-  return runSteps(select(CI_STEPS, parse().positionals), { cwd: root, logFolder });
+  return runSteps(select(CI_STEPS, parse().positionals), { cwd: root, logDirectory });
 }
 
 function releaseCheck() {
@@ -32,12 +32,12 @@ function releaseCheck() {
     throw new Error('The release check needs Linux and root, because tests of networks and disks would be skipped.');
   }
   const nodeVersion = execFileSync(useMainNode(root), ['--version'], { encoding: 'utf8' }).trim();
-  const journal = new Journal(root, logFolder, nodeVersion);
+  const journal = new Journal(root, logDirectory, nodeVersion);
   console.log(
     `Checking commit ${journal.commit} on Node ${nodeVersion}, with ${steps.length} of ${RELEASE_STEPS.length} steps. ` +
       `The results are stored in ${journal.path}`,
   );
-  return runSteps([PROGRAMS_STEP, ...steps], { cwd: root, logFolder, journal });
+  return runSteps([PROGRAMS_STEP, ...steps], { cwd: root, logDirectory, journal });
 }
 
 function explore() {
@@ -61,7 +61,7 @@ function weekly() {
 
 function runOnMainNode(steps) {
   useMainNode(root);
-  return runSteps([PROGRAMS_STEP, ...steps], { cwd: root, logFolder });
+  return runSteps([PROGRAMS_STEP, ...steps], { cwd: root, logDirectory });
 }
 
 function parse(options = {}) {

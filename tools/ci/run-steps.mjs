@@ -26,14 +26,14 @@ const runningPids = new Set();
  * They get the processor time that the others leave, and their output is printed when they end.
  *
  * @param steps `{ name, command, limitMs, isBackground }`
- * @param logFolder gets a file with the output of each step.
+ * @param logDirectory gets a file with the output of each step.
  * @param journal if there is one, it stores the results, and a step that has passed according to it does not run again.
  * @returns whether everything passed.
  */
-export async function runSteps(steps, { cwd, logFolder, journal }) {
+export async function runSteps(steps, { cwd, logDirectory, journal }) {
   const startMs = Date.now();
   const results = [];
-  mkdirSync(logFolder, { recursive: true });
+  mkdirSync(logDirectory, { recursive: true });
   stopStepsOnSignals();
   const run = async (step) => {
     const attempts = journal?.attemptsOf(step.name) ?? [];
@@ -44,7 +44,7 @@ export async function runSteps(steps, { cwd, logFolder, journal }) {
       return;
     }
     const logName = attempts.length === 0 ? `${step.name}.log` : `${step.name}-attempt-${attempts.length + 1}.log`;
-    const ended = await runStep(step, cwd, join(logFolder, logName));
+    const ended = await runStep(step, cwd, join(logDirectory, logName));
     const result = journal?.store(ended) ?? ended;
     results.push({ ...step, ...result, earlierFailureCount });
     const outcome = result.isSuccess ? 'ok' : `FAILED (${result.reason})`;
@@ -114,8 +114,8 @@ async function runStep({ name, command, limitMs, isBackground }, cwd, logPath) {
     }
   };
   print(process.stdout, `--- ${name}: ${command.join(' ')}\n`);
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-ci-'));
-  const runningTests = join(folder, 'running-tests.json');
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-ci-'));
+  const runningTests = join(directory, 'running-tests.json');
   const startMs = Date.now();
   const child = spawn(command[0], command.slice(1), {
     cwd,
@@ -154,7 +154,7 @@ async function runStep({ name, command, limitMs, isBackground }, cwd, logPath) {
   runningPids.delete(child.pid);
   clearTimeout(limit);
   clearTimeout(kill);
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   if (isBackground) {
     process.stdout.write(readFileSync(logPath));
   }

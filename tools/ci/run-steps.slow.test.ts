@@ -7,10 +7,10 @@ import { pathToFileURL } from 'node:url';
 
 const LIMIT_MS = 300;
 const NO_LIMIT_MS = 600_000;
-const logFolder = mkdtempSync(join(tmpdir(), 'aeron-ci-logs-'));
-const OPTIONS = JSON.stringify({ logFolder });
+const logDirectory = mkdtempSync(join(tmpdir(), 'aeron-ci-logs-'));
+const OPTIONS = JSON.stringify({ logDirectory });
 
-afterAll(() => rmSync(logFolder, { recursive: true }));
+afterAll(() => rmSync(logDirectory, { recursive: true }));
 
 /** Runs a program that uses a function of run-steps.mjs, which jest can't import itself. */
 function runScript(name: string, program: string): { status: number | null; stdout: string; stderr: string } {
@@ -67,7 +67,7 @@ describe('steps of CI', () => {
 
   it('keep the output of each step in a file', () => {
     run({ talking: 'console.error(6 * 7);' });
-    expect(readFileSync(join(logFolder, 'talking.log'), 'utf8')).toMatch(/^42$/m);
+    expect(readFileSync(join(logDirectory, 'talking.log'), 'utf8')).toMatch(/^42$/m);
   });
 
   it('fail when a program does not exist', () => {
@@ -76,11 +76,11 @@ describe('steps of CI', () => {
   });
 
   it('run beside a background step, which has a low priority and counts like the others', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'aeron-ci-test-'));
+    const directory = mkdtempSync(join(tmpdir(), 'aeron-ci-test-'));
     // Each step waits for a file of the other one, so both end only if they run at the same time.
     const meet = (own: string, other: string): string => `
-      fs.writeFileSync(${JSON.stringify(join(folder, own))}, '');
-      setInterval(() => fs.existsSync(${JSON.stringify(join(folder, other))}) && process.exit(), 5);`;
+      fs.writeFileSync(${JSON.stringify(join(directory, own))}, '');
+      setInterval(() => fs.existsSync(${JSON.stringify(join(directory, other))}) && process.exit(), 5);`;
     try {
       const { status, lines } = run({
         background: `process.on('exit', () => console.log('niceness', os.getPriority())); process.exitCode = 3; ${meet('a', 'b')}`,
@@ -89,7 +89,7 @@ describe('steps of CI', () => {
       expect(lines).toContain('niceness 10');
       expect([status, lines.at(-1)]).toEqual([1, '1 passed, 1 failed']);
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   });
 
@@ -106,9 +106,9 @@ describe('steps of CI', () => {
   });
 
   it('report the running tests when they are stopped, or else the last output', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'aeron-ci-test-'));
+    const directory = mkdtempSync(join(tmpdir(), 'aeron-ci-test-'));
     try {
-      const runningTests = join(folder, 'running.json');
+      const runningTests = join(directory, 'running.json');
       writeFileSync(runningTests, JSON.stringify([{ path: 'a.test.ts', test: 'a › waits', startedMs: 0 }]));
       const program = `
         console.log(describeActivity('${runningTests}', 'last line'));
@@ -117,7 +117,7 @@ describe('steps of CI', () => {
       expect(tests).toMatch(/^ {4}a\.test\.ts › a › waits \(for \d+ min \d+ s\)$/);
       expect(output).toBe('    last line');
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   });
 });
@@ -136,9 +136,9 @@ describe('the release check', () => {
     }));
     const program = `
       import { Journal } from '${pathToFileURL(join(__dirname, 'journal.mjs'))}';
-      const [cwd, logFolder, steps] = ${JSON.stringify([repository, logFolder, steps])};
-      const journal = new Journal(cwd, logFolder, '${nodeVersion}');
-      process.exitCode = (await runSteps(steps, { cwd, logFolder, journal })) ? 0 : 1;`;
+      const [cwd, logDirectory, steps] = ${JSON.stringify([repository, logDirectory, steps])};
+      const journal = new Journal(cwd, logDirectory, '${nodeVersion}');
+      process.exitCode = (await runSteps(steps, { cwd, logDirectory, journal })) ? 0 : 1;`;
     return runScript('runSteps', program);
   }
 
@@ -154,7 +154,7 @@ describe('the release check', () => {
   it('stores the commit and the result of each step', () => {
     check({ good: '', bad: FAIL });
     const head = git('rev-parse', 'HEAD');
-    expect(JSON.parse(readFileSync(join(logFolder, `${head}.json`), 'utf8'))).toMatchObject([
+    expect(JSON.parse(readFileSync(join(logDirectory, `${head}.json`), 'utf8'))).toMatchObject([
       { name: 'good', commit: head, isSuccess: true, durationMs: expect.any(Number) },
       { name: 'bad', commit: head, isSuccess: false, reason: 'status 1' },
     ]);
@@ -193,12 +193,12 @@ describe('the release check', () => {
 
 /** Runs jest with the reporter of CI. The test inside reads the file for CI. */
 it('the reporter keeps the list of running tests, and prints the slowest files', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-ci-test-'));
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-ci-test-'));
   try {
-    const runningTests = join(folder, 'running.json');
-    writeFileSync(join(folder, 'package.json'), '{}');
+    const runningTests = join(directory, 'running.json');
+    writeFileSync(join(directory, 'package.json'), '{}');
     writeFileSync(
-      join(folder, 'one.test.js'),
+      join(directory, 'one.test.js'),
       `it('sees itself', async () => {
         const read = () => require('node:fs').readFileSync(${JSON.stringify(runningTests)}, 'utf8');
         while (!read().includes('sees itself')) await new Promise((resolve) => setTimeout(resolve, 5));
@@ -209,20 +209,20 @@ it('the reporter keeps the list of running tests, and prints the slowest files',
     const args = [
       jest,
       '--rootDir',
-      folder,
+      directory,
       '--reporters',
       'default',
       '--reporters',
       join(__dirname, 'progress-reporter.mjs'),
     ];
     const { stdout, stderr, status } = spawnSync(process.execPath, args, {
-      cwd: folder,
+      cwd: directory,
       encoding: 'utf8',
       env: { ...process.env, AERON_CI_RUNNING_TESTS: runningTests },
     });
     expect([status, stderr]).toEqual([0, expect.stringContaining('1 passed')]);
     expect(stdout).toMatch(/Slowest test files:\n +\d+\.\d s {2}one\.test\.js/);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 });

@@ -111,7 +111,7 @@ const EXPLORATIONS = [
   ]),
 ];
 /** The chaos run accepts no shorter time. */
-const SHORTEST_EXPLORATION_MINUTES = 0.1;
+const MIN_EXPLORATION_MINUTES = 0.1;
 /** The time for building, for starting, and for the end of the last seed or round. */
 const EXPLORATION_OVERHEAD_MINUTES = 3;
 
@@ -120,7 +120,7 @@ export function explorationSteps(totalMinutes, names) {
   const chosen = EXPLORATIONS.filter(([name]) => names.length === 0 || names.includes(name));
   const totalShares = chosen.reduce((sum, [, share]) => sum + share, 0);
   return EXPLORATIONS.map(([name, share, command]) => {
-    const minutes = Math.max(SHORTEST_EXPLORATION_MINUTES, (totalMinutes * share) / totalShares);
+    const minutes = Math.max(MIN_EXPLORATION_MINUTES, (totalMinutes * share) / totalShares);
     return step(name, `${command} ${minutes.toFixed(2)}`, minutes + EXPLORATION_OVERHEAD_MINUTES);
   });
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 
 const root = join(__dirname, '..', '..');
-const folder = join(root, '.github', 'workflows');
+const directory = join(root, '.github', 'workflows');
 const ANY_MACHINE = ['apt-get', 'go', 'sed'];
 const SUPPORTED_MAJORS = [20, 22, 24, 26];
 const KEEP_TRACES = './.github/actions/keep-traces';
@@ -43,8 +43,8 @@ const programs = Object.values<{ bin?: object }>(
   JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages,
 ).flatMap(({ bin = {} }) => Object.keys(bin));
 
-const workflows = readdirSync(folder).map((file): [string, Workflow, string] => {
-  const text = readFileSync(join(folder, file), 'utf8');
+const workflows = readdirSync(directory).map((file): [string, Workflow, string] => {
+  const text = readFileSync(join(directory, file), 'utf8');
   return [file, parse(text, { strict: true, uniqueKeys: true }) as Workflow, text];
 });
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { diagram } from './diagram.ts';
-import { generate, generatedFolder, layoutsOf } from './generate.ts';
+import { generate, generatedDirectory, layoutsOf } from './generate.ts';
 import { ascii, bytes, flags, i16, i32, i64, layout, offsets, opaque64, reserved, u8, varBytes } from './layout.ts';
 import { minimumLength } from './model.ts';
 import { TABLES } from './tables.ts';
@@ -19,14 +19,14 @@ describe('generated code', () => {
   });
 
   it('is complete: the generated folders contain no other files', () => {
-    for (const folder of new Set(TABLES.map((source) => generatedFolder(source.folder)))) {
-      const wanted = files.map((file) => file.path).filter((path) => path.startsWith(`${folder}/`));
-      expect(readdirSync(join(root, folder)).map((name) => `${folder}/${name}`)).toEqual(wanted.sort());
+    for (const directory of new Set(TABLES.map((source) => generatedDirectory(source.directory)))) {
+      const wanted = files.map((file) => file.path).filter((path) => path.startsWith(`${directory}/`));
+      expect(readdirSync(join(root, directory)).map((name) => `${directory}/${name}`)).toEqual(wanted.sort());
     }
   });
 
   it('has a table for every layout file', () => {
-    const tables = TABLES.map(({ folder, table }) => `${folder}/${table}`);
+    const tables = TABLES.map(({ directory, table }) => `${directory}/${table}`);
     const source = join(root, 'tools/codegen/tables');
     const found = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((path) =>
       path.endsWith('.layout.ts'),
@@ -87,14 +87,14 @@ describe('layout', () => {
 
   it('refuses padding that does not end at a multiple of 4', () => {
     const unaligned = layout('Odd', { a: u8, b: ascii(), c: ascii() }, about);
-    expect(() => generate([{ folder: 'x', table: 'x.layout.ts', exports: { unaligned } }])).toThrow(
+    expect(() => generate([{ directory: 'x', table: 'x.layout.ts', exports: { unaligned } }])).toThrow(
       'layout Odd: padding',
     );
   });
 
   it('refuses two layouts with the same name in a folder', () => {
     const exports = { a: layout('Same', { x: i32 }, about), b: layout('Same', { y: i32 }, about) };
-    expect(() => generate([{ folder: 'x', table: 'x.layout.ts', exports }])).toThrow('two layouts have one name');
+    expect(() => generate([{ directory: 'x', table: 'x.layout.ts', exports }])).toThrow('two layouts have one name');
   });
 
   it('finds the layouts among the exports of a table', () => {

@@ -198,18 +198,18 @@ function encodedLength(layout: MessageLayout): string[][] {
 }
 
 function validateMethod(layout: MessageLayout, helpers: Helpers): string[] {
-  helpers.add('tooShort');
+  helpers.add('tooShortError');
   const lines = [
     `if (length < ${minimumLength(layout)} || this.offset + length > this.buffer.capacity) {`,
-    '  return tooShort(length);',
+    '  return tooShortError(length);',
     '}',
   ];
   const optional = layout.fields.find((field) => typeof field.presence === 'object');
   if (optional !== undefined) {
-    helpers.add('tooShortFor');
+    helpers.add('fieldTooShortError');
     lines.push(
       `if (this.has${capitalized(optional.name)} && length < ${optional.offset + optional.length}) {`,
-      `  return tooShortFor('${optional.name}', length);`,
+      `  return fieldTooShortError('${optional.name}', length);`,
       '}',
     );
   }
@@ -225,11 +225,11 @@ function validateMethod(layout: MessageLayout, helpers: Helpers): string[] {
 }
 
 function validateTail(layout: MessageLayout, field: TailField, index: number, helpers: Helpers): string[] {
-  helpers.add('varDataEnd').add('tooShortFor');
+  helpers.add('varDataEnd').add('fieldTooShortError');
   const previous = layout.tail[index - 1];
   const prefixAt = previous === undefined ? layout.blockLength : `align4(${previous.name}End)`;
   const end = `varDataEnd(this.buffer, this.offset, ${prefixAt}, ${PRIMITIVE_LENGTH[field.prefix]}, length)`;
-  const report = `return tooShortFor('${field.name}', length);`;
+  const report = `return fieldTooShortError('${field.name}', length);`;
   if (index === layout.tail.length - 1) {
     return [`if (${end} < 0) {`, `  ${report}`, '}'];
   }

@@ -7,25 +7,28 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readPackages } from '../bootstrap/packages.cjs';
-import { generate, generatedFolder } from './generate.ts';
+import { generate, generatedDirectory } from './generate.ts';
 import { sourcePaths } from './source-paths.ts';
 import { TABLES } from './tables.ts';
-import { USER_CODE_FOLDERS, userCode } from './user-schemas.ts';
+import { USER_CODE_DIRECTORIES, userCode } from './user-schemas.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const files = [...generate(TABLES), ...userCode(root), sourcePaths(readPackages(root))];
-const folders = new Set([...TABLES.map((source) => generatedFolder(source.folder)), ...USER_CODE_FOLDERS]);
+const directories = new Set([
+  ...TABLES.map((source) => generatedDirectory(source.directory)),
+  ...USER_CODE_DIRECTORIES,
+]);
 const isCheck = process.argv.includes('--check');
 let changed = 0;
 
-for (const folder of folders) {
+for (const directory of directories) {
   if (!isCheck) {
-    mkdirSync(join(root, folder), { recursive: true });
+    mkdirSync(join(root, directory), { recursive: true });
   }
-  const wanted = new Set(files.filter((file) => dirname(file.path) === folder).map((file) => basename(file.path)));
-  for (const name of readdirSync(join(root, folder))) {
+  const wanted = new Set(files.filter((file) => dirname(file.path) === directory).map((file) => basename(file.path)));
+  for (const name of readdirSync(join(root, directory))) {
     if (!wanted.has(name)) {
-      apply(() => rmSync(join(root, folder, name)));
+      apply(() => rmSync(join(root, directory, name)));
     }
   }
 }

@@ -47,8 +47,8 @@ const DEFINITIONS: readonly Definition[] = [
   ),
   ...['car', 'fleet'].flatMap((name) => {
     const read = (path: string): SchemaFile => ({ path, text: readFileSync(path, 'utf8') });
-    const folder = fileURLToPath(new URL('../../tests/support/sbe', import.meta.url));
-    return readSchema(read(join(folder, `${name}.xml`)), (href, from) => read(join(dirname(from), href)), 'bigint')
+    const directory = fileURLToPath(new URL('../../tests/support/sbe', import.meta.url));
+    return readSchema(read(join(directory, `${name}.xml`)), (href, from) => read(join(dirname(from), href)), 'bigint')
       .definitions;
   }),
 ];

@@ -5,9 +5,9 @@ import type { GeneratedFile } from './generate.ts';
 
 /** The formatted part of tsconfig.json that follows from the list of packages. */
 export function sourcePaths(packages: readonly PackageInfo[]): GeneratedFile {
-  const rows = packages.flatMap(({ name, folder }) => [
-    `      "@aeron/${name}": ["./${folder}/src/index.ts"]`,
-    `      "@aeron/${name}/*": ["./${folder}/src/*.ts"]`,
+  const rows = packages.flatMap(({ name, directory }) => [
+    `      "@aeron/${name}": ["./${directory}/src/index.ts"]`,
+    `      "@aeron/${name}/*": ["./${directory}/src/*.ts"]`,
   ]);
   const lines = ['{', '  "compilerOptions": {', '    "paths": {', rows.join(',\n'), '    }', '  }', '}', ''];
   return { path: 'tsconfig.paths.json', text: lines.join('\n') };

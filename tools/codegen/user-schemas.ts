@@ -15,17 +15,17 @@ const SCHEMAS = {
   'samples/src/outbox/generated': 'samples/src/outbox/seats.xml',
 };
 
-export const USER_CODE_FOLDERS = Object.keys(SCHEMAS);
+export const USER_CODE_DIRECTORIES = Object.keys(SCHEMAS);
 
 /** @param root of the repository. */
 export function userCode(root: string): GeneratedFile[] {
   const read = (path: string): SchemaFile => ({ path, text: readFileSync(join(root, path), 'utf8') });
-  return Object.entries(SCHEMAS).flatMap(([folder, schema]) => {
+  return Object.entries(SCHEMAS).flatMap(([directory, schema]) => {
     const files = generateSbe(read(schema), { importExtension: '.ts' }, (href, from) =>
       read(join(dirname(from), href)),
     );
     return files.map((file) => ({
-      path: `${folder}/${file.name}`,
+      path: `${directory}/${file.name}`,
       text: `// SPDX-License-Identifier: Apache-2.0\n${file.text}`,
     }));
   });

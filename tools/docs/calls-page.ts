@@ -3,8 +3,8 @@
 import {
   BUILT_IN_CALLS,
   type CallRow,
-  NEEDED_RIGHTS,
   needsFreeDisk,
+  REQUIRED_PERMISSIONS,
 } from '../../packages/thin-client/src/wire/built-in-calls.ts';
 import { GENERATED, groupedBy, markdownTable } from './markdown.ts';
 
@@ -21,7 +21,7 @@ What a call can make grow is a [resource with an owner and a quota](LIMITS.md#ty
 The price is in the units of \`maxWork\`, and limits how many commands one entry of the log runs.
 Admission also charges each call the time that it has taken.`;
 
-const RIGHTS = `## What a call needs
+const PERMISSIONS = `## What a call needs
 
 [The guide](../guides/topics/operating.md#decide-who-may-do-what) shows how a caller gets rights on topics.
 For the events of a service, [its permissions](SERVICES.md#permissions) decide instead.
@@ -33,13 +33,13 @@ export function callsPage(): string {
   const rows = Object.entries<CallRow>(BUILT_IN_CALLS);
   const overview = markdownTable(
     ['call', 'kind', 'needs', 'can make grow', 'price'],
-    rows.map(([name, row]) => [code(name), row.kind, code(row.right), row.grows.map(code).join(', '), row.work]),
+    rows.map(([name, row]) => [code(name), row.kind, code(row.permission), row.grows.map(code).join(', '), row.work]),
   );
-  const refused = rows.filter(([, row]) => needsFreeDisk(row)).map(([name]) => code(name));
-  const atFullDisk = `At a full disk, only these calls are refused: ${refused.join(', ')}.`;
+  const rejected = rows.filter(([, row]) => needsFreeDisk(row)).map(([name]) => code(name));
+  const atFullDisk = `At a full disk, only these calls are refused: ${rejected.join(', ')}.`;
   const rights = markdownTable(
     ['needs', 'who fulfils that'],
-    Object.entries(NEEDED_RIGHTS).map(([name, doc]) => [code(name), doc]),
+    Object.entries(REQUIRED_PERMISSIONS).map(([name, doc]) => [code(name), doc]),
   );
   const sections = [
     '## Fields and results',
@@ -48,7 +48,7 @@ export function callsPage(): string {
     '## Values of the fields',
     valuesTable(rows),
   ];
-  return `${[INTRODUCTION, overview, atFullDisk, RIGHTS, rights, ...sections].join('\n\n')}\n`;
+  return `${[INTRODUCTION, overview, atFullDisk, PERMISSIONS, rights, ...sections].join('\n\n')}\n`;
 }
 
 function sectionOf([name, { doc, fields, result }]: [string, CallRow]): string {

@@ -77,13 +77,15 @@ const SETTINGS = [driverSettings, archiveSettings, consensusModuleSettings, cont
 );
 
 export function limitsPage(): string {
-  const rows = Object.entries<LimitRow>(LIMITS).map(([name, { owner, each, all, periodMs, doc }]) => [
-    OWNERS[owner],
-    `\`${limitLabel(name as LimitName)}\``,
-    valueText(each, periodMs),
-    valueText(all, periodMs),
-    doc,
-  ]);
+  const rows = Object.entries<LimitRow>(LIMITS).map(
+    ([name, { owner, perPeer: each, allPeers: all, periodMs, doc }]) => [
+      OWNERS[owner],
+      `\`${limitLabel(name as LimitName)}\``,
+      valueText(each, periodMs),
+      valueText(all, periodMs),
+      doc,
+    ],
+  );
   const columns = ['part', 'counter', 'default and setting for one identity', 'for all together', 'at the limit'];
   const typed = markdownTable(['what', 'default and setting', 'at the limit'], TYPED_ROWS);
   const resources = markdownTable(

@@ -9,9 +9,9 @@ const root = join(__dirname, '..', '..');
 /** Pages that are not ours, not committed, or generated and checked by another command. */
 const LEFT_OUT = ['node_modules', 'dist', 'target', '.git', join('docs', 'api')];
 
-function pagesBelow(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
+function pagesBelow(directory: string): string[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
     if (entry.isDirectory()) {
       const isLeftOut = LEFT_OUT.some((each) => path.endsWith(each)) || entry.name.startsWith('.docs-');
       return isLeftOut ? [] : pagesBelow(path);
@@ -37,10 +37,10 @@ function problemWith(page: string, link: string): string | undefined {
 /** Output of commands, which a fresh clone lacks. */
 const WRITTEN_BY_COMMANDS: readonly string[] = ['.build/runs', '.build/tail', 'docs/api'];
 
-const foldersOf = (path: string): string[] =>
+const directoriesOf = (path: string): string[] =>
   readdirSync(path, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
 /** First folders of the paths that are checked. */
-const FOLDERS = new Set([...foldersOf(root), ...foldersOf(join(root, 'packages'))]);
+const DIRECTORIES = new Set([...directoriesOf(root), ...directoriesOf(join(root, 'packages'))]);
 
 const pages = pagesBelow(root).map((path): [string, string] => [relative(root, path), path]);
 
@@ -55,23 +55,25 @@ describe.each(pages)('%s', (_name, path) => {
   });
 
   it('mentions only existing files', () => {
-    const sources = foldersOf(join(root, 'packages')).map((name) => join(root, 'packages', name, 'src'));
+    const sources = directoriesOf(join(root, 'packages')).map((name) => join(root, 'packages', name, 'src'));
     const bases = [root, join(root, 'packages'), dirname(path), ...sources];
-    const missing = pathsNamedIn(text, FOLDERS).filter((named) => !bases.some((base) => existsSync(join(base, named))));
+    const missing = pathsNamedIn(text, DIRECTORIES).filter(
+      (named) => !bases.some((base) => existsSync(join(base, named))),
+    );
     expect(missing.filter((named) => !WRITTEN_BY_COMMANDS.includes(named))).toEqual([]);
   });
 });
 
 it('docs/README.md links all guides and generated pages, docs/adr/README.md all decisions', () => {
   const index = (...page: string[]) => linksOf(readFileSync(join(root, 'docs', ...page), 'utf8'));
-  const pagesIn = (...folder: string[]) =>
-    readdirSync(join(root, 'docs', ...folder)).filter((name) => name.endsWith('.md') && name !== 'README.md');
-  const guides = foldersOf(join(root, 'docs', 'guides')).map((name) => `guides/${name}`);
-  const folders = ['guides', ...guides, 'concepts', 'reference', 'internals'];
+  const pagesIn = (...directory: string[]) =>
+    readdirSync(join(root, 'docs', ...directory)).filter((name) => name.endsWith('.md') && name !== 'README.md');
+  const guides = directoriesOf(join(root, 'docs', 'guides')).map((name) => `guides/${name}`);
+  const directories = ['guides', ...guides, 'concepts', 'reference', 'internals'];
   expect(index('README.md')).toEqual(
     expect.arrayContaining([
       ...pagesIn(),
-      ...folders.flatMap((folder) => pagesIn(folder).map((name) => `${folder}/${name}`)),
+      ...directories.flatMap((directory) => pagesIn(directory).map((name) => `${directory}/${name}`)),
     ]),
   );
   expect(index('adr', 'README.md')).toEqual(expect.arrayContaining(pagesIn('adr')));

@@ -41,13 +41,13 @@ export function anchorsOf(page: string): string[] {
 /**
  * Paths in inline code that begin with one of the project's folders, except those with a NAME for the reader to choose.
  *
- * @param folders names of the folders of the repository and of its packages.
+ * @param directories names of the folders of the repository and of its packages.
  */
-export function pathsNamedIn(page: string, folders: ReadonlySet<string>): string[] {
+export function pathsNamedIn(page: string, directories: ReadonlySet<string>): string[] {
   const paths = inlinePartsOf(page).flatMap(
     ({ type, content }) => (type === 'code_inline' && PATH.exec(content)?.[1]) || [],
   );
-  return paths.filter((path) => folders.has(path.slice(0, path.indexOf('/'))) && !path.includes('NAME'));
+  return paths.filter((path) => directories.has(path.slice(0, path.indexOf('/'))) && !path.includes('NAME'));
 }
 
 /** The pages below `docs` that source code names, each with its anchor if it has one. */

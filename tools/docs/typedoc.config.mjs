@@ -13,8 +13,8 @@ const published = readPackages(root).filter(({ isPrivate }) => !isPrivate);
 /** @type {Partial<import('typedoc').TypeDocOptions>} */
 export default {
   name: 'Aeron in TypeScript',
-  entryPoints: published.flatMap(({ folder, publicEntryPoints }) =>
-    publicEntryPoints.map((entryPoint) => join(root, folder, 'src', `${entryPoint}.ts`)),
+  entryPoints: published.flatMap(({ directory, publicEntryPoints }) =>
+    publicEntryPoints.map((entryPoint) => join(root, directory, 'src', `${entryPoint}.ts`)),
   ),
   basePath: join(root, 'packages'),
   tsconfig: join(root, 'tools', 'docs', 'tsconfig.typedoc.json'), // leaves out the tests, which take long to parse

@@ -9,10 +9,10 @@ const root = join(__dirname, '..', '..');
 const filter: (paths: string[], tier: string) => { filtered: string[] } = createRequire(__filename)('./tiers.cjs');
 const TABLE_OF_INVARIANTS = /^\| (invariant|guarantee) \|.*\n(\|.*\n)+/gm;
 
-function filesOf(folder: string, pattern: RegExp): string[] {
-  return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+function filesOf(directory: string, pattern: RegExp): string[] {
+  return readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })
     .filter((name) => pattern.test(name))
-    .map((name) => join(root, folder, name));
+    .map((name) => join(root, directory, name));
 }
 
 /** The tests stand in the last column. */
@@ -31,7 +31,9 @@ function withWeeklyTests(paths: string[]): string[] {
 }
 
 it('CI runs every test that a table of invariants or guarantees names', () => {
-  const paths = ['docs/internals', 'docs/concepts'].flatMap((folder) => filesOf(folder, /\.md$/)).flatMap(testsNamedIn);
+  const paths = ['docs/internals', 'docs/concepts']
+    .flatMap((directory) => filesOf(directory, /\.md$/))
+    .flatMap(testsNamedIn);
   expect(paths.length).toBeGreaterThan(50);
   expect(withWeeklyTests(paths)).toEqual([]);
 });

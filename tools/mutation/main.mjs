@@ -5,7 +5,7 @@
  */
 import { basename, join } from 'node:path';
 import { Stryker } from '@stryker-mutator/core';
-import { EXCUSES } from './excuses.mjs';
+import { EXEMPTIONS } from './exemptions.mjs';
 import { mutateRules } from './rule-mutants.mjs';
 import { Source } from './source.mjs';
 import { firstFailureOf, loadPassingSuite } from './suite.mjs';
@@ -26,13 +26,15 @@ for (const group of Object.values(GROUPS)) {
     all.push(...(await mutateCode(group, sources)), ...(group.hasRuleMutants ? await mutateRules(group, sources) : []));
   }
   if (group.tablePath !== undefined && files.includes(basename(group.tablePath))) {
-    all.push(...(await mutateRights(group)));
+    all.push(...(await mutatePermissions(group)));
   }
 }
-const counts = Object.fromEntries(files.map((file) => [file, judge(file, all)]));
+const counts = Object.fromEntries(files.map((file) => [file, evaluate(file, all)]));
 console.table(counts);
-if (Object.values(counts).some(({ killed, survived, staleExcuses }) => killed === 0 || survived + staleExcuses > 0)) {
-  console.error('Kill each survivor with a test, remove the code, or give a reason in tools/mutation/excuses.mjs.');
+if (
+  Object.values(counts).some(({ killed, survived, staleExemptions }) => killed === 0 || survived + staleExemptions > 0)
+) {
+  console.error('Kill each survivor with a test, remove the code, or give a reason in tools/mutation/exemptions.mjs.');
   process.exitCode = 1;
 }
 
@@ -73,12 +75,12 @@ async function mutateCode(group, sources) {
 }
 
 /** Stryker would only replace a right by an empty text. A real mistake replaces it by another right. */
-async function mutateRights(group) {
+async function mutatePermissions(group) {
   const { tests, table } = await loadPassingSuite(group);
   const mutants = [];
   for (const [within, row] of Object.entries(table.BUILT_IN_CALLS)) {
     const from = row.right;
-    for (const to of Object.keys(table.NEEDED_RIGHTS).filter((right) => right !== from)) {
+    for (const to of Object.keys(table.REQUIRED_PERMISSIONS).filter((right) => right !== from)) {
       row.right = to;
       const isKilled = (await firstFailureOf(tests)) !== undefined;
       mutants.push({ file: basename(group.tablePath), within, from, to, isKilled });
@@ -89,16 +91,16 @@ async function mutateRights(group) {
 }
 
 /** Prints the problems of one file. Each excuse covers one survivor. @returns the row of the summary. */
-function judge(file, mutants) {
-  const excuses = new Set(EXCUSES[file]);
-  const row = { killed: 0, excused: 0, survived: 0 };
+function evaluate(file, mutants) {
+  const excuses = new Set(EXEMPTIONS[file]);
+  const row = { killed: 0, exempted: 0, survived: 0 };
   for (const { within, from, to, isKilled } of mutants.filter((each) => each.file === file)) {
     const excuse = [...excuses].find((each) => each.within === within && each.from === from && each.to === to);
     if (isKilled) {
       row.killed++;
     } else if (excuse?.reason) {
       excuses.delete(excuse);
-      row.excused++;
+      row.exempted++;
     } else {
       console.error(`a mutant survives in ${file}: ${JSON.stringify({ within, from, to })}`);
       row.survived++;
@@ -107,5 +109,5 @@ function judge(file, mutants) {
   for (const excuse of excuses) {
     console.error(`an excuse for ${file} has no survivor, so delete it: ${JSON.stringify(excuse)}`);
   }
-  return { ...row, staleExcuses: excuses.size };
+  return { ...row, staleExemptions: excuses.size };
 }

@@ -33,7 +33,7 @@ const consensus = {
         'canVoteFor',
         'onVote',
         'onRequestVote',
-        'meetLeader',
+        'acceptLeader',
         'earliestTerm',
         'truncate',
       ],
@@ -52,7 +52,7 @@ const consensus = {
         'LogState',
       ],
     },
-    { path: `${RULES}/peers.ts`, only: ['update', 'forgetElection'] },
+    { path: `${RULES}/peers.ts`, only: ['update', 'resetElection'] },
     { path: `${RULES}/consensus-rules.ts`, only: ['pollLimit', 'isAppending', 'isConfigurationCommitted'] },
     { path: `${RULES}/start-election.ts`, only: ['leaveForLaterTerm'] },
     {
@@ -60,12 +60,12 @@ const consensus = {
       only: [
         'LEADING.logProgress',
         'LEADING.AppendPosition',
-        'confirmedByQuorum',
+        'ackedByQuorum',
         'advanceCommit',
         'sendCommitPosition',
         'sendNewLeadershipTerm',
         'onCanvassPosition',
-        'countLog',
+        'recordFollowerLog',
         'onAppendPosition',
       ],
     },
@@ -87,7 +87,7 @@ const consensus = {
     { path: `${RULES}/java-peers.ts` },
     { path: `${RULES}/configuration.ts`, except: ['MEMBER_ROLES'] },
     { path: `${RULES}/choose-configuration.ts` },
-    { path: `${RULES}/leadership-transfer.ts`, only: ['changeMembers', 'configurationHeard'] },
+    { path: `${RULES}/leadership-transfer.ts`, only: ['changeMembers', 'configurationReceived'] },
     { path: `${RULES}/read-barrier.ts`, only: ['add', 'onMessage', 'poll', '#leadsTerm', 'ReadBarrier'] },
     { path: `${RULES}/plan-retention.ts` },
     { path: `${RULES}/plan-rejoin.ts`, except: ['incarnationText'] },
@@ -118,7 +118,10 @@ const consensus = {
 const topics = {
   targets: [
     { path: `${TYPED}/machine/identity.ts` },
-    { path: `${TYPED}/topics/service/admin-commands.ts`, only: ['aeron.grant', 'aeron.revoke', 'takeRights'] },
+    {
+      path: `${TYPED}/topics/service/admin-commands.ts`,
+      only: ['aeron.grant', 'aeron.revoke', 'revokeAllPermissions'],
+    },
     { path: `${TYPED}/topics/service/built-in-commands.ts` },
     { path: `${TYPED}/topics/service/guard.ts` },
     { path: `${TYPED}/topics/store/deliveries.ts` },
@@ -148,7 +151,7 @@ const topics = {
     `${SERVICES}/wire/fields.test.ts`,
     `${TYPED}/machine/identity.test.ts`,
     `${TYPED}/topics/store/deliveries.test.ts`,
-    `${TYPED}/service/rights.test.ts`,
+    `${TYPED}/service/permissions.test.ts`,
     `${TYPED}/service/validation.test.ts`,
     `${TYPED}/service/sink-step.test.ts`,
     `${TYPED}/service/invalid-input.test.ts`,
@@ -169,7 +172,7 @@ function withOwnTests(target, suffix = 'test.ts') {
 const durability = withOwnTests({ path: 'packages/archive/src/server/base/durability.ts' });
 
 /** Which messages a resuming publication counts as confirmed, which it keeps, and which recording it continues. */
-const resuming = withOwnTests({ path: 'packages/archive/src/client/recording/resume-rules.ts' });
+const resuming = withOwnTests({ path: 'packages/archive/src/client/recording/recovery-rules.ts' });
 
 /** The order in which a member writes the two copies of its record. */
 const record = withOwnTests(
@@ -195,11 +198,11 @@ const record = withOwnTests(
 /** How far publishers may write, and what is zeroed or given back behind the consumers. */
 const windows = {
   targets: [
-    { path: `${CONDUCTOR}/ipc-flow.ts`, only: ['update', 'joinPosition', 'neededPosition', 'pullLimitBack'] },
-    { path: `${CONDUCTOR}/publication-flow.ts`, only: ['update', 'neededPosition', 'pullLimitBack', 'isWindowClean'] },
+    { path: `${CONDUCTOR}/ipc-flow.ts`, only: ['update', 'joinPosition', 'neededPosition', 'lowerLimit'] },
+    { path: `${CONDUCTOR}/publication-flow.ts`, only: ['update', 'neededPosition', 'lowerLimit', 'isWindowClean'] },
     {
       path: `${CONDUCTOR}/publisher-flow.ts`,
-      only: ['reachPosition', 'hold', 'discardAhead', 'setWindow', 'cleanBehind'],
+      only: ['maxWritablePosition', 'hold', 'discardAhead', 'setWindow', 'cleanBehind'],
     },
     { path: 'packages/codecs/src/logbuffer/term-cleaner.ts' },
   ],
@@ -216,7 +219,16 @@ const retention = withOwnTests({ path: `${TYPED}/topics/store/retention.ts` });
 /** Whether a token is valid. The limits on the cost of that check are left out. */
 const tokens = withOwnTests({
   path: `${TYPED}/gateway/access/tokens.ts`,
-  only: ['admit', 'check', '#problemOf', '#verifyByKey', '#verifyByProvider', 'parseRevocations', 'passOf', 'isAmong'],
+  only: [
+    'admit',
+    'check',
+    '#problemOf',
+    '#verifyByKey',
+    '#verifyByProvider',
+    'parseRevocations',
+    'toVerifiedToken',
+    'isAmong',
+  ],
 });
 
 /** Which claims of a resuming publication have not reached the log. */
@@ -232,7 +244,7 @@ const replication = withOwnTests(
 );
 
 /** Which member list a backup keeps. */
-const backup = withOwnTests({ path: 'packages/cluster/src/backup/backup-round.ts', only: ['storeMembers'] });
+const backup = withOwnTests({ path: 'packages/cluster/src/backup/backup-session.ts', only: ['storeMembers'] });
 
 export const GROUPS = {
   consensus,

@@ -4,7 +4,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-const [folder, ...names] = process.argv.slice(2);
+const [directory, ...names] = process.argv.slice(2);
 const locked = JSON.parse(readFileSync(new URL('../../package-lock.json', import.meta.url), 'utf8')).packages;
 const manifest = { name: 'aeron-image', dependencies: {} };
 const packages = { '': manifest };
@@ -13,9 +13,9 @@ const installed = installedEntries();
 for (const name of names) {
   add(`node_modules/${name}`);
 }
-mkdirSync(folder, { recursive: true });
-writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest, null, 2));
-writeFileSync(join(folder, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }, null, 2));
+mkdirSync(directory, { recursive: true });
+writeFileSync(join(directory, 'package.json'), JSON.stringify(manifest, null, 2));
+writeFileSync(join(directory, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }, null, 2));
 
 /** The entries of the lock file by their paths, as if each workspace had been installed from its tarball. */
 function installedEntries() {
@@ -23,7 +23,7 @@ function installedEntries() {
   for (const [path, { resolved: workspace }] of Object.entries(locked).filter(([, { link }]) => link)) {
     const { devDependencies: _, ...entry } = locked[workspace];
     const tarball = `${entry.name.replace('@', '').replace('/', '-')}-${entry.version}.tgz`;
-    entries[path] = { ...entry, resolved: `file:${resolve(folder, '..', tarball)}` };
+    entries[path] = { ...entry, resolved: `file:${resolve(directory, '..', tarball)}` };
     for (const nested of Object.keys(locked).filter((each) => each.startsWith(`${workspace}/node_modules/`))) {
       entries[path + nested.slice(workspace.length)] = locked[nested];
     }

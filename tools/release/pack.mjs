@@ -24,18 +24,18 @@ if (url !== undefined) {
   packages.forEach(nameRepository);
 }
 mkdirSync(target, { recursive: true });
-const workspaces = packages.map(({ folder }) => `--workspace=${folder}`);
+const workspaces = packages.map(({ directory }) => `--workspace=${directory}`);
 const options = ['--json', '--loglevel=error', '--pack-destination', resolve(target)];
 const tarballs = JSON.parse(execFileSync('npm', ['pack', ...options, ...workspaces], { encoding: 'utf8' }));
 const index = packages.map(({ name }) => tarballs.find((tarball) => tarball.name === `@aeron/${name}`));
 writeFileSync(join(target, 'index.json'), JSON.stringify(index));
 
-function nameRepository({ folder }) {
-  const manifest = JSON.parse(readFileSync(`${folder}/package.json`, 'utf8'));
-  const homepage = `${url}/blob/v${manifest.version}/${folder}/README.md`;
-  const repository = { type: 'git', url: `git+${url}.git`, directory: folder };
+function nameRepository({ directory }) {
+  const manifest = JSON.parse(readFileSync(`${directory}/package.json`, 'utf8'));
+  const homepage = `${url}/blob/v${manifest.version}/${directory}/README.md`;
+  const repository = { type: 'git', url: `git+${url}.git`, directory: directory };
   const named = { ...manifest, repository, homepage, bugs: { url: `${url}/issues` } };
-  const page = readFileSync(`${folder}/README.md`, 'utf8').replace(RELATIVE_LINK, (link) => new URL(link, homepage));
-  writeFileSync(`${folder}/package.json`, `${JSON.stringify(named, null, 2)}\n`);
-  writeFileSync(`${folder}/README.md`, page);
+  const page = readFileSync(`${directory}/README.md`, 'utf8').replace(RELATIVE_LINK, (link) => new URL(link, homepage));
+  writeFileSync(`${directory}/package.json`, `${JSON.stringify(named, null, 2)}\n`);
+  writeFileSync(`${directory}/README.md`, page);
 }

@@ -6,13 +6,13 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-const [, , folder] = process.argv;
-if (folder === undefined) {
+const [, , directory] = process.argv;
+if (directory === undefined) {
   fail('expected the folder that pack.mjs has filled');
 }
-const tarballs = JSON.parse(readFileSync(join(folder, 'index.json'), 'utf8')).map((entry) => ({
+const tarballs = JSON.parse(readFileSync(join(directory, 'index.json'), 'utf8')).map((entry) => ({
   ...entry,
-  path: resolve(folder, entry.filename),
+  path: resolve(directory, entry.filename),
 }));
 // A published version can't be replaced, so all checks come before the first package is published.
 tarballs.forEach(checkIntegrity);

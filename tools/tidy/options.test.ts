@@ -17,16 +17,16 @@ const HOLDER = /settings|options|given|call\b|resolve|config|rules|limits/i;
 /** The names under which a program passes a setting on to its commands. */
 const PASSED_AS: Readonly<Record<string, readonly string[]>> = {
   all: ['isComplete'],
-  yes: ['confirm', 'askForMore'],
+  yes: ['confirm', 'promptToContinue'],
   force: ['isForced'],
   dryRun: ['isDryRun'],
   maxAgeNs: ['maxAgeMs'],
   aeronDirectoryName: ['directory'],
 };
 
-const PROGRAMS = readPackages(ROOT).flatMap(({ folder }) =>
-  Object.entries<string>(JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8')).bin ?? {}).map(
-    ([name, path]) => [name, join(ROOT, folder, path.replace('dist', 'src').replace(/js$/, 'ts'))] as const,
+const PROGRAMS = readPackages(ROOT).flatMap(({ directory }) =>
+  Object.entries<string>(JSON.parse(readFileSync(join(ROOT, directory, 'package.json'), 'utf8')).bin ?? {}).map(
+    ([name, path]) => [name, join(ROOT, directory, path.replace('dist', 'src').replace(/js$/, 'ts'))] as const,
   ),
 );
 const sources = new Map<string, ts.SourceFile>();

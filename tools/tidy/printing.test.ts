@@ -13,9 +13,9 @@ const SOURCES = listFiles(ROOT, ['.ts'])
 const PRINTERS = {
   'agent/bin/install-here.ts': 'it prints only what is wrong with its own settings',
   'agent/register.ts': 'it prints only what is wrong with its own settings',
-  'base/values/log-record.ts': 'recordText',
+  'base/values/log-record.ts': 'formatLogMessage',
   'cluster/tools/cluster-tool.ts': 'printer',
-  'core/program/program-process.ts': 'printRemark; the tools of the driver clean each line that they give to print',
+  'core/program/program-process.ts': 'printDiagnostic; the tools of the driver clean each line that they give to print',
   'core/program/progress.ts': 'printOnTerminal',
   'core/program/run-program.ts': 'printer',
   'topics/bin/aeron-topics.ts': 'printable',

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import ts from 'typescript';
 
 /** Folders that hold no source of this repository. */
-const NOT_OURS = new Set(['node_modules', 'dist', 'coverage', 'target']);
-const ENDINGS = ['.ts', '.tsx', '.mjs', '.cjs'];
+const THIRD_PARTY = new Set(['node_modules', 'dist', 'coverage', 'target']);
+const EXTENSIONS = ['.ts', '.tsx', '.mjs', '.cjs'];
 
 export interface SourceFile {
   /** Relative to the repository, with forward slashes. */
@@ -30,10 +30,10 @@ export interface Finding {
 export type Rule = (files: readonly SourceFile[]) => Finding[];
 
 export function readSourceFiles(root: string): SourceFile[] {
-  return listFiles(root, ENDINGS).map((path) => parseSource(path, readFileSync(join(root, path), 'utf8')));
+  return listFiles(root, EXTENSIONS).map((path) => parseSource(path, readFileSync(join(root, path), 'utf8')));
 }
 
-/** The files that git does not ignore. Without git, all files except those in NOT_OURS. */
+/** The files that git does not ignore. Without git, all files except those in THIRD_PARTY. */
 export function listFiles(root: string, endings: readonly string[]): string[] {
   const args = [
     '-c',
@@ -49,10 +49,10 @@ export function listFiles(root: string, endings: readonly string[]): string[] {
   return status === 0 ? stdout.split('\n').filter((path) => path !== '') : [...walk(root, '', endings)];
 }
 
-function* walk(root: string, folder: string, endings: readonly string[]): Generator<string> {
-  for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
-    const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
-    if (entry.isDirectory() && !entry.name.startsWith('.') && !NOT_OURS.has(entry.name)) {
+function* walk(root: string, directory: string, endings: readonly string[]): Generator<string> {
+  for (const entry of readdirSync(join(root, directory), { withFileTypes: true })) {
+    const path = directory === '' ? entry.name : `${directory}/${entry.name}`;
+    if (entry.isDirectory() && !entry.name.startsWith('.') && !THIRD_PARTY.has(entry.name)) {
       yield* walk(root, path, endings);
     } else if (entry.isFile() && endings.some((ending) => entry.name.endsWith(ending))) {
       yield path;

@@ -18,9 +18,9 @@ describe('tidy', () => {
     [`new RegExp(\`^\${WORD}\${WORD}$\`)`, true],
     [String.raw`/:\d+$/`, false],
     [`new RegExp(\`^\${WORD} \${WORD}$\`)`, false],
-  ])('checks whether the pattern %s backtracks', (pattern, isRefused) => {
+  ])('checks whether the pattern %s backtracks', (pattern, isRejected) => {
     const body = `const WORD = String.raw\`\\w+\`;\n${pattern}.test(WORD);`;
-    expect(findingsFor('packages/core/src/a.ts', body).includes('patterns')).toBe(isRefused);
+    expect(findingsFor('packages/core/src/a.ts', body).includes('patterns')).toBe(isRejected);
   });
 
   it.each([

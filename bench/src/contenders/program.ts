@@ -4,8 +4,8 @@ import { basename } from 'node:path';
 import { Subprocess } from '../../../tests/support/child.ts';
 
 /** Much longer than any program needs, even on a busy machine. */
-const END_LIMIT_MS = 120_000;
-const COMPLAINT_LENGTH = 2_000;
+const EXIT_TIMEOUT_MS = 120_000;
+const STDERR_TAIL_LENGTH = 2_000;
 const WORDS_SHOWN = 8;
 
 export type Values = Readonly<Record<string, number>>;
@@ -37,7 +37,7 @@ export class Program {
     const child = new Subprocess(command, args);
     this.#child = child;
     this.#endsBySignal = endsBySignal;
-    this.#limitMs = plannedMs + END_LIMIT_MS;
+    this.#limitMs = plannedMs + EXIT_TIMEOUT_MS;
     running.add(child);
     child.process.once('close', () => running.delete(child));
   }
@@ -68,13 +68,13 @@ export class Program {
   async result(): Promise<Values> {
     await this.#untilEnd();
     if (this.#child.process.exitCode !== 0) {
-      throw new Error(this.complaint());
+      throw new Error(this.errorOutput());
     }
     return this.#values;
   }
 
   /** The exit status and the start of its standard error. */
-  complaint(): string {
+  errorOutput(): string {
     const end = this.#child.process.signalCode ?? this.#child.process.exitCode;
     // Without the directory, because the text is stored in results for other people.
     const words = this.#child.process.spawnargs
@@ -82,7 +82,7 @@ export class Program {
       .slice(-WORDS_SHOWN)
       .map((word) => basename(word))
       .join(' ');
-    return `${words} exited with ${end}: ${this.#errors.slice(0, COMPLAINT_LENGTH)}`;
+    return `${words} exited with ${end}: ${this.#errors.slice(0, STDERR_TAIL_LENGTH)}`;
   }
 
   /** Stops it and waits until it has exited. @returns its result. */

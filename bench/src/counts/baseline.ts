@@ -13,7 +13,7 @@ export interface Counts {
   readonly instructions: Readonly<Record<string, number>>;
 }
 
-export interface Verdict {
+export interface ComparisonResult {
   readonly hasFailed: boolean;
   readonly lines: readonly string[];
 }
@@ -22,7 +22,7 @@ export interface Verdict {
  * All releases of one major version of Node have the same compiler, so their counts are compared. Those of another
  * major version or architecture say nothing about our code.
  */
-export function compare(counts: Counts, baseline: Counts): Verdict {
+export function compare(counts: Counts, baseline: Counts): ComparisonResult {
   const origins = `this run has Node ${originOf(counts)}, and ${BASELINE_PATH} has Node ${originOf(baseline)}`;
   if (majorOf(counts) !== majorOf(baseline) || counts.architecture !== baseline.architecture) {
     return { hasFailed: false, lines: [`The counts are not compared, because ${origins}.`] };

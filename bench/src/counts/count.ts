@@ -10,7 +10,7 @@ import { namedValue } from '../workloads/workload.ts';
 import { BASELINE_PATH, type Counts, compare } from './baseline.ts';
 import { countCalls, countStart } from './instructions.ts';
 import { type CallKind, LOADS } from './loads.ts';
-import { LEFT_OUT } from './profile.ts';
+import { EXCLUDED } from './profile.ts';
 
 const INSTRUCTION_KINDS = [...Object.keys(LOADS), 'start'];
 const KINDS = [...INSTRUCTION_KINDS, 'kernel'];
@@ -62,11 +62,11 @@ function requireProgram(name: string): void {
 async function reportKernel(): Promise<void> {
   const result = await new Program(ours.program('kernel-calls', {}, {})).result();
   const [total, wakeUps] = ['total', 'wakeUps'].map((name) => namedValue(result, name).toFixed(1));
-  const commonest = Object.entries(result)
+  const mostFrequent = Object.entries(result)
     .filter(([name, perCall]) => name !== 'total' && name !== 'wakeUps' && perCall >= 1)
     .sort(([, a], [, b]) => b - a)
     .map(([name, perCall]) => `${name} ${perCall.toFixed(1)}`);
-  console.log(`kernel: ${wakeUps} wake-ups and ${total} system calls for each call (${commonest.join(', ')})`);
+  console.log(`kernel: ${wakeUps} wake-ups and ${total} system calls for each call (${mostFrequent.join(', ')})`);
 }
 
 function reportStart(): number {
@@ -79,8 +79,8 @@ function reportStart(): number {
 function reportCalls(kind: CallKind, isProfiled: boolean): number {
   const profile = countCalls(kind);
   const callCount = LOADS[kind].callsPerMs * LOADS[kind].windowMs;
-  const leftOut = LEFT_OUT.map((part) => `${part} ${shown(profile[part] / callCount)}`).join(', ');
-  console.log(`${kind}: ${shown(profile.counted / callCount)} instructions for each call (left out: ${leftOut})`);
+  const excluded = EXCLUDED.map((part) => `${part} ${shown(profile[part] / callCount)}`).join(', ');
+  console.log(`${kind}: ${shown(profile.counted / callCount)} instructions for each call (left out: ${excluded})`);
   for (const [name, cost] of isProfiled ? [...profile.functions].sort(([, a], [, b]) => b - a) : []) {
     if (cost >= SHOWN_SHARE * profile.counted) {
       console.log(`${shown(cost / callCount).padStart(10)}  ${name}`);

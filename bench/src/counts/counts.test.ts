@@ -49,7 +49,7 @@ describe('a profile', () => {
 
 describe('the comparison with the baseline', () => {
   const baseline: Counts = { nodeVersion: '24.1.0', architecture: 'x64', instructions: { raw: 1000, typed: 2000 } };
-  const verdict = (changes: Partial<Counts>) => compare({ ...baseline, ...changes }, baseline);
+  const conclusion = (changes: Partial<Counts>) => compare({ ...baseline, ...changes }, baseline);
 
   it.each([
     [{ raw: 500, typed: 2099 }, false],
@@ -57,17 +57,17 @@ describe('the comparison with the baseline', () => {
     [{ raw: 1049 }, false],
     [{ unknown: 1 }, true],
   ])('of %j fails: %s', (instructions, hasFailed) => {
-    expect(verdict({ instructions }).hasFailed).toBe(hasFailed);
+    expect(conclusion({ instructions }).hasFailed).toBe(hasFailed);
   });
 
   it('holds for another release of the same major version of Node, and names both', () => {
-    const { hasFailed, lines } = verdict({ nodeVersion: '24.2.0', instructions: { raw: 1100 } });
+    const { hasFailed, lines } = conclusion({ nodeVersion: '24.2.0', instructions: { raw: 1100 } });
     expect(hasFailed).toBe(true);
     expect(lines.join()).toMatch(/24\.2\.0.*24\.1\.0/);
   });
 
   it.each([{ nodeVersion: '26.1.0' }, { architecture: 'arm64' }])('is not made with %j, and says so', (origin) => {
-    expect(verdict({ ...origin, instructions: { raw: 9000 } })).toEqual({
+    expect(conclusion({ ...origin, instructions: { raw: 9000 } })).toEqual({
       hasFailed: false,
       lines: [expect.stringContaining('not compared')],
     });

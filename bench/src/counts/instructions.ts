@@ -19,7 +19,7 @@ const CALLGRIND_OPTIONS = [
 ];
 
 /** With these, V8 works on one thread, and decides nothing by the time or by chance. */
-const REPEATABLE = [
+const DETERMINISTIC_FLAGS = [
   '--predictable',
   '--hash-seed=1',
   '--random-seed=1',
@@ -30,7 +30,7 @@ const REPEATABLE = [
 ];
 
 /** With these, two seconds of calls leave the code as optimised as minutes of them do in a real member. */
-const SOON_WARM = [
+const FAST_WARM_UP_FLAGS = [
   '--no-maglev',
   '--invocation-count-for-turbofan=150',
   // The growing files of the simulation would cause full collections, which discard optimised code.
@@ -43,9 +43,9 @@ const GLIBC_TUNABLES = 'glibc.cpu.x86_rep_stosb_threshold=0x7fffffff:glibc.cpu.x
 
 /** @returns the instructions of all calls in the window. */
 export function countCalls(kind: CallKind): Profile {
-  return inFolder((folder) => {
+  return inDirectory((directory) => {
     const { dump, pid } = run(
-      folder,
+      directory,
       kind,
       [
         '--instr-atstart=no',
@@ -55,32 +55,32 @@ export function countCalls(kind: CallKind): Profile {
         `--separate-callers40=${COLLECTOR}*`,
       ],
       [
-        ...SOON_WARM,
+        ...FAST_WARM_UP_FLAGS,
         // Without this option, V8 runs nameless copies of its built-in functions, which `--fn-skip` would miss.
         '--no-short-builtin-calls',
         '--perf-basic-prof',
-        `--perf-basic-prof-path=${folder}`,
-        `--logfile=${join(folder, 'v8.log')}`,
+        `--perf-basic-prof-path=${directory}`,
+        `--logfile=${join(directory, 'v8.log')}`,
         '--no-logfile-per-isolate',
       ],
     );
-    return profileOf(dump, readFileSync(join(folder, `perf-${pid}.map`), 'utf8'));
+    return profileOf(dump, readFileSync(join(directory, `perf-${pid}.map`), 'utf8'));
   });
 }
 
 /** @returns all instructions from the start of Node until a single member has answered its first call. */
 export function countStart(): number {
-  return inFolder((folder) => totalOf(run(folder, 'start', [], []).dump));
+  return inDirectory((directory) => totalOf(run(directory, 'start', [], []).dump));
 }
 
-function run(folder: string, kind: string, callgrindOptions: readonly string[], nodeOptions: readonly string[]) {
-  const [vgdbPrefix, output] = [join(folder, 'vgdb'), join(folder, 'counts')];
+function run(directory: string, kind: string, callgrindOptions: readonly string[], nodeOptions: readonly string[]) {
+  const [vgdbPrefix, output] = [join(directory, 'vgdb'), join(directory, 'counts')];
   const { command, args } = ours.program('simulated-calls', { kind, vgdbPrefix }, {});
   const { status, signal, stderr, pid } = spawnSync(
     'valgrind',
     [
       ...[...CALLGRIND_OPTIONS, ...callgrindOptions, `--vgdb-prefix=${vgdbPrefix}`, `--callgrind-out-file=${output}`],
-      ...[command, ...REPEATABLE, ...nodeOptions, ...args],
+      ...[command, ...DETERMINISTIC_FLAGS, ...nodeOptions, ...args],
     ],
     { encoding: 'utf8', stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, GLIBC_TUNABLES } },
   );
@@ -90,11 +90,11 @@ function run(folder: string, kind: string, callgrindOptions: readonly string[], 
   return { dump: readFileSync(`${output}.1`, 'utf8'), pid };
 }
 
-function inFolder<T>(use: (folder: string) => T): T {
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
+function inDirectory<T>(use: (directory: string) => T): T {
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
   try {
-    return use(folder);
+    return use(directory);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -5,9 +5,9 @@
  */
 
 /** What a count leaves out. The collector is among them, because most garbage is simulated datagrams and files. */
-export const LEFT_OUT = ['simulation', 'collector', 'compiler'] as const;
+export const EXCLUDED = ['simulation', 'collector', 'compiler'] as const;
 
-export interface Profile extends Record<(typeof LEFT_OUT)[number], number> {
+export interface Profile extends Record<(typeof EXCLUDED)[number], number> {
   readonly counted: number;
   /** The parts of `counted`, by `function file` and by `function file > native function`. */
   readonly functions: ReadonlyMap<string, number>;
@@ -20,7 +20,7 @@ const COMPILER =
 /** These call JavaScript, which pays for itself. */
 const CALLS_BACK = /^Builtins_|Microtask|ModuleWrap::Evaluate|ContextifyScript::RunInContext/;
 const SIMULATION = /\/dist\/(internal-)?testing\.js| node:internal\/timers| node:timers/;
-const ELSEWHERE = 'event loop and promise jobs';
+const OTHER_CODE = 'event loop and promise jobs';
 
 /** @param dump in callgrind's format, with whole names. @param perfMap as V8 writes it for `--perf-basic-prof`. */
 export function profileOf(dump: string, perfMap: string): Profile {
@@ -31,18 +31,18 @@ export function profileOf(dump: string, perfMap: string): Profile {
     const key = `${nameAt(script)}${native === undefined ? '' : ` > ${shortName(native)}`}`;
     costs.set(key, (costs.get(key) ?? 0) + cost);
   };
-  const leftOut = { simulation: 0, collector: 0, compiler: 0 };
+  const excluded = { simulation: 0, collector: 0, compiler: 0 };
   for (const { caller, callee, cost } of costsIn(dump)) {
     if (callee !== undefined && COMPILER.test(shortName(callee))) {
-      leftOut.compiler += cost;
+      excluded.compiler += cost;
     } else if (isScript(caller) && (callee === undefined || !(isScript(callee) || CALLS_BACK.test(callee)))) {
       add(caller, callee, cost);
     } else if (callee?.startsWith(COLLECTOR) && callee.split("'")[0]?.endsWith('GCCallbackFlags)')) {
-      leftOut.collector += cost;
+      excluded.collector += cost;
       const callers = callee.split("'");
       const index = callers.findIndex(isScript);
       if (callers.some((name) => COMPILER.test(name))) {
-        leftOut.compiler -= cost;
+        excluded.compiler -= cost;
       } else if (index > 0) {
         add(callers[index] as string, callers[index - 1], -cost);
       }
@@ -52,14 +52,14 @@ export function profileOf(dump: string, perfMap: string): Profile {
   const functions = new Map<string, number>();
   for (const [name, cost] of costs) {
     if (SIMULATION.test(name)) {
-      leftOut.simulation += cost;
+      excluded.simulation += cost;
     } else {
       functions.set(name, cost);
     }
   }
-  const counted = totalOf(dump) - sumOf(Object.values(leftOut));
-  functions.set(ELSEWHERE, counted - sumOf(functions.values()));
-  return { ...leftOut, counted, functions };
+  const counted = totalOf(dump) - sumOf(Object.values(excluded));
+  functions.set(OTHER_CODE, counted - sumOf(functions.values()));
+  return { ...excluded, counted, functions };
 }
 
 /** @throws Error if the dump has no total. */

@@ -49,14 +49,14 @@ const FEW_PAGES = { touchedBytes: 0 };
 
 /** The jobs of a group are compared with each other, so they run one after the other. */
 const GROUPS: readonly (readonly Job[])[] = [
-  besideJava('ipc-rate', workloadOf('ipc.rate.offer.32.1x1.poll')),
-  besideJava('exclusive-rate', workloadOf('ipc.rate.exclusive.32.1x1.poll')),
-  besideJava('ipc-trip', workloadOf('ipc.ping.32.p50', FEW_PAGES)),
-  besideJava('udp-rate', workloadOf('udp.rate.32.1408', FEW_PAGES)),
-  besideJava('udp-trip', workloadOf('udp.ping.32.1408.p50', FEW_PAGES)),
+  compareWithJava('ipc-rate', workloadOf('ipc.rate.offer.32.1x1.poll')),
+  compareWithJava('exclusive-rate', workloadOf('ipc.rate.exclusive.32.1x1.poll')),
+  compareWithJava('ipc-trip', workloadOf('ipc.ping.32.p50', FEW_PAGES)),
+  compareWithJava('udp-rate', workloadOf('udp.rate.32.1408', FEW_PAGES)),
+  compareWithJava('udp-trip', workloadOf('udp.ping.32.1408.p50', FEW_PAGES)),
   // This workload also measures the delay of a recording. That figure is not published, so a few pings suffice.
-  besideJava('archive', workloadOf('archive.288.record', { pings: 100 })),
-  besideJava('cluster', (contender, durations) =>
+  compareWithJava('archive', workloadOf('archive.288.record', { pings: 100 })),
+  compareWithJava('cluster', (contender, durations) =>
     syncedCluster(createStage(contender, durations, {}), {
       warmUpMs: durations.replicatedWarmUpMs,
       windowMs: durations.replicatedWindowMs,
@@ -74,7 +74,7 @@ export function jobsOfRound(round: number): Job[] {
 
 type Measure = (contender: Contender, durations: Durations) => Promise<Values>;
 
-function besideJava(name: string, measure: Measure): Job[] {
+function compareWithJava(name: string, measure: Measure): Job[] {
   return [
     { id: `${name}.ours`, run: (durations) => measure(ours, durations) },
     { id: `${name}.java`, run: (durations, java) => measure(javaContender(java) as Contender, durations) },

@@ -7,7 +7,7 @@ const ROW_HEIGHT = 26;
 const TOP = 84;
 const FOOTER_HEIGHT = 74;
 /** Horizontal positions. */
-const X = { margin: 16, barsStart: 256, barsEnd: 506, verdict: 520, ours: 690, peer: 786, unit: 798 };
+const X = { margin: 16, barsStart: 256, barsEnd: 506, conclusion: 520, ours: 690, peer: 786, unit: 798 };
 const COLORS = { better: '#6baed6', worse: '#fd8d3c', unclear: '#c4c4c4' };
 
 /** @returns the text of an SVG file. */
@@ -51,13 +51,13 @@ function scaleOf(rows: readonly Comparison[]): { ticks: number[]; xOf: (ratio: n
 
 function rowOf({ name, unit, ours, peer, ratio }: Comparison, y: number, xOf: (ratio: number) => number): string[] {
   const isClear = ours.min > peer.max || ours.max < peer.min;
-  const verdict = ratio.median > 1 ? 'better' : 'worse';
-  const color = COLORS[isClear ? verdict : 'unclear'];
+  const conclusion = ratio.median > 1 ? 'better' : 'worse';
+  const color = COLORS[isClear ? conclusion : 'unclear'];
   return [
     text(X.margin, y + 4, name),
     `<path d="M${xOf(1)} ${y}H${xOf(ratio.median)}" stroke="${color}" stroke-width="18"/>`,
     `<path d="M${xOf(ratio.min)} ${y - 4}v8m0 -4H${xOf(ratio.max)}m0 -4v8" stroke="#222"/>`,
-    text(X.verdict, y + 4, isClear ? `${factorOf(ratio.median)} ${verdict}` : 'no clear difference'),
+    text(X.conclusion, y + 4, isClear ? `${factorOf(ratio.median)} ${conclusion}` : 'no clear difference'),
     text(X.ours, y + 4, rounded(ours.median), 'end'),
     text(X.peer, y + 4, rounded(peer.median), 'end'),
     text(X.unit, y + 4, unit),

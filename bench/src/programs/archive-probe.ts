@@ -6,7 +6,7 @@ import { type Aeron, AtomicBuffer, type ExclusivePublication, type Image, type S
 import { NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { FRAGMENT_LIMIT } from './arguments.ts';
 import { Latencies } from './latencies.ts';
-import { TURN_INTERVAL_MS, turnOfEventLoop } from './window.ts';
+import { YIELD_INTERVAL_MS, yieldToEventLoop } from './window.ts';
 
 const CHANNEL = 'aeron:ipc';
 /** Short terms, so that most bursts meet no page faults. */
@@ -14,10 +14,10 @@ const BURST_CHANNEL = 'aeron:ipc?term-length=4m';
 const BURST_BYTES = 256 * 1024;
 const BURSTS = 600;
 const HEADER_LENGTH = 32;
-const STEPS_PER_TURN = 10_000;
+const STEPS_PER_YIELD = 10_000;
 const NS_PER_MS = 1e6;
 const DELETION_MS = 60;
-const GIVE_UP_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 let lastStreamId = 1000;
 
@@ -60,7 +60,7 @@ export class ArchiveProbe {
   async record(count: number): Promise<number> {
     const startMs = performance.now();
     for (let sent = 0; sent < count; ) {
-      sent += offerSome(this.publication, this.#message, Math.min(count - sent, STEPS_PER_TURN));
+      sent += offerSome(this.publication, this.#message, Math.min(count - sent, STEPS_PER_YIELD));
       await pause(startMs, 'room to publish');
     }
     this.#awaitRecorded(this.publication.position, this.#stream.counterId);
@@ -79,7 +79,7 @@ export class ArchiveProbe {
     const latencies = new Latencies(count);
     while (!latencies.isFull) {
       this.#measureSomeDelays(latencies);
-      await turnOfEventLoop();
+      await yieldToEventLoop();
     }
     return latencies.percentiles();
   }
@@ -123,8 +123,8 @@ export class ArchiveProbe {
 
   #measureSomeDelays(latencies: Latencies): void {
     const { publication, counterId } = this.#stream;
-    const turnAtMs = performance.now() + TURN_INTERVAL_MS;
-    while (!latencies.isFull && performance.now() < turnAtMs) {
+    const yieldAtMs = performance.now() + YIELD_INTERVAL_MS;
+    while (!latencies.isFull && performance.now() < yieldAtMs) {
       const startMs = performance.now();
       const position = publication.offer(this.#message, 0, this.#message.capacity);
       if (position > 0) {
@@ -138,8 +138,8 @@ export class ArchiveProbe {
     const counters = this.#aeron.countersReader;
     const startMs = performance.now();
     for (let step = 1; counters.getCounterValue(counterId) < position; step++) {
-      if (step % STEPS_PER_TURN === 0) {
-        checkPatience(startMs, 'the recording position');
+      if (step % STEPS_PER_YIELD === 0) {
+        checkTimeout(startMs, 'the recording position');
       }
     }
   }
@@ -181,7 +181,7 @@ function offerSome(target: ExclusivePublication, message: AtomicBuffer, attempts
 
 function pollSome(image: Image): number {
   let received = 0;
-  for (let step = 0; step < STEPS_PER_TURN; step++) {
+  for (let step = 0; step < STEPS_PER_YIELD; step++) {
     received += image.poll(ignore, FRAGMENT_LIMIT);
   }
   return received;
@@ -190,12 +190,12 @@ function pollSome(image: Image): number {
 function ignore(): void {}
 
 function pause(startMs: number, awaited: string): Promise<void> {
-  checkPatience(startMs, awaited);
-  return turnOfEventLoop();
+  checkTimeout(startMs, awaited);
+  return yieldToEventLoop();
 }
 
-function checkPatience(startMs: number, awaited: string): void {
-  if (performance.now() - startMs > GIVE_UP_MS) {
-    throw new Error(`timeout while waiting for ${awaited}: timeoutMs=${GIVE_UP_MS}`);
+function checkTimeout(startMs: number, awaited: string): void {
+  if (performance.now() - startMs > TIMEOUT_MS) {
+    throw new Error(`timeout while waiting for ${awaited}: timeoutMs=${TIMEOUT_MS}`);
   }
 }

@@ -5,9 +5,9 @@ import { type Contender, javaContender } from '../contenders/contender.ts';
 import type { Values } from '../contenders/program.ts';
 import { integer, text } from './arguments.ts';
 import { nextMessage, timeCalls } from './everyday/call-times.ts';
+import { type Call, JobEnvironment, onceStarted } from './everyday/job-environment.ts';
 import { NATS_JOBS } from './everyday/nats-jobs.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
-import { type Call, JobSite, onceStarted } from './everyday/site.ts';
 import { measureLifeCycle, SYSTEMS } from './life-cycle.ts';
 import { startJavaCalls } from './tail/java-calls.ts';
 import { CALL_LENGTH, measureTail } from './tail/offered-rates.ts';
@@ -23,32 +23,32 @@ const LIMIT_MS = 115_000;
 const warmUpMs = integer('replicatedWarmUpMs');
 const windowMs = integer('replicatedWindowMs');
 const pacedMs = integer('pacedMs');
-const site = new JobSite();
+const environment = new JobEnvironment();
 
 const JOBS = {
-  'request.ipc': async () => measureRequests(await OUR_JOBS.ipc(site)),
-  'request.udp': async () => measureRequests(await OUR_JOBS.udp(site)),
-  'request.nats': async () => measureRequests(await NATS_JOBS.udp(site)),
-  'replicated.raw': async () => measureCalls(await OUR_JOBS.cluster(site)),
-  'replicated.typed': async () => measureCalls(await OUR_JOBS.typed(site)),
-  'replicated.topics': async () => measureTopics(await startOurs(site), warmUpMs),
+  'request.ipc': async () => measureRequests(await OUR_JOBS.ipc(environment)),
+  'request.udp': async () => measureRequests(await OUR_JOBS.udp(environment)),
+  'request.nats': async () => measureRequests(await NATS_JOBS.udp(environment)),
+  'replicated.raw': async () => measureCalls(await OUR_JOBS.cluster(environment)),
+  'replicated.typed': async () => measureCalls(await OUR_JOBS.typed(environment)),
+  'replicated.topics': async () => measureTopics(await startOurs(environment), warmUpMs),
   'replicated.nats': async () => {
-    const open = await startJetStream(site);
+    const open = await startJetStream(environment);
     const calls = await measureCalls((await open('calls')).publish);
     // A short warm-up suffices here, because the calls above were publishes to the same servers.
     return { ...calls, ...(await measureTopics(open, warmUpMs / 5)) };
   },
   'replicated.java': measureJavaTail,
-  'life.ours': async () => measureLifeCycle(site, await SYSTEMS.ours(site)),
-  'life.nats': async () => measureLifeCycle(site, await SYSTEMS.nats(site)),
-  'life.etcd': async () => measureLifeCycle(site, await SYSTEMS.etcd(site)),
+  'life.ours': async () => measureLifeCycle(environment, await SYSTEMS.ours(environment)),
+  'life.nats': async () => measureLifeCycle(environment, await SYSTEMS.nats(environment)),
+  'life.etcd': async () => measureLifeCycle(environment, await SYSTEMS.etcd(environment)),
 };
 
 setTimeout(() => {
   console.error(`the job has not ended in time: limitMs=${LIMIT_MS}`);
   process.exit(1);
 }, LIMIT_MS).unref();
-console.log(JSON.stringify(await site.closeAfter<Values>(JOBS[text('job') as keyof typeof JOBS]())));
+console.log(JSON.stringify(await environment.closeAfter<Values>(JOBS[text('job') as keyof typeof JOBS]())));
 
 async function measureRequests(call: Call): Promise<Values> {
   await onceStarted(() => call(nextMessage(32)));
@@ -68,16 +68,16 @@ async function measureCalls(call: Call): Promise<Values> {
   await paced(WARM_UP_RATE, 0.15 * warmUpMs);
   await medianMs(call, 0.25 * warmUpMs);
   const callMs = await medianMs(call, windowMs);
-  const tail = await measureTail({ timeCalls: paced, memoryBytes: () => site.total('proportionalBytes') });
+  const tail = await measureTail({ timeCalls: paced, memoryBytes: () => environment.total('proportionalBytes') });
   return { coldCallMs, callMs, ...tail };
 }
 
 async function measureJavaTail(): Promise<Values> {
-  const paced = await startJavaCalls(site, javaContender(JSON.parse(text('java'))) as Contender);
+  const paced = await startJavaCalls(environment, javaContender(JSON.parse(text('java'))) as Contender);
   await paced(WARM_UP_RATE, warmUpMs);
   return measureTail({
     timeCalls: (perSecond) => paced(perSecond, pacedMs),
-    memoryBytes: () => site.total('proportionalBytes', false), // this process only watches
+    memoryBytes: () => environment.total('proportionalBytes', false), // this process only watches
   });
 }
 

@@ -7,11 +7,11 @@
 import { AtomicBuffer, FragmentAssembler, type Publication } from '@aeron/client';
 import { connect, FRAGMENT_LIMIT, integer, text } from './arguments.ts';
 import { Latencies } from './latencies.ts';
-import { report, Stopwatch, turnOfEventLoop } from './window.ts';
+import { report, Stopwatch, yieldToEventLoop } from './window.ts';
 
 const SAMPLES_MAX = 2_000_000;
 const SLICE_MS = 50;
-const GIVE_UP_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 const US_PER_MS = 1_000;
 
 let received = 0;
@@ -32,10 +32,10 @@ await measureFor(integer('warmUpMs'));
 report((await measureFor(integer('windowMs'))).percentiles());
 
 function send(to: Publication, buffer: AtomicBuffer, offset: number, length: number): void {
-  const patience = new Stopwatch();
+  const timeout = new Stopwatch();
   while (to.offer(buffer, offset, length) < 0) {
-    if (patience.elapsedMs > GIVE_UP_MS) {
-      throw new Error(`could not send within ${GIVE_UP_MS} ms`);
+    if (timeout.elapsedMs > TIMEOUT_MS) {
+      throw new Error(`could not send within ${TIMEOUT_MS} ms`);
     }
   }
 }
@@ -43,13 +43,13 @@ function send(to: Publication, buffer: AtomicBuffer, offset: number, length: num
 function roundTrip(): void {
   const expected = received + 1;
   send(pings, message, 0, message.capacity);
-  const patience = new Stopwatch();
+  const timeout = new Stopwatch();
   let polls = 0;
   while (received < expected) {
     there.poll(echo, FRAGMENT_LIMIT);
     back.poll(count, FRAGMENT_LIMIT);
-    if ((++polls & 0xffff) === 0 && patience.elapsedMs > GIVE_UP_MS) {
-      throw new Error(`no message came back within ${GIVE_UP_MS} ms`);
+    if ((++polls & 0xffff) === 0 && timeout.elapsedMs > TIMEOUT_MS) {
+      throw new Error(`no message came back within ${TIMEOUT_MS} ms`);
     }
   }
 }
@@ -75,7 +75,7 @@ async function measureFor(durationMs: number): Promise<Latencies> {
       latencies.addMs(endMs - startMs);
       startMs = everyMs === 0 ? endMs : waitUntil(startMs + everyMs);
     }
-    await turnOfEventLoop();
+    await yieldToEventLoop();
   }
   return latencies;
 }

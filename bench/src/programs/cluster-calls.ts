@@ -18,7 +18,7 @@ console.log(JSON.stringify({ rate: await measure(integer('windowMs')) }));
 await close();
 
 async function rawCalls() {
-  const client = await ClusterClient.connect({ ...options, keyOf: ({ data }) => data.readInt32LE() });
+  const client = await ClusterClient.connect({ ...options, correlationIdOf: ({ data }) => data.readInt32LE() });
   const request = (id: number): Promise<unknown> => {
     const message = Buffer.allocUnsafe(RAW_LENGTH).fill(0);
     message.writeInt32LE(id);

@@ -10,7 +10,7 @@ import { Latencies } from './latencies.ts';
 
 /** A client that spins would take a core from the members. */
 const PARK_MS = 0.01;
-const MOST_ROUND_TRIPS = 1_000_000;
+const MAX_ROUND_TRIPS = 1_000_000;
 
 const word = new Int32Array(new SharedArrayBuffer(4));
 const message = AtomicBuffer.allocate(integer('length'));
@@ -44,7 +44,7 @@ function sendUpTo(window: number): void {
   }
 }
 
-function awaitAnswers(): void {
+function awaitResponses(): void {
   while (received < sent) {
     poll();
   }
@@ -59,7 +59,7 @@ function stream(durationMs: number): number {
     sendUpTo(window);
     poll();
   }
-  awaitAnswers();
+  awaitResponses();
   return ((received - before) * 1000) / (performance.now() - startMs);
 }
 
@@ -77,7 +77,7 @@ function warmRoundTrips(durationMs: number): Latencies {
 }
 
 function roundTrips(durationMs: number): Latencies {
-  const latencies = new Latencies(MOST_ROUND_TRIPS);
+  const latencies = new Latencies(MAX_ROUND_TRIPS);
   const endMs = performance.now() + durationMs;
   for (let startMs = performance.now(); startMs < endMs && !latencies.isFull; startMs = performance.now()) {
     roundTrip();

@@ -2,13 +2,13 @@
 /** Measures the time of garbage collection in this process. */
 import { PerformanceObserver } from 'node:perf_hooks';
 
-export interface CollectionTimes {
+export interface GcTimes {
   readonly gcCount: number;
   readonly gcMs: number;
   readonly gcLongestMs: number;
 }
 
-export class Collections {
+export class GcMonitor {
   #count = 0;
   #totalMs = 0;
   #longestMs = 0;
@@ -19,7 +19,7 @@ export class Collections {
   }
 
   /** Stops measuring. */
-  end(): CollectionTimes {
+  end(): GcTimes {
     this.#add(this.#observer.takeRecords());
     this.#observer.disconnect();
     return { gcCount: this.#count, gcMs: this.#totalMs, gcLongestMs: this.#longestMs };

@@ -12,18 +12,18 @@ import { countFunctionCalls } from '../function-calls.ts';
 
 const POLL_MS = 200;
 
-const folder = new URL(import.meta.url).searchParams.get('folder') as string;
+const directory = new URL(import.meta.url).searchParams.get('folder') as string;
 const takeCounts = countFunctionCalls();
 const pause = (durationMs: number): Promise<void> => sleep(durationMs, undefined, { ref: false });
 
 const countInWindow = async (): Promise<void> => {
-  while (!existsSync(join(folder, 'window'))) {
+  while (!existsSync(join(directory, 'window'))) {
     await pause(POLL_MS);
   }
-  const { fromMs, untilMs } = JSON.parse(readFileSync(join(folder, 'window'), 'utf8'));
+  const { fromMs, untilMs } = JSON.parse(readFileSync(join(directory, 'window'), 'utf8'));
   await pause(fromMs - Date.now());
   takeCounts();
   await pause(untilMs - Date.now());
-  writeFileSync(join(folder, `counts-${process.pid}-${threadId}.json`), JSON.stringify(takeCounts()));
+  writeFileSync(join(directory, `counts-${process.pid}-${threadId}.json`), JSON.stringify(takeCounts()));
 };
 void countInWindow();

@@ -10,7 +10,7 @@ import { accounts } from './typed-service.ts';
 /** A thread that sleeps may be this late with its timers. No call is made around the ends of the window. */
 const MARGIN_MS = 400;
 
-await using client = await connect(accounts, { peers: text('peers').split(',') });
+await using client = await connect(accounts, { members: text('peers').split(',') });
 const callUntil = async (endMs: number): Promise<number> => {
   let count = 0;
   for (; Date.now() < endMs; count++) {

@@ -2,9 +2,9 @@
 /**
  * Loaded into the driver's process before the driver (`node --import`). Reports the time of garbage collection at exit.
  */
-import { Collections } from './collections.ts';
+import { GcMonitor } from './collections.ts';
 
-const collections = new Collections();
+const collections = new GcMonitor();
 process.once('exit', () => {
   process.stdout.write(`${JSON.stringify(collections.end())}\n`);
 });

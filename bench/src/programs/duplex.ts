@@ -4,11 +4,11 @@ import type { Publication } from '@aeron/client';
 import { connect, integer, text } from './arguments.ts';
 import { type Batch, openPublishing } from './publishing.ts';
 import { Receiving } from './receiving.ts';
-import { MeasuredWindow, report, Stopwatch, turnOfEventLoop } from './window.ts';
+import { MeasuredWindow, report, Stopwatch, yieldToEventLoop } from './window.ts';
 
 const ATTEMPTS_PER_BATCH = 64;
 const POLLS_PER_BATCH = 64;
-const TURNS_PER_CLOCK_READ = 16;
+const ROUNDS_PER_CLOCK_READ = 16;
 const SLICE_MS = 50;
 
 await using aeron = await connect();
@@ -21,8 +21,8 @@ const window = new MeasuredWindow(receiving.received);
 await runFor(publication, batch, receiving, integer('windowMs'));
 report(window.end(receiving.received));
 
-function takeTurns(to: Publication, send: Batch, from: Receiving): void {
-  for (let turn = 0; turn < TURNS_PER_CLOCK_READ; turn++) {
+function alternate(to: Publication, send: Batch, from: Receiving): void {
+  for (let turn = 0; turn < ROUNDS_PER_CLOCK_READ; turn++) {
     send(to, ATTEMPTS_PER_BATCH);
     for (let i = 0; i < POLLS_PER_BATCH && from.poll() > 0; i++) {}
   }
@@ -33,8 +33,8 @@ async function runFor(to: Publication, send: Batch, from: Receiving, durationMs:
   while (whole.elapsedMs < durationMs) {
     const slice = new Stopwatch();
     while (slice.elapsedMs < Math.min(SLICE_MS, durationMs)) {
-      takeTurns(to, send, from);
+      alternate(to, send, from);
     }
-    await turnOfEventLoop();
+    await yieldToEventLoop();
   }
 }

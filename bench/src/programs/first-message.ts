@@ -3,7 +3,7 @@
 import { Aeron, AtomicBuffer } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';
 import { integer, text } from './arguments.ts';
-import { report, turnOfEventLoop } from './window.ts';
+import { report, yieldToEventLoop } from './window.ts';
 
 let isReceived = false;
 
@@ -18,12 +18,12 @@ const publication = await aeron.addPublication(text('channel'), integer('stream'
 await publication.waitForSubscriber({ timeoutMs: 30_000 });
 const message = AtomicBuffer.allocate(integer('length'));
 while (publication.offer(message) < 0) {
-  await turnOfEventLoop();
+  await yieldToEventLoop();
 }
 while (!isReceived) {
   subscription.poll(() => {
     isReceived = true;
   }, 1);
-  await turnOfEventLoop();
+  await yieldToEventLoop();
 }
 report({ firstMessageMs: performance.now() }); // since the process started

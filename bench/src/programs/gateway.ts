@@ -10,8 +10,8 @@ import { Program, type Values } from '../contenders/program.ts';
 import { median } from '../report/samples.ts';
 import { namedValue } from '../workloads/workload.ts';
 import { integer, text } from './arguments.ts';
+import { JobEnvironment } from './everyday/job-environment.ts';
 import { startServers } from './everyday/nats-jobs.ts';
-import { JobSite } from './everyday/site.ts';
 import { PEERS } from './topics/logs.ts';
 import { BACKLOG_COUNT, IN_FLIGHT, message, publishWhile, rateOf } from './topics/rates.ts';
 
@@ -24,27 +24,33 @@ const CONNECTING_COUNT = 50;
 const FOLLOWED_COUNT = 10;
 /** A member updates its metrics once a second. */
 const METRICS_DELAY_MS = 2500;
-const JOBS = { start: timeStart, bundle: weighBundle, rates: compareRates, followers: follow };
+const JOBS = { start: timeStart, bundle: measureBundleSize, rates: compareRates, followers: follow };
 
 if (text('job') === 'member') {
   const [id, peers] = [integer('id'), PEERS.slice(0, integer('count'))];
   const health = peers.length === 1 ? HEALTH : undefined;
-  const member = await serve({ self: peers[id], peers, directory: text('data'), gateway: GATEWAYS[id], health });
+  const member = await serve({
+    self: peers[id],
+    members: peers,
+    directory: text('data'),
+    gateway: GATEWAYS[id],
+    health,
+  });
   process.once('SIGTERM', member.close);
 } else {
-  const site = new JobSite();
-  console.log(JSON.stringify(await site.closeAfter(JOBS[text('job') as keyof typeof JOBS](site))));
+  const environment = new JobEnvironment();
+  console.log(JSON.stringify(await environment.closeAfter(JOBS[text('job') as keyof typeof JOBS](environment))));
 }
 
-function startMembers(site: JobSite, count: number): void {
+function startMembers(environment: JobEnvironment, count: number): void {
   for (let id = 0; id < count; id++) {
-    const args = { job: 'member', id, count, data: `${site.disk}/member${id}` };
-    site.start({ ...ours.program('gateway', args, {}), endsBySignal: true });
+    const args = { job: 'member', id, count, data: `${environment.disk}/member${id}` };
+    environment.start({ ...ours.program('gateway', args, {}), endsBySignal: true });
   }
 }
 
-async function connectThin(site: JobSite, memberId = 0): Promise<TopicServerCalls> {
-  return site.own(await connect({ url: `http://${GATEWAYS[memberId]}`, connectTimeoutMs: '90s' }));
+async function connectThin(environment: JobEnvironment, memberId = 0): Promise<TopicServerCalls> {
+  return environment.own(await connect({ url: `http://${GATEWAYS[memberId]}`, connectTimeoutMs: '90s' }));
 }
 
 async function mediansOf(count: number, measure: () => Promise<Values>): Promise<Values> {
@@ -57,21 +63,21 @@ async function mediansOf(count: number, measure: () => Promise<Values>): Promise
   return Object.fromEntries(keys.map((key) => [key, medianOf(key)]));
 }
 
-async function timeStart(site: JobSite): Promise<Values> {
+async function timeStart(environment: JobEnvironment): Promise<Values> {
   const system = text('system');
   let address = `http://${GATEWAYS[0]}`;
   if (system === 'ours') {
-    startMembers(site, 1);
-    await (await connectThin(site)).topic('first');
+    startMembers(environment, 1);
+    await (await connectThin(environment)).topic('first');
   } else {
-    const connection = await startServers(site, 1);
+    const connection = await startServers(environment, 1);
     await (await jetstreamManager(connection)).streams.add({ name: 'first', subjects: ['first'] });
     address = connection.getServer();
   }
   return mediansOf(START_COUNT, () => new Program(ours.program('first-publish', { system, address }, {})).result());
 }
 
-async function weighBundle(): Promise<Values> {
+async function measureBundleSize(): Promise<Values> {
   const { buildSync } = await import('esbuild');
   const entryPoints = [fileURLToPath(import.meta.resolve('@aeron/thin-client'))];
   const options = { bundle: true, minify: true, format: 'esm', tsconfigRaw: {}, write: false } as const;
@@ -79,10 +85,10 @@ async function weighBundle(): Promise<Values> {
 }
 
 /** The two transports take turns on one cluster, so that both meet the same members. */
-async function compareRates(site: JobSite): Promise<Values> {
-  startMembers(site, PEERS.length);
-  const udp = site.own(await connect({ peers: PEERS, connectTimeoutMs: '90s' }));
-  const thin = await connectThin(site, ((udp.cluster.session?.leaderMemberId ?? 0) + 1) % PEERS.length);
+async function compareRates(environment: JobEnvironment): Promise<Values> {
+  startMembers(environment, PEERS.length);
+  const udp = environment.own(await connect({ members: PEERS, connectTimeoutMs: '90s' }));
+  const thin = await connectThin(environment, ((udp.cluster.session?.leaderMemberId ?? 0) + 1) % PEERS.length);
   let left = BACKLOG_COUNT;
   await publishWhile(await udp.topic('backlog'), IN_FLIGHT, () => left-- > 0);
   return mediansOf(TURN_COUNT, async () => {
@@ -106,15 +112,15 @@ async function ratesOf(client: TopicServerCalls): Promise<{ publish: number; rea
   return { publish, read };
 }
 
-async function follow(site: JobSite): Promise<Values> {
-  startMembers(site, 1);
-  const news = await (await connectThin(site)).topic('news');
+async function follow(environment: JobEnvironment): Promise<Values> {
+  startMembers(environment, 1);
+  const news = await (await connectThin(environment)).topic('news');
   await news.publish(message);
-  const bytesBefore = site.total('residentBytes', false);
+  const bytesBefore = environment.total('residentBytes', false);
   const loops: ReturnType<Topic['read']>[] = [];
   const addFollowers = async (): Promise<void> => {
     for (let i = 0; i < FOLLOWER_COUNT / CONNECTING_COUNT; i++) {
-      const loop = (await (await connectThin(site)).topic('news')).read({ from: 'start' });
+      const loop = (await (await connectThin(environment)).topic('news')).read({ from: 'start' });
       await loop.next();
       loops.push(loop);
     }
@@ -130,7 +136,7 @@ async function follow(site: JobSite): Promise<Values> {
   await deliver(FOLLOWED_COUNT / 2);
   const readsBefore = await readCount();
   const time = await deliver(FOLLOWED_COUNT);
-  const memory = (site.total('residentBytes', false) - bytesBefore) / 2 ** 20;
+  const memory = (environment.total('residentBytes', false) - bytesBefore) / 2 ** 20;
   return { memory, reads: ((await readCount()) - readsBefore) / FOLLOWED_COUNT, time };
 }
 

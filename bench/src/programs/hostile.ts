@@ -10,7 +10,7 @@ import { integer, text } from './arguments.ts';
 import type { AttackName } from './hostile/attacks.ts';
 import { compareCosts } from './hostile/costs.ts';
 import { runAttacker, runRound } from './hostile/round.ts';
-import { judge, search } from './hostile/search.ts';
+import { evaluate, search } from './hostile/search.ts';
 import { runMember } from './hostile/victim.ts';
 
 const TEXT = { type: 'string' } as const;
@@ -23,7 +23,7 @@ if (values.member !== undefined) {
 } else if (values.attacker !== undefined) {
   await runAttacker(JSON.parse(values.attacker));
 } else if (values.plan !== undefined) {
-  process.exitCode = (await judge(JSON.parse(values.plan))).isFault ? 1 : 0;
+  process.exitCode = (await evaluate(JSON.parse(values.plan))).isFault ? 1 : 0;
 } else if (positionals.length > 0) {
   const { figures, faults } = await runRound({ attack: text('attack') as AttackName }, integer('windowMs'));
   if (faults.length > 0) {

@@ -8,17 +8,17 @@ import { join } from 'node:path';
 import { Subprocess } from '../../../tests/support/child.ts';
 import { LOADS } from '../counts/loads.ts';
 import { systemCallsIn } from '../counts/system-calls.ts';
+import { JobEnvironment } from './everyday/job-environment.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
-import { JobSite } from './everyday/site.ts';
 
 const WARM_UP_COUNT = 1000;
 const CALL_COUNT = 300;
 
-const site = new JobSite();
-console.log(JSON.stringify(await site.closeAfter(measure())));
+const environment = new JobEnvironment();
+console.log(JSON.stringify(await environment.closeAfter(measure())));
 
 async function measure(): Promise<Record<string, number>> {
-  const call = await OUR_JOBS.typed(site);
+  const call = await OUR_JOBS.typed(environment);
   const message = Buffer.alloc(LOADS.typed.length);
   const makeCalls = async (count: number): Promise<void> => {
     for (let left = count; left > 0; left--) {
@@ -39,7 +39,7 @@ async function measure(): Promise<Record<string, number>> {
 
 /** A thread that has given up its core by itself runs again only when it is woken. */
 function wakeUpCount(): number {
-  return site.pids
+  return environment.pids
     .flatMap((pid) =>
       readdirSync(`/proc/${pid}/task`).map((id) => readFileSync(`/proc/${pid}/task/${id}/status`, 'utf8')),
     )
@@ -48,11 +48,11 @@ function wakeUpCount(): number {
 
 /** @throws Error if strace may not attach to the members, which on many machines needs root. */
 async function traced(run: () => Promise<void>): Promise<Record<string, number>> {
-  const path = join(site.memory, 'summary');
+  const path = join(environment.memory, 'summary');
   const options = ['--follow-forks', '--summary-only', '--summary-columns=name,calls', `--output=${path}`];
-  const strace = new Subprocess('strace', [...options, ...site.pids.map((pid) => `--attach=${pid}`)]);
+  const strace = new Subprocess('strace', [...options, ...environment.pids.map((pid) => `--attach=${pid}`)]);
   try {
-    await Promise.all(site.pids.map((pid) => strace.untilPrinted(new RegExp(`Process ${pid} attached`))));
+    await Promise.all(environment.pids.map((pid) => strace.untilPrinted(new RegExp(`Process ${pid} attached`))));
     await run();
   } finally {
     await strace.kill('SIGINT');

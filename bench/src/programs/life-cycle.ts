@@ -6,15 +6,15 @@ import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { topicServer } from '../contenders/contender.ts';
 import type { Command, Program, Values } from '../contenders/program.ts';
+import type { JobEnvironment } from './everyday/job-environment.ts';
 import { planServers } from './everyday/nats-jobs.ts';
 import { freeEndpoint } from './everyday/our-jobs.ts';
-import type { JobSite } from './everyday/site.ts';
 import { PEERS } from './topics/logs.ts';
 
 const PAUSE_MS = 10;
 /** The callers of JetStream and etcd give up an attempt after this time, and try again. Ours does that by itself. */
 const ATTEMPT_MS = 250;
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const WARM_UP_MS = 2000;
 /** For a member to start and catch up. */
 const REJOIN_MS = 5000;
@@ -32,27 +32,27 @@ interface Caller {
 
 export const SYSTEMS = { ours: planTopics, nats: planJetStream, etcd: planEtcd };
 
-export async function measureLifeCycle(site: JobSite, { commands, connect }: System): Promise<Values> {
+export async function measureLifeCycle(environment: JobEnvironment, { commands, connect }: System): Promise<Values> {
   const startMs = performance.now();
-  const members = commands.map((command) => site.start(command));
+  const members = commands.map((command) => environment.start(command));
   const caller = await connect();
   await caller.write();
-  const firstAnswerMs = performance.now() - startMs;
-  const startCpuMs = site.total('cpuMs', false) / members.length;
-  await longestGapMs(caller, sleep(WARM_UP_MS));
+  const firstResponseMs = performance.now() - startMs;
+  const startCpuMs = environment.total('cpuMs', false) / members.length;
+  await maxGapMs(caller, sleep(WARM_UP_MS));
   const stoppedId = await caller.leaderId();
   const restart = async (): Promise<void> => {
     await (members[stoppedId] as Program).kill('SIGTERM');
-    members[stoppedId] = site.start(commands[stoppedId] as Command);
+    members[stoppedId] = environment.start(commands[stoppedId] as Command);
     await sleep(REJOIN_MS);
   };
-  const restartGapMs = await longestGapMs(caller, restart());
-  const killGapMs = await longestGapMs(caller, (members[await caller.leaderId()] as Program).kill('SIGKILL'));
-  return { firstAnswerMs, startCpuMs, restartGapMs, killGapMs };
+  const restartGapMs = await maxGapMs(caller, restart());
+  const killGapMs = await maxGapMs(caller, (members[await caller.leaderId()] as Program).kill('SIGKILL'));
+  return { firstResponseMs, startCpuMs, restartGapMs, killGapMs };
 }
 
 /** @returns the longest time between two answers, up to the first write that begins after the event. */
-async function longestGapMs(caller: Caller, event: Promise<void>): Promise<number> {
+async function maxGapMs(caller: Caller, event: Promise<void>): Promise<number> {
   let hasEnded = false;
   const ended = event.finally(() => {
     hasEnded = true;
@@ -69,25 +69,27 @@ async function longestGapMs(caller: Caller, event: Promise<void>): Promise<numbe
   return longestMs;
 }
 
-async function planTopics(site: JobSite): Promise<System> {
+async function planTopics(environment: JobEnvironment): Promise<System> {
   return {
     commands: PEERS.map((self, id) =>
-      topicServer([`--self=${self}`, `--peers=${PEERS}`, `--directory=${site.disk}/${id}`]),
+      topicServer([`--self=${self}`, `--members=${PEERS}`, `--directory=${environment.disk}/${id}`]),
     ),
     async connect() {
-      const client = site.own(await topics.connect({ peers: PEERS }));
+      const client = environment.own(await topics.connect({ members: PEERS }));
       const topic = await client.topic('t');
       return { write: () => topic.publish('x'), leaderId: async () => Number(client.cluster.session?.leaderMemberId) };
     },
   };
 }
 
-async function planJetStream(site: JobSite): Promise<System> {
-  const { commands, listens } = await planServers(site, PEERS.length);
+async function planJetStream(environment: JobEnvironment): Promise<System> {
+  const { commands, listens } = await planServers(environment, PEERS.length);
   return {
     commands,
     async connect() {
-      const connection = site.own(await untilDone(() => connect({ servers: listens, maxReconnectAttempts: -1 })));
+      const connection = environment.own(
+        await untilDone(() => connect({ servers: listens, maxReconnectAttempts: -1 })),
+      );
       const { streams } = await jetstreamManager(connection, { timeout: ATTEMPT_MS, checkAPI: false });
       await untilDone(() => streams.add({ name: 't', subjects: ['t'], num_replicas: commands.length }));
       const client = jetstream(connection, { timeout: ATTEMPT_MS });
@@ -99,14 +101,14 @@ async function planJetStream(site: JobSite): Promise<System> {
   };
 }
 
-async function planEtcd(site: JobSite): Promise<System> {
+async function planEtcd(environment: JobEnvironment): Promise<System> {
   const newUrls = () => Promise.all(PEERS.map(async () => `http://${await freeEndpoint()}`));
   const [clientUrls, peerUrls] = [await newUrls(), await newUrls()];
   const commands = peerUrls.map((peerUrl, id) => ({
     command: 'etcd',
     args: [
       `--name=n${id}`,
-      `--data-dir=${site.disk}/${id}`,
+      `--data-dir=${environment.disk}/${id}`,
       `--listen-client-urls=${clientUrls[id]}`,
       `--advertise-client-urls=${clientUrls[id]}`,
       `--listen-peer-urls=${peerUrl}`,
@@ -122,29 +124,29 @@ async function planEtcd(site: JobSite): Promise<System> {
       throw error;
     });
   const leaderId = async (): Promise<number> => {
-    const answers = await untilDone(() =>
+    const responses = await untilDone(() =>
       Promise.all(clientUrls.map((url) => post(`${url}/v3/maintenance/status`, {}))),
     );
-    return answers.map((text) => JSON.parse(text)).findIndex(({ leader, header }) => leader === header.member_id);
+    return responses.map((text) => JSON.parse(text)).findIndex(({ leader, header }) => leader === header.member_id);
   };
   return { commands, connect: async () => ({ write: () => untilDone(put), leaderId }) };
 }
 
 async function post(url: string, body: object): Promise<string> {
-  const answer = await fetch(url, {
+  const response = await fetch(url, {
     method: 'POST',
     body: JSON.stringify(body),
     signal: AbortSignal.timeout(ATTEMPT_MS),
   });
-  const text = await answer.text();
-  if (!answer.ok) {
+  const text = await response.text();
+  if (!response.ok) {
     throw new Error(`etcd has refused a request: url=${url}: ${text}`);
   }
   return text;
 }
 
 async function untilDone<Result>(attempt: () => Promise<Result>): Promise<Result> {
-  for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + TIMEOUT_MS; performance.now() < endMs; ) {
     try {
       return await attempt();
     } catch {

@@ -13,19 +13,23 @@ const NS_PER_MS = 1e6;
 const peers = text('peers').split(',');
 const windowMs = integer('windowMs');
 const callsPerMs = Number(text('load')) / COSTLY_CALL_MS;
-await using light = await connect(costly, { peers });
+await using light = await connect(costly, { members: peers });
 // Its backlog is never delivered, which is no fault here.
-await using heavy = await connect(costly, { peers, aeron: light.cluster.aeron, errorHandler: () => undefined });
+await using heavy = await connect(costly, {
+  members: peers,
+  aeron: light.cluster.aeron,
+  errorHandler: () => undefined,
+});
 const latencies = new Latencies(windowMs);
 const lightCalls: Promise<unknown>[] = [];
 const startMs = performance.now();
 const elapsedMs = (): number => performance.now() - startMs;
 const isMeasuring = (): boolean => elapsedMs() >= WARM_UP_MS && elapsedMs() < WARM_UP_MS + windowMs;
-let answeredCount = 0;
+let completedCount = 0;
 
 for (let offeredCount = 0; elapsedMs() < WARM_UP_MS + windowMs; await sleep(TICK_MS)) {
   for (; offeredCount < elapsedMs() * callsPerMs; offeredCount++) {
-    heavy.work().then(onAnswer, (error) => error.code === 'CLOSED' || Promise.reject(error));
+    heavy.work().then(onResponse, (error) => error.code === 'CLOSED' || Promise.reject(error));
   }
   if (isMeasuring()) {
     const calledMs = performance.now();
@@ -34,8 +38,8 @@ for (let offeredCount = 0; elapsedMs() < WARM_UP_MS + windowMs; await sleep(TICK
 }
 await Promise.all(lightCalls);
 const lightP99Ms = (latencies.percentiles()['p99'] as number) / NS_PER_MS;
-console.log(JSON.stringify({ answeredPerSecond: (1000 * answeredCount) / windowMs, lightP99Ms }));
+console.log(JSON.stringify({ responsesPerSecond: (1000 * completedCount) / windowMs, lightP99Ms }));
 
-function onAnswer(): void {
-  answeredCount += isMeasuring() ? 1 : 0;
+function onResponse(): void {
+  completedCount += isMeasuring() ? 1 : 0;
 }

@@ -3,9 +3,9 @@
 import { AtomicBuffer, type Image, type Publication } from '@aeron/client';
 import { connect, integer, text } from './arguments.ts';
 import { Latencies } from './latencies.ts';
-import { report, TURN_INTERVAL_MS, turnOfEventLoop } from './window.ts';
+import { report, YIELD_INTERVAL_MS, yieldToEventLoop } from './window.ts';
 
-const GIVE_UP_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 let received = 0;
 
@@ -25,12 +25,12 @@ function roundTripMs(to: Publication, from: Image, message: AtomicBuffer): numbe
   const expected = received + 1;
   const startMs = performance.now();
   while (to.offer(message, 0, message.capacity) < 0) {
-    checkPatience(startMs);
+    checkTimeout(startMs);
   }
   let polls = 0;
   while (received < expected) {
     if (from.poll(onPong, 1) === 0 && (++polls & 0xffff) === 0) {
-      checkPatience(startMs);
+      checkTimeout(startMs);
     }
   }
   return performance.now() - startMs;
@@ -38,21 +38,21 @@ function roundTripMs(to: Publication, from: Image, message: AtomicBuffer): numbe
 
 async function measure(to: Publication, from: Image, latencies: Latencies): Promise<Latencies> {
   const message = AtomicBuffer.allocate(integer('length'));
-  let sinceTurnMs = 0;
+  let sinceYieldMs = 0;
   while (!latencies.isFull) {
     const tripMs = roundTripMs(to, from, message);
     latencies.addMs(tripMs);
-    sinceTurnMs += tripMs;
-    if (sinceTurnMs >= TURN_INTERVAL_MS) {
-      sinceTurnMs = 0;
-      await turnOfEventLoop();
+    sinceYieldMs += tripMs;
+    if (sinceYieldMs >= YIELD_INTERVAL_MS) {
+      sinceYieldMs = 0;
+      await yieldToEventLoop();
     }
   }
   return latencies;
 }
 
-function checkPatience(startMs: number): void {
-  if (performance.now() - startMs > GIVE_UP_MS) {
-    throw new Error(`no pong within ${GIVE_UP_MS} ms`);
+function checkTimeout(startMs: number): void {
+  if (performance.now() - startMs > TIMEOUT_MS) {
+    throw new Error(`no pong within ${TIMEOUT_MS} ms`);
   }
 }

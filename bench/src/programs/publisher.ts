@@ -3,7 +3,7 @@
 import type { Publication } from '@aeron/client';
 import { connect, text } from './arguments.ts';
 import { type Batch, openPublishing } from './publishing.ts';
-import { Stopwatch, turnOfEventLoop } from './window.ts';
+import { Stopwatch, yieldToEventLoop } from './window.ts';
 
 const ATTEMPTS_PER_BATCH = 10_000;
 /** Time between returns to the event loop. The client must check its driver twice a second. */
@@ -20,6 +20,6 @@ async function publish(to: Publication, send: Batch): Promise<void> {
     while (to.isConnected && slice.elapsedMs < SLICE_MS) {
       send(to, ATTEMPTS_PER_BATCH);
     }
-    await turnOfEventLoop();
+    await yieldToEventLoop();
   }
 }

@@ -6,7 +6,7 @@ import { connect } from '@aeron/topics';
 import { ours, topicServer } from '../contenders/contender.ts';
 import type { Command } from '../contenders/program.ts';
 import { text } from './arguments.ts';
-import { JobSite } from './everyday/site.ts';
+import { JobEnvironment } from './everyday/job-environment.ts';
 import type { FloorMessage } from './restart-floor.ts';
 
 const PORTS = [19370, 19380, 19390];
@@ -22,28 +22,31 @@ interface Clients {
 }
 
 const isFloor = text('system') === 'floor';
-const site = new JobSite();
-console.log(JSON.stringify(await site.closeAfter(measure())));
+const environment = new JobEnvironment();
+console.log(JSON.stringify(await environment.closeAfter(measure())));
 
 async function measure(): Promise<Record<string, number>> {
-  const members = PORTS.map((_, id) => site.start(commandOf(id)));
+  const members = PORTS.map((_, id) => environment.start(commandOf(id)));
   const { calls, leaderId } = await (isFloor ? floorClients() : ourClients());
   const figures: Record<string, number> = {};
-  await longestCallsMs(calls, sleep(SETTLE_MS));
+  await maxCallLatenciesMs(calls, sleep(SETTLE_MS));
   for (const [role, id] of Object.entries({ follower: (leaderId + 1) % PORTS.length, leader: leaderId })) {
     const restart = async (): Promise<void> => {
       await members[id]?.stop();
-      site.start(commandOf(id));
+      environment.start(commandOf(id));
       await sleep(SETTLE_MS);
     };
-    for (const [kind, longestMs] of await longestCallsMs(calls, restart())) {
+    for (const [kind, longestMs] of await maxCallLatenciesMs(calls, restart())) {
       figures[`${role}, ${kind}`] = Math.round(longestMs);
     }
   }
   return figures;
 }
 
-function longestCallsMs(calls: Clients['calls'], during: Promise<void>): Promise<[kind: string, longestMs: number][]> {
+function maxCallLatenciesMs(
+  calls: Clients['calls'],
+  during: Promise<void>,
+): Promise<[kind: string, longestMs: number][]> {
   let hasEnded = false;
   const ended = during.finally(() => {
     hasEnded = true;
@@ -63,18 +66,18 @@ function longestCallsMs(calls: Clients['calls'], during: Promise<void>): Promise
 }
 
 function commandOf(id: number): Command {
-  const path = `${site.disk}/${id}`;
-  const options = [`--self=${PEERS[id]}`, `--gateway=${PEERS[id]}`, `--peers=${PEERS}`, `--directory=${path}`];
+  const path = `${environment.disk}/${id}`;
+  const options = [`--self=${PEERS[id]}`, `--gateway=${PEERS[id]}`, `--members=${PEERS}`, `--directory=${path}`];
   const command = isFloor ? ours.program('restart-floor', { id, ports: PORTS.join(), path }, {}) : topicServer(options);
   return { ...command, endsBySignal: true };
 }
 
 async function ourClients(): Promise<Clients> {
-  const udp = site.own(await connect({ peers: PEERS }));
+  const udp = environment.own(await connect({ members: PEERS }));
   const leaderId = udp.cluster.session?.leaderMemberId ?? 0;
   // The thin client starts at the leader's gateway. That is the worst case, because it must also change its gateway.
   const url = PEERS.map((_, index) => `ws://${PEERS[(leaderId + index) % PEERS.length]}`);
-  const thin = site.own(await connect({ url }));
+  const thin = environment.own(await connect({ url }));
   const [udpTopic, thinTopic] = [await udp.topic('udp'), await thin.topic('thin')];
   return { leaderId, calls: { UDP: () => udpTopic.publish('x'), thin: () => thinTopic.publish('x') } };
 }
@@ -82,7 +85,7 @@ async function ourClients(): Promise<Clients> {
 async function floorClients(): Promise<Clients> {
   const socket = createSocket('udp4');
   let [leaderPort, callId] = [PORTS[0], 0];
-  let onAnswer: (() => void) | undefined;
+  let onResponse: (() => void) | undefined;
   const send = (): void => socket.send(JSON.stringify({ kind: 'call', callId } satisfies FloorMessage), leaderPort);
   socket.on('message', (bytes, { port }) => {
     const message: FloorMessage = JSON.parse(String(bytes));
@@ -90,14 +93,14 @@ async function floorClients(): Promise<Clients> {
       leaderPort = port;
       send();
     } else if (message.callId === callId) {
-      onAnswer?.();
+      onResponse?.();
     }
   });
-  site.own({ close: async () => void socket.close() });
+  environment.own({ close: async () => void socket.close() });
   await sleep(SETTLE_MS); // a call before the members listen would be lost
   const call = (): Promise<void> =>
     new Promise((resolve) => {
-      onAnswer = resolve;
+      onResponse = resolve;
       callId++;
       send();
     });

@@ -16,7 +16,7 @@ import { createService } from './cluster-service.ts';
 
 /** As many datagrams as a real socket sends or receives at once. */
 const RUN_LIMIT = 64;
-const LONGEST_CALL_MS = 20;
+const MAX_CALL_MS = 20;
 
 /** The members differ from real ones only in their paths and in shorter terms and segments. */
 const SIMULATION = {
@@ -28,7 +28,7 @@ const SIMULATION = {
     'aeron.archive.segment.file.length': '16m',
   },
   prepare: ({ world }: SimulatedCluster) => {
-    world.network.runLimit = RUN_LIMIT;
+    world.network.maxBatchSize = RUN_LIMIT;
   },
 };
 
@@ -41,11 +41,11 @@ const echo = defineService({ version: 1, state: { last: table<Uint8Array, number
   },
 );
 
-let answerCount = 0;
-const countAnswer = (): void => void answerCount++;
+let responseCount = 0;
+const countResponse = (): void => void responseCount++;
 
-function counted(answer: Promise<unknown>): boolean {
-  void answer.then(countAnswer);
+function counted(response: Promise<unknown>): boolean {
+  void response.then(countResponse);
   return true;
 }
 
@@ -53,7 +53,7 @@ const RUNS = {
   raw: () =>
     simulate({ ...SIMULATION, service: createService }, async (cluster) => {
       const client = await cluster.connect();
-      client.on('message', countAnswer);
+      client.on('message', countResponse);
       await measure('raw', cluster, (message) => client.offer(message) > 0);
     }),
   typed: () =>
@@ -104,8 +104,8 @@ async function measure(
   await callFor(windowMs);
   endCount();
   // A count must not fall because calls were lost, or have not been answered yet.
-  const waitingCount = callCount - answerCount;
-  if (waitingCount > callsPerMs * LONGEST_CALL_MS) {
+  const waitingCount = callCount - responseCount;
+  if (waitingCount > callsPerMs * MAX_CALL_MS) {
     throw new Error(`the members fall behind the calls: waitingCount=${waitingCount}`);
   }
 }

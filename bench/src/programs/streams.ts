@@ -6,12 +6,12 @@
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';
 import { integer, text } from './arguments.ts';
-import { report, Stopwatch, turnOfEventLoop } from './window.ts';
+import { report, Stopwatch, yieldToEventLoop } from './window.ts';
 
 const FIRST_STREAM_ID = 2_000;
 const WARM_UP_STREAMS = 50;
 const PASSES_PER_CLOCK_READ = 10;
-const PASSES_PER_TURN = 100;
+const PASSES_PER_YIELD = 100;
 const NS_PER_MS = 1e6;
 
 await using driver = await MediaDriver.launch({
@@ -41,7 +41,7 @@ async function cycle(count: number, windowMs: number): Promise<object> {
   }
   const addMs = adding.elapsedMs;
   while (!publications.every(({ isConnected }) => isConnected) || !subscriptions.every((one) => one.isConnected)) {
-    await turnOfBoth();
+    await invokeBoth();
   }
   await passNs(windowMs / 2);
   const mean = await passNs(windowMs);
@@ -50,16 +50,16 @@ async function cycle(count: number, windowMs: number): Promise<object> {
     one.close();
   }
   while (aeron.hasActiveCommands()) {
-    await turnOfBoth();
+    await invokeBoth();
   }
   const removeMs = removing.elapsedMs;
   return { addPerSecond: (count * 1e3) / addMs, removePerSecond: (count * 1e3) / removeMs, passNs: mean };
 }
 
-async function turnOfBoth(): Promise<void> {
+async function invokeBoth(): Promise<void> {
   invoker.invoke();
   aeron.conductorAgentInvoker?.invoke();
-  await turnOfEventLoop();
+  await yieldToEventLoop();
 }
 
 /** @returns the mean duration of a pass. */
@@ -75,8 +75,8 @@ async function passNs(durationMs: number): Promise<number> {
     inPassesMs += performance.now() - startMs;
     passes += PASSES_PER_CLOCK_READ;
     aeron.conductorAgentInvoker?.invoke();
-    if (passes % PASSES_PER_TURN === 0) {
-      await turnOfEventLoop();
+    if (passes % PASSES_PER_YIELD === 0) {
+      await yieldToEventLoop();
     }
   }
   return passes === 0 ? 0 : (inPassesMs * NS_PER_MS) / passes;

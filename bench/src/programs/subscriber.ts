@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { FragmentAssembler, type Subscription } from '@aeron/client';
 import { connect, FRAGMENT_LIMIT, integer, text } from './arguments.ts';
 import { Receiving } from './receiving.ts';
-import { MeasuredWindow, report, Stopwatch, turnOfEventLoop } from './window.ts';
+import { MeasuredWindow, report, Stopwatch, yieldToEventLoop } from './window.ts';
 
 const POLLS_PER_BATCH = 1_000;
 const SLICE_MS = 50;
@@ -19,7 +19,7 @@ let received = 0;
 
 const READINGS: Readonly<Record<string, () => Promise<void>>> = {
   poll: () => spin(pollEagerly),
-  patient: () => spin(pollPatiently),
+  patient: () => spin(pollWithDelay),
   callback: () => inEventLoop(callBack()),
   iterate: () => inEventLoop(iterate()),
   batches: () => inEventLoop(iterateBatches()),
@@ -37,7 +37,7 @@ function pollEagerly(from: Receiving): void {
 }
 
 /** Pauses when it has caught up, so that it does not read the cache line that the publisher is writing. */
-function pollPatiently(from: Receiving): void {
+function pollWithDelay(from: Receiving): void {
   for (let i = 0; i < POLLS_PER_BATCH; i++) {
     if (from.poll() < FRAGMENT_LIMIT) {
       const pause = new Stopwatch();
@@ -54,7 +54,7 @@ async function spinFor(poll: (from: Receiving) => void, durationMs: number): Pro
     while (slice.elapsedMs < Math.min(SLICE_MS, durationMs)) {
       poll(receiving);
     }
-    await turnOfEventLoop();
+    await yieldToEventLoop();
   }
 }
 

@@ -6,11 +6,11 @@ import { isMainThread, type MessagePort, parentPort, Worker } from 'node:worker_
 import { Aeron } from '@aeron/client';
 import { freePort } from '../../../tests/support/ports.ts';
 import { aeronArchive } from '../contenders/contender.ts';
-import { SWEPT_WAYS, type WayId } from '../sweep.ts';
+import { SWEEP_TARGETS, type SweepModeId } from '../sweep.ts';
 import { integer, text } from './arguments.ts';
+import { type Call, JobEnvironment, onceStarted } from './everyday/job-environment.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
-import { type Call, JobSite, onceStarted } from './everyday/site.ts';
-import { type Point, SET_UP_MS, WAYS } from './sweep/ways.ts';
+import { type Point, SET_UP_MS, SWEEP_MODES } from './sweep/modes.ts';
 
 /** A window lasts until it has this many messages. */
 const MIN_MESSAGE_COUNT = 8;
@@ -22,22 +22,22 @@ interface Order extends Pick<Point, 'arrived' | 'channel' | 'directory' | 'strea
   readonly length: number;
 }
 
-const wayId = text('way') as WayId;
-const way = WAYS[wayId];
+const modeId = text('way') as SweepModeId;
+const way = SWEEP_MODES[modeId];
 
 if (isMainThread) {
-  const site = new JobSite();
-  await site.closeAfter(sweep(site));
+  const environment = new JobEnvironment();
+  await environment.closeAfter(sweep(environment));
 } else {
   serve(parentPort as MessagePort);
 }
 
 /** Prints messages per second by `length/streamCount`. */
-async function sweep(site: JobSite): Promise<void> {
-  const { medium } = SWEPT_WAYS[wayId];
-  const near = medium === 'archive' ? startArchive(site) : site.startDriver('near');
-  const far = medium === 'udp' ? site.startDriver('far') : near;
-  const call = medium === 'cluster' ? await OUR_JOBS.cluster(site) : undefined;
+async function sweep(environment: JobEnvironment): Promise<void> {
+  const { medium } = SWEEP_TARGETS[modeId];
+  const near = medium === 'archive' ? startArchive(environment) : environment.startDriver('near');
+  const far = medium === 'udp' ? environment.startDriver('far') : near;
+  const call = medium === 'cluster' ? await OUR_JOBS.cluster(environment) : undefined;
   await onceStarted(async () => call?.(Buffer.alloc(32, 255)));
   const worker = way.far && new Worker(new URL(import.meta.url), { argv: process.argv.slice(2) });
   const rates: Record<string, number> = {};
@@ -52,23 +52,25 @@ async function sweep(site: JobSite): Promise<void> {
       streamIds: Array.from({ length: streamCount }, () => nextStreamId++),
       length,
       arrived: new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT)),
-      directory: site.disk,
+      directory: environment.disk,
     };
     try {
       rates[name] = await measure(order, { worker, far, call });
     } catch (error) {
-      throw new Error(`a point has failed: way=${wayId} point=${name}: ${error}`, { cause: error });
+      throw new Error(`a point has failed: way=${modeId} point=${name}: ${error}`, { cause: error });
     }
   }
   await worker?.terminate();
   console.log(JSON.stringify(rates));
 }
 
-function startArchive(site: JobSite): string {
-  const directory = `${site.memory}/driver`;
+function startArchive(environment: JobEnvironment): string {
+  const directory = `${environment.memory}/driver`;
   // By default an archive allows only 20 recordings and 20 replays at a time, and the sweep needs far more.
   const limits = { 'aeron.archive.max.concurrent.recordings': '4000', 'aeron.archive.max.concurrent.replays': '4000' };
-  site.start(aeronArchive({ ...limits, 'aeron.dir': directory, 'aeron.archive.dir': `${site.disk}/archive` }));
+  environment.start(
+    aeronArchive({ ...limits, 'aeron.dir': directory, 'aeron.archive.dir': `${environment.disk}/archive` }),
+  );
   return directory;
 }
 

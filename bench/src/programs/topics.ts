@@ -6,7 +6,7 @@
 import { serve } from '@aeron/topics';
 import { median } from '../report/samples.ts';
 import { integer, text } from './arguments.ts';
-import { JobSite } from './everyday/site.ts';
+import { JobEnvironment } from './everyday/job-environment.ts';
 import { timePacedCalls } from './tail/paced-calls.ts';
 import { type Log, PEERS, startBareLog, startJetStream, startOurs } from './topics/logs.ts';
 import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, message, publishWhile, rateOf } from './topics/rates.ts';
@@ -15,16 +15,16 @@ const PACED_PER_SECOND = 2000;
 const SYSTEMS = { ours: startOurs, nats: startJetStream, floor: startBareLog };
 
 if (text('role') === 'member') {
-  const member = await serve({ self: text('self'), peers: PEERS, directory: text('data') });
+  const member = await serve({ self: text('self'), members: PEERS, directory: text('data') });
   process.once('SIGTERM', member.close);
 } else {
-  const site = new JobSite();
-  await site.closeAfter(measure(site));
+  const environment = new JobEnvironment();
+  await environment.closeAfter(measure(environment));
 }
 
-async function measure(site: JobSite): Promise<void> {
+async function measure(environment: JobEnvironment): Promise<void> {
   const windowMs = integer('windowMs');
-  const open = await SYSTEMS[text('system') as keyof typeof SYSTEMS](site);
+  const open = await SYSTEMS[text('system') as keyof typeof SYSTEMS](environment);
   const [backlog, live] = [await open('backlog'), await open('live')];
   let left = BACKLOG_COUNT;
   await publishWhile(backlog, IN_FLIGHT, () => left-- > 0);

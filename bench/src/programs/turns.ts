@@ -7,9 +7,9 @@ import type { Publication } from '@aeron/client';
 import { connect, integer, text } from './arguments.ts';
 import { type Batch, openPublishing } from './publishing.ts';
 import { Receiving } from './receiving.ts';
-import { report, turnOfEventLoop } from './window.ts';
+import { report, yieldToEventLoop } from './window.ts';
 
-const MESSAGES_PER_TURN = 10_000;
+const MESSAGES_PER_ROUND = 10_000;
 const NS_PER_US = 1e3;
 
 interface Costs {
@@ -23,8 +23,8 @@ const receiving = await Receiving.open(aeron, text('channel'));
 const { publication, batch } = await openPublishing(aeron, text('channel'));
 await receiving.waitForConnections();
 await publication.waitForSubscriber({ timeoutMs: 30_000 });
-await takeTurns(publication, batch, receiving, integer('count'));
-const { sendNs, receiveNs, messages } = await takeTurns(publication, batch, receiving, integer('count'));
+await alternate(publication, batch, receiving, integer('count'));
+const { sendNs, receiveNs, messages } = await alternate(publication, batch, receiving, integer('count'));
 report({ sendNs: sendNs / messages, receiveNs: receiveNs / messages });
 
 function receive(from: Receiving, expected: number): void {
@@ -33,21 +33,21 @@ function receive(from: Receiving, expected: number): void {
   }
 }
 
-async function takeTurns(to: Publication, send: Batch, from: Receiving, messageCount: number): Promise<Costs> {
+async function alternate(to: Publication, send: Batch, from: Receiving, messageCount: number): Promise<Costs> {
   const costs = { sendNs: 0, receiveNs: 0, messages: 0 };
   while (costs.messages < messageCount) {
     const start = process.cpuUsage();
-    const sent = send(to, MESSAGES_PER_TURN);
+    const sent = send(to, MESSAGES_PER_ROUND);
     const sending = process.cpuUsage(start);
     const middle = process.cpuUsage();
     receive(from, from.received + sent);
     const receiving = process.cpuUsage(middle);
-    if (sent >= MESSAGES_PER_TURN) {
+    if (sent >= MESSAGES_PER_ROUND) {
       costs.sendNs += (sending.user + sending.system) * NS_PER_US;
       costs.receiveNs += (receiving.user + receiving.system) * NS_PER_US;
       costs.messages += sent;
     }
-    await turnOfEventLoop();
+    await yieldToEventLoop();
   }
   return costs;
 }

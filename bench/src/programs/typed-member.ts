@@ -9,7 +9,7 @@ const service: Definition = text('service') === 'costly' ? costly : accounts;
 
 await using _member = await serve(service, {
   self: text('self'),
-  peers: text('peers').split(','),
+  members: text('peers').split(','),
   directory: text('data'),
 });
 await once(process.stdin.resume(), 'end');

@@ -10,7 +10,7 @@ const ACCOUNT_COUNT = 1_000_000;
 const ACCOUNTS_PER_CALL = 1000;
 const SNAPSHOT_COUNT = 2;
 
-await using client = await connect(accounts, { peers: text('peers').split(',') });
+await using client = await connect(accounts, { members: text('peers').split(',') });
 const snapshots = new Snapshots(
   text('data')
     .split(',')

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A period in which a program measures itself: the amount of work, the duration and the processor time. */
-import { Collections, type CollectionTimes } from './collections.ts';
+import { GcMonitor, type GcTimes } from './collections.ts';
 
 const NS_PER_MS = 1e6;
 const NS_PER_US = 1e3;
 
-export interface WindowResult extends CollectionTimes {
+export interface WindowResult extends GcTimes {
   readonly count: number;
   readonly elapsedNs: number;
   /** Of all threads of the process. */
@@ -22,7 +22,7 @@ export class Stopwatch {
 }
 
 export class MeasuredWindow {
-  readonly #collections = new Collections();
+  readonly #collections = new GcMonitor();
   readonly #stopwatch = new Stopwatch();
   readonly #startCpu = process.cpuUsage();
   readonly #startCount: number;
@@ -54,7 +54,7 @@ export function report(result: object): void {
 }
 
 /** Lets timers, signals and the client's conductor run. */
-export function turnOfEventLoop(): Promise<void> {
+export function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });
@@ -64,4 +64,4 @@ export function turnOfEventLoop(): Promise<void> {
  * The event loop turns after round trips of this total time, so that the client sends its heartbeats. A count would not
  * do, because a round trip takes milliseconds if both ends share a core.
  */
-export const TURN_INTERVAL_MS = 10;
+export const YIELD_INTERVAL_MS = 10;

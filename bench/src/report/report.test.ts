@@ -11,14 +11,14 @@ const RATE: Metric = {
   id: 'rate',
   name: 'rate',
   unit: 'M msg/s',
-  isMoreBetter: true,
+  isHigherBetter: true,
   targets: { '': { ratio: 1.25, peer: { name: 'zeromq.js', ratio: 20 } } },
 };
 const TIME: Metric = {
   id: 'time',
   name: 'time',
   unit: 'µs',
-  isMoreBetter: false,
+  isHigherBetter: false,
   targets: { fast: { atMost: 400 }, slow: { ratio: 0.5 } },
 };
 

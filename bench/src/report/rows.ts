@@ -55,32 +55,32 @@ function rowOf(samples: Samples, workload: Workload, metric: Metric, variant: st
     failures,
     name: variant === '' || metric.name.startsWith(' ') ? metric.name : `${metric.name} [${variant}]`,
     peers: peers as Row['peers'],
-    ratio: ratioOf(ours, java, metric.isMoreBetter),
+    ratio: ratioOf(ours, java, metric.isHigherBetter),
   };
   return { ...row, isMet: target === undefined ? undefined : isMet(row, target) };
 }
 
-function ratioOf(ours: Summary | undefined, theirs: Summary | undefined, isMoreBetter: boolean): number | undefined {
+function ratioOf(ours: Summary | undefined, theirs: Summary | undefined, isHigherBetter: boolean): number | undefined {
   if (ours === undefined || theirs === undefined) {
     return undefined;
   }
-  return isMoreBetter ? ours.median / theirs.median : theirs.median / ours.median;
+  return isHigherBetter ? ours.median / theirs.median : theirs.median / ours.median;
 }
 
 function isMet(row: Pick<Row, 'ours' | 'ratio' | 'peers' | 'metric'>, target: Target): boolean | undefined {
-  const answers = [
+  const responses = [
     ...(target.ratio === undefined ? [] : [row.ratio === undefined ? undefined : row.ratio >= target.ratio]),
     ...(target.atMost === undefined ? [] : [row.ours === undefined ? undefined : row.ours.median <= target.atMost]),
     ...(target.atLeast === undefined ? [] : [row.ours === undefined ? undefined : row.ours.median >= target.atLeast]),
     ...(target.peer === undefined ? [] : [isPeerTargetMet(row, target.peer)]),
   ];
-  return answers.includes(false) ? false : answers.includes(undefined) ? undefined : true;
+  return responses.includes(false) ? false : responses.includes(undefined) ? undefined : true;
 }
 
 function isPeerTargetMet(
   { ours, peers, metric }: Pick<Row, 'ours' | 'peers' | 'metric'>,
   { name, ratio }: NonNullable<Target['peer']>,
 ): boolean | undefined {
-  const reached = ratioOf(ours, peers[name], metric.isMoreBetter);
+  const reached = ratioOf(ours, peers[name], metric.isHigherBetter);
   return reached === undefined ? undefined : reached >= ratio;
 }

@@ -4,7 +4,7 @@ import { archive } from './archive.ts';
 import { attacks } from './attacks.ts';
 import { cluster } from './cluster.ts';
 import { disturbance } from './disturbance.ts';
-import { driverLife } from './driver-life.ts';
+import { driverLifecycle } from './driver-lifecycle.ts';
 import { eventLog } from './event-log.ts';
 import { everyday } from './everyday.ts';
 import { gateway } from './gateway.ts';
@@ -32,7 +32,7 @@ export const WORKLOADS: readonly Workload[] = [
   ...groups,
   ...loss,
   ...streams,
-  ...driverLife,
+  ...driverLifecycle,
   ...load,
   ...disturbance,
   ...presets,

@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processFootprint } from '../../../tests/support/proc.ts';
-import { newDirectory } from '../contenders/places.ts';
+import { newDirectory } from '../contenders/directories.ts';
 import type { Program, Values } from '../contenders/program.ts';
 import {
   latencyMetrics,
@@ -41,7 +41,7 @@ function recordingOf(length: number): Workload {
         id: `${id}.${what}`,
         name: `${what}, ${length} bytes`,
         unit: 'k msg/s',
-        isMoreBetter: true,
+        isHigherBetter: true,
         targets: TARGETS,
       })),
       ...latencyMetrics(`${id}.delay`, `from publishing to recorded, ${length} bytes`, [TARGETS]),
@@ -49,7 +49,7 @@ function recordingOf(length: number): Workload {
         id: `${id}.slowdown`,
         name: `slow-down of a publisher, ${length} bytes`,
         unit: 'x',
-        isMoreBetter: false,
+        isHigherBetter: false,
         targets: TARGETS,
       },
     ],
@@ -77,7 +77,7 @@ function idleArchive(): Workload {
         id: 'archive.idle.cpu',
         name: 'idle, processor',
         unit: '% of a core',
-        isMoreBetter: false,
+        isHigherBetter: false,
         targets: { '': { atMost: 1 } },
       },
     ],
@@ -101,7 +101,7 @@ function withArchive(stage: Stage, use: (driver: RunningDriver, archive: Program
     try {
       return await use(driver, program);
     } catch (error) {
-      throw program.hasEnded ? new Error(program.complaint(), { cause: error }) : error;
+      throw program.hasEnded ? new Error(program.errorOutput(), { cause: error }) : error;
     } finally {
       await program.stop();
       rmSync(directory, { recursive: true, force: true });

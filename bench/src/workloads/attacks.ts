@@ -25,7 +25,7 @@ export const attacks: readonly Workload[] = Object.entries(process.platform === 
         unit: '×',
         targets: { '': { atMost: 5 } },
       },
-    ].map((row) => ({ ...row, isMoreBetter: false })),
+    ].map((row) => ({ ...row, isHigherBetter: false })),
     isOursOnly: true,
     async run({ scale }) {
       const command = ours.program('hostile', { attack, windowMs: Math.round(2.5 * scale.windowMs) }, {});

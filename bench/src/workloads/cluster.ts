@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../../../tests/support/ports.ts';
 import { processFootprint } from '../../../tests/support/proc.ts';
 import type { DriverProperties } from '../contenders/contender.ts';
-import { newDirectory } from '../contenders/places.ts';
+import { newDirectory } from '../contenders/directories.ts';
 import { type Command, Program, type Values } from '../contenders/program.ts';
 import { latencyMetrics, latencyValues, namedValue, type Stage, type Workload } from './workload.ts';
 
@@ -37,14 +37,14 @@ const busyCluster: Workload = {
       id: 'cluster.rate',
       name: 'answered messages, 32 bytes',
       unit: 'k msg/s',
-      isMoreBetter: true,
+      isHigherBetter: true,
       targets: { '': { ratio: 1.2 } },
     },
     {
       id: 'cluster.outage',
       name: 'outage after kill -9, heartbeat timeout 2 s',
       unit: 'ms',
-      isMoreBetter: false,
+      isHigherBetter: false,
       targets: { '': { ratio: 1 } },
     },
   ],
@@ -62,13 +62,13 @@ const typedCalls: Workload = {
   group: 'Cluster',
   isOursOnly: true,
   metrics: [
-    { id: 'cluster.calls.raw', name: 'awaited raw requests', unit: 'k calls/s', isMoreBetter: true },
-    { id: 'cluster.calls.typed', name: 'awaited typed commands', unit: 'k calls/s', isMoreBetter: true },
+    { id: 'cluster.calls.raw', name: 'awaited raw requests', unit: 'k calls/s', isHigherBetter: true },
+    { id: 'cluster.calls.typed', name: 'awaited typed commands', unit: 'k calls/s', isHigherBetter: true },
     {
       id: 'cluster.calls.cost',
       name: 'cost of a typed command',
       unit: 'raw requests',
-      isMoreBetter: false,
+      isHigherBetter: false,
       targets: { '': { atMost: 2 } },
     },
   ],
@@ -111,7 +111,7 @@ const IN_MEMORY: Setup = {
 function onDisk(id: string, name: string, setup: Omit<Setup, 'isOnDisk'>, targets = {}): Workload {
   return {
     group: 'Cluster',
-    metrics: [{ id, name: `answered messages, on a disk, ${name}`, unit: 'k msg/s', isMoreBetter: true, targets }],
+    metrics: [{ id, name: `answered messages, on a disk, ${name}`, unit: 'k msg/s', isHigherBetter: true, targets }],
     run: async (stage) => {
       const result = await runClient(stage, { ...setup, isOnDisk: true }, 'rate');
       return { [id]: namedValue(result, 'rate') / 1e3 };
@@ -127,7 +127,7 @@ const defaultFailover: Workload = {
       id: 'cluster.disk.outage',
       name: 'outage after kill -9, on a disk, default timeouts',
       unit: 'ms',
-      isMoreBetter: false,
+      isHigherBetter: false,
       targets: { '': { atMost: 3000 } },
     },
   ],
@@ -185,7 +185,7 @@ const idleCluster: Workload = {
       id: 'cluster.idle.cpu',
       name: 'idle, processor of the busiest member',
       unit: '% of a core',
-      isMoreBetter: false,
+      isHigherBetter: false,
       targets: { '': { atMost: 2 } },
     },
   ],
@@ -218,7 +218,7 @@ export async function loadOf(member: Program, durationMs: number): Promise<numbe
   const before = processFootprint(member.pid);
   await sleep(durationMs);
   if (member.hasEnded) {
-    throw new Error(member.complaint());
+    throw new Error(member.errorOutput());
   }
   return ((processFootprint(member.pid).cpuMs - before.cpuMs) * 100) / durationMs;
 }

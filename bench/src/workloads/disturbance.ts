@@ -15,8 +15,8 @@ export const disturbance: readonly Workload[] = [
     variants: TRANSPORTS,
     metrics: [
       ...latencyMetrics('disturbed', '32 bytes'),
-      { id: 'disturbed.max', name: '  worst', unit: 'µs', isMoreBetter: false },
-      { id: 'disturbed.streams', name: '  streams that started and stopped', unit: 'streams/s', isMoreBetter: true },
+      { id: 'disturbed.max', name: '  worst', unit: 'µs', isHigherBetter: false },
+      { id: 'disturbed.streams', name: '  streams that started and stopped', unit: 'streams/s', isHigherBetter: true },
     ],
     run: disturbed,
   },

@@ -34,7 +34,7 @@ function workload(what: string, name: string, unit: string, rate: Rate): Workloa
     group: GROUP,
     isOursOnly: true,
     metrics: STATES.flatMap((state): Metric[] => [
-      { id: idOf(state.id), name: `${name}: ${state.name}`, unit, isMoreBetter: true },
+      { id: idOf(state.id), name: `${name}: ${state.name}`, unit, isHigherBetter: true },
       ...(state.id === WITHOUT ? [] : [keptMetric(idOf(state.id))]),
     ]),
     run: async (stage) => {
@@ -51,7 +51,7 @@ function workload(what: string, name: string, unit: string, rate: Rate): Workloa
 }
 
 function keptMetric(id: string): Metric {
-  return { id: `${id}.kept`, name: '  of what there is without', unit: '%', isMoreBetter: true };
+  return { id: `${id}.kept`, name: '  of what there is without', unit: '%', isHigherBetter: true };
 }
 
 async function meansOf(stage: Stage, rate: Rate): Promise<ReadonlyMap<string, number>> {

@@ -4,7 +4,7 @@ import { Agent, get } from 'node:http';
 import { freePort } from '../../../tests/support/ports.ts';
 import { ours } from '../contenders/contender.ts';
 import { Program, type Values } from '../contenders/program.ts';
-import { onceStarted } from '../programs/everyday/site.ts';
+import { onceStarted } from '../programs/everyday/job-environment.ts';
 import { loadOf } from './cluster.ts';
 import type { Scale } from './scale.ts';
 import type { Metric, RunningDriver, Workload } from './workload.ts';
@@ -28,12 +28,12 @@ const EVERYDAY_JOBS = [
 const FLOOR_JOB = 'cluster';
 
 const EVERYDAY_MEASURES = [
-  { key: 'single', name: 'one at a time', unit: 'µs', isMoreBetter: false },
-  { key: 'paced', name: 'one every 20 ms', unit: 'µs', isMoreBetter: false },
-  { key: 'cpu', name: 'CPU meanwhile', unit: '% of a core', isMoreBetter: false },
-  { key: 'rate', name: '1,000 in flight', unit: 'k calls/s', isMoreBetter: true },
-  { key: 'memory', name: 'memory', unit: 'MiB', isMoreBetter: false },
-  { key: 'heap', name: 'memory without mapped files', unit: 'MiB', isMoreBetter: false },
+  { key: 'single', name: 'one at a time', unit: 'µs', isHigherBetter: false },
+  { key: 'paced', name: 'one every 20 ms', unit: 'µs', isHigherBetter: false },
+  { key: 'cpu', name: 'CPU meanwhile', unit: '% of a core', isHigherBetter: false },
+  { key: 'rate', name: '1,000 in flight', unit: 'k calls/s', isHigherBetter: true },
+  { key: 'memory', name: 'memory', unit: 'MiB', isHigherBetter: false },
+  { key: 'heap', name: 'memory without mapped files', unit: 'MiB', isHigherBetter: false },
 ] as const;
 
 const IDLE_METRICS = [
@@ -43,13 +43,13 @@ const IDLE_METRICS = [
 ] as const;
 
 const jobs = EVERYDAY_JOBS.map(({ job, name: jobName, targets }): Workload => {
-  const metrics = EVERYDAY_MEASURES.map(({ key, name, unit, isMoreBetter }): Metric => {
-    const metric = { id: `everyday.${job}.${key}`, name: `${jobName}: ${name}`, unit, isMoreBetter };
+  const metrics = EVERYDAY_MEASURES.map(({ key, name, unit, isHigherBetter }): Metric => {
+    const metric = { id: `everyday.${job}.${key}`, name: `${jobName}: ${name}`, unit, isHigherBetter };
     const target = (targets as Readonly<Record<string, number>>)[key];
     if (target === undefined) {
       return metric;
     }
-    const ratio = isMoreBetter ? target : Number((1 / target).toFixed(2));
+    const ratio = isHigherBetter ? target : Number((1 / target).toFixed(2));
     return { ...metric, targets: { '': { peer: { name: 'NATS', ratio } } } };
   });
   return {
@@ -69,7 +69,7 @@ const idleSubscriptions: Workload = {
   isOursOnly: true,
   metrics: IDLE_METRICS.map(({ limit, ...metric }) => ({
     ...metric,
-    isMoreBetter: false,
+    isHigherBetter: false,
     targets: { '': { atMost: limit } },
   })),
   run: (stage) => stage.withDriver({}, (driver) => measureIdle(driver, stage.scale)),

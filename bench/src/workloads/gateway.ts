@@ -40,7 +40,7 @@ function workloadOf(job: string, rows: readonly Row[]): Workload {
       id: `gateway.${job}.${key}`,
       name,
       unit,
-      isMoreBetter: job === 'rates',
+      isHigherBetter: job === 'rates',
       ...(target && { targets: { '': target } }),
     })),
     isOursOnly: true,

@@ -40,7 +40,7 @@ function workload(
   return {
     group: 'UDP to groups, messages a second',
     variants: TRANSPORTS,
-    metrics: [{ id, name, unit: 'k msg/s', isMoreBetter: true }],
+    metrics: [{ id, name, unit: 'k msg/s', isHigherBetter: true }],
     run: (stage) =>
       stage.withDriver({}, async (driver) => {
         const { warmUpMs, windowMs } = stage.scale;

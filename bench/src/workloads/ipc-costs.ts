@@ -12,8 +12,8 @@ export const ipcCosts: readonly Workload[] = ROWS.map(({ kind, name, isQuick }) 
   group: 'IPC, processor time of a message of 32 bytes',
   isQuick,
   metrics: [
-    { id: `ipc.cost.${kind}`, name, unit: 'ns', isMoreBetter: false },
-    { id: `ipc.cost.${kind}.poll`, name: '  and of its poll', unit: 'ns', isMoreBetter: false },
+    { id: `ipc.cost.${kind}`, name, unit: 'ns', isHigherBetter: false },
+    { id: `ipc.cost.${kind}.poll`, name: '  and of its poll', unit: 'ns', isHigherBetter: false },
   ],
   run: (stage) =>
     stage.withDriver({}, async (driver) => {

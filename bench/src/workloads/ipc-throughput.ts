@@ -68,7 +68,7 @@ function workloadOf(row: Row): Workload {
         id,
         name: `${NAMES[kind]}, ${isFragmented ? '64 KiB in fragments' : `${length} bytes`}${many}${how}`,
         unit: isFragmented ? 'k msg/s' : 'M msg/s',
-        isMoreBetter: true,
+        isHigherBetter: true,
         ...(row.targets === undefined ? {} : { targets: row.targets }),
       },
     ],

@@ -8,15 +8,15 @@ import { TRANSPORTS } from './transports.ts';
 import { type Metric, namedValue, type Stage, type Workload } from './workload.ts';
 
 const LENGTH = 288;
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 const METRICS: readonly Metric[] = [
-  { id: 'load.resident', name: 'driver, resident, mapped logs included', unit: 'MB', isMoreBetter: false },
-  { id: 'load.private', name: 'driver, its own memory', unit: 'MB', isMoreBetter: false },
-  { id: 'load.driver.gc', name: 'driver, garbage collection', unit: 'ms/s', isMoreBetter: false },
-  { id: 'load.driver.gc.longest', name: '  longest pause', unit: 'ms', isMoreBetter: false },
-  { id: 'load.client.gc', name: 'client, garbage collection', unit: 'ms/s', isMoreBetter: false },
-  { id: 'load.client.gc.longest', name: '  longest pause', unit: 'ms', isMoreBetter: false },
+  { id: 'load.resident', name: 'driver, resident, mapped logs included', unit: 'MB', isHigherBetter: false },
+  { id: 'load.private', name: 'driver, its own memory', unit: 'MB', isHigherBetter: false },
+  { id: 'load.driver.gc', name: 'driver, garbage collection', unit: 'ms/s', isHigherBetter: false },
+  { id: 'load.driver.gc.longest', name: '  longest pause', unit: 'ms', isHigherBetter: false },
+  { id: 'load.client.gc', name: 'client, garbage collection', unit: 'ms/s', isHigherBetter: false },
+  { id: 'load.client.gc.longest', name: '  longest pause', unit: 'ms', isHigherBetter: false },
 ];
 
 export const load: readonly Workload[] = [
@@ -31,7 +31,7 @@ function underLoad({ scale: { warmUpMs, windowMs }, withDriver }: Stage): Promis
     // Longer than for other workloads, because collections are rare.
     const times = { warmUpMs, windowMs: 2 * windowMs };
     const duplex = driver.start('duplex', { ...place, kind: 'offer', length: LENGTH, ...times });
-    const most = await greatestFootprint(driver.program, duplex);
+    const most = await peakFootprint(driver.program, duplex);
     const client = await duplex.result();
     const ofDriver = await driver.end();
     const driverSeconds = (performance.now() - startMs) / 1e3;
@@ -48,10 +48,10 @@ function underLoad({ scale: { warmUpMs, windowMs }, withDriver }: Stage): Promis
 
 type Memory = Pick<Footprint, 'residentBytes' | 'privateBytes'>;
 
-async function greatestFootprint(driver: Program, until: Program): Promise<Memory> {
+async function peakFootprint(driver: Program, until: Program): Promise<Memory> {
   let most: Memory = processFootprint(driver.pid);
   while (!until.hasEnded) {
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
     const now = processFootprint(driver.pid);
     most = {
       residentBytes: Math.max(most.residentBytes, now.residentBytes),

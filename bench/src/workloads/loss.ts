@@ -33,12 +33,12 @@ export const loss: readonly Workload[] = [
 
 function rateMetric(rate: number): Metric {
   const id = `udp.loss.${rate}`;
-  return { id, name: `${percent(rate)} lost`, unit: 'k msg/s', isMoreBetter: true };
+  return { id, name: `${percent(rate)} lost`, unit: 'k msg/s', isHigherBetter: true };
 }
 
 function retainedMetric(rate: number): Metric {
   const id = `udp.loss.${rate}.retained`;
-  return { id, name: '  of what there is without', unit: '%', isMoreBetter: true };
+  return { id, name: '  of what there is without', unit: '%', isHigherBetter: true };
 }
 
 function percent(rate: number): string {

@@ -34,7 +34,7 @@ export const presets: readonly Workload[] = [
 function rates(length: number, names: readonly Preset[]): Workload {
   const id = (name: Preset): string => `preset.rate.${length}.${name}`;
   const rate = (name: Preset): Metric => {
-    return { id: id(name), name: `${name}: rate, ${length} bytes`, unit: 'k msg/s', isMoreBetter: true };
+    return { id: id(name), name: `${name}: rate, ${length} bytes`, unit: 'k msg/s', isHigherBetter: true };
   };
   return {
     group: GROUP,
@@ -50,8 +50,8 @@ function rates(length: number, names: readonly Preset[]): Workload {
 function roundTrips(kind: string, pace: string, everyUs: number, names: readonly Preset[]): Workload {
   const id = (name: Preset, percentile: string): string => `preset.${kind}.${name}.${percentile}`;
   const both = (name: Preset): Metric[] => [
-    { id: id(name, 'p50'), name: `${name}: round trips, ${pace}, p50`, unit: 'µs', isMoreBetter: false },
-    { id: id(name, 'p99'), name: '  p99', unit: 'µs', isMoreBetter: false },
+    { id: id(name, 'p50'), name: `${name}: round trips, ${pace}, p50`, unit: 'µs', isHigherBetter: false },
+    { id: id(name, 'p99'), name: '  p99', unit: 'µs', isHigherBetter: false },
   ];
   return {
     group: GROUP,
@@ -70,7 +70,7 @@ function roundTrips(kind: string, pace: string, everyUs: number, names: readonly
 }
 
 function gain(id: string): Metric {
-  return { id: `${id}.gain`, name: '  times as good as the defaults', unit: 'x', isMoreBetter: true };
+  return { id: `${id}.gain`, name: '  times as good as the defaults', unit: 'x', isHigherBetter: true };
 }
 
 /** Only for this implementation, because presets are not made for Java Aeron. */
@@ -91,6 +91,6 @@ async function eachPreset(
 }
 
 function presetProperties(name: Preset): DriverProperties {
-  const folder = dirname(createRequire(import.meta.url).resolve('@aeron/driver/package.json'));
-  return parseProperties(readFileSync(join(folder, 'presets', `${name}.properties`), 'utf8'), name);
+  const directory = dirname(createRequire(import.meta.url).resolve('@aeron/driver/package.json'));
+  return parseProperties(readFileSync(join(directory, 'presets', `${name}.properties`), 'utf8'), name);
 }

@@ -22,7 +22,7 @@ export const security: readonly Workload[] = [
         id: 'secure.rate.1344',
         name: 'rate, 1344 bytes',
         unit: 'k msg/s',
-        isMoreBetter: true,
+        isHigherBetter: true,
         targets: { '': { ratio: 1 } },
       },
     ],
@@ -35,13 +35,13 @@ export const security: readonly Workload[] = [
     group: GROUP,
     isOursOnly: true,
     metrics: [
-      { id: 'secure.ping.plain', name: 'round trip without keys, p50', unit: 'µs', isMoreBetter: false },
-      { id: 'secure.ping.secure', name: 'round trip with keys, p50', unit: 'µs', isMoreBetter: false },
+      { id: 'secure.ping.plain', name: 'round trip without keys, p50', unit: 'µs', isHigherBetter: false },
+      { id: 'secure.ping.secure', name: 'round trip with keys, p50', unit: 'µs', isHigherBetter: false },
       {
         id: 'secure.ping.ratio',
         name: '  with keys by without',
         unit: '×',
-        isMoreBetter: false,
+        isHigherBetter: false,
         targets: { '': { atMost: 1.25 } },
       },
     ],
@@ -55,13 +55,13 @@ export const security: readonly Workload[] = [
 ];
 
 async function withKeys<T>(use: (properties: DriverProperties) => Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-bench-keys-'));
-  const [key, peers] = [join(folder, 'own.key'), join(folder, 'peers.txt')];
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-bench-keys-'));
+  const [key, peers] = [join(directory, 'own.key'), join(directory, 'peers.txt')];
   writeFileSync(key, `aeron-private-key:${randomBytes(32).toString('base64')}`, { mode: 0o600 });
   writeFileSync(peers, '', { mode: 0o600 });
   try {
     return await use({ 'aeron.security.key.file': key, 'aeron.security.peers.file': peers });
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }

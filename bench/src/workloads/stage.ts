@@ -4,14 +4,14 @@ import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Aeron } from '@aeron/client';
 import type { Contender, DriverProperties, ProgramArguments, ProgramName } from '../contenders/contender.ts';
-import { newDirectory } from '../contenders/places.ts';
+import { newDirectory } from '../contenders/directories.ts';
 import { Program, type Values } from '../contenders/program.ts';
 import type { Scale } from './scale.ts';
 import type { DriverExtras, RunningDriver, Stage } from './workload.ts';
 
 const SETTLING_MS = 200;
-const DRIVER_LIMIT_MS = 60_000;
-const LOOK_MS = 50;
+const DRIVER_TIMEOUT_MS = 60_000;
+const POLL_MS = 50;
 
 export function createStage(contender: Contender, scale: Scale, properties: DriverProperties): Stage {
   return {
@@ -31,7 +31,7 @@ async function withDriver<T>(
 ): Promise<T> {
   const directory = newDirectory(contender.name);
   const program = new Program(contender.driver(directory, properties, hasEventLog));
-  let isEndWanted = false;
+  let isStopRequested = false;
   try {
     await untilServing(directory, program);
     await sleep(SETTLING_MS);
@@ -40,12 +40,12 @@ async function withDriver<T>(
       program,
       start: (name, args) => new Program(contender.program(name, { directory, ...args }, properties)),
       end: () => {
-        isEndWanted = true;
+        isStopRequested = true;
         return program.stop();
       },
     });
-    if (program.hasEnded && !isEndWanted) {
-      throw new Error(`the driver exited unexpectedly: ${program.complaint()}`);
+    if (program.hasEnded && !isStopRequested) {
+      throw new Error(`the driver exited unexpectedly: ${program.errorOutput()}`);
     }
     return result;
   } finally {
@@ -72,11 +72,11 @@ async function untilServing(aeronDirectoryName: string, driver: Program): Promis
   const abort = new AbortController();
   const timer = setInterval(() => {
     if (driver.hasEnded) {
-      abort.abort(new Error(`the driver did not start: ${driver.complaint()}`));
+      abort.abort(new Error(`the driver did not start: ${driver.errorOutput()}`));
     }
-  }, LOOK_MS);
+  }, POLL_MS);
   try {
-    const aeron = await Aeron.connect({ aeronDirectoryName, driverTimeoutMs: DRIVER_LIMIT_MS, signal: abort.signal });
+    const aeron = await Aeron.connect({ aeronDirectoryName, driverTimeoutMs: DRIVER_TIMEOUT_MS, signal: abort.signal });
     await aeron.close();
   } finally {
     clearInterval(timer);

@@ -40,14 +40,14 @@ function metricsOf(kind: Kind, count: number): Metric[] {
     id: passId(kind, count),
     name: `${count} idle ${name} streams: duty cycle`,
     unit: 'µs',
-    isMoreBetter: false,
+    isHigherBetter: false,
   };
   return count === 1
     ? [pass]
     : [
         pass,
-        { id: `streams.${id}.${count}.add`, name: '  added', unit: 'streams/s', isMoreBetter: true },
-        { id: `streams.${id}.${count}.remove`, name: '  removed', unit: 'streams/s', isMoreBetter: true },
+        { id: `streams.${id}.${count}.add`, name: '  added', unit: 'streams/s', isHigherBetter: true },
+        { id: `streams.${id}.${count}.remove`, name: '  removed', unit: 'streams/s', isHigherBetter: true },
       ];
 }
 
@@ -56,7 +56,7 @@ function perStreamMetric({ id, name }: Kind): Metric {
     id: `streams.${id}.cost`,
     name: `each idle ${name} stream adds to the duty cycle`,
     unit: 'ns',
-    isMoreBetter: false,
+    isHigherBetter: false,
     targets: { '': { ratio: 1 / 1.5 } },
   };
 }

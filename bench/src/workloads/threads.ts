@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The threading modes, over UDP with the default transport. */
-import { idle } from './driver-life.ts';
+import { idle } from './driver-lifecycle.ts';
 import { udpRate, udpRoundTrips } from './udp-runs.ts';
 import { type Metric, namedValue, type Workload } from './workload.ts';
 
@@ -21,7 +21,7 @@ function rate(mode: Mode): Workload {
   const id = `threads.rate.${mode}`;
   return {
     group: GROUP,
-    metrics: [{ id, name: `${mode}: rate, ${LENGTH} bytes`, unit: 'k msg/s', isMoreBetter: true }],
+    metrics: [{ id, name: `${mode}: rate, ${LENGTH} bytes`, unit: 'k msg/s', isHigherBetter: true }],
     run: async (stage) => ({ [id]: await udpRate(stage, LENGTH, propertiesOf(mode)) }),
   };
 }
@@ -29,7 +29,7 @@ function rate(mode: Mode): Workload {
 function roundTrips(mode: Mode): Workload {
   const id = `threads.ping.${mode}`;
   const metric = (percentile: string, name: string): Metric => {
-    return { id: `${id}.${percentile}`, name, unit: 'µs', isMoreBetter: false };
+    return { id: `${id}.${percentile}`, name, unit: 'µs', isHigherBetter: false };
   };
   return {
     group: GROUP,
@@ -49,8 +49,8 @@ function idleDedicated(): Workload {
   return {
     group: GROUP,
     metrics: [
-      { id: `${id}.cpu`, name: 'DEDICATED: idle driver, processor', unit: '% of a core', isMoreBetter: false },
-      { id: `${id}.memory`, name: 'DEDICATED: idle driver, resident', unit: 'MB', isMoreBetter: false },
+      { id: `${id}.cpu`, name: 'DEDICATED: idle driver, processor', unit: '% of a core', isHigherBetter: false },
+      { id: `${id}.memory`, name: 'DEDICATED: idle driver, resident', unit: 'MB', isHigherBetter: false },
     ],
     run: (stage) => stage.withDriver(propertiesOf('DEDICATED'), (driver) => idle(id, stage, driver)),
   };

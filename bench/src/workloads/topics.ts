@@ -7,21 +7,21 @@ import type { Workload } from './workload.ts';
 
 /** The targets are ours divided by JetStream. */
 const TOPIC_MEASURES = [
-  { key: 'publish', name: 'publishing, 1,000 in flight', unit: 'k messages/s', isMoreBetter: true, target: 6 },
-  { key: 'read', name: 'reading a backlog', unit: 'k messages/s', isMoreBetter: true, target: 5 },
+  { key: 'publish', name: 'publishing, 1,000 in flight', unit: 'k messages/s', isHigherBetter: true, target: 6 },
+  { key: 'read', name: 'reading a backlog', unit: 'k messages/s', isHigherBetter: true, target: 5 },
   {
     key: 'work',
     name: 'shared work with acknowledgements, 4 workers',
     unit: 'k messages/s',
-    isMoreBetter: true,
+    isHigherBetter: true,
     target: 2,
   },
-  { key: 'single', name: 'one awaited publish', unit: 'µs', isMoreBetter: false, target: 1.25 },
+  { key: 'single', name: 'one awaited publish', unit: 'µs', isHigherBetter: false, target: 1.25 },
   {
     key: 'delivery',
     name: 'p99 from publish to consumer at 2,000 a second',
     unit: 'µs',
-    isMoreBetter: false,
+    isHigherBetter: false,
     target: 1.25,
   },
 ] as const;
@@ -31,7 +31,7 @@ export const topics: Workload = {
   metrics: TOPIC_MEASURES.map(({ key, target, ...metric }) => ({
     ...metric,
     id: `topics.${key}`,
-    targets: { '': { peer: { name: 'NATS', ratio: metric.isMoreBetter ? target : 1 / target } } },
+    targets: { '': { peer: { name: 'NATS', ratio: metric.isHigherBetter ? target : 1 / target } } },
   })),
   isOursOnly: true,
   peers: [

@@ -20,12 +20,12 @@ const pause: Workload = {
       id: 'cluster.pause',
       name: 'longest typed command during two snapshots of a million accounts',
       unit: 'ms',
-      isMoreBetter: false,
+      isHigherBetter: false,
       targets: { '': { atMost: 100 } },
     },
   ],
   run: ({ scale: { warmUpMs } }) =>
-    withMembers(plainProgram, async (_folder, data) => {
+    withMembers(plainProgram, async (_directory, data) => {
       const result = await new Program(plainProgram('typed-pause', { peers, data, warmUpMs })).result();
       return { 'cluster.pause': namedValue(result, 'pauseMs') };
     }),
@@ -39,16 +39,16 @@ const functionCalls: Workload = {
       id: 'cluster.function-calls',
       name: 'function calls for one typed command, in three members and the client',
       unit: 'calls',
-      isMoreBetter: false,
+      isHigherBetter: false,
     },
   ],
   run: ({ scale: { warmUpMs, windowMs } }) =>
-    withMembers(countedProgram, async (folder) => {
-      const args = { peers, folder, warmUpMs, windowMs: 2 * windowMs };
-      const result = await new Program(countedProgram('counted-client', args, folder)).result();
-      const total = readdirSync(folder)
+    withMembers(countedProgram, async (directory) => {
+      const args = { peers, directory, warmUpMs, windowMs: 2 * windowMs };
+      const result = await new Program(countedProgram('counted-client', args, directory)).result();
+      const total = readdirSync(directory)
         .filter((name) => name.startsWith('counts-'))
-        .reduce((sum, name) => sum + totalOf(JSON.parse(readFileSync(join(folder, name), 'utf8'))), 0);
+        .reduce((sum, name) => sum + totalOf(JSON.parse(readFileSync(join(directory, name), 'utf8'))), 0);
       return { 'cluster.function-calls': total / namedValue(result, 'callCount') };
     }),
 };
@@ -59,27 +59,27 @@ function plainProgram(name: ProgramName, args: ProgramArguments): Command {
   return ours.program(name, args, {});
 }
 
-function countedProgram(name: ProgramName, args: ProgramArguments, folder: string): Command {
+function countedProgram(name: ProgramName, args: ProgramArguments, directory: string): Command {
   const program = plainProgram(name, args);
-  const counter = new URL(`count-calls.js?${new URLSearchParams({ folder })}`, import.meta.url);
+  const counter = new URL(`count-calls.js?${new URLSearchParams({ directory })}`, import.meta.url);
   return { ...program, args: ['--import', counter.href, ...program.args] };
 }
 
 /** @param use gets a temporary folder, and the directories of the members in it, separated by commas. */
 async function withMembers<T>(
   program: typeof countedProgram,
-  use: (folder: string, data: string) => Promise<T>,
+  use: (directory: string, data: string) => Promise<T>,
 ): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
-  const data = PEERS.map((_, id) => join(folder, String(id)));
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
+  const data = PEERS.map((_, id) => join(directory, String(id)));
   const members = PEERS.map(
     (self, id) =>
-      new Program(program('typed-member', { service: 'accounts', self, peers, data: data[id] as string }, folder)),
+      new Program(program('typed-member', { service: 'accounts', self, peers, data: data[id] as string }, directory)),
   );
   try {
-    return await use(folder, data.join());
+    return await use(directory, data.join());
   } finally {
     await Promise.all(members.map((member) => member.stop()));
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -60,7 +60,7 @@ function rateWorkload(length: number, mtu: number): Workload {
         id,
         name: nameOf(length, mtu),
         unit: 'k msg/s',
-        isMoreBetter: true,
+        isHigherBetter: true,
         ...(targets === undefined ? {} : { targets }),
       },
     ],

@@ -22,7 +22,7 @@ export interface Metric {
   readonly id: string;
   readonly name: string;
   readonly unit: string;
-  readonly isMoreBetter: boolean;
+  readonly isHigherBetter: boolean;
   /** By variant. '' if the workload has no variants. */
   readonly targets?: Readonly<Record<string, Target>>;
 }
@@ -111,7 +111,7 @@ export function latencyMetrics(id: string, name: string, targets: Metric['target
     id: `${id}.${percentile}`,
     name: index === 0 ? `${name}, p50` : `  ${percentile}`,
     unit: 'µs',
-    isMoreBetter: false,
+    isHigherBetter: false,
     ...(targets[index] === undefined ? {} : { targets: targets[index] }),
   }));
 }

@@ -221,7 +221,7 @@ async function replicas() {
 function health() {
   const url = `http://127.0.0.1:${env.MEMBER_HEALTH.split(':').at(-1)}/ready`;
   return fetch(url, { signal: AbortSignal.timeout(API_TIMEOUT_MS) })
-    .then((answer) => answer.json())
+    .then((response) => response.json())
     .catch(() => ({ isReady: false }));
 }
 

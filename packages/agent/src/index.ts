@@ -12,7 +12,7 @@ export {
   eventTable,
   type LogEventRow,
 } from '@aeron/codecs/internal';
-export { installEventLog } from './bin/install-here.ts';
+export { installEventLog } from './bin/install-once.ts';
 export { openEvents } from './bin/open-events.ts';
 export type { AgentConfig, AgentOptions } from './config/agent-config.ts';
 export { decodeRecord } from './decode/decode-record.ts';

@@ -5,7 +5,7 @@
  */
 import { isMainThread } from 'node:worker_threads';
 import { EXIT_FAILURE, EXIT_USAGE, isAeronError } from '@aeron/core/internal';
-import { installForProgram } from './bin/install-here.ts';
+import { installForProgram } from './bin/install-once.ts';
 
 if (isMainThread) {
   try {

@@ -39,15 +39,15 @@ export {
   FROM_LIVE,
 } from './client/following/follow-recording.ts';
 export type { RecordingMessagesOptions } from './client/following/recording-messages.ts';
-export type { PositionWaitOptions, ResumeOptions } from './client/recording/own-publications.ts';
 export type {
   ExtendOptions,
   RecordedPublication,
   RecordedPublicationOptions,
 } from './client/recording/recorded-publication.ts';
-export type { ResumingPublication } from './client/recording/resuming-publication.ts';
+export type { AutoRecoverOptions, PositionWaitOptions } from './client/recording/recorded-publications.ts';
+export type { RecoveringPublication } from './client/recording/recovering-publication.ts';
 export type { RecordOptions, SourceLocationName, StartedRecording } from './client/recording/start-recording.ts';
 export type { Replay } from './client/replay/replay.ts';
 export * from './common/archive-error.ts';
-export type { RecordingDamage } from './common/recording-damage.ts';
+export type { RecordingCorruption } from './common/recording-damage.ts';
 export type { StorageSpace } from './common/storage-space.ts';

@@ -3,27 +3,27 @@
  * The entry point for the other packages of this project. It exports the parts that are polled and never wait. Its API
  * may change in any release.
  */
-export { continueCrc32, createChecksum } from './checksum/checksum.ts';
+export { createChecksum, updateCrc32 } from './checksum/checksum.ts';
 export { checkArchiveClientOptions } from './client/control/archive-client-options.ts';
-export { findOwnAddress } from './client/control/own-address.ts';
+export { findLocalAddress } from './client/control/local-address.ts';
 export { replayFields, replicationFields } from './client/control/replay-params.ts';
-export { canVerify, listDamage, protectRecordings, verifyRecording } from './client/recording/integrity.ts';
+export { canVerify, listCorruption, protectRecordings, verifyRecording } from './client/recording/integrity.ts';
 export { findActiveRecording } from './client/recording/recording-pos.ts';
 export { openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';
 export { losslessChannel } from './common/lossless-channel.ts';
-export type { RecordingDamage } from './common/recording-damage.ts';
+export type { RecordingCorruption } from './common/recording-damage.ts';
 export { segmentBasePosition } from './common/segment-files.ts';
 export { archiveSettings } from './config/archive-config.ts';
 export { clusterRetentionProblem } from './config/recording-settings.ts';
 export { isOutOfSpace } from './recorder/next-segment.ts';
-export { DAMAGE_REPORTS_NAME } from './server/conductor/shared-files.ts';
+export { CORRUPTION_REPORTS_NAME } from './server/conductor/shared-files.ts';
 export { readAroundBadSectors, writeOverBadSectors } from './storage/bad-sectors.ts';
 export { readCommitFile } from './storage/commit-file.ts';
 export { importRecordings } from './storage/import-recordings.ts';
 export {
   type ArchivedRecording,
-  messagesOf,
+  assembleMessages,
   type StoredFrame,
   type StoredMessage,
   type StoredRecording,

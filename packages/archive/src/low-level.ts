@@ -10,7 +10,7 @@ export { AeronArchive, type AeronArchiveEvents, SourceLocation } from './client/
 export { resolveArchiveClientOptions } from './client/control/archive-client-options.ts';
 export type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './client/control/archive-proxy.ts';
 export { type ControlHandlers, ControlStream } from './client/control/archive-proxy.ts';
-export type { ArchiveRequest, ArchiveRequestOptions, RequestFollower } from './client/control/archive-request.ts';
+export type { ArchiveRequest, ArchiveRequestOptions, RequestObserver } from './client/control/archive-request.ts';
 export { ArchiveSession, type ArchiveSessionListener } from './client/control/archive-session.ts';
 export { AsyncConnect, CONNECT_STEPS, type ConnectStep } from './client/control/async-connect.ts';
 export type { PersistentSubscriptionOptions } from './client/following/persistent-subscription.ts';

@@ -7,7 +7,7 @@ import { setTimeout } from 'node:timers/promises';
 import { nodePlatform } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { describeUnless, NOT_POSIX } from '../../../tests/support/skips.ts';
-import { StorageStage, type TestRecording } from './testing/storage-stage.ts';
+import { StorageFixture, type TestRecording } from './testing/storage-fixture.ts';
 import { type SentFrame, TEST_TERM_LENGTH, type TestStream } from './testing/test-stream.ts';
 
 const SEGMENT_LENGTH = 2 * TEST_TERM_LENGTH;
@@ -22,12 +22,12 @@ const RECORDING: TestRecording = {
 };
 
 let directory: string;
-let stage: StorageStage;
+let stage: StorageFixture;
 const random = new SeededRandom(1);
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'aeron-archive-'));
-  stage = new StorageStage(nodePlatform(), join(directory, 'archive'));
+  stage = new StorageFixture(nodePlatform(), join(directory, 'archive'));
 });
 
 afterEach(() => {
@@ -65,7 +65,7 @@ function receive(replay: TestStream): SentFrame[] {
 }
 
 function stopRecording(): void {
-  stage.tellRecorder({ type: 'stopRecording', recordingId: RECORDING.recordingId });
+  stage.sendToRecorder({ type: 'stopRecording', recordingId: RECORDING.recordingId });
   stage.settle();
 }
 
@@ -163,7 +163,7 @@ describeUnless(NOT_POSIX)('a recording with checksums', () => {
   const replayAll = (limit: number) => stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit });
 
   beforeEach(() => {
-    stage = new StorageStage(nodePlatform(), join(directory, 'archive'), checksums);
+    stage = new StorageFixture(nodePlatform(), join(directory, 'archive'), checksums);
   });
 
   it('is replayed as it was sent', () => {
@@ -218,7 +218,7 @@ describeUnless(NOT_POSIX)('a replay', () => {
     expect(received).toEqual(sent);
     expect(stage.replayerReplies).toHaveLength(1);
     const stopPosition = publisher.position;
-    stage.tellReplayer({ type: 'recordingEnded', recordingPosition: readLimit, stopPosition });
+    stage.sendToReplayer({ type: 'recordingEnded', recordingPosition: readLimit, stopPosition });
     stage.settle();
     expect(stage.replayerReplies.at(-1)).toMatchObject({ position: stopPosition, isComplete: true });
   });

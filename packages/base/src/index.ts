@@ -16,17 +16,17 @@ export {
   isAeronError,
 } from './values/aeron-error.ts';
 export { INFO_CODES } from './values/info-codes.ts';
-export type { LogCode, LogDetails, Logger } from './values/log-record.ts';
+export type { LogCode, LogDetails, Logger } from './values/log-message.ts';
 export type { LogFields, MessageText, TextWithFields } from './values/message-text.ts';
 export {
-  bytesOf,
   DURATION_FORMS,
   type Duration,
-  millisecondsOf,
   parseDurationMs,
   parseDurationNs,
   parseSize,
   SIZE_FORMS,
   type Size,
+  toByteCount,
+  toMilliseconds,
 } from './values/quantities.ts';
 export { WARNING_CODES } from './values/warning-codes.ts';

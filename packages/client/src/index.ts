@@ -20,7 +20,7 @@ export {
   openOnce,
   type Size,
 } from '@aeron/core';
-export type { AeronProgram } from './api/aeron.ts';
+export type { AeronRunCallback } from './api/aeron.ts';
 export { Aeron, type CounterDetails } from './api/aeron.ts';
 export { DriverDirectory } from './api/driver-directory.ts';
 export {

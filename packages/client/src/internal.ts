@@ -6,8 +6,8 @@ export { MAX_CLIENT_NAME_LENGTH } from './conductor/client-settings.ts';
 export * from './index.ts';
 export * from './low-level.ts';
 export { checkClaim } from './publication/buffer-claim.ts';
-export { checkBatch, checkMessage, checkMessageAndRange, checkPacked, vectorOf } from './publication/message-parts.ts';
-export { MessageText } from './publication/message-text.ts';
+export { MessageEncoder } from './publication/message-encoder.ts';
+export { checkBatch, checkMessage, checkMessageAndRange, checkPacked, toVector } from './publication/message-parts.ts';
 export { OfferQueue } from './publication/offer-queue.ts';
 export { checkOfferResult } from './publication/offer-result.ts';
 export { checkCredentialsSupplier } from './servers/authenticator.ts';
@@ -33,8 +33,8 @@ export {
   type WaitLimits,
 } from './servers/session-runner.ts';
 export { Header } from './subscription/header.ts';
+export { MAX_BATCH_MESSAGES, MessageBatchScanner } from './subscription/message-batch-scanner.ts';
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
-export { MAX_RUN_COUNT, MessageRun } from './subscription/message-run.ts';
 export { checkPoll } from './waiting/arguments.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';
 export { delay } from './waiting/delay.ts';

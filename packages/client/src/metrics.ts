@@ -5,8 +5,8 @@ export type {
   CounterLabels,
   CounterSample,
   CountersSource,
+  CustomMetric,
   MetricUnit,
-  OwnMetric,
 } from '@aeron/codecs/internal-metrics';
 export {
   type MetricsOptions,

@@ -59,8 +59,8 @@ groups:
         annotations:
           summary: 'The member {{ $labels.instance }} pauses more often than every 10 seconds, so some calls are slow.'
           description: 'The lines with "has paused" in its output name the cause. For a Java member, read its garbage collection log.'
-      - alert: AeronFilesDamaged
-        expr: 'aeron_cluster_service_damaged_bytes > 0'
+      - alert: AeronFilesCorrupt
+        expr: 'aeron_cluster_service_corrupt_bytes > 0'
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -88,15 +88,15 @@ groups:
         annotations:
           summary: 'The cluster {{ $labels.job }} takes no messages, because it is suspended or waits for a snapshot.'
           description: 'If it is suspended, run the command resume on the leader. Otherwise read the output of the leader.'
-      - alert: AeronFollowerSilent
-        expr: 'aeron_cluster_follower_silence_seconds > 10'
+      - alert: AeronFollowerUnreachable
+        expr: 'aeron_cluster_follower_last_contact_seconds > 10'
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: 'The leader of {{ $labels.job }} does not hear member {{ $labels.follower_id }}.'
           description: 'Start that member, or check the network between them. Do not take another member down meanwhile.'
       - alert: AeronFollowerBehind
-        expr: 'aeron_cluster_follower_lag_bytes > 64 * 1024 ^ 2 and aeron_cluster_follower_silence_seconds <= 10'
+        expr: 'aeron_cluster_follower_lag_bytes > 64 * 1024 ^ 2 and aeron_cluster_follower_last_contact_seconds <= 10'
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -130,7 +130,7 @@ groups:
         annotations:
           summary: 'The archive of {{ $labels.instance }} starts no recordings, because its disk is almost full.'
           description: 'Enlarge the disk, or purge recordings.'
-      - alert: AeronClientsRefused
+      - alert: AeronClientsRejected
         expr: 'delta(aeron_counter{label=~"Limit reached: (cluster|control) sessions.*"}[5m]) > 0'
         labels: { severity: warning }
         annotations:
@@ -173,7 +173,7 @@ groups:
           summary: '{{ $labels.instance }} has only {{ $value | humanize1024 }}B of shared memory left, so new clients may be refused.'
           description: 'Enlarge /dev/shm, for example with the option --shm-size of Docker.'
       - alert: AeronServiceLimitNear
-        expr: 'max by (job, name) (aeron_service_used{name=~"tableMemoryBytes|topicDiskBytes|deadLetterDiskBytes|heldMemoryBytes|topicNames|consumerNames|topicConsumers|readers|grants"} / aeron_service_limit) > 0.8'
+        expr: 'max by (job, name) (aeron_service_used{name=~"tableMemoryBytes|topicDiskBytes|deadLetterDiskBytes|inFlightMemoryBytes|topicNames|consumerNames|topicConsumers|readers|grants"} / aeron_service_limit) > 0.8'
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -199,4 +199,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The consumer {{ $labels.consumer }} has given up on messages of the topic {{ $labels.topic }}.'
-          description: '`aeron-topics dead` shows the messages, and `aeron-topics redeliver` sends them back.'
+          description: '`aeron-topics dead` shows the messages, and `aeron-topics redrive` sends them back.'

@@ -55,10 +55,10 @@ export type {
 } from './service/container-settings.ts';
 export { type ContainerSettings, containerSettings } from './service/container-settings.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
-export { type FileDamage, ServiceFiles } from './service/service-files.ts';
+export { type FileCorruption, ServiceFiles } from './service/service-files.ts';
 export type { ClusterTimeUnitName, SessionCloseReason } from './state/service-log-state.ts';
 export { CLUSTER_ROLES, type ClusterRole } from './state/service-log-state.ts';
 export type { ClusterClock } from './state/supplied-clock.ts';
 export { ClusterTool, type ClusterToolDependencies, type ClusterToolOptions } from './tools/cluster-tool.ts';
 export type { ClusterMemberStatus, ClusterMembership } from './tools/members.ts';
-export { clusterToolSettings } from './tools/tool-call.ts';
+export { clusterToolSettings } from './tools/tool-context.ts';

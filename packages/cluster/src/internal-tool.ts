@@ -7,18 +7,18 @@ export { ClientSession, type ClientSessionInfo, type SessionEgress } from './ser
 export { ClusterRandom } from './service/cluster-random.ts';
 export { containerSettings } from './service/container-settings.ts';
 export { importService } from './service/import-service.ts';
-export { createToolCall, runCommand } from './tools/cluster-tool.ts';
+export { createToolContext, runCommand } from './tools/cluster-tool.ts';
 export { CLUSTER_COMMANDS, type CommandRow, withMark } from './tools/commands.ts';
+export { scratchDirectoryOf } from './tools/embedded-archive.ts';
 export { withNode } from './tools/live-node.ts';
 export { queryMembers } from './tools/members.ts';
-export { scratchDirectoryOf } from './tools/own-archive.ts';
 export { clusterToolProgram, readToolArguments } from './tools/program.ts';
 export { ReplayedFiles } from './tools/replayed-files.ts';
 export { type ReplayStart, StoredLog, toPositionOf } from './tools/stored-log.ts';
 export {
-  type ClusterToolCall,
+  type ClusterToolContext,
   fail,
   fieldsText,
   serviceModuleOf,
   TOOL_OPTIONS,
-} from './tools/tool-call.ts';
+} from './tools/tool-context.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a service or a client in another package of this project needs. Not a stable API. */
 
-export { continueCrc32 } from '@aeron/archive/internal';
-export { formatClusterMembers, formatIngressEndpoints, memberAt } from './config/cluster-members.ts';
+export { updateCrc32 } from '@aeron/archive/internal';
+export { formatClusterMembers, formatIngressEndpoints, memberFromAddress } from './config/cluster-members.ts';
 export { directorySettings } from './config/directory-settings.ts';
 export { requireFeatureLevel, SUPPORTED_LEVELS, type SupportedLevels } from './config/feature-levels.ts';
 export { socketDefaults } from './config/socket-defaults.ts';
@@ -10,11 +10,11 @@ export { DISK_EXHAUSTED, DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel } from '.
 // The main entry exports this too, but importing that would load the consensus module and the tools.
 export { FILE_BLOCK_HEADER_BYTES } from './files/file-blocks.ts';
 export { storedMembers } from './files/member-record.ts';
-export { DEFAULT_ADDRESS, isAddress, membersOf, replyEndpointsOf } from './launcher/port-plan.ts';
+export { DEFAULT_ADDRESS, isAddress, parseMemberAddresses, replyEndpointsOf } from './launcher/port-plan.ts';
 export { ENTRY_OVERHEAD_LENGTH, SESSION_HEADER_LENGTH } from './protocol/session-header.ts';
-export { deadlineOf, type Moment, nowMsOf } from './service/cluster-time.ts';
+export { deadlineOf, type EntryTime, nowMsOf } from './service/cluster-time.ts';
 export { type Membership, membershipOf } from './service/membership.ts';
 export { TIME_AHEAD_TIMER_ID } from './state/cluster-clock.ts';
 export { MEMBER_PRINCIPAL } from './state/session-owner.ts';
 export { SERVICE_METRIC_TYPE_ID } from './status/service-metrics.ts';
-export { clusterToolSettings } from './tools/tool-call.ts';
+export { clusterToolSettings } from './tools/tool-context.ts';

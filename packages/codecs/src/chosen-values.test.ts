@@ -6,7 +6,13 @@ import { CLUSTER_SCHEMA } from './cluster/generated/index.ts';
 
 const CHOSEN = ['correlationId', 'deadline', 'replayToken', 'replaySessionId', 'channelTagId', 'subscriptionTagId'];
 /** Only our own members and tools send these, with ids of 32 bits or from the driver's counter. */
-const OWN_MESSAGES = ['DiskQuery', 'DiskReport', 'TransferLeadershipRequest', 'PurgeRequest', 'OperatorResponse'];
+const OWN_MESSAGES = [
+  'LogStateQuery',
+  'LogStateReport',
+  'TransferLeadershipRequest',
+  'PurgeRequest',
+  'OperatorResponse',
+];
 
 const fields = [ARCHIVE_SCHEMA, CLUSTER_SCHEMA]
   .flatMap(({ messages }) => Object.entries(messages))

@@ -48,7 +48,7 @@ export * from './logbuffer/producer-position.ts';
 export * from './logbuffer/publication-log.ts';
 export * from './logbuffer/publisher-limit.ts';
 export * from './logbuffer/receipts.ts';
-export * from './logbuffer/shared-booking.ts';
+export * from './logbuffer/shared-reservation.ts';
 export * from './logbuffer/short-message.ts';
 export * from './logbuffer/tail.ts';
 export * from './logbuffer/term-cleaner.ts';

@@ -136,7 +136,7 @@ const AGENTS: Record<string, () => void> = {
   'a pass for a signal and a deadline': () => {
     waitQueue.signal();
     timed.wakeAt(SMALL);
-    sum = (sum + outer.doWork() + outer.restNs()) | 0;
+    sum = (sum + outer.doWork() + outer.idleTimeNs()) | 0;
   },
   'measuring duty cycles': () => {
     tracker.update(10);

@@ -7,7 +7,6 @@ export {
   type AeronErrorOptions,
   AgentTerminationError,
   type AgentTerminationOptions,
-  bytesOf,
   ConfigurationError,
   DURATION_FORMS,
   type Duration,
@@ -20,13 +19,14 @@ export {
   type LogFields,
   type Logger,
   type MessageText,
-  millisecondsOf,
   parseDurationMs,
   parseDurationNs,
   parseSize,
   SIZE_FORMS,
   type Size,
   type TextWithFields,
+  toByteCount,
+  toMilliseconds,
   WARNING_CODES,
 } from '@aeron/base';
 export * from './agent/agent.ts';

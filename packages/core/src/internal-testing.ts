@@ -2,7 +2,7 @@
 /** Entry for tests: the simulated platform and seeded random numbers. */
 
 export { changesDisk } from './platform/sim/disk-faults.ts';
-export type { UnsyncedFate } from './platform/sim/inode.ts';
+export type { UnsyncedOutcome } from './platform/sim/inode.ts';
 export { MemoryPool } from './platform/sim/memory.ts';
 export type { DatagramInFlight, LinkModel } from './platform/sim/network-model.ts';
 export { SeededRandom } from './platform/sim/seeded-random.ts';

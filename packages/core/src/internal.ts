@@ -10,69 +10,69 @@ export {
   callKind,
   captureAsyncContext,
   checkArgument,
+  checkDuplicatePackage,
   checkListener,
   checkOptions,
   checkSynchronous,
   consoleLogger,
   DeadlineTimer,
   describeFields,
+  describeValue,
   digestBytes,
   digestLong,
   digestView,
   digestWord,
+  dispatchLogMessage,
   type Envelope,
+  EventLoopYielder,
   Expect,
   FNV_OFFSET_BASIS,
   fail,
   fnv1a,
   formatDurationNs,
   formatSize,
+  hashCallName,
   INT32_MAX,
   incarnationChangedError,
   isLoopback,
   isLoopbackEndpoint,
-  isName,
   isPermissionError,
   isPowerOfTwo,
   isPromiseLike,
+  isValidName,
   joinMessages,
-  kindOf,
   type LogCode,
-  loggerOf,
+  loggerFromSink,
   MAX_DIGEST_BYTES,
   MAX_LIST_HEADER_LENGTH,
   type MessageText,
-  mayBeLongCommand,
-  mix,
-  mixText,
+  mixHashString,
+  mixHashWord,
   nearestName,
+  needsSchemaValidation,
   nextStride,
   type OptionKinds,
   onAbort,
   type PendingCall,
   PendingCalls,
-  PendingRequests,
-  passRecord,
+  pickWaitOptions,
   plainText,
   printable,
   printableLines,
   putBatchHeader,
   type RequestKey,
   type RequestLimits,
+  RequestQueue,
   realTime,
-  refuseArgument,
-  refuseSecondCopy,
-  rejecting,
-  showValue,
+  rejectOnThrow,
+  requireSyncResult,
   skipPackedValues,
-  synchronous,
-  TURN_BUDGET_NS,
-  Turns,
+  TIME_SLICE_NS,
+  throwInvalidArgument,
   toError,
   unknownOption,
   WAIT_OPTIONS,
-  waitOptionsOf,
-  widenTexts,
+  widenStrings,
   withFields,
   workCountOf,
 } from '@aeron/base/internal';
@@ -86,7 +86,15 @@ export * from './agent/counted-error-handler.ts';
 export * from './agent/duty-cycle-tracker.ts';
 export * from './agent/managed-resource.ts';
 export * from './agent/schedule.ts';
-export { ignoring, polling, settledPromise, type Task, until, watchProgress, within } from './agent/task.ts';
+export {
+  awaitPromise,
+  ignoreErrorCode,
+  type Task,
+  until,
+  watchProgress,
+  withPolling,
+  withTimeout,
+} from './agent/task.ts';
 export * from './base/error-data.ts';
 export * from './base/expect-object.ts';
 export * from './base/formats.ts';
@@ -110,7 +118,7 @@ export * from './config/idle-strategy-settings.ts';
 export * from './config/log-settings.ts';
 export * from './config/properties.ts';
 export * from './config/resolve-settings.ts';
-export { PORT_KINDS, SERVER_DEPENDENCIES } from './config/server-dependencies.ts';
+export { COMMON_OPTION_KINDS, SERVER_DEPENDENCIES } from './config/server-dependencies.ts';
 export * from './config/setting-kinds.ts';
 export * from './config/settings.ts';
 export * from './config/settings-text.ts';
@@ -119,7 +127,7 @@ export * from './counters/counters-manager.ts';
 export * from './counters/distinct-error-log.ts';
 export * from './counters/guarded-counter.ts';
 export * from './index.ts';
-export * from './log/caller-records.ts';
+export * from './log/caller-log-limiter.ts';
 export * from './log/component-logger.ts';
 export * from './log/standard-logger.ts';
 export * from './mark-file/claim-mark-file.ts';
@@ -127,7 +135,7 @@ export { lockUnusedMarkFile } from './mark-file/claim-mark-file.ts';
 export type * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file-header.ts';
-export { DELETION_PAUSE_MS, LARGE_STEP_MS } from './platform/clock-steps.ts';
+export { DELETION_DELAY_MS, LARGE_STEP_MS } from './platform/clock-steps.ts';
 export * from './platform/durable-files.ts';
 export * from './platform/file-names.ts';
 export * from './platform/newer-files.ts';
@@ -138,7 +146,7 @@ export { resolveHost } from './platform/node/host-address.ts';
 export { preferArenas } from './platform/node/mapping/arenas.ts';
 export * from './platform/node/mapping/choose-mapper.ts';
 export * from './platform/node/native/bind-koffi.ts';
-export { type FoundFile, findOwnFileAbove } from './platform/node/native/file-access.ts';
+export { type FoundFile, findOwnedFileInParents } from './platform/node/native/file-access.ts';
 export * from './platform/node/native/runtime.ts';
 export * from './platform/node/native/trim-malloc.ts';
 export * from './platform/node/node-platform.ts';
@@ -152,10 +160,10 @@ export * from './platform/time-units.ts';
 export { elapsedNs } from './platform/time-units.ts';
 export * from './platform/unreadable-files.ts';
 export { type CommandInfo, findCommand } from './program/commands.ts';
-export * from './program/exit-status.ts';
+export * from './program/exit-codes.ts';
+export * from './program/human-format.ts';
 export * from './program/json-output.ts';
 export * from './program/progress.ts';
-export * from './program/readable-text.ts';
 export * from './threads/agent-threads.ts';
 export * from './threads/invoked-server.ts';
 export * from './threads/local-server.ts';

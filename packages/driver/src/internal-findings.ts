@@ -7,9 +7,9 @@ export * from './observe/clusters.ts';
 export type * from './observe/driver-state.ts';
 export {
   type Finding,
-  LASTING_MS,
+  MIN_DURATION_MS,
 } from './observe/driver-state.ts';
 export { explain } from './observe/explain.ts';
 export * from './observe/flows.ts';
-export * from './observe/purpose.ts';
-export * from './observe/wording.ts';
+export * from './observe/format.ts';
+export * from './observe/stream-purpose.ts';

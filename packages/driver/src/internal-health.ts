@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The health endpoint, which driver, archive and cluster share. Not for applications. */
-export { answerDriverProbes } from './health/driver-health.ts';
+export { serveDriverProbes } from './health/driver-health.ts';
 export {
-  answerProbes,
   HEALTH_OPTION,
   healthSettings,
   runHealthThread,
+  serveProbes,
 } from './health/health-endpoint.ts';
 export {
   familyLines,
   gaugeLines,
   type Health,
-  type HealthSubject,
+  type HealthTarget,
   unhealthy,
   withProblems,
 } from './health/health-reader.ts';

@@ -9,7 +9,6 @@
 export type { LogCode, LogDetails, Logger } from '@aeron/base';
 export type { Bytes } from '@aeron/base/internal';
 export type {
-  Aged,
   CallFunctions,
   ClientBase,
   CloseOptions,
@@ -18,6 +17,7 @@ export type {
   ServiceEvent,
   StandbyCalls,
   StandbyOptions,
+  StandbyResult,
 } from './client/service-client.ts';
 export {
   type CallInputs,
@@ -66,12 +66,12 @@ export type { CallOptions, CommandOptions } from './session/calls.ts';
 export type { ConnectionChange, OutageOptions } from './session/outage-report.ts';
 export { connect, type TopicServerCalls, type UrlConnectOptions } from './thin/connect.ts';
 export type { TokenSource } from './thin/gateway-link.ts';
-export type { AdminCalls, DamagedPart, RemoveOptions } from './topics/admin.ts';
+export type { AdminCalls, CorruptRange, RemoveOptions } from './topics/admin.ts';
 export type { Delivered, FailedDelivery, OutputOptions } from './topics/delivery.ts';
 export type { Contents, MessageInfo, MessageOptions, Stored } from './topics/messages.ts';
 export type { Published } from './topics/producer.ts';
 export type { SinkOptions } from './topics/sink.ts';
-export type { TopicPlace } from './topics/topic-link.ts';
+export type { TopicPosition } from './topics/topic-link.ts';
 export type {
   ConsumableTopic,
   ConsumeOptions,
@@ -95,14 +95,14 @@ export type {
   WorkOptions,
 } from './topics/topic-types.ts';
 export { CALL_ERRORS, CallError, type CallErrorCode } from './wire/call-error.ts';
-export type { DamagedMessages } from './wire/damage.ts';
+export type { CorruptMessages } from './wire/corruption.ts';
 export type { ServiceStatus } from './wire/envelope.ts';
 export type { Inspection, InstanceInfo, WaitingMessage } from './wire/inspection.ts';
 export type { MessageHeaders } from './wire/records.ts';
 export type {
   CallerInfo,
   ConsumerInfo,
-  ConsumerPlace,
+  ConsumerProgress,
   Deletion,
   Grant,
   Removed,
@@ -110,7 +110,7 @@ export type {
   TopicAction,
   TopicEncoding,
   TopicInfo,
-  TopicRight,
+  TopicPermission,
   TopicSettings,
 } from './wire/topic-values.ts';
-export type { RepeatReason } from './wire/work-values.ts';
+export type { RedeliveryReason } from './wire/work-values.ts';

@@ -3,29 +3,29 @@
 
 export {
   createClient,
-  incarnationIdOf,
+  getIncarnationId,
   type ServiceCalls,
   type StandbyCalls,
   setLimit,
 } from './client/service-client.ts';
 export {
-  hasTimeLimit,
+  hasValidationTimeout,
   type Interrupter,
   inputSizeProblem,
   requireBoundedValidation,
+  runWithTimeout,
   UNDECODED_INPUT,
-  withinTimeLimit,
 } from './definition/input-limits.ts';
 export {
   diskLimitsOf,
+  type EffectiveRules,
   heapProblem,
   type LimitInfo,
   limitProblem,
   memoryLimitsOf,
-  neededHeap,
-  type RulesInForce,
+  requiredHeap,
   snapshotBounds,
-  withLimitsInForce,
+  withEffectiveLimits,
 } from './definition/limits.ts';
 export {
   type Handler,
@@ -41,7 +41,7 @@ export type { Definition } from './definition/service-definition.ts';
 export {
   type Bounds,
   type IndexSpec,
-  refuseUnknownDeclaration,
+  rejectUnknownDeclaration,
   type Schema,
   type ServiceLimits,
   type Shape,
@@ -51,13 +51,13 @@ export {
 } from './definition/shape.ts';
 export { isSame, storedInputOf } from './definition/stored-values.ts';
 export { BATCH_LENGTH, type CallTransport, type ClientHost } from './session/call-transport.ts';
-export { Calls, DEFAULT_TIMEOUT_MS, refuseUnknown, resultOf } from './session/calls.ts';
+export { Calls, DEFAULT_TIMEOUT_MS, rejectUnknown, resultOf } from './session/calls.ts';
 export { type OutageOptions, OutageReport } from './session/outage-report.ts';
 export type { OpenFrameSocket } from './thin/gateway-link.ts';
 export { openGatewayTransport } from './thin/gateway-transport.ts';
 export { portableHost } from './thin/portable-host.ts';
-export { recordOf, VERBATIM } from './topics/messages.ts';
-export { differencesOf, settingsOf } from './topics/settings.ts';
+export { encodeMessage, VERBATIM } from './topics/messages.ts';
+export { differencesOf, parseTopicSettings } from './topics/settings.ts';
 export { requireOwner } from './topics/topic.ts';
 export { hasCode, TopicLink } from './topics/topic-link.ts';
 export {
@@ -70,9 +70,9 @@ export {
   type CallRow,
   isBuiltInCommand,
   isBuiltInQuery,
-  NEEDED_RIGHTS,
-  type NeededRight,
   needsFreeDisk,
+  REQUIRED_PERMISSIONS,
+  type RequiredPermission,
   resultCodecOf,
 } from './wire/built-in-calls.ts';
 export { bufferOf } from './wire/bytes.ts';
@@ -80,38 +80,44 @@ export {
   CALL_ERRORS,
   CallError,
   type CallErrorCode,
+  errorMessageOf,
   failure,
-  failureText,
-  isRefusalByService,
-  LONGEST_MESSAGE,
-  messageOf,
+  failureMessage,
+  isRejectionByService,
+  MAX_ERROR_MESSAGE_LENGTH,
 } from './wire/call-error.ts';
 export {
-  type Damage,
-  damageAdvice,
-  damageText,
-  joinedLosses,
+  type CorruptionReport,
+  corruptionAdvice,
+  corruptionText,
+  formatOffsets,
   type Loss,
-  offsetsText,
+  mergeLosses,
   type Verified,
-} from './wire/damage.ts';
-export { ANSWER_HEADER_LENGTH, decode, decodeAll, encode, encodeOutcome, NIL, PackedWriter } from './wire/encoding.ts';
+} from './wire/corruption.ts';
+export {
+  decode,
+  decodeAll,
+  encode,
+  encodeOutcome,
+  NIL,
+  PackedWriter,
+  RESPONSE_HEADER_LENGTH,
+} from './wire/encoding.ts';
 export {
   ACTIVATE,
   type Activate,
   ANNOUNCE,
   type Announce,
   type Announcement,
-  agedOutcomeFields,
   announcementFields,
-  answerFields,
   COMMAND,
   type Command,
   decodeAnnouncement,
-  decodeAnswer,
   decodeFirstVersion,
   decodeOutcome,
   decodeRequest,
+  decodeResponse,
   endingWith,
   type Failure,
   type FirstVersion,
@@ -119,7 +125,6 @@ export {
   type HandlerCall,
   HELLO,
   type Hello,
-  idOf,
   isList,
   MAX_LIST_COUNT,
   MAX_LIST_LENGTH,
@@ -133,11 +138,14 @@ export {
   REQUEST_NAMES,
   type Request,
   requestFields,
+  responseFields,
+  responseIdOf,
   SET_LIMIT,
   type ServiceStatus,
   type SetLimit,
   type SinkStep,
   STATUS,
+  standbyOutcomeFields,
 } from './wire/envelope.ts';
 export {
   between,
@@ -155,24 +163,24 @@ export {
   NAME,
   oneOf,
   optionsProblem,
-  textUpTo,
+  stringUpTo,
   type ValueOf,
 } from './wire/fields.ts';
 export { FrozenCopier } from './wire/frozen-copier.ts';
 export {
-  ANSWER_FRAME,
   type ControlFrame,
   DROPPED_UPGRADE,
   decodeControlFrame,
   encodeControlFrame,
-  frameOf,
+  encodeFrame,
   GATEWAY_PROTOCOL,
   MAX_FRAME_LENGTH,
   MAX_TOKEN_LENGTH,
   MESSAGE_FRAME,
   PART_FRAME,
-  type PassingReason,
   QUERY_FRAME,
+  RESPONSE_FRAME,
+  type TransientReason,
 } from './wire/gateway-frames.ts';
 export {
   type Inspection,
@@ -181,7 +189,7 @@ export {
   MAX_INSPECTED_MESSAGES,
   type WaitingMessage,
 } from './wire/inspection.ts';
-export { isPlainLoopback } from './wire/plain-loopback.ts';
+export { allowsPlaintext } from './wire/plaintext-hosts.ts';
 export {
   countRecords,
   type DecodedRecord,
@@ -195,43 +203,43 @@ export {
   MAX_RECORD_LENGTH,
   NO_HEADERS,
   NO_KEY,
-  OWN_HEADER_PREFIX,
+  RESERVED_HEADER_PREFIX,
   rawIdOf,
   recordEndOf,
-  withOwnHeaders,
+  withReservedHeaders,
 } from './wire/records.ts';
 export { RESOURCE_NAMES, RESOURCES, type Resource } from './wire/resources.ts';
-export { READ_RESULT, RUN_LENGTH } from './wire/results.ts';
+export { BATCH_OVERHEAD_LENGTH, READ_RESULT } from './wire/results.ts';
 export {
   type Acquired,
   type CallerInfo,
   type ConsumerInfo,
-  type ConsumerPlace,
-  checkpointText,
+  type ConsumerProgress,
   deadLetterTopicOf,
   EVENTS_TOPIC,
   EVERY_CALLER,
+  formatCheckpoint,
   type Grant,
   grantKeyOf,
   type KnownStart,
   MAX_DURATION_MS,
   type OpenedTopic,
   PLAIN_NAME,
-  type Place,
   parseCheckpoint,
   parseTopicName,
   type ReadResult,
-  type Run,
+  type RecordBatch,
   type SettingOrigins,
   type Start,
   settingEntriesOf,
   TOPIC_ACTIONS,
   TOPIC_NAME,
-  TOPIC_RIGHTS,
+  TOPIC_PERMISSIONS,
+  type TopicCursor,
   type TopicEncoding,
   type TopicInfo,
   type TopicName,
-  type TopicRight,
+  type TopicPermission,
   type TopicSettings,
 } from './wire/topic-values.ts';
 export { currentTracer, hasContext, parentOf, SPAN } from './wire/tracing.ts';
@@ -245,11 +253,11 @@ export {
   type Leased,
   MAX_ERROR_LENGTH,
   MAX_TAKE_COUNT,
-  REPEAT_LENGTH,
-  REPEAT_REASONS,
+  REDELIVERY_LENGTH,
+  REDELIVERY_REASONS,
   type Received,
-  type Repeat,
-  type RepeatReason,
+  type Redelivery,
+  type RedeliveryReason,
   type RetryPolicy,
   type TakeResult,
   type WorkReport,

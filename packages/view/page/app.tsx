@@ -8,31 +8,31 @@ import { Clusters, clusterKeysOf } from './clusters.tsx';
 import { Drivers } from './drivers.tsx';
 import { Findings } from './findings.tsx';
 import { Empty } from './parts.tsx';
-import { type Range, type Scene, sceneOf, TimeAxis } from './scene.ts';
 import { Streams } from './streams/streams.tsx';
 import { RangeButtons, Tools } from './tools.tsx';
 import { Topics } from './topics.tsx';
 import { useSource } from './use-source.ts';
+import { createViewModel, type Range, TimeAxis, type ViewModel } from './view-model.ts';
 
-const TABS: Readonly<Record<string, (scene: Scene) => number>> = {
+const TABS: Readonly<Record<string, (model: ViewModel) => number>> = {
   Streams: ({ flows }) => flows.length,
   Drivers: ({ drivers }) => drivers.length,
   Archives: ({ drivers }) => drivers.flatMap(({ archives }) => archives).length,
-  Clusters: (scene) => clusterKeysOf(scene).length,
-  Topics: ({ clusters }) => clusters.flatMap(({ witness }) => witness?.member.topics ?? []).length,
+  Clusters: (model) => clusterKeysOf(model).length,
+  Topics: ({ clusters }) => clusters.flatMap(({ referenceMember: witness }) => witness?.member.topics ?? []).length,
 };
 const TAB_OF_FINDING: Readonly<Record<string, string>> = {
   DISK_LOW: 'Archives',
   ELECTION: 'Clusters',
   COMMIT_STALLED: 'Clusters',
   MEMBER_DISK_FULL: 'Clusters',
-  MEMBER_SILENT: 'Clusters',
+  MEMBER_UNREACHABLE: 'Clusters',
   NOT_READY: 'Clusters',
   CONSUMER_STUCK: 'Topics',
   CONSUMER_BEHIND: 'Topics',
   DEAD_LETTERS: 'Topics',
 };
-const SHORTEST_RANGE_MS = 10_000;
+const MIN_RANGE_MS = 10_000;
 
 export function App() {
   const [tab, setTab] = useState('Streams');
@@ -40,12 +40,12 @@ export function App() {
   const [lengthMs, setLengthMs] = useState(MINUTES_MS);
   const [zoom, zoomTo] = useState<Range>();
   const source = useSource(flowKey);
-  const scene = useMemo(() => source.snapshot && sceneOf(source.snapshot), [source.snapshot]);
-  if (scene === undefined) {
+  const model = useMemo(() => source.snapshot && createViewModel(source.snapshot), [source.snapshot]);
+  if (model === undefined) {
     return <Empty title={source.isOffline ? 'aeron-view does not answer' : 'Loading'} />;
   }
-  const { timeMs, plots } = scene;
-  const knownMs = Math.max(timeMs - (plots.timesMs[0] ?? timeMs), SHORTEST_RANGE_MS);
+  const { timeMs, plots } = model;
+  const knownMs = Math.max(timeMs - (plots.timesMs[0] ?? timeMs), MIN_RANGE_MS);
   const range: Range = zoom ?? [timeMs - Math.min(lengthMs, knownMs), timeMs];
   const show = (finding: Finding): void => {
     setFlowKey(finding.flowKey ?? '');
@@ -60,7 +60,7 @@ export function App() {
         <nav aria-label="Sections">
           {Object.entries(TABS).map(([name, countOf]) => (
             <button type="button" key={name} aria-current={name === tab} onClick={() => setTab(name)}>
-              {name} <span class="count">{countOf(scene)}</span>
+              {name} <span class="count">{countOf(model)}</span>
             </button>
           ))}
         </nav>
@@ -79,19 +79,19 @@ export function App() {
             aeron-view does not answer. This is the last state that it has sent.
           </p>
         )}
-        <Findings scene={scene} onShow={show} />
-        {scene.drivers.length === 0 && (
+        <Findings model={model} onShow={show} />
+        {model.drivers.length === 0 && (
           <Empty title="No driver is running">
             Start one with <code>npx --no-install aeronmd</code>. It appears here by itself.
           </Empty>
         )}
-        {tab === 'Streams' && scene.drivers.length > 0 && (
-          <Streams scene={scene} selected={flowKey} onSelect={setFlowKey} />
+        {tab === 'Streams' && model.drivers.length > 0 && (
+          <Streams model={model} selected={flowKey} onSelect={setFlowKey} />
         )}
-        {tab === 'Drivers' && <Drivers scene={scene} />}
-        {tab === 'Archives' && <Archives scene={scene} />}
-        {tab === 'Clusters' && <Clusters scene={scene} />}
-        {tab === 'Topics' && <Topics scene={scene} />}
+        {tab === 'Drivers' && <Drivers model={model} />}
+        {tab === 'Archives' && <Archives model={model} />}
+        {tab === 'Clusters' && <Clusters model={model} />}
+        {tab === 'Topics' && <Topics model={model} />}
       </main>
     </TimeAxis.Provider>
   );

@@ -3,21 +3,21 @@
 import {
   type ArchiveState,
   backlogOf,
-  bytesText,
   CLUSTER_STREAMS,
-  clientText,
   type DriverState,
-  driverText,
-  durationText,
-  memberText,
+  describeClient,
+  describeDriver,
+  describeMember,
+  formatBytes,
+  formatDuration,
 } from '@aeron/driver/internal-findings';
-import { Card, channelText, Empty, Info, rateText, sizeText, Table, useFirst } from './parts.tsx';
+import { Card, Empty, formatByteSize, formatChannel, formatRate, Info, Table, useTruncatedList } from './parts.tsx';
 import { Plot } from './plot.tsx';
-import type { Scene } from './scene.ts';
+import type { ViewModel } from './view-model.ts';
 
-export function Archives({ scene }: { scene: Scene }) {
-  const [archives, more] = useFirst(
-    scene.drivers.flatMap((driver) => driver.archives.map((archive) => ({ driver, archive }))),
+export function Archives({ model }: { model: ViewModel }) {
+  const [archives, more] = useTruncatedList(
+    model.drivers.flatMap((driver) => driver.archives.map((archive) => ({ driver, archive }))),
     8,
   );
   return (
@@ -26,7 +26,7 @@ export function Archives({ scene }: { scene: Scene }) {
         <Empty title="No archive is running">An archive records streams to disk and replays them.</Empty>
       )}
       {archives.map(({ driver, archive }) => (
-        <Archive key={`${driver.id}/${archive.id}`} scene={scene} driver={driver} archive={archive} />
+        <Archive key={`${driver.id}/${archive.id}`} model={model} driver={driver} archive={archive} />
       ))}
       {more}
     </>
@@ -34,14 +34,18 @@ export function Archives({ scene }: { scene: Scene }) {
 }
 
 /** An archive's id is unique only on its driver, so the title also names its member or its process. */
-function titleOf({ clusters }: Scene, { machine, members: [member], pid }: DriverState, { id }: ArchiveState): string {
+function titleOf(
+  { clusters }: ViewModel,
+  { machine, members: [member], pid }: DriverState,
+  { id }: ArchiveState,
+): string {
   const cluster = clusters.length > 1 ? ` of cluster ${member?.incarnationId ?? member?.clusterId}` : '';
   const owner =
-    member === undefined || member.memberId === null ? `Driver process ${pid}` : memberText(member) + cluster;
+    member === undefined || member.memberId === null ? `Driver process ${pid}` : describeMember(member) + cluster;
   return `${owner}${machine && ` on ${machine}`} · archive ${id}`;
 }
 
-function Archive({ scene, driver, archive }: { scene: Scene; driver: DriverState; archive: ArchiveState }) {
+function Archive({ model, driver, archive }: { model: ViewModel; driver: DriverState; archive: ArchiveState }) {
   const { directory, freeBytes, written } = archive;
   const series = (name: string): string => `archive ${driver.id}/${archive.id} ${name}`;
   const replayIds = new Set(archive.replayIds);
@@ -51,26 +55,26 @@ function Archive({ scene, driver, archive }: { scene: Scene; driver: DriverState
       {directory === null ? (
         <span class="muted">To see its disk, pass its directory to aeron-view.</span>
       ) : (
-        <code>{driverText({ ...driver, directory })}</code>
+        <code>{describeDriver({ ...driver, directory })}</code>
       )}
       <span class={`badge ${isRunning ? 'good' : 'critical'}`}>{driver.status}</span>
     </>
   );
   return (
-    <Card title={titleOf(scene, driver, archive)} aside={aside}>
+    <Card title={titleOf(model, driver, archive)} aside={aside}>
       <div class="columns">
         <Plot
-          scene={scene}
+          model={model}
           title="Disk traffic"
           lines={{ recording: series('written'), replaying: series('read') }}
-          format={rateText}
+          format={formatRate}
         />
-        <Plot scene={scene} title="Free disk space" lines={{ free: series('free') }} format={bytesText} />
+        <Plot model={model} title="Free disk space" lines={{ free: series('free') }} format={formatBytes} />
         <Info
           info={{
-            Recorded: sizeText(archive.recordedBytes),
+            Recorded: formatByteSize(archive.recordedBytes),
             'Disk full in':
-              freeBytes !== null && written.rate > 0 ? durationText((1000 * freeBytes) / written.rate) : '–',
+              freeBytes !== null && written.rate > 0 ? formatDuration((1000 * freeBytes) / written.rate) : '–',
             Clients: archive.sessionCount,
           }}
         />
@@ -84,24 +88,24 @@ function Archive({ scene, driver, archive }: { scene: Scene; driver: DriverState
             driver.members.length > 0 && streamId in CLUSTER_STREAMS
               ? `${CLUSTER_STREAMS[streamId]} · ${streamId}`
               : streamId,
-          Channel: ({ channel }) => <span title={channel}>{channelText(channel)}</span>,
+          Channel: ({ channel }) => <span title={channel}>{formatChannel(channel)}</span>,
           State: ({ recorded }) =>
             recorded && isRunning ? <span class="badge good">recording</span> : <span class="badge idle">stopped</span>,
-          Rate: ({ recorded }) => (recorded ? rateText(recorded.rate) : '–'),
-          Size: ({ bytes }) => sizeText(bytes),
+          Rate: ({ recorded }) => (recorded ? formatRate(recorded.rate) : '–'),
+          Size: ({ bytes }) => formatByteSize(bytes),
         }}
       />
       <Table
         title="Replays"
-        rows={scene.flows.filter((flow) => flow.driver === driver && replayIds.has(flow.source.id))}
+        rows={model.flows.filter((flow) => flow.driver === driver && replayIds.has(flow.source.id))}
         columns={{
           Stream: ({ source }) => source.streamId,
-          Channel: ({ source }) => channelText(source.channel),
+          Channel: ({ source }) => formatChannel(source.channel),
           Readers: ({ readers }) =>
-            readers.map(({ subscriber }) => clientText(subscriber.client)).join(', ') || 'none in this view',
-          Rate: ({ source }) => rateText(source.position.rate),
-          Position: ({ source }) => bytesText(source.position.value),
-          Backlog: (flow) => bytesText(backlogOf(flow)),
+            readers.map(({ subscriber }) => describeClient(subscriber.client)).join(', ') || 'none in this view',
+          Rate: ({ source }) => formatRate(source.position.rate),
+          Position: ({ source }) => formatBytes(source.position.value),
+          Backlog: (flow) => formatBytes(backlogOf(flow)),
         }}
       />
     </Card>

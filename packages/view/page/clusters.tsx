@@ -3,39 +3,39 @@
 import {
   clusterText,
   type DriverState,
-  driverText,
+  describeDriver,
+  describeMember,
   type MemberState,
-  memberText,
-  silentFollowersOf,
+  unreachableFollowers,
 } from '@aeron/driver/internal-findings';
 import { useContext } from 'preact/hooks';
 import { downMemberIds, PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
-import { Card, clockText, Empty, Info, percent, rateText, Table, useFirst } from './parts.tsx';
+import { Card, Empty, formatClockTime, formatRate, Info, percent, Table, useTruncatedList } from './parts.tsx';
 import { Plot } from './plot.tsx';
-import { type Scene, TimeAxis } from './scene.ts';
+import { TimeAxis, type ViewModel } from './view-model.ts';
 
-const PHASE_TONES: Readonly<Record<Phase, string>> = {
+const PHASE_COLORS: Readonly<Record<Phase, string>> = {
   leader: 'good',
   follower: 'accent',
   election: 'warning',
   down: 'critical',
 };
 
-const keyOf = ({ clusterKey, clusterId }: Span): string => clusterKey ?? `${clusterId}`;
+const spanClusterKey = ({ clusterKey, clusterId }: Span): string => clusterKey ?? `${clusterId}`;
 
 /**
  * Returns the keys of all clusters, including those that have gone. A new member briefly has no incarnation id, and so
  * a shorter key. That key must not show up as a separate cluster that has gone.
  */
-export function clusterKeysOf({ clusters, timeline }: Scene): string[] {
+export function clusterKeysOf({ clusters, timeline }: ViewModel): string[] {
   const present = clusters.map(({ key }) => key);
-  const all = [...new Set([...present, ...timeline.map(keyOf)])];
+  const all = [...new Set([...present, ...timeline.map(spanClusterKey)])];
   const hasGone = (key: string): boolean => !all.some((other) => other.startsWith(`${key}-`));
   return all.filter((key) => present.includes(key) || hasGone(key)).sort();
 }
 
-export function Clusters({ scene }: { scene: Scene }) {
-  const [ids, more] = useFirst(clusterKeysOf(scene), 8);
+export function Clusters({ model }: { model: ViewModel }) {
+  const [ids, more] = useTruncatedList(clusterKeysOf(model), 8);
   return (
     <>
       {ids.length === 0 && (
@@ -44,16 +44,16 @@ export function Clusters({ scene }: { scene: Scene }) {
         </Empty>
       )}
       {ids.map((id) => (
-        <Cluster key={id} scene={scene} id={id} />
+        <Cluster key={id} model={model} id={id} />
       ))}
       {more}
     </>
   );
 }
 
-function Cluster({ scene, id }: { scene: Scene; id: string }) {
-  const cluster = scene.clusters.find(({ key }) => key === id);
-  const spans = scene.timeline.filter((span) => keyOf(span) === id);
+function Cluster({ model, id }: { model: ViewModel; id: string }) {
+  const cluster = model.clusters.find(({ key }) => key === id);
+  const spans = model.timeline.filter((span) => spanClusterKey(span) === id);
   const nodes = (cluster?.nodes ?? [])
     .map(({ driver, member }) => ({ driver, member, phase: phaseOf(driver, member) }))
     .sort((a, b) => (a.member.memberId ?? 0) - (b.member.memberId ?? 0));
@@ -61,19 +61,19 @@ function Cluster({ scene, id }: { scene: Scene; id: string }) {
     .filter(({ phase }) => phase === 'leader')
     .sort((a, b) => b.member.termId - a.member.termId)[0]?.member;
   const downIds = downMemberIds(cluster, spans);
-  const goneIds = downIds.filter((memberId) => !nodes.some(({ member }) => member.memberId === memberId));
-  const shortfall = leader && shortfallOf(leader, downIds);
+  const missingIds = downIds.filter((memberId) => !nodes.some(({ member }) => member.memberId === memberId));
+  const degradation = leader && degradationOf(leader, downIds);
   const without = nodes.some(({ phase }) => phase === 'election') ? 'Electing a leader' : 'No leader in this view';
   const lines = Object.fromEntries(
-    nodes.map(({ driver, member }) => [memberText(member), `member ${driver.id}/${member.clusterId} commit`]),
+    nodes.map(({ driver, member }) => [describeMember(member), `member ${driver.id}/${member.clusterId} commit`]),
   );
   return (
     <Card
       title={clusterText(id)}
       aside={
-        <span class={`badge ${leader && !shortfall ? 'good' : 'warning'}`}>
+        <span class={`badge ${leader && !degradation ? 'good' : 'warning'}`}>
           {leader
-            ? `${memberText(leader)} leads term ${leader.termId}${shortfall ? `, but ${shortfall}` : ''}`
+            ? `${describeMember(leader)} leads term ${leader.termId}${degradation ? `, but ${degradation}` : ''}`
             : without}
         </span>
       }
@@ -82,13 +82,13 @@ function Cluster({ scene, id }: { scene: Scene; id: string }) {
         {nodes.map((node) => (
           <Member key={node.driver.id} {...node} />
         ))}
-        {goneIds.map((memberId) => (
-          <GoneMember key={memberId} memberId={memberId} spans={spans} />
+        {missingIds.map((memberId) => (
+          <MissingMember key={memberId} memberId={memberId} spans={spans} />
         ))}
       </div>
       <Timeline spans={spans} />
       <div class="columns">
-        {nodes.length > 0 && <Plot scene={scene} title="Commit rate" lines={lines} format={rateText} />}
+        {nodes.length > 0 && <Plot model={model} title="Commit rate" lines={lines} format={formatRate} />}
         <Table
           title="Sessions of the leader"
           rows={leader?.sessions ?? []}
@@ -103,8 +103,8 @@ function Cluster({ scene, id }: { scene: Scene; id: string }) {
 }
 
 /** What keeps a cluster with a leader from being healthy, if anything does. */
-function shortfallOf(leader: MemberState, downIds: readonly number[]): string | undefined {
-  const missingCount = new Set([...downIds, ...silentFollowersOf(leader).map(({ memberId }) => memberId)]).size;
+function degradationOf(leader: MemberState, downIds: readonly number[]): string | undefined {
+  const missingCount = new Set([...downIds, ...unreachableFollowers(leader).map(({ memberId }) => memberId)]).size;
   if (leader.problems.length > 0) {
     return 'is not ready';
   }
@@ -112,17 +112,19 @@ function shortfallOf(leader: MemberState, downIds: readonly number[]): string | 
 }
 
 /** A member that no driver of this view shows. */
-function GoneMember({ memberId, spans }: { memberId: number; spans: readonly Span[] }) {
+function MissingMember({ memberId, spans }: { memberId: number; spans: readonly Span[] }) {
   const last = spans.findLast((span) => span.memberId === memberId && span.phase !== 'down');
   return (
-    <article class={`member ${PHASE_TONES.down}`} aria-label={memberText({ memberId })}>
+    <article class={`member ${PHASE_COLORS.down}`} aria-label={describeMember({ memberId })}>
       <header>
-        <h3>{memberText({ memberId })}</h3>
+        <h3>{describeMember({ memberId })}</h3>
         <span class="badge">down</span>
       </header>
       <p>
         It has stopped, or can't be reached.{' '}
-        {last ? `It was last seen at ${clockText(last.toMs)}, as ${last.phase}.` : 'This view has not seen it run.'}
+        {last
+          ? `It was last seen at ${formatClockTime(last.toMs)}, as ${last.phase}.`
+          : 'This view has not seen it run.'}
       </p>
     </article>
   );
@@ -132,9 +134,9 @@ function Member({ driver, member, phase }: { driver: DriverState; member: Member
   const state = phase === 'election' ? member.electionState : member.moduleState;
   const hasProblem = phase !== 'down' && member.problems.length > 0;
   return (
-    <article class={`member ${hasProblem ? 'warning' : PHASE_TONES[phase]}`} aria-label={memberText(member)}>
+    <article class={`member ${hasProblem ? 'warning' : PHASE_COLORS[phase]}`} aria-label={describeMember(member)}>
       <header>
-        <h3>{memberText(member)}</h3>
+        <h3>{describeMember(member)}</h3>
         <span class="badge">{phase}</span>
       </header>
       <Info
@@ -148,7 +150,7 @@ function Member({ driver, member, phase }: { driver: DriverState; member: Member
         }}
       />
       {hasProblem && <p>Not ready, because {member.problems.join('; ')}.</p>}
-      <small title={driverText(driver)}>
+      <small title={describeDriver(driver)}>
         Driver in process {driver.pid} {driver.machine && `on ${driver.machine}`}
       </small>
     </article>
@@ -164,17 +166,17 @@ function Timeline({ spans }: { spans: readonly Span[] }) {
       <header>
         <h3>Roles and elections</h3>
         {PHASES.map((phase) => (
-          <small key={phase} class={`key ${PHASE_TONES[phase]}`}>
+          <small key={phase} class={`key ${PHASE_COLORS[phase]}`}>
             {phase}
           </small>
         ))}
       </header>
-      {[...new Set(visible.map(memberText))].sort().map((name) => (
+      {[...new Set(visible.map(describeMember))].sort().map((name) => (
         <div key={name} class="lane">
           <span>{name}</span>
           <ol aria-label={`Timeline of ${name}`}>
             {visible
-              .filter((span) => memberText(span) === name)
+              .filter((span) => describeMember(span) === name)
               .map((span) => {
                 const text =
                   span.phase === 'leader' || span.phase === 'follower'
@@ -183,9 +185,9 @@ function Timeline({ spans }: { spans: readonly Span[] }) {
                 return (
                   <li
                     key={span.fromMs}
-                    class={PHASE_TONES[span.phase]}
+                    class={PHASE_COLORS[span.phase]}
                     style={{ left: shareOf(span.fromMs - fromMs), right: shareOf(toMs - span.toMs) }}
-                    title={`${text}, ${clockText(span.fromMs)} to ${clockText(span.toMs)}`}
+                    title={`${text}, ${formatClockTime(span.fromMs)} to ${formatClockTime(span.toMs)}`}
                   >
                     {text}
                   </li>
@@ -196,7 +198,7 @@ function Timeline({ spans }: { spans: readonly Span[] }) {
       ))}
       <footer>
         {[0, 0.25, 0.5, 0.75, 1].map((share) => (
-          <small key={share}>{clockText(fromMs + share * (toMs - fromMs))}</small>
+          <small key={share}>{formatClockTime(fromMs + share * (toMs - fromMs))}</small>
         ))}
       </footer>
     </div>

@@ -1,21 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tab of drivers: network, loss, memory, duty cycles and errors. */
-import { bytesText, type DriverState, driverText, durationText } from '@aeron/driver/internal-findings';
-import { Card, frequencyText, Info, numberText, rateText, sizeText, Table, useFirst } from './parts.tsx';
+import { type DriverState, describeDriver, formatBytes, formatDuration } from '@aeron/driver/internal-findings';
+import {
+  Card,
+  formatByteSize,
+  formatFrequency,
+  formatNumber,
+  formatRate,
+  Info,
+  Table,
+  useTruncatedList,
+} from './parts.tsx';
 import { Plot } from './plot.tsx';
-import type { Scene } from './scene.ts';
+import type { ViewModel } from './view-model.ts';
 
-export function Drivers({ scene }: { scene: Scene }) {
-  const [drivers, more] = useFirst(scene.drivers, 8);
+export function Drivers({ model }: { model: ViewModel }) {
+  const [drivers, more] = useTruncatedList(model.drivers, 8);
   return (
     <>
       {drivers.map((driver) => (
         <Card
           key={driver.id}
-          title={driverText(driver)}
+          title={describeDriver(driver)}
           aside={<span class={`badge ${driver.status === 'running' ? 'good' : 'critical'}`}>{driver.status}</span>}
         >
-          {driver.status === 'unreadable' ? <p>{driver.problem}</p> : <Driver scene={scene} driver={driver} />}
+          {driver.status === 'unreadable' ? <p>{driver.problem}</p> : <Driver model={model} driver={driver} />}
         </Card>
       ))}
       {more}
@@ -23,7 +32,7 @@ export function Drivers({ scene }: { scene: Scene }) {
   );
 }
 
-function Driver({ scene, driver }: { scene: Scene; driver: DriverState }) {
+function Driver({ model, driver }: { model: ViewModel; driver: DriverState }) {
   const series = (name: string): string => `driver ${driver.id} ${name}`;
   const total = (name: string) => driver.counters[name]?.value;
   return (
@@ -34,32 +43,32 @@ function Driver({ scene, driver }: { scene: Scene; driver: DriverState }) {
           Version: driver.version,
           Publications: driver.publications.length,
           Images: driver.images.length,
-          'Free space': sizeText(driver.freeBytes),
-          Retransmitted: sizeText(total('RETRANSMITTED_BYTES')),
+          'Free space': formatByteSize(driver.freeBytes),
+          Retransmitted: formatByteSize(total('RETRANSMITTED_BYTES')),
           'Short sends': total('SHORT_SENDS'),
           'Client timeouts': total('CLIENT_TIMEOUTS'),
         }}
       />
       <div class="columns">
         <Plot
-          scene={scene}
+          model={model}
           title="Network"
           lines={{ out: series('BYTES_SENT'), in: series('BYTES_RECEIVED') }}
-          format={rateText}
+          format={formatRate}
         />
         <Plot
-          scene={scene}
+          model={model}
           title="Loss"
           lines={{ NAKs: series('NAK_MESSAGES_SENT'), resent: series('RETRANSMITS_SENT') }}
-          format={frequencyText}
+          format={formatFrequency}
         />
         <Plot
-          scene={scene}
+          model={model}
           title="Flow control stops"
           lines={{ stops: series('SENDER_FLOW_CONTROL_LIMITS') }}
-          format={frequencyText}
+          format={formatFrequency}
         />
-        <Plot scene={scene} title="Mapped memory" lines={{ mapped: series('mapped') }} format={bytesText} />
+        <Plot model={model} title="Mapped memory" lines={{ mapped: series('mapped') }} format={formatBytes} />
       </div>
       <div class="columns one-two">
         <Table
@@ -67,9 +76,9 @@ function Driver({ scene, driver }: { scene: Scene; driver: DriverState }) {
           rows={driver.agents}
           columns={{
             Agent: ({ name }) => name,
-            Longest: ({ maxCycleNs }) => durationText(maxCycleNs / 1e6),
+            Longest: ({ maxCycleNs }) => formatDuration(maxCycleNs / 1e6),
             'Over threshold': ({ slowCycles }) => (
-              <span class={slowCycles.recent > 0 ? 'badge warning' : ''}>{numberText(slowCycles.value)}</span>
+              <span class={slowCycles.recent > 0 ? 'badge warning' : ''}>{formatNumber(slowCycles.value)}</span>
             ),
           }}
         />
@@ -87,8 +96,8 @@ function Driver({ scene, driver }: { scene: Scene; driver: DriverState }) {
               </>
             ),
             From: ({ source }) => source,
-            Count: ({ count }) => numberText(count),
-            Last: ({ ageMs }) => `${durationText(ageMs)} ago`,
+            Count: ({ count }) => formatNumber(count),
+            Last: ({ ageMs }) => `${formatDuration(ageMs)} ago`,
           }}
         />
       </div>

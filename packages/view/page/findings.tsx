@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The findings, above everything else. Notices and symptoms stay folded, so that the causes stand out. */
-import { countText, driverText, type Finding, unseenEndsText } from '@aeron/driver/internal-findings';
+import { describeDriver, describeUnobservedEnds, type Finding, formatCount } from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
-import { useFirst } from './parts.tsx';
-import type { Scene } from './scene.ts';
+import { useTruncatedList } from './parts.tsx';
+import type { ViewModel } from './view-model.ts';
 
 export function Findings({
-  scene: { findings, drivers, flows },
+  model: { findings, drivers, flows },
   onShow,
 }: {
-  scene: Scene;
+  model: ViewModel;
   onShow: (finding: Finding) => void;
 }) {
   const [hasNotices, setNotices] = useState(false);
   const problems = findings.filter(({ severity }) => severity !== 'notice');
   const noticeCount = findings.length - problems.length;
-  const [shown, more] = useFirst(hasNotices ? findings : problems, 3);
-  const unseen = unseenEndsText(flows);
+  const [shown, more] = useTruncatedList(hasNotices ? findings : problems, 3);
+  const unseen = describeUnobservedEnds(flows);
   const placeOf = ({ driverId }: Finding) => {
     const driver = drivers.length > 1 ? drivers.find(({ id }) => id === driverId) : undefined;
-    return driver && <code>{driverText(driver)}</code>;
+    return driver && <code>{describeDriver(driver)}</code>;
   };
   if (drivers.length === 0 && findings.length === 0) {
     return null;
@@ -28,11 +28,11 @@ export function Findings({
     <section class={`card banner ${problems[0]?.severity ?? 'good'}`} aria-label="Findings">
       <header>
         <h2 aria-live="polite">
-          {problems.length === 0 ? 'No problems found' : countText(problems.length, 'problem')}
+          {problems.length === 0 ? 'No problems found' : formatCount(problems.length, 'problem')}
         </h2>
         {noticeCount > 0 && (
           <button type="button" class="link" aria-expanded={hasNotices} onClick={() => setNotices(!hasNotices)}>
-            {countText(noticeCount, 'notice')}
+            {formatCount(noticeCount, 'notice')}
           </button>
         )}
       </header>
@@ -48,7 +48,7 @@ export function Findings({
             </p>
             {finding.symptoms && (
               <details class="symptoms">
-                <summary>{countText(finding.symptoms.length, 'symptom')}</summary>
+                <summary>{formatCount(finding.symptoms.length, 'symptom')}</summary>
                 <ul>
                   {finding.symptoms.map((symptom, at) => (
                     <li key={at}>

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Small components that all tabs use. */
-import { bytesText, channelParameter } from '@aeron/driver/internal-findings';
+import { channelParameter, formatBytes } from '@aeron/driver/internal-findings';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 
-export const rateText = (rate: number): string => `${bytesText(rate)}/s`;
-export const numberText = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 1 });
-export const frequencyText = (rate: number): string => `${numberText(rate)}/s`;
-export const sizeText = (bytes: number | null | undefined): string =>
-  typeof bytes === 'number' ? bytesText(bytes) : '–';
-export const clockText = (timeMs: number): string => new Date(timeMs).toTimeString().slice(0, 8);
+export const formatRate = (rate: number): string => `${formatBytes(rate)}/s`;
+export const formatNumber = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 1 });
+export const formatFrequency = (rate: number): string => `${formatNumber(rate)}/s`;
+export const formatByteSize = (bytes: number | null | undefined): string =>
+  typeof bytes === 'number' ? formatBytes(bytes) : '–';
+export const formatClockTime = (timeMs: number): string => new Date(timeMs).toTimeString().slice(0, 8);
 export const percent = (share: number): string => `${100 * Math.min(Math.max(share || 0, 0), 1)}%`;
 
-export function channelText(channel: string): string {
+export function formatChannel(channel: string): string {
   const address = channelParameter(channel, 'endpoint') ?? channelParameter(channel, 'control') ?? '';
   return channel.startsWith('aeron:ipc') ? 'IPC' : `UDP ${address}`;
 }
@@ -54,7 +54,7 @@ export function Info({ info }: { info: Readonly<Record<string, string | number |
           value !== undefined && (
             <div key={name}>
               <dt>{name}</dt>
-              <dd>{typeof value === 'number' ? numberText(value) : value}</dd>
+              <dd>{typeof value === 'number' ? formatNumber(value) : value}</dd>
             </div>
           ),
       )}
@@ -67,11 +67,11 @@ export function Info({ info }: { info: Readonly<Record<string, string | number |
  *
  * @returns the items to draw, and a button for more.
  */
-export function useFirst<T>(items: readonly T[], count: number): [readonly T[], ComponentChildren] {
+export function useTruncatedList<T>(items: readonly T[], count: number): [readonly T[], ComponentChildren] {
   const [limit, setLimit] = useState(count);
   const more = items.length > limit && (
     <button type="button" class="more" onClick={() => setLimit(4 * limit)}>
-      Show more ({numberText(items.length - limit)} hidden)
+      Show more ({formatNumber(items.length - limit)} hidden)
     </button>
   );
   return [items.slice(0, limit), more];
@@ -86,7 +86,7 @@ interface TableProps<T> {
 }
 
 export function Table<T>({ title, rows, columns, keyOf }: TableProps<T>) {
-  const [shown, more] = useFirst(rows, 25);
+  const [shown, more] = useTruncatedList(rows, 25);
   return (
     <div class="table">
       <table>

@@ -2,8 +2,8 @@
 /** A plot over time. It also shows the latest values, or the values under the mouse pointer. */
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
-import { clockText } from './parts.tsx';
-import { type Range, type Scene, TimeAxis } from './scene.ts';
+import { formatClockTime } from './parts.tsx';
+import { type Range, TimeAxis, type ViewModel } from './view-model.ts';
 
 /**
  * The colours of the lines. They are readable on both light and dark backgrounds, so a change of theme needs no redraw.
@@ -19,18 +19,18 @@ const HEIGHT = 104;
 const POWERS_OF_TWO = Array.from({ length: 90 }, (_, power) => 2 ** power);
 
 interface PlotProps {
-  scene: Scene;
+  model: ViewModel;
   title: string;
   /** Names of series, by their labels. */
   lines: Readonly<Record<string, string>>;
   format: (value: number) => string;
 }
 
-export function Plot({ scene: { plots }, title, lines, format }: PlotProps) {
+export function Plot({ model: { plots }, title, lines, format }: PlotProps) {
   const { range, zoomTo } = useContext(TimeAxis);
   const holder = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>();
-  const [pointed, setPointed] = useState<number>();
+  const [hovered, setHovered] = useState<number>();
   const labels = Object.keys(lines);
   const data = Object.values(lines).map((name) => {
     const values = plots.series.find((series) => series.name === name)?.values;
@@ -40,7 +40,7 @@ export function Plot({ scene: { plots }, title, lines, format }: PlotProps) {
   useLayoutEffect(() => {
     const element = holder.current as HTMLDivElement;
     const created = new uPlot(
-      { ...optionsOf(labels.length, format, zoomTo, setPointed), width: element.clientWidth, height: HEIGHT },
+      { ...optionsOf(labels.length, format, zoomTo, setHovered), width: element.clientWidth, height: HEIGHT },
       undefined,
       element,
     );
@@ -63,11 +63,11 @@ export function Plot({ scene: { plots }, title, lines, format }: PlotProps) {
     <figure class="plot">
       <figcaption>
         <span class="muted">
-          {title} {pointed !== undefined && `at ${clockText(plots.timesMs[pointed] ?? 0)}`}
+          {title} {hovered !== undefined && `at ${formatClockTime(plots.timesMs[hovered] ?? 0)}`}
         </span>
         <div>
           {labels.map((label, line) => {
-            const value = data[line]?.at(pointed ?? -1) ?? null;
+            const value = data[line]?.at(hovered ?? -1) ?? null;
             return (
               <span key={label}>
                 {labels.length > 1 && (
@@ -110,7 +110,7 @@ function optionsOf(
     cursor: { y: false, drag: { setScale: false } },
     scales: { y: { range: (_plot, _min, max) => [0, Math.max(1.15 * max, 2)] } },
     axes: [
-      { ...AXIS, size: 20, space: 70, grid: { show: false }, values: (_plot, ticks) => ticks.map(clockText) },
+      { ...AXIS, size: 20, space: 70, grid: { show: false }, values: (_plot, ticks) => ticks.map(formatClockTime) },
       { ...AXIS, size: 64, space: 22, incrs: POWERS_OF_TWO, values: (_plot, ticks) => ticks.map(format) },
     ],
     series: [{}, ...lines],

@@ -3,9 +3,9 @@
 import type { ComponentChildren } from 'preact';
 import { useContext, useRef, useState } from 'preact/hooks';
 import { HOUR_MS, MINUTES_MS } from '../src/snapshot/snapshot.ts';
-import { clockText } from './parts.tsx';
-import { TimeAxis } from './scene.ts';
+import { formatClockTime } from './parts.tsx';
 import type { Source } from './use-source.ts';
+import { TimeAxis } from './view-model.ts';
 
 export function Tools({ source, timeMs, children }: { source: Source; timeMs: number; children: ComponentChildren }) {
   const { zoomTo } = useContext(TimeAxis);
@@ -15,7 +15,7 @@ export function Tools({ source, timeMs, children }: { source: Source; timeMs: nu
   const { mode, isOffline } = source;
   const state = {
     live: isOffline ? 'Offline' : 'Live',
-    paused: `Paused at ${clockText(timeMs)}`,
+    paused: `Paused at ${formatClockTime(timeMs)}`,
     file: `Snapshot of ${new Date(timeMs).toLocaleString()}`,
   }[mode];
   const open = (input: HTMLInputElement): void => {

@@ -4,20 +4,20 @@
  * no message keys.
  */
 import {
-  bytesText,
-  type ConsumerStanding,
+  type ConsumerStatus,
   clusterText,
-  durationText,
+  consumerStatusOf,
+  formatBytes,
+  formatDuration,
   type MemberState,
-  standingOf,
 } from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
-import { Card, Empty, frequencyText, numberText, Table, useFirst } from './parts.tsx';
+import { Card, Empty, formatFrequency, formatNumber, Table, useTruncatedList } from './parts.tsx';
 import { Plot } from './plot.tsx';
-import type { Scene } from './scene.ts';
+import type { ViewModel } from './view-model.ts';
 
 /** The tone for each state of a consumer, the most urgent state first. */
-const TONES: Readonly<Record<ConsumerStanding['state'], string>> = {
+const STATE_COLORS: Readonly<Record<ConsumerStatus['state'], string>> = {
   stuck: 'critical',
   behind: 'warning',
   waiting: 'idle',
@@ -27,9 +27,11 @@ const TONES: Readonly<Record<ConsumerStanding['state'], string>> = {
 /** The most lines in one plot, which is the number of colours that a plot has. */
 const LINES_MAX = 5;
 
-export function Topics({ scene }: { scene: Scene }) {
-  const [shown, more] = useFirst(
-    scene.clusters.flatMap(({ key, witness }) => (witness?.member.topics.length ? { key, ...witness } : [])),
+export function Topics({ model }: { model: ViewModel }) {
+  const [shown, more] = useTruncatedList(
+    model.clusters.flatMap(({ key, referenceMember: witness }) =>
+      witness?.member.topics.length ? { key, ...witness } : [],
+    ),
     8,
   );
   return (
@@ -38,18 +40,18 @@ export function Topics({ scene }: { scene: Scene }) {
         <Empty title="No topic is in use">A topic appears here while a member of its cluster is running.</Empty>
       )}
       {shown.map(({ key, member }) => (
-        <ClusterTopics key={key} scene={scene} clusterKey={key} member={member} />
+        <ClusterTopics key={key} model={model} clusterKey={key} member={member} />
       ))}
       {more}
     </>
   );
 }
 
-function ClusterTopics({ scene, clusterKey, member }: { scene: Scene; clusterKey: string; member: MemberState }) {
+function ClusterTopics({ model, clusterKey, member }: { model: ViewModel; clusterKey: string; member: MemberState }) {
   const [chosen, choose] = useState<string>();
-  const rankOf = ({ state }: ConsumerStanding): number => Object.keys(TONES).indexOf(state);
+  const rankOf = ({ state }: ConsumerStatus): number => Object.keys(STATE_COLORS).indexOf(state);
   const consumers = member.consumers
-    .map((consumer) => ({ ...consumer, ...standingOf(consumer) }))
+    .map((consumer) => ({ ...consumer, ...consumerStatusOf(consumer) }))
     .sort((a, b) => rankOf(a) - rankOf(b) || `${a.topic} ${a.name}`.localeCompare(`${b.topic} ${b.name}`));
   const topics = member.topics.toSorted((a, b) => a.name.localeCompare(b.name));
   const plotted = topics.find(({ name }) => name === chosen)?.name ?? consumers[0]?.topic ?? topics[0]?.name;
@@ -75,24 +77,24 @@ function ClusterTopics({ scene, clusterKey, member }: { scene: Scene; clusterKey
         columns={{
           Topic: ({ topic }) => topicButton(topic),
           Consumer: ({ name }) => <code>{name}</code>,
-          State: ({ state }) => <span class={`badge ${TONES[state]}`}>{state}</span>,
+          State: ({ state }) => <span class={`badge ${STATE_COLORS[state]}`}>{state}</span>,
           Why: ({ reason }) => reason || '–',
           Instances: ({ instanceCount }) => instanceCount,
-          Done: ({ done }) => frequencyText(done.rate),
-          Lag: ({ lagMessages }) => numberText(lagMessages),
-          Oldest: ({ lagMessages, lagMs }) => (lagMessages === 0 ? '–' : durationText(lagMs)),
+          Done: ({ done }) => formatFrequency(done.rate),
+          Lag: ({ lagMessages }) => formatNumber(lagMessages),
+          Oldest: ({ lagMessages, lagMs }) => (lagMessages === 0 ? '–' : formatDuration(lagMs)),
           'Dead letters': ({ deadLetterCount }) => deadLetterCount ?? '–',
         }}
       />
       <div class="columns">
         <Plot
-          scene={scene}
+          model={model}
           title={`Published to ${plotted}`}
           lines={{ published: `topic ${clusterKey}/${plotted} rate` }}
-          format={frequencyText}
+          format={formatFrequency}
         />
-        <Plot scene={scene} title="Done" lines={linesOf('rate')} format={frequencyText} />
-        <Plot scene={scene} title="Lag in messages" lines={linesOf('lag')} format={numberText} />
+        <Plot model={model} title="Done" lines={linesOf('rate')} format={formatFrequency} />
+        <Plot model={model} title="Lag in messages" lines={linesOf('lag')} format={formatNumber} />
       </div>
       <Table
         title="Topics"
@@ -100,9 +102,9 @@ function ClusterTopics({ scene, clusterKey, member }: { scene: Scene; clusterKey
         keyOf={({ name }) => name}
         columns={{
           Topic: ({ name }) => topicButton(name),
-          Published: ({ published }) => numberText(published.value),
-          Rate: ({ published }) => frequencyText(published.rate),
-          Size: ({ bytes }) => bytesText(bytes),
+          Published: ({ published }) => formatNumber(published.value),
+          Rate: ({ published }) => formatFrequency(published.rate),
+          Size: ({ bytes }) => formatBytes(bytes),
         }}
       />
     </Card>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Counts through a cluster with the counting-service. */
 import type { ClusterClient } from '@aeron/cluster/client';
-import type { CountAnswer, CountRequest } from '../cluster/counting-service.ts';
+import type { CountRequest, CountResponse } from '../cluster/counting-service.ts';
 
 /** Numbers that are on their way at the same time. */
 const WINDOW = 50;
@@ -14,7 +14,7 @@ export interface CountOptions {
 }
 
 /** How it went. */
-export interface CountReport extends Pick<CountAnswer, 'counted' | 'duplicates'> {
+export interface CountReport extends Pick<CountResponse, 'counted' | 'duplicates'> {
   /** Messages that the client has sent again, because the leader had not answered them. */
   readonly repeated: number;
   /** The longest time without an answer. */
@@ -29,43 +29,43 @@ export interface CountReport extends Pick<CountAnswer, 'counted' | 'duplicates'>
  */
 export async function count(client: ClusterClient, { total, signal, onHalf }: CountOptions): Promise<CountReport> {
   /** The last attempt of each number that is not answered. */
-  const unanswered = new Map<number, number>();
+  const pending = new Map<number, number>();
   let next = 1;
-  let answers = 0;
+  let responses = 0;
   let repeated = 0;
   let outageMs = 0;
-  let lastAnswerMs = performance.now();
+  let lastResponseMs = performance.now();
 
   const send = (number: number, attempt: number): void => {
-    unanswered.set(number, attempt);
+    pending.set(number, attempt);
     const request: CountRequest = { number, attempt };
     // It fails only if the signal fires or the client is closed. Then the loop below ends, too.
     client.offerAsync(JSON.stringify(request), { signal }).catch(() => undefined);
   };
   const sendMore = (): void => {
-    while (unanswered.size < WINDOW && next <= total) {
+    while (pending.size < WINDOW && next <= total) {
       send(next++, 1);
     }
   };
-  const sendAgain = (): void => {
-    repeated += unanswered.size;
-    for (const [number, attempt] of [...unanswered]) {
+  const resend = (): void => {
+    repeated += pending.size;
+    for (const [number, attempt] of [...pending]) {
       send(number, attempt + 1);
     }
   };
-  client.on('leaderChanged', sendAgain).on('sessionRestored', sendAgain);
+  client.on('leaderChanged', resend).on('sessionRestored', resend);
 
   const messages = client.messages({ signal });
   sendMore();
   for await (const message of messages) {
-    const { number, counted, duplicates }: CountAnswer = JSON.parse(message.text());
+    const { number, counted, duplicates }: CountResponse = JSON.parse(message.text());
     const nowMs = performance.now();
-    outageMs = Math.max(outageMs, nowMs - lastAnswerMs);
-    lastAnswerMs = nowMs;
-    if (unanswered.delete(number) && ++answers === Math.ceil(total / 2)) {
+    outageMs = Math.max(outageMs, nowMs - lastResponseMs);
+    lastResponseMs = nowMs;
+    if (pending.delete(number) && ++responses === Math.ceil(total / 2)) {
       onHalf();
     }
-    if (answers === total) {
+    if (responses === total) {
       return { counted, duplicates, repeated, outageMs };
     }
     sendMore();

@@ -14,12 +14,12 @@ const PROGRAM = fileURLToPath(new URL('./bin/aeron-cluster.js', import.meta.reso
 /** Printed with a failure. */
 const LAST_LINES = 10;
 /** Of a byte in the first entry of the log. */
-const DAMAGED_OFFSET = 50;
+const CORRUPT_OFFSET = 50;
 
 export class LocalCluster implements AsyncDisposable {
   /** Aborted if a node ends by itself. The reason is an error with the last output of the nodes. */
   readonly failed: AbortSignal;
-  readonly folder: string;
+  readonly directory: string;
   readonly #launcher: ChildProcess;
   readonly #failure = new AbortController();
   readonly #output: string[] = [];
@@ -27,9 +27,9 @@ export class LocalCluster implements AsyncDisposable {
   readonly #killed = new Set<number>();
   #ingressEndpoints = '';
 
-  private constructor(folder: string, launcher: ChildProcess) {
+  private constructor(directory: string, launcher: ChildProcess) {
     this.failed = this.#failure.signal;
-    this.folder = folder;
+    this.directory = directory;
     this.#launcher = launcher;
     launcher.once('exit', () => this.#fail('the nodes have ended'));
     for (const stream of [launcher.stdout, launcher.stderr]) {
@@ -46,10 +46,10 @@ export class LocalCluster implements AsyncDisposable {
    * @param properties settings for all nodes.
    */
   static async start(service: string, properties: Readonly<Record<string, string | undefined>>): Promise<LocalCluster> {
-    const folder = await mkdtemp(join(tmpdir(), 'aeron-cluster-demo-'));
+    const directory = await mkdtemp(join(tmpdir(), 'aeron-cluster-demo-'));
     const basePort = await findBasePort(NODES);
     const defines = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
-    const options = ['--nodes', `${NODES}`, '--base-port', `${basePort}`, '--directory', folder, ...defines];
+    const options = ['--nodes', `${NODES}`, '--base-port', `${basePort}`, '--directory', directory, ...defines];
     const launcher = spawn(process.execPath, [PROGRAM, 'dev', ...options, service], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       // Ctrl-C ends only this program, which then ends the nodes in order.
@@ -58,7 +58,7 @@ export class LocalCluster implements AsyncDisposable {
       // Servers that npx has started also end when their parent was killed.
       env: { ...process.env, npm_command: 'exec' },
     });
-    return new LocalCluster(folder, launcher);
+    return new LocalCluster(directory, launcher);
   }
 
   /** For clients. Known when there is a leader. */
@@ -78,10 +78,10 @@ export class LocalCluster implements AsyncDisposable {
   }
 
   /** Flips a bit in the log of a killed node, and starts the node again. */
-  async damageAndRevive(memberId: number): Promise<void> {
-    await using file = await open(join(this.folder, `node${memberId}`, 'archive', '0-0.rec'), 'r+');
-    const { buffer } = await file.read(Buffer.alloc(1), 0, 1, DAMAGED_OFFSET);
-    await file.write(Buffer.of(buffer.readUInt8() ^ 1), 0, 1, DAMAGED_OFFSET);
+  async corruptAndRestart(memberId: number): Promise<void> {
+    await using file = await open(join(this.directory, `node${memberId}`, 'archive', '0-0.rec'), 'r+');
+    const { buffer } = await file.read(Buffer.alloc(1), 0, 1, CORRUPT_OFFSET);
+    await file.write(Buffer.of(buffer.readUInt8() ^ 1), 0, 1, CORRUPT_OFFSET);
     this.#killed.delete(memberId);
     this.#launcher.send('revive');
   }
@@ -103,7 +103,7 @@ export class LocalCluster implements AsyncDisposable {
       this.#launcher.send('close', () => undefined); // fails only if it is ending already
       await once(this.#launcher, 'exit');
     }
-    await rm(this.folder, { recursive: true, force: true });
+    await rm(this.directory, { recursive: true, force: true });
   }
 
   #onLine(line: string): void {

@@ -6,7 +6,7 @@ export interface Bid {
   readonly price: number;
 }
 
-export interface AuctionNews {
+export interface AuctionEvent {
   readonly event: 'welcome' | 'bid' | 'too low' | 'not a bid' | 'sold';
   /** Undefined if nobody has bid yet. */
   readonly highest: Bid | undefined;

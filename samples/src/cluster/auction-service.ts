@@ -9,9 +9,9 @@
  */
 import type { ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';
 import type { AtomicBuffer } from '@aeron/core';
-import type { AuctionNews, Bid } from './auction-messages.ts';
+import type { AuctionEvent, Bid } from './auction-messages.ts';
 
-const HAMMER_TIMER = 1;
+const AUCTION_END_TIMER = 1;
 const MAX_NAME_LENGTH = 100;
 const TIME_TO_OUTBID_MS = 5000;
 
@@ -51,13 +51,13 @@ class AuctionService implements ClusteredService {
       return;
     }
     this.#highest = bid;
-    this.#tellAll({ event: 'bid', highest: bid });
+    this.#broadcast({ event: 'bid', highest: bid });
     // The time of the message is the same on all members; that of a clock is not. A timer with the same id is moved.
-    this.#cluster?.scheduleTimer(HAMMER_TIMER, timestamp + TIME_TO_OUTBID_MS);
+    this.#cluster?.scheduleTimer(AUCTION_END_TIMER, timestamp + TIME_TO_OUTBID_MS);
   }
 
   onTimerEvent(): void {
-    this.#tellAll({ event: 'sold', highest: this.#highest });
+    this.#broadcast({ event: 'sold', highest: this.#highest });
     this.#highest = undefined;
   }
 
@@ -66,7 +66,7 @@ class AuctionService implements ClusteredService {
   }
 
   /** All members do this. Only the leader's messages reach the clients. */
-  #tellAll(news: AuctionNews): void {
+  #broadcast(news: AuctionEvent): void {
     for (const session of this.#cluster?.sessions ?? []) {
       session.send(encode(news));
     }
@@ -85,7 +85,7 @@ function parseBid(text: string): Bid | undefined {
   }
 }
 
-function encode(news: AuctionNews): string {
+function encode(news: AuctionEvent): string {
   return JSON.stringify(news);
 }
 

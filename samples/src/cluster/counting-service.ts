@@ -14,7 +14,7 @@ export interface CountRequest {
 }
 
 /** The answer, as JSON. */
-export interface CountAnswer {
+export interface CountResponse {
   readonly number: number;
   /** How many different numbers have arrived. */
   readonly counted: number;
@@ -51,8 +51,8 @@ class CountingService implements ClusteredService {
     } else {
       this.#duplicates++;
     }
-    const answer: CountAnswer = { number, counted: this.#attempts.size, duplicates: this.#duplicates };
-    session?.send(JSON.stringify(answer));
+    const response: CountResponse = { number, counted: this.#attempts.size, duplicates: this.#duplicates };
+    session?.send(JSON.stringify(response));
   }
 
   onTakeSnapshot(): readonly string[] {

@@ -51,7 +51,7 @@ const base = defineService({
   },
   errors: { NO_FUNDS: v.object({ asset: v.string(), available: v.number() }), NO_ORDER: v.number() },
   // Pages need only the latest events. No trade may be lost, so trading stops before the disk limit drops one.
-  limits: { whenEventsFull: 'refuse' },
+  limits: { whenEventsFull: 'reject' },
 });
 type Context = ContextOf<typeof base>;
 

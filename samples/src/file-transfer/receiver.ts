@@ -15,7 +15,7 @@ import {
   STREAMS,
 } from './protocol.ts';
 
-const POLLS_PER_TURN = 1000;
+const POLLS_PER_YIELD = 1000;
 
 const aeronDirectoryName = process.argv[2];
 if (aeronDirectoryName === undefined) {
@@ -72,7 +72,7 @@ async function echoPings(subscription: Subscription, publication: Publication): 
   let isRunning = true;
   let deadlineMs = Date.now() + PEER_TIMEOUT_MS;
   while (isRunning && Date.now() < deadlineMs) {
-    for (let i = 0; i < POLLS_PER_TURN && isRunning; i++) {
+    for (let i = 0; i < POLLS_PER_YIELD && isRunning; i++) {
       subscription.controlledPoll((buffer, offset, length) => {
         isRunning = length > 0;
         if (isRunning && publication.offer(buffer, offset, length) < 0) {

@@ -6,10 +6,10 @@ import { build, type Histogram } from 'hdr-histogram-js';
 import { PEER_TIMEOUT_MS, PING_LENGTH, type Route } from './protocol.ts';
 
 const PERCENTILES = [50, 90, 99, 99.9] as const;
-const PINGS_PER_TURN = 1000;
-const POLLS_PER_TURN = 1000;
+const PINGS_PER_YIELD = 1000;
+const POLLS_PER_YIELD = 1000;
 /** On a busy machine each round trip can wait for the scheduler. Warm-up and measurement each end after this time. */
-const PHASE_LIMIT_NS = 1_500_000_000n;
+const PHASE_TIMEOUT_NS = 1_500_000_000n;
 
 /** Number of pings. UDP passes through sockets and event loops, so each ping takes longer. */
 const COUNTS: Record<Route, { readonly warmUp: number; readonly measured: number }> = {
@@ -34,7 +34,7 @@ export async function measureRoundTrips(
   for (const pingCount of [warmUp, measured]) {
     histogram.reset();
     echoes = 0;
-    const deadlineNs = process.hrtime.bigint() + PHASE_LIMIT_NS;
+    const deadlineNs = process.hrtime.bigint() + PHASE_TIMEOUT_NS;
     for (let count = 0; count < pingCount && process.hrtime.bigint() < deadlineNs; count++) {
       const startNs = process.hrtime.bigint();
       await untilTrue(() => pings.offer(message, 0, PING_LENGTH) > 0, signal);
@@ -43,7 +43,7 @@ export async function measureRoundTrips(
         return echoes > count;
       }, signal);
       histogram.recordValue(Number(process.hrtime.bigint() - startNs));
-      if (count % PINGS_PER_TURN === 0) {
+      if (count % PINGS_PER_YIELD === 0) {
         signal.throwIfAborted();
         await new Promise(setImmediate);
       }
@@ -64,7 +64,7 @@ export function describeRoundTrips(histogram: Histogram): string {
 
 /** Retries without a pause, but lets the event loop run regularly. Not async while the first attempts succeed. */
 function untilTrue(attempt: () => boolean, signal: AbortSignal): Promise<void> | undefined {
-  for (let i = 0; i < POLLS_PER_TURN; i++) {
+  for (let i = 0; i < POLLS_PER_YIELD; i++) {
     if (attempt()) {
       return undefined;
     }

@@ -11,7 +11,7 @@ import type { Message } from '@aeron/client';
  * The most memory, in bytes, for the updates that all sessions hold while they wait for a snapshot. Beyond this limit,
  * the session that holds the most drops its updates, and waits for a snapshot that contains them.
  */
-export const MAX_HELD_BYTES = 32 * 1024 * 1024;
+export const MAX_BUFFERED_BYTES = 32 * 1024 * 1024;
 /** The memory overhead in bytes of a held update, and of a buffer. */
 const MESSAGE_BYTES = 320;
 const BUFFER_BYTES = 256;
@@ -65,9 +65,9 @@ export class Sessions {
     session.held.push(message);
     session.heldBytes += length;
     this.#heldBytes += length;
-    while (this.#heldBytes > MAX_HELD_BYTES) {
+    while (this.#heldBytes > MAX_BUFFERED_BYTES) {
       const largest = [...this.#sessions.values()].reduce((a, b) => (b.heldBytes > a.heldBytes ? b : a));
-      largest.startPosition = (this.#takeHeld(largest).at(-1) as Message).position;
+      largest.startPosition = (this.#takeBuffered(largest).at(-1) as Message).position;
     }
   }
 
@@ -86,7 +86,7 @@ export class Sessions {
     session.isSynchronised = true;
     session.startPosition = position;
     this.#onMessage({ kind: 'snapshot', message });
-    for (const update of this.#takeHeld(session)) {
+    for (const update of this.#takeBuffered(session)) {
       this.onUpdate(image, update);
     }
   }
@@ -95,12 +95,12 @@ export class Sessions {
   remove(image: UpdateImage): void {
     const session = this.#sessions.get(image.sessionId);
     if (session?.image === image) {
-      this.#takeHeld(session);
+      this.#takeBuffered(session);
       this.#sessions.delete(image.sessionId);
     }
   }
 
-  #takeHeld(session: Session): Message[] {
+  #takeBuffered(session: Session): Message[] {
     this.#heldBytes -= session.heldBytes;
     session.heldBytes = 0;
     return session.held.splice(0);
@@ -116,7 +116,7 @@ export class Sessions {
       return existing;
     }
     if (existing !== undefined) {
-      this.#takeHeld(existing);
+      this.#takeBuffered(existing);
     }
     const startPosition = image.joinPosition;
     const session = { image, isSynchronised: false, startPosition, held: [], heldBytes: 0 };

@@ -42,7 +42,7 @@ export function createApi(ledger: Ledger): Hono {
             await stream.writeSSE({ id: event.checkpoint, data: toJson(event) });
           }
         } catch (error) {
-          if (error instanceof CallError && ['INCARNATION_CHANGED', 'MESSAGES_GONE'].includes(error.code)) {
+          if (error instanceof CallError && ['INCARNATION_CHANGED', 'MESSAGES_DELETED'].includes(error.code)) {
             // The browser would ask for the same checkpoint for ever, so it is told to start again.
             await stream.writeSSE({ event: 'gap', data: toJson({ code: error.code, message: error.message }) });
           } else if (!gone.signal.aborted) {

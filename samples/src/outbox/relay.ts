@@ -13,7 +13,7 @@ export const FEED_STREAM_ID = 1010;
  * @param cluster a client that is used for nothing else.
  */
 export async function* relay(cluster: ClusterClient, archive: ArchiveClient): AsyncGenerator<number, never> {
-  const options = { extend: true, resume: true } as const;
+  const options = { extendLatest: true, autoRecover: true } as const;
   const { publication, recording } = await archive.addRecordedPublication('aeron:ipc', FEED_STREAM_ID, options);
   const { recordingId } = recording;
   try {
@@ -25,12 +25,12 @@ export async function* relay(cluster: ClusterClient, archive: ArchiveClient): As
     }
     for (let requestId = 1n; ; requestId++) {
       await archive.awaitDurable(recordingId, position);
-      const answer = await cluster.request(
+      const response = await cluster.request(
         FetchFlyweight.encode({ requestId, durableSequence }),
         ({ data }) => BatchFlyweight.decode(data).requestId === requestId,
-        { isRepeatable: true, timeoutMs: '60s' },
+        { idempotent: true, timeoutMs: '60s' },
       );
-      const { deletedSequence, sales } = BatchFlyweight.decode(answer.data);
+      const { deletedSequence, sales } = BatchFlyweight.decode(response.data);
       if (deletedSequence !== durableSequence) {
         throw new Error(`the feed does not continue the outbox: feed=${durableSequence} outbox=${deletedSequence}`);
       }

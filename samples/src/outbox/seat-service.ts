@@ -3,11 +3,11 @@
 import type { ClientSession, ClusteredService } from '@aeron/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import {
-  type AnswerFields,
-  AnswerFlyweight,
   BatchFlyweight,
   type BuyFlyweight,
   type FetchFlyweight,
+  type ReplyFields,
+  ReplyFlyweight,
   Result,
   type SaleFields,
   SaleFlyweight,
@@ -16,7 +16,7 @@ import {
 } from './generated/index.ts';
 
 /** How long an answer is remembered. A request's deadline may be at most this far ahead. */
-export const REMEMBER_MS = 120_000;
+export const DEDUPLICATION_WINDOW_MS = 120_000;
 const MAX_BATCH_COUNT = 100;
 
 interface Call {
@@ -27,7 +27,7 @@ interface Call {
 export function createService(): ClusteredService {
   const sold = new Set<number>();
   /** By request id, the oldest first. */
-  const answers = new Map<bigint, AnswerFields>();
+  const responses = new Map<bigint, ReplyFields>();
   let outbox: SaleFields[] = [];
 
   function sell(seat: number): Result {
@@ -40,18 +40,20 @@ export function createService(): ClusteredService {
   }
 
   function buy({ requestId, deadlineMs, seat }: BuyFlyweight, { session, nowMs }: Call): void {
-    for (const [id, { timeMs }] of answers) {
-      if (timeMs >= nowMs - REMEMBER_MS) {
+    for (const [id, { timeMs }] of responses) {
+      if (timeMs >= nowMs - DEDUPLICATION_WINDOW_MS) {
         break;
       }
-      answers.delete(id);
+      responses.delete(id);
     }
     const timeMs = BigInt(nowMs);
     // When an answer is forgotten, the deadline of its request has passed. So a late copy can't be handled again.
-    if (!answers.has(requestId) && deadlineMs >= nowMs && deadlineMs <= nowMs + REMEMBER_MS) {
-      answers.set(requestId, { requestId, timeMs, result: sell(seat) });
+    if (!responses.has(requestId) && deadlineMs >= nowMs && deadlineMs <= nowMs + DEDUPLICATION_WINDOW_MS) {
+      responses.set(requestId, { requestId, timeMs, result: sell(seat) });
     }
-    session?.send(AnswerFlyweight.encode(answers.get(requestId) ?? { requestId, timeMs, result: Result.BAD_DEADLINE }));
+    session?.send(
+      ReplyFlyweight.encode(responses.get(requestId) ?? { requestId, timeMs, result: Result.BAD_DEADLINE }),
+    );
   }
 
   function fetch({ requestId, durableSequence }: FetchFlyweight, { session }: Call): void {
@@ -69,7 +71,7 @@ export function createService(): ClusteredService {
   const requests = new SbeRouter(SEATS_SCHEMA, { Buy: buy, Fetch: fetch });
   const saved = new SbeRouter(SEATS_SCHEMA, {
     SoldSeat: ({ seat }) => void sold.add(seat),
-    Answer: (answer) => void answers.set(answer.requestId, answer.toObject()),
+    Reply: (response) => void responses.set(response.requestId, response.toObject()),
     Sale: (sale) => void outbox.push(sale.toObject()),
   });
 
@@ -84,7 +86,7 @@ export function createService(): ClusteredService {
     },
     onTakeSnapshot: () => [
       ...Array.from(sold, (seat) => SoldSeatFlyweight.encode({ seat })),
-      ...Array.from(answers.values(), (answer) => AnswerFlyweight.encode(answer)),
+      ...Array.from(responses.values(), (response) => ReplyFlyweight.encode(response)),
       ...outbox.map((sale) => SaleFlyweight.encode(sale)),
     ],
   };

@@ -27,7 +27,7 @@
     <field name="deadlineMs" id="2" type="int64" description="Since 1970, and the same in each repetition."/>
     <field name="seat" id="3" type="uint16"/>
   </sbe:message>
-  <sbe:message name="Answer" id="2" description="The answer to Buy. Snapshots hold the answers that are remembered.">
+  <sbe:message name="Reply" id="2" description="The answer to Buy. Snapshots hold the answers that are remembered.">
     <field name="requestId" id="1" type="uint64"/>
     <field name="timeMs" id="2" type="int64" description="When the service handled the request."/>
     <field name="result" id="3" type="Result"/>

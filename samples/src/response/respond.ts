@@ -24,7 +24,7 @@ export class RequestSession {
   readonly #assembler: ImageFragmentAssembler;
   #registrationId: number | undefined;
   #publication: ConcurrentPublication | undefined;
-  #isRefused = false;
+  #isRejected = false;
 
   /** Can be called where the client forbids commands, for example in the image handler. */
   constructor(aeron: Aeron, image: Image, target: ResponseTarget, responder: Responder) {
@@ -44,7 +44,7 @@ export class RequestSession {
 
   /** Requests wait until the response publication is connected. @returns the amount of work done. */
   work(fragmentLimit: number): number {
-    if (this.#isRefused) {
+    if (this.#isRejected) {
       return 0;
     }
     if (this.#publication === undefined) {
@@ -54,7 +54,7 @@ export class RequestSession {
   }
 
   close(): void {
-    if (!this.#isRefused && this.#registrationId !== undefined) {
+    if (!this.#isRejected && this.#registrationId !== undefined) {
       this.#aeron.asyncRemovePublication(this.#registrationId);
     }
   }
@@ -62,15 +62,15 @@ export class RequestSession {
   #open(): number {
     const { channel, streamId } = this.#target;
     if (this.#registrationId === undefined) {
-      const answering = `${channel}|control-mode=response|response-correlation-id=${this.#image.correlationId}`;
-      console.log(`Responding on channel ${answering} on stream id ${streamId}`);
-      this.#registrationId = this.#aeron.asyncAddPublication(answering, streamId);
+      const responding = `${channel}|control-mode=response|response-correlation-id=${this.#image.correlationId}`;
+      console.log(`Responding on channel ${responding} on stream id ${streamId}`);
+      this.#registrationId = this.#aeron.asyncAddPublication(responding, streamId);
     }
     try {
       this.#publication = this.#aeron.getPublication(this.#registrationId) ?? undefined;
     } catch (error) {
       // Continue with the other clients. The driver refuses the publication if the image is already gone.
-      this.#isRefused = true;
+      this.#isRejected = true;
       console.error(describeFailure(error));
     }
     return this.#publication === undefined ? 0 : 1;

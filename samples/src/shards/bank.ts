@@ -33,7 +33,7 @@ const base = defineService({
   events: { sent: Payment },
   errors: { NO_FUNDS: v.bigint(), WRONG_SHARD: Account, GAP: v.object({ expected: Count }) },
   // A dropped event would be lost money.
-  limits: { whenEventsFull: 'refuse' },
+  limits: { whenEventsFull: 'reject' },
 });
 
 /** All members of one cluster must pass the same numbers. */

@@ -34,7 +34,7 @@ export async function busyLoop(work: () => number, idleStrategy: IdleStrategy, s
       }
     } while (idleNs === 0 && !isDone && performance.now() < sliceEndMs);
     if (!isDone) {
-      await turnOfEventLoop(idleNs);
+      await yieldToEventLoop(idleNs);
     }
   }
   if (!isDone && stopping.reason !== INTERRUPTED) {
@@ -43,7 +43,7 @@ export async function busyLoop(work: () => number, idleStrategy: IdleStrategy, s
 }
 
 /** @param idleNs how long to sleep. The event loop has a resolution of one millisecond. */
-function turnOfEventLoop(idleNs: number): Promise<void> {
+function yieldToEventLoop(idleNs: number): Promise<void> {
   return new Promise((resolve) => {
     if (idleNs > 0) {
       setTimeout(resolve, Math.max(1, Math.round(idleNs / NS_PER_MS)));

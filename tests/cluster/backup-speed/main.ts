@@ -13,7 +13,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
-import { bytesOf } from '@aeron/core/internal';
+import { toByteCount } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import { connect } from '@aeron/topics';
 import { ClusterNodes } from '../../support/cluster-nodes.ts';
@@ -26,19 +26,19 @@ const WAYS = { local: [], network: ['-Daeron.cluster.tool.read.local.files=false
 const { values } = parseArgs({
   options: { size: { type: 'string', default: '1g' }, directory: { type: 'string', default: tmpdir() } },
 });
-const length = bytesOf('--size', values.size);
+const length = toByteCount('--size', values.size);
 const nodes = await ClusterNodes.plan({
   count: 1,
-  parentFolder: resolve(values.directory),
+  parentDirectory: resolve(values.directory),
   hasShippedDriverDirectories: true,
 });
 const [self] = nodes.addresses as [string];
-const run = (program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd: nodes.folder });
-const tool = (...args: string[]) => run(process.execPath, PROGRAM, ...args, '--peers', self);
+const run = (program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd: nodes.rootDirectory });
+const tool = (...args: string[]) => run(process.execPath, PROGRAM, ...args, '--members', self);
 const driver = await MediaDriver.launchEmbedded();
 const { aeronDirectoryName } = driver;
 const open = () =>
-  connect({ aeronDirectoryName, peers: [self], connectTimeoutMs: 300_000, errorHandler: () => undefined });
+  connect({ aeronDirectoryName, members: [self], connectTimeoutMs: 300_000, errorHandler: () => undefined });
 let checksum = 0;
 let copyMs: number | undefined;
 
@@ -72,7 +72,7 @@ try {
   await timed(`cp and sync of ${values.size}`, () =>
     run('sh', '-ec', 'cp -r --reflink=never "$0/service-files" copy; sync -f copy', nodes.directory(0, 'cluster')),
   );
-  rmSync(join(nodes.folder, 'copy'), { recursive: true });
+  rmSync(join(nodes.rootDirectory, 'copy'), { recursive: true });
   for (const [way, options] of Object.entries(WAYS)) {
     await timed(`first backup, ${way}`, () => tool('backup', way, ...options));
   }

@@ -23,7 +23,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { connect, serve } from '@aeron/topics';
 const [self, gateway] = process.argv.slice(2);
-const member = await serve({ self, peers: [self], directory: process.argv[1], gateway });
+const member = await serve({ self, members: [self], directory: process.argv[1], gateway });
 const client = await connect({ url: 'http://' + gateway, connectTimeoutMs: '60s' });
 const topic = await client.topic('news');
 const channel = new BroadcastChannel('fill');

@@ -24,7 +24,7 @@ const startMember = (self: string, index: number, peers: string[]) =>
   serve(shop, {
     ...keys,
     self,
-    peers,
+    members: peers,
     directory: join(root, `${index}`),
     gateway: 'localhost:0',
     errorHandler: ({ message }) => errors.push(message),
@@ -161,7 +161,7 @@ it('takes work at one gateway, and reports at the other', async () => {
   await work('fail', { receipts: [b1.receipt], retry: 0 });
   expect(await work('extend', { receipts: [a1.receipt, b1.receipt] })).toEqual({ lost: [b1.receipt] });
   const [again] = await take();
-  expect(again).toMatchObject({ value: 'b1', deliveryCount: 2, repeatReason: 'failed' });
+  expect(again).toMatchObject({ value: 'b1', deliveryCount: 2, redeliveryReason: 'failed' });
   await work('fail', { receipts: [again.receipt], retry: 'never', error: 'no address' });
   const { messages: letters } = await ok('/topics/jobs%2Fmail%2Fdead/messages?wait=50s');
   expect(letters).toMatchObject([{ value: 'b1', headers: { 'aeron-error': 'no address' } }]);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * An hour like production: three topic servers with keys and default settings, a client over UDP and a thin one,
- * workers that fail and crash, retention, backups and restarts. `verdict.ts` judges the run. It needs Linux.
+ * workers that fail and crash, retention, backups and restarts. `health-check.ts` judges the run. It needs Linux.
  *
  *     npm run hour -- [--minutes 60]
  *
@@ -19,10 +19,10 @@ import { connect } from '@aeron/topics';
 import { Child } from '../../support/child.ts';
 import { descriptorCount, processFootprint } from '../../support/proc.ts';
 import { until } from '../../support/until.ts';
-import { givenMinutes, LongRun, OUTPUT, ROOT } from './long-run.ts';
+import { alarmingLines, type Point, pausesOf, type Restart, trendsOf } from './health-check.ts';
 import { plot } from './plot.ts';
 import type { Report } from './shop-program.ts';
-import { alarmingLines, type Point, pausesOf, type Restart, trendsOf } from './verdict.ts';
+import { givenMinutes, OUTPUT, ROOT, SoakRun } from './soak-run.ts';
 
 const PROGRAMS = {
   'aeron-topics': join(ROOT, 'packages/topics/dist/bin/aeron-topics.js'),
@@ -33,7 +33,7 @@ const MIB = 2 ** 20;
 const SLOW_MS = 250;
 const SAMPLES_PER_MINUTE = 4;
 /** The time between two backups, and between two crashes of a worker. */
-const CHORE_MINUTES = 5;
+const TASK_INTERVAL_MINUTES = 5;
 /** A restart hides a leak. So this member is never restarted, and it leads most of the time. */
 const STEADY_ID = 0;
 /** Each third of the hour has the same restarts, so that the thirds can be compared. */
@@ -48,10 +48,10 @@ const minutes = givenMinutes();
 if (minutes < 1) {
   throw new Error(`the run must last a minute or more: minutes=${minutes}`);
 }
-const choreCount = Math.ceil(minutes / CHORE_MINUTES);
-const longRun = await LongRun.plan();
-const { nodes, lines } = longRun;
-const { folder: directory, addresses: peers } = nodes;
+const taskCount = Math.ceil(minutes / TASK_INTERVAL_MINUTES);
+const soakRun = await SoakRun.plan();
+const { nodes, lines } = soakRun;
+const { rootDirectory: directory, addresses: peers } = nodes;
 const securityPeersFile = join(directory, 'peers.txt');
 const keyOf = (name: string): string => join(directory, `${name}.key`);
 const points: Point[] = [];
@@ -60,21 +60,21 @@ const restarts: Restart[] = [];
 process.on('exit', () => writeFileSync(join(OUTPUT, 'hour.svg'), plot(points, restarts)));
 
 for (const [role, names] of Object.entries({ member: ['m0', 'm1', 'm2'], client: ['shop'], replica: ['backup'] })) {
-  await run('aeron-key', 'new', ...names.map(keyOf), `--role=${role}`, `--peers=${securityPeersFile}`);
+  await run('aeron-key', 'new', ...names.map(keyOf), `--role=${role}`, `--members=${securityPeersFile}`);
 }
 const token = (await run('aeron-key', 'token', keyOf('shop'), '--expires=30d')).trim();
 const WAYS = {
-  udp: { peers, securityKeyFile: keyOf('shop'), securityPeersFile },
+  udp: { members: peers, securityKeyFile: keyOf('shop'), securityPeersFile },
   // The first gateway is one that gets restarted.
   thin: { url: peers.map((peer) => `http://${peer}`).reverse(), token },
 };
 // A client that comes before the members warns that they do not answer.
 await Promise.all(nodes.memberIds.map(serve));
 const operator = await connect({
-  peers,
+  members: peers,
   securityKeyFile: keyOf('m0'),
   securityPeersFile,
-  errorHandler: (error) => longRun.note('operator', error.message),
+  errorHandler: (error) => soakRun.note('operator', error.message),
 });
 const orders = await operator.topic('orders', { maxAge: '5m' });
 await operator.topic('invoices', { maxAge: '5m', maxBytes: '1m' });
@@ -84,30 +84,30 @@ const shops = (['udp', 'thin'] as const).map((way) => ({ name: `${way} client`, 
 let worker = startProgram('worker', 'udp');
 await until(async () => (await orders.consumers()).length === shops.length + 1, 'the programs run');
 
-longRun.restartClock();
+soakRun.restartClock();
 await Promise.all([
   repeat(SAMPLES_PER_MINUTE * minutes, sample),
   repeat(Math.ceil(minutes / RESTARTS_MINUTES) * RESTARTS.length, (index) =>
     restart(RESTARTS[index % RESTARTS.length] as (typeof RESTARTS)[number]),
   ),
-  repeat(choreCount, backUp),
-  repeat(choreCount, async (index) => {
-    await longRun.stop(worker, 'SIGKILL');
+  repeat(taskCount, backUp),
+  repeat(taskCount, async (index) => {
+    await soakRun.stop(worker, 'SIGKILL');
     worker = startProgram('worker', index % 2 === 0 ? 'thin' : 'udp');
   }),
 ]);
 await requireAllOrders();
 await operator.close();
-await Promise.all([worker, ...shops.map(({ child }) => child)].map((child) => longRun.stop(child, 'end of input')));
+await Promise.all([worker, ...shops.map(({ child }) => child)].map((child) => soakRun.stop(child, 'end of input')));
 const isHealthy = judge();
-await Promise.all(nodes.memberIds.map((id) => longRun.stopMember(id, 'SIGTERM')));
+await Promise.all(nodes.memberIds.map((id) => soakRun.stopMember(id, 'SIGTERM')));
 await nodes.close();
 process.exit(isHealthy ? 0 : 1);
 
 /** Spreads `count` calls of `action` evenly over the run. */
 async function repeat(count: number, action: (index: number) => Promise<unknown>): Promise<void> {
   for (let index = 0; index < count; index++) {
-    await delay(Math.max(0, ((index + 0.5) * minutes) / count - longRun.minute) * 60_000);
+    await delay(Math.max(0, ((index + 0.5) * minutes) / count - soakRun.minute) * 60_000);
     await action(index);
   }
 }
@@ -117,14 +117,14 @@ function keyOptionsOf(name: string): string[] {
 }
 
 function backUp(): Promise<string> {
-  const options = ['--keep-within=8m', `--peers=${peers}`, ...keyOptionsOf('backup')];
+  const options = ['--keep-within=8m', `--members=${peers}`, ...keyOptionsOf('backup')];
   return run('aeron-topics', 'backup', `${directory}/backup`, ...options);
 }
 
 /** @returns the output of a command that has succeeded. */
 async function run(program: keyof typeof PROGRAMS, ...args: string[]): Promise<string> {
   const child = new Child(PROGRAMS[program], args);
-  longRun.listen(program, child.process.stderr);
+  soakRun.listen(program, child.process.stderr);
   const { code, stdout, stderr } = await child.ended;
   strictEqual(code, 0, `a command has failed: ${program} ${args.join(' ')}\n${stdout}${stderr}`);
   return stdout;
@@ -132,18 +132,18 @@ async function run(program: keyof typeof PROGRAMS, ...args: string[]): Promise<s
 
 async function serve(id: number): Promise<void> {
   nodes.serveTopics(id, [`--gateway=${peers[id]}`, ...keyOptionsOf(`m${id}`)]);
-  const member = longRun.superviseMember(id);
+  const member = soakRun.superviseMember(id);
   await until(() => member.stdout.includes('is running'), `member ${id} runs`);
 }
 
 function startProgram(role: 'shop' | 'worker', way: keyof typeof WAYS): Child {
   const path = join(import.meta.dirname, 'shop-program.ts');
   const child = new Child(path, [role, way, JSON.stringify(WAYS[way])], { execArgv: process.execArgv });
-  return longRun.supervise(`${way} ${role}`, child);
+  return soakRun.supervise(`${way} ${role}`, child);
 }
 
 async function lead(id: number): Promise<void> {
-  await until(async () => (await operator.cluster.members()).every(({ isInStep }) => isInStep), 'all are in step');
+  await until(async () => (await operator.cluster.members()).every(({ isInSync }) => isInSync), 'all are in step');
   const leaderId = operator.cluster.session?.leaderMemberId;
   if (leaderId !== id) {
     await run('cluster-tool', nodes.directory(leaderId as number, 'cluster'), 'transfer-leadership', String(id));
@@ -155,9 +155,9 @@ async function restart({ id, isLeader, isKill }: (typeof RESTARTS)[number]): Pro
     await lead(id);
     await delay(minutes * 500);
   }
-  restarts.push({ name: `member ${id}`, minute: longRun.minute, isKill });
-  longRun.log(`the operator restarts member ${id}: isLeader=${isLeader} isKill=${isKill}`);
-  await longRun.stopMember(id, isKill ? 'SIGKILL' : 'SIGTERM');
+  restarts.push({ name: `member ${id}`, minute: soakRun.minute, isKill });
+  soakRun.log(`the operator restarts member ${id}: isLeader=${isLeader} isKill=${isKill}`);
+  await soakRun.stopMember(id, isKill ? 'SIGKILL' : 'SIGTERM');
   await serve(id);
   await delay(minutes * 500);
   await lead(STEADY_ID);
@@ -169,7 +169,7 @@ async function reportOf({ process: shop }: Child, line: 'report' | 'stop'): Prom
 }
 
 async function sample(): Promise<void> {
-  const minute = longRun.minute;
+  const minute = soakRun.minute;
   const add = (measure: Point['measure'], name: string, value: number): void => {
     points.push({ measure, name, minute, value });
     appendFileSync(join(OUTPUT, 'points.tsv'), `${minute.toFixed(2)}\t${measure}\t${name}\t${value.toFixed(1)}\n`);
@@ -177,7 +177,7 @@ async function sample(): Promise<void> {
   const members = nodes.runningIds.map((id) => ({ name: `member ${id}`, child: nodes.node(id) }));
   for (const { name, child } of [...members, ...shops]) {
     const { privateBytes, proportionalBytes } = processFootprint(child.pid);
-    const youngBytes = longRun.youngGenerationBytes(child);
+    const youngBytes = soakRun.youngGenerationBytes(child);
     add('memory', name, (privateBytes - youngBytes) / MIB);
     add('resident', name, (proportionalBytes - youngBytes) / MIB);
     add('young', name, youngBytes / MIB);
@@ -192,14 +192,14 @@ async function sample(): Promise<void> {
     const { p99Ms, longestMs } = await reportOf(child, 'report');
     add('p99', name, p99Ms);
     if (longestMs > SLOW_MS) {
-      longRun.log(`a publish of the ${name} was slow: longestMs=${Math.round(longestMs)}`);
+      soakRun.log(`a publish of the ${name} was slow: longestMs=${Math.round(longestMs)}`);
     }
   }
 }
 
-function diskMiB(folder: string): number {
+function diskMiB(directory: string): number {
   // du also prints its sum if a file vanishes while it counts.
-  return Number(spawnSync('du', ['-sm', folder], { encoding: 'utf8' }).stdout.split('\t')[0]);
+  return Number(spawnSync('du', ['-sm', directory], { encoding: 'utf8' }).stdout.split('\t')[0]);
 }
 
 /** Each confirmed order is stored once, and has become either one invoice or one dead letter. */
@@ -221,8 +221,8 @@ async function requireAllOrders(): Promise<void> {
 function judge(): boolean {
   const trends = trendsOf(points, minutes);
   const alarming = alarmingLines(lines, restarts);
-  for (const { text, hasLevelled } of trends) {
-    console.log(`${hasLevelled ? 'level' : 'GROWS'} ${text}`);
+  for (const { text, isStable } of trends) {
+    console.log(`${isStable ? 'level' : 'GROWS'} ${text}`);
   }
   for (const { name, minute, text } of alarming) {
     console.log(`ALARMING at minute ${minute.toFixed(2)}: [${name}] ${text}`);
@@ -230,5 +230,5 @@ function judge(): boolean {
   const pauses = pausesOf(lines, minutes);
   console.log(`${pauses.areRare ? 'rare' : 'FREQUENT'} pauses: count=${pauses.count}`);
   console.log(`printed lines: count=${lines.length} alarming=${alarming.length}`);
-  return alarming.length === 0 && pauses.areRare && trends.every(({ hasLevelled }) => hasLevelled);
+  return alarming.length === 0 && pauses.areRare && trends.every(({ isStable }) => isStable);
 }

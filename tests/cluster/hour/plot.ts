@@ -2,7 +2,7 @@
 /** Draws one chart for each measure of a long run, one below the other. */
 import * as Plot from '@observablehq/plot';
 import { parseHTML } from 'linkedom';
-import { MEASURES, type Point, type Restart } from './verdict.ts';
+import { MEASURES, type Point, type Restart } from './health-check.ts';
 
 const WIDTH = 860;
 const HEIGHT = 190;

@@ -7,7 +7,7 @@ import { constants, getPriority, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodePlatform, type SocketAddress } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { SecureEnd, testKey } from '@aeron/driver/testing/security-harness';
+import { SecureEndpoint, testKey } from '@aeron/driver/testing/security-harness';
 import { HostileClient } from '../../sim/hostile/hostile-client.ts';
 import { typedPayloads } from '../../sim/hostile/typed-payloads.ts';
 
@@ -23,7 +23,7 @@ const platform = nodePlatform();
 const random = new SeededRandom(1);
 const keyOf = (name: string) => testKey(platform.cryptography, name);
 const ingress: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: ingressPort };
-const end = new SecureEnd(platform, '127.0.0.1', [keyOf('hostile'), keyOf('node0')], { port });
+const end = new SecureEndpoint(platform, '127.0.0.1', [keyOf('hostile'), keyOf('node0')], { port });
 const client = new HostileClient({
   socket: end.socket,
   random,
@@ -36,8 +36,8 @@ const client = new HostileClient({
   payload: typedPayloads(random, { command: 'add', query: 'get' }, 36_000),
 });
 
-const memberEnd = new SecureEnd(platform, '127.0.0.1', [keyOf('node0')], { port: 0 });
-const stranger = new SecureEnd(platform, '127.0.0.1', [keyOf('stranger')], { port: 0 });
+const memberEnd = new SecureEndpoint(platform, '127.0.0.1', [keyOf('node0')], { port: 0 });
+const stranger = new SecureEndpoint(platform, '127.0.0.1', [keyOf('stranger')], { port: 0 });
 const initiations = Array.from({ length: 64 }, () => stranger.initiationWith(memberEnd, random));
 const run = Buffer.concat(initiations);
 const lengths = Int32Array.from(initiations, ({ length }) => length);
@@ -47,7 +47,7 @@ const startMs = performance.now();
 let [handshakeCount, moveCount] = [0, 0];
 process.on('SIGTERM', () => {
   console.log(
-    JSON.stringify({ handshakeCount, moveCount, sessionCount: client.openedCount, refusals: [...client.refusals] }),
+    JSON.stringify({ handshakeCount, moveCount, sessionCount: client.openedCount, rejections: [...client.rejections] }),
   );
   process.exit(0);
 });
@@ -60,7 +60,7 @@ for (; ; await sleep(STEP_MS)) {
   }
   flood.poll(() => undefined, 0, 1000);
   while (flood.state === 'open' && handshakeCount < (handshakesPerSecond * nowMs) / 1000) {
-    flood.sendRun(run, 0, lengths, Math.min(lengths.length, flood.runLimit), ingress);
-    handshakeCount += Math.min(lengths.length, flood.runLimit);
+    flood.sendBatch(run, 0, lengths, Math.min(lengths.length, flood.maxBatchSize), ingress);
+    handshakeCount += Math.min(lengths.length, flood.maxBatchSize);
   }
 }

@@ -15,7 +15,9 @@ const [count, ...peers] = process.argv.slice(2);
 const counter = defineService({ version: 1 }).command('add', v.void(), () => 0);
 const driver = await MediaDriver.launch({ dirDeleteOnShutdown: true });
 const aeron = await Aeron.connect({ aeronDirectoryName: driver.aeronDirectoryName });
-const clients = await Promise.all(Array.from({ length: Number(count) }, () => connect(counter, { peers, aeron })));
+const clients = await Promise.all(
+  Array.from({ length: Number(count) }, () => connect(counter, { members: peers, aeron })),
+);
 for (const { cluster } of clients) {
   cluster.on('sessionLost', (reason) => {
     console.error(reason);

@@ -9,7 +9,7 @@ const exporter = new InMemorySpanExporter();
 new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
 const tracer = trace.getTracer('test');
 
-const client = await connect({ peers: [process.argv[2]], connectTimeoutMs: 100_000 });
+const client = await connect({ members: [process.argv[2]], connectTimeoutMs: 100_000 });
 const topic = await client.topic('traced');
 await tracer.startActiveSpan('request', (span) => topic.publish('x').finally(() => span.end()));
 const stop = new AbortController();

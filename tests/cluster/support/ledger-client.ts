@@ -20,22 +20,22 @@ const PAUSE_MS = 25;
 /** Between two changes of leader or session nothing may be missing. */
 interface Period {
   readonly firstNumber: number;
-  nextAnswer: number;
+  nextResponse: number;
 }
 
 export class LedgerClient implements AsyncDisposable {
   /** Why the cluster is wrong; undefined if it is not. */
   problem: string | undefined;
-  answerCount = 0;
+  responseCount = 0;
   /** While true, no numbers are sent. */
   isPaused = false;
   readonly client: ClusterClient;
   readonly #nodes: ClusterNodes;
   /** The place of each number that the cluster has confirmed. */
-  readonly #places = new Map<number, number>();
-  readonly #periods: Period[] = [{ firstNumber: 0, nextAnswer: 0 }];
+  readonly #positions = new Map<number, number>();
+  readonly #periods: Period[] = [{ firstNumber: 0, nextResponse: 0 }];
   #nextNumber = 0;
-  #lastPlace = 0;
+  #lastPosition = 0;
   #isStopped = false;
   readonly #running: Promise<void>;
 
@@ -44,7 +44,7 @@ export class LedgerClient implements AsyncDisposable {
     this.client = client;
     client.on('message', (message) => {
       if (/^\d/.test(message.text())) {
-        this.#onAnswer(message);
+        this.#onResponse(message);
       }
     });
     for (const event of ['leaderChanged', 'sessionLost', 'sessionRestored'] as const) {
@@ -63,9 +63,9 @@ export class LedgerClient implements AsyncDisposable {
    *
    * @throws Error if the cluster is wrong, or gives none.
    */
-  async untilAnswered(count = 2 * WINDOW): Promise<void> {
-    const target = this.answerCount + count;
-    await this.#nodes.until(() => this.answerCount >= target || this.problem !== undefined, `${count} more answers`);
+  async untilResponse(count = 2 * WINDOW): Promise<void> {
+    const target = this.responseCount + count;
+    await this.#nodes.until(() => this.responseCount >= target || this.problem !== undefined, `${count} more answers`);
     this.#check();
   }
 
@@ -77,7 +77,7 @@ export class LedgerClient implements AsyncDisposable {
   async checkMembers(memberIds = this.#nodes.memberIds): Promise<number> {
     const { confirmedCount } = this;
     const name = await this.#nodes.until(() => this.#requestLedgers(), 'the answer to a request for the ledgers');
-    const paths = memberIds.map((id) => join(this.#nodes.ledgerFolder, `${name}-${id}.json`));
+    const paths = memberIds.map((id) => join(this.#nodes.ledgerDirectory, `${name}-${id}.json`));
     await this.#nodes.until(() => paths.every((path) => existsSync(path)), `members ${memberIds} catch up`);
     const [first = '', ...others] = paths.map((path) => readFileSync(path, 'utf8'));
     if (others.some((other) => other !== first)) {
@@ -93,7 +93,7 @@ export class LedgerClient implements AsyncDisposable {
 
   /** How many messages the ledger has at least. */
   get confirmedCount(): number {
-    return this.#lastPlace;
+    return this.#lastPosition;
   }
 
   /**
@@ -112,7 +112,7 @@ export class LedgerClient implements AsyncDisposable {
     if (wrong !== -1) {
       throw new Error(`a message is doubled or out of order: ${ledger.slice(wrong - 1, wrong + 1)}`);
     }
-    for (const [number, place] of this.#places) {
+    for (const [number, place] of this.#positions) {
       if (place <= ledger.length && numbers[place - 1] !== number) {
         throw new Error(`a confirmed message is lost: number=${number} place=${place} found=${ledger[place - 1]}`);
       }
@@ -142,8 +142,8 @@ export class LedgerClient implements AsyncDisposable {
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
-      const { firstNumber, nextAnswer } = this.#period;
-      const isFull = this.#nextNumber - Math.max(firstNumber, nextAnswer) >= WINDOW;
+      const { firstNumber, nextResponse } = this.#period;
+      const isFull = this.#nextNumber - Math.max(firstNumber, nextResponse) >= WINDOW;
       if (this.isPaused || isFull || this.client.offer(String(this.#nextNumber)) <= 0) {
         await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
       } else {
@@ -157,24 +157,24 @@ export class LedgerClient implements AsyncDisposable {
   }
 
   #beginPeriod(): void {
-    this.#periods.push({ firstNumber: this.#nextNumber, nextAnswer: this.#nextNumber });
+    this.#periods.push({ firstNumber: this.#nextNumber, nextResponse: this.#nextNumber });
   }
 
-  #onAnswer(message: ClusterMessage): void {
+  #onResponse(message: ClusterMessage): void {
     const [number = -1, place = -1] = message.text().split('@').map(Number);
     const period = this.#periods.findLast(({ firstNumber }) => firstNumber <= number);
-    if (period === undefined || number !== period.nextAnswer) {
-      this.problem ??= `answers are missing or doubled: expected=${period?.nextAnswer} answer=${message.text()}`;
+    if (period === undefined || number !== period.nextResponse) {
+      this.problem ??= `answers are missing or doubled: expected=${period?.nextResponse} answer=${message.text()}`;
       return;
     }
     // After a leadership transfer the former leader lives on, and its last answers may come late.
-    if (place <= this.#lastPlace && period === this.#period) {
-      this.problem ??= `a confirmed message is lost: answer=${message.text()} confirmed=${this.#lastPlace}`;
+    if (place <= this.#lastPosition && period === this.#period) {
+      this.problem ??= `a confirmed message is lost: answer=${message.text()} confirmed=${this.#lastPosition}`;
     }
-    period.nextAnswer++;
-    this.#lastPlace = Math.max(this.#lastPlace, place);
-    this.#places.set(number, place);
-    this.answerCount++;
+    period.nextResponse++;
+    this.#lastPosition = Math.max(this.#lastPosition, place);
+    this.#positions.set(number, place);
+    this.responseCount++;
   }
 
   #check(): void {

@@ -36,11 +36,11 @@ export class MemberChanges implements AsyncDisposable {
 
   /** The members have default settings, but for those of the environment. */
   static async plan(): Promise<MemberChanges> {
-    return new MemberChanges(await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() }));
+    return new MemberChanges(await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() }));
   }
 
   /** Starts one member. The client never gets another address. */
-  async found(): Promise<void> {
+  async bootstrap(): Promise<void> {
     this.#serve(0);
     this.#client = await connectTo(this.#addressOf(0));
     this.#loops = Promise.all(Array.from({ length: LOOP_COUNT }, () => this.#count()));
@@ -58,7 +58,7 @@ export class MemberChanges implements AsyncDisposable {
     }
     const haveVotes = async (): Promise<boolean> => {
       const members = await this.#client.cluster.members({ timeoutMs: LIMIT_MS });
-      return members.filter(({ isInStep, role }) => role === 'voter' && isInStep).length === nodes.runningIds.length;
+      return members.filter(({ isInSync, role }) => role === 'voter' && isInSync).length === nodes.runningIds.length;
     };
     await nodes.until(haveVotes, 'all members vote', LIMIT_MS);
   }
@@ -150,5 +150,5 @@ export class MemberChanges implements AsyncDisposable {
 }
 
 function connectTo(address: string) {
-  return connect(counter, { peers: [address], connectTimeoutMs: LIMIT_MS });
+  return connect(counter, { members: [address], connectTimeoutMs: LIMIT_MS });
 }

@@ -22,7 +22,7 @@ const LIMIT_MS = 600_000;
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 const nodes = await ClusterNodes.start({
-  parentFolder: tmpdir(),
+  parentDirectory: tmpdir(),
   hasShippedDriverDirectories: true,
   // The only setting that is no default lets this program ask for snapshots.
   properties: { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' },
@@ -41,7 +41,7 @@ try {
 
 function open(index: number) {
   const { aeronDirectoryName } = drivers[index % drivers.length] as (typeof drivers)[0];
-  return connect({ peers, aeronDirectoryName, connectTimeoutMs: LIMIT_MS });
+  return connect({ members: peers, aeronDirectoryName, connectTimeoutMs: LIMIT_MS });
 }
 
 async function timed(work: () => Promise<unknown>): Promise<number> {

@@ -29,7 +29,7 @@ const NEW_LEVEL = SUPPORTED_LEVELS.newestLevel + 1;
 /** For the longest call of a planned restart. That depends on free processors, so a miss does not fail the run. */
 const TARGET_MS = 250;
 /** A member runs for this long before the next one is restarted. */
-const CALM_MS = 3000;
+const STABLE_MS = 3000;
 const PLAN = {
   topics: [{ name: 'endless' }, { name: 'aged', maxAge: 10_000 }],
   programCount: 3,
@@ -38,16 +38,17 @@ const PLAN = {
   deadlineMs: 4000,
 };
 
-const folders = { old: resolve(process.argv[2] ?? ROOT), new: installTestBuild(ROOT, NEW_LEVEL) };
-type Build = keyof typeof folders;
+const directories = { old: resolve(process.argv[2] ?? ROOT), new: installTestBuild(ROOT, NEW_LEVEL) };
+type Build = keyof typeof directories;
 const KINDS = (['old', 'new'] as const).flatMap((build) => (['udp', 'thin'] as const).map((way) => ({ build, way })));
-const pathOf = (build: Build, file: string) => join(folders[build], 'node_modules', '@aeron', 'topics', 'dist', file);
+const pathOf = (build: Build, file: string) =>
+  join(directories[build], 'node_modules', '@aeron', 'topics', 'dist', file);
 const libraryOf = (build: Build) => pathToFileURL(pathOf(build, 'index.js')).href;
 const versionOf = (build: Build): string => JSON.parse(readFileSync(pathOf(build, '../package.json'), 'utf8')).version;
 deepStrictEqual(versionOf('new'), NEW_VERSION);
 notStrictEqual(versionOf('old'), NEW_VERSION);
 
-const nodes = await ClusterNodes.plan({ parentFolder: tmpdir(), hasShippedDriverDirectories: true });
+const nodes = await ClusterNodes.plan({ parentDirectory: tmpdir(), hasShippedDriverDirectories: true });
 const peers = nodes.addresses;
 for (const id of nodes.memberIds) {
   start(id, 'old');
@@ -129,7 +130,7 @@ async function connect({ build, way }: (typeof KINDS)[0]): Promise<WorkloadClien
   const options = { errorHandler: () => undefined, connectTimeoutMs: 120_000 };
   const ports = peers.map((peer) => Number(peer.split(':')[1]));
   return way === 'udp'
-    ? library.connect({ ...options, peers })
+    ? library.connect({ ...options, members: peers })
     : connectThroughTunnel(ports, (url) => library.connect({ ...options, url }));
 }
 
@@ -146,7 +147,7 @@ async function roll(build: Build): Promise<void> {
 }
 
 async function restart(id: number, build: Build, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-  await delay(CALM_MS);
+  await delay(STABLE_MS);
   const role = operator.cluster.session?.leaderMemberId === id ? 'leader' : 'follower';
   const offset = probes.stdout.length;
   if (nodes.runningIds.includes(id)) {
@@ -157,7 +158,7 @@ async function restart(id: number, build: Build, signal: 'SIGTERM' | 'SIGKILL'):
   await until(() => member.stdout.includes('is running'), `member ${id} runs`);
   await until(async () => {
     const all = await operator.cluster.members();
-    return all.every(({ isInStep }) => isInStep) && all[id]?.build.split('+')[0] === version;
+    return all.every(({ isInSync }) => isInSync) && all[id]?.build.split('+')[0] === version;
   }, `member ${id} has caught up, and reports the version ${version}`);
   const longestMs = { udp: longestCallMs('udp', offset), thin: longestCallMs('thin', offset) };
   if (signal === 'SIGTERM') {

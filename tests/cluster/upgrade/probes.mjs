@@ -11,7 +11,7 @@ const { peers, kinds } = JSON.parse(process.argv[2]);
 
 async function open({ build, way, library }) {
   const { connect } = await import(library);
-  const target = way === 'udp' ? { peers } : { url: peers.map((peer) => `ws://${peer}`) };
+  const target = way === 'udp' ? { members: peers } : { url: peers.map((peer) => `ws://${peer}`) };
   const client = await connect({ ...target, errorHandler: () => undefined, connectTimeoutMs: 120_000 });
   return { way, client, topic: await client.topic(`probe-${build}-${way}`) };
 }

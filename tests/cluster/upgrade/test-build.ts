@@ -16,9 +16,9 @@ export const NEW_HEADER = 'aeron-test-rule';
 
 /** @returns a folder in which the copy is installed. Its other dependencies are those of the repository. */
 export function installTestBuild(root: string, level: number): string {
-  const folder = join(root, '.build', 'next-release');
-  const scope = join(folder, 'node_modules', '@aeron');
-  rmSync(folder, { recursive: true, force: true });
+  const directory = join(root, '.build', 'next-release');
+  const scope = join(directory, 'node_modules', '@aeron');
+  rmSync(directory, { recursive: true, force: true });
   cpSync(join(root, 'packages'), scope, { recursive: true, filter: (path) => !/packages.[\w-]+.src$/.test(path) });
   const replace = (packageName: string, pattern: RegExp, replacement: (found: string) => string): void => {
     const dist = join(scope, packageName, 'dist');
@@ -46,5 +46,5 @@ export function installTestBuild(root: string, level: number): string {
     (found) => `${found} ...(this.#topics.scalars.featureLevel >= ${level} && { "${NEW_HEADER}": "new" }),`,
   );
   replace('typed', /^\/\/ src\/(machine|topics|state|service|client)\/.*?(?=^\/\/ |^export )/gms, reworded);
-  return folder;
+  return directory;
 }

@@ -9,21 +9,21 @@ import { defineService, serve as serveService } from '@aeron/typed';
 
 const LONG_TEXT = 'everything'.repeat(1000);
 
-export async function useEverything({ folder, addresses }) {
-  await useArchive(folder);
-  await useTopics(() => serve({ self: addresses[0], directory: join(folder, 'topics') }));
+export async function useEverything({ directory, addresses }) {
+  await useArchive(directory);
+  await useTopics(() => serve({ self: addresses[0], directory: join(directory, 'topics') }));
   const service = defineService({ version: 1, topics: true });
-  await useTopics(() => serveService(service, { self: addresses[1], directory: join(folder, 'typed') }));
+  await useTopics(() => serveService(service, { self: addresses[1], directory: join(directory, 'typed') }));
   const hasNativeChecksums = /crc32[^/]*\.node/.test(readFileSync('/proc/self/maps', 'utf8'));
   return hasNativeChecksums ? 'everything works' : 'the native checksums are missing';
 }
 
-async function useArchive(folder) {
+async function useArchive(directory) {
   // In this mode, a missing script of a thread is an error.
   const threadingMode = 'DEDICATED';
   const server = await ArchivingMediaDriver.launchEmbedded({
     driver: { threadingMode },
-    archive: { threadingMode, archiveDirectoryName: join(folder, 'archive') },
+    archive: { threadingMode, archiveDirectoryName: join(directory, 'archive') },
   });
   const aeron = await Aeron.connect({ aeronDirectoryName: server.aeronDirectoryName });
   const archive = await ArchiveClient.connect({ aeron });

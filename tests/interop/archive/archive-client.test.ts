@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ArchiveClient, type Checkpoint } from '@aeron/archive';
 import { until } from '../../support/until.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { localAddress } from './support/archive-users.ts';
 import { CHANNEL } from './support/recorded-stream.ts';
 
@@ -15,7 +15,7 @@ const SECONDS = 1000;
 const STREAM_ID = 1001;
 
 describe('an ArchiveClient of a Java archive', () => {
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   afterEach(() => setting.close(), 60 * SECONDS);
 
   const messagesOf = async (archive: ArchiveClient, recordingId: number, from?: number): Promise<string[]> => {
@@ -119,7 +119,7 @@ describe('an ArchiveClient of a Java archive', () => {
 });
 
 it('a Java client ignores the storage events of our archive', async () => {
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   try {
     const settings = {
       'aeron.archive.low.storage.space.threshold': String(2 ** 50),

@@ -5,7 +5,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync 
 import { join } from 'node:path';
 import { oldCatalog } from '../../../packages/archive/src/testing/old-catalog.ts';
 import { freshDirectory } from '../support/driver-directories.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { type ArchiveTool, javaTool, javaToolAlone, nodeTool, type ToolResult } from './support/archive-tools.ts';
 import { localAddress } from './support/archive-users.ts';
 import type { ArchiveKind } from './support/archives.ts';
@@ -47,7 +47,7 @@ interface Outcome extends ToolResult {
 }
 
 describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of kind %s', (archiveKind) => {
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   const copies: string[] = [];
   let intact: string;
   let cut: string;

@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isKnown, JAVA_AERON_VERSION } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { type ArchiveTool, javaTool, nodeTool } from './support/archive-tools.ts';
 import { localAddress } from './support/archive-users.ts';
 import type { ArchiveKind } from './support/archives.ts';
@@ -26,7 +26,7 @@ const WAYS: readonly [from: ArchiveKind, to: ArchiveKind, tool: ArchiveTool, nam
   ['node', 'java', javaTool, 'org.agrona.checksum.Crc32c'],
 ];
 
-const setting = new ArchiveSetting();
+const setting = new ArchiveInteropFixture();
 afterEach(() => setting.close(), 60 * SECONDS);
 
 it.each(WAYS)('recorded by an archive of kind %s, verified by one of kind %s', async (from, to, tool, name) => {
@@ -40,8 +40,8 @@ it.each(WAYS)('recorded by an archive of kind %s, verified by one of kind %s', a
 
   const file = join(archiveDirectory, `${recordingId}-0.rec`);
   const content = readFileSync(file);
-  const damaged = 10 * FRAME_LENGTH;
-  content[damaged + 100] = ~(content[damaged + 100] as number);
+  const corrupt = 10 * FRAME_LENGTH;
+  content[corrupt + 100] = ~(content[corrupt + 100] as number);
   writeFileSync(file, content);
 
   const settings = { 'aeron.archive.replay.checksum': name };
@@ -50,14 +50,14 @@ it.each(WAYS)('recorded by an archive of kind %s, verified by one of kind %s', a
     localAddress(await setting.archive(to, { archiveDirectory, settings })),
   );
   const behind = { ...SEGMENT_OF_MESSAGES, first: 11, count: SEGMENT_OF_MESSAGES.count - 11 };
-  await archive.replay('intact', recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID, { position: damaged + FRAME_LENGTH });
+  await archive.replay('intact', recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID, { position: corrupt + FRAME_LENGTH });
   await client.consume('intact', behind);
   await client.closeSubscription('intact');
   await client.addSubscription('damaged', REPLAY_CHANNEL, REPLAY_STREAM_ID);
   await archive.startReplay(recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID);
   // An older archive only logs the damage, and names its offset in the bytes that it has read.
   const isTold = isKnown('checksum-error', JAVA_AERON_VERSION, to);
-  const words = `CRC checksum mismatch at ${isTold ? `position=${damaged}` : `offset=${damaged}`}`;
+  const words = `CRC checksum mismatch at ${isTold ? `position=${corrupt}` : `offset=${corrupt}`}`;
   const errors = async () => (isTold ? archive.laterErrors() : (await nodeTool(archiveDirectory, 'errors')).lines);
   await eventually(words, async () => (await errors()).some((text) => text.includes(words)));
 });

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '../../support/ports.ts';
 import { variants } from '../../support/variants.ts';
+import { InteropFixture } from '../support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
-import { Setting } from '../support/setting.ts';
 import { eventually } from '../support/wait.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { type ArchiveUser, localAddress, remoteAddress } from './support/archive-users.ts';
 import type { ArchiveKind, InteropArchive } from './support/archives.ts';
 import {
@@ -58,9 +58,9 @@ interface Recorded {
   readonly unfinished: Pick<RecordedStream, 'recordingId' | 'position'>;
 }
 
-const setting = new ArchiveSetting();
-const drivers = new Setting(JAVA_AERON_VERSIONS[0] as string);
-const folder = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
+const setting = new ArchiveInteropFixture();
+const drivers = new InteropFixture(JAVA_AERON_VERSIONS[0] as string);
+const directory = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
 const recorded = new Map<Way, Recorded>();
 
 beforeAll(async () => {
@@ -70,7 +70,7 @@ beforeAll(async () => {
 }, 60 * SECONDS);
 afterAll(async () => {
   await setting.close().finally(() => drivers.close());
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }, 60 * SECONDS);
 
 it.each([...ways].reverse())('an archive of kind $to goes on after the $end of one of kind $from', async (way) => {
@@ -134,8 +134,8 @@ it('protected recordings are read, truncated, extended and purged by Java Aeron,
 
 it('Java Aeron reads and extends a recording that has an owner, and the owner still holds afterwards @weekly', async () => {
   const keysOf = (name: string) => ({
-    'aeron.security.key.file': join(folder, `${name}.key`),
-    'aeron.security.peers.file': join(folder, 'peers.txt'),
+    'aeron.security.key.file': join(directory, `${name}.key`),
+    'aeron.security.peers.file': join(directory, 'peers.txt'),
   });
   const startKeyed = async (archiveDirectory?: string): Promise<InteropArchive> => {
     const controlChannel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|security=clients`;
@@ -148,8 +148,8 @@ it('Java Aeron reads and extends a recording that has an owner, and the owner st
     await client.closeSubscription('replay');
   };
   for (const [name, role] of Object.entries({ archive: 'member', shop: 'client', guest: 'client' })) {
-    const args = ['new', `${name}.key`, '--role', role, '--peers', 'peers.txt'];
-    execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: folder });
+    const args = ['new', `${name}.key`, '--role', role, '--members', 'peers.txt'];
+    execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: directory });
   }
   const [first, shopDriver, guestDriver] = await Promise.all([
     startKeyed(),

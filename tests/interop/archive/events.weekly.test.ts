@@ -2,7 +2,7 @@
 // In CI, this feature is tested by the unit tests of the archive.
 /** What an archive publishes about its recordings, received by a client of the other implementation. */
 import { eventually } from '../support/wait.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { type ArchiveUserKind, localAddress } from './support/archive-users.ts';
 import type { ArchiveKind } from './support/archives.ts';
 import { recordStream, SEGMENT_OF_MESSAGES } from './support/recorded-stream.ts';
@@ -22,7 +22,7 @@ const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
   ['node', 'java'],
 ];
 
-const setting = new ArchiveSetting();
+const setting = new ArchiveInteropFixture();
 afterEach(() => setting.close(), 60 * SECONDS);
 
 it.each(SIDES)('an archive of kind %s tells a client of kind %s of a recording', async (archiveKind, clientKind) => {

@@ -70,7 +70,7 @@ it.each([
     await using writer = await ArchiveClient.connect(options);
     await using reader = await ArchiveClient.connect(options);
     const channel = `aeron:udp?control=localhost:${await freePort()}|control-mode=dynamic|term-length=4m`;
-    const { publication, recording } = await writer.addRecordedPublication(channel, STREAM_ID, { resume: true });
+    const { publication, recording } = await writer.addRecordedPublication(channel, STREAM_ID, { autoRecover: true });
     const { recordingId } = recording;
     const sessionIds = new Set<number>();
     const message = Buffer.alloc(32);

@@ -5,7 +5,7 @@ import { freePort } from '../../support/ports.ts';
 import { itUnless } from '../../support/skips.ts';
 import { isKnown, JAVA_AERON_VERSION, lacks } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { type ArchiveUser, type ArchiveUserKind, localAddress } from './support/archive-users.ts';
 import type { ArchiveKind, InteropArchive } from './support/archives.ts';
 
@@ -20,7 +20,7 @@ const SIDES: readonly [ArchiveKind, ArchiveUserKind, ArchiveUserKind][] = [
 
 describe.each(SIDES)('an archive of kind %s, with a publisher of kind %s and a client of kind %s', (...sides) => {
   const [archiveKind, publisherKind, clientKind] = sides;
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   let archive: InteropArchive;
   let publisher: ArchiveUser;
   let subscriber: ArchiveUser;

@@ -3,7 +3,7 @@
 /** Segments that move from one recording to another, with clients and archives of both implementations. */
 import { ChannelUri } from '@aeron/codecs';
 import { eventually } from '../support/wait.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { type ArchiveUserKind, localAddress } from './support/archive-users.ts';
 import type { ArchiveKind } from './support/archives.ts';
 import {
@@ -28,7 +28,7 @@ const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
 ];
 
 describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveKind, clientKind) => {
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   afterEach(() => setting.close(), 60 * SECONDS);
 
   it('joins two recordings', async () => {

@@ -4,7 +4,7 @@
 import { freePort } from '../../support/ports.ts';
 import { isKnown, JAVA_AERON_VERSION } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import {
   type ArchiveUser,
   type ArchiveUserKind,
@@ -22,7 +22,7 @@ import {
   SEGMENT_OF_MESSAGES,
   TERM_LENGTH,
 } from './support/recorded-stream.ts';
-import { refusalOf } from './support/refusal.ts';
+import { rejectionOf } from './support/refusal.ts';
 
 const SECONDS = 1000;
 const REPLAY_CHANNEL = 'aeron:ipc';
@@ -36,7 +36,7 @@ const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
 ];
 
 describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveKind, clientKind) => {
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   const run = { first: 0, count: 500, minLength: 0, maxLength: 4000, seed: 1 };
   let archive: InteropArchive;
   let user: ArchiveUser;
@@ -150,9 +150,9 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
   it('stops recording in each way, and reports if there was nothing to stop', async () => {
     await user.archive.startRecording(CHANNEL, streamId, 'LOCAL');
     await user.archive.stopRecording(CHANNEL, streamId);
-    expect(await refusalOf(user.archive.stopRecording(CHANNEL, streamId))).toBe('UNKNOWN_SUBSCRIPTION');
+    expect(await rejectionOf(user.archive.stopRecording(CHANNEL, streamId))).toBe('UNKNOWN_SUBSCRIPTION');
     const subscriptionId = await user.archive.startRecording(CHANNEL, streamId, 'LOCAL', true);
-    expect(await refusalOf(user.archive.startRecording(CHANNEL, streamId, 'LOCAL'))).toBe('ACTIVE_SUBSCRIPTION');
+    expect(await rejectionOf(user.archive.startRecording(CHANNEL, streamId, 'LOCAL'))).toBe('ACTIVE_SUBSCRIPTION');
     expect(await user.archive.tryStopRecordingSubscription(subscriptionId)).toBe(true);
     expect(await user.archive.tryStopRecordingSubscription(subscriptionId)).toBe(false);
 
@@ -162,7 +162,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     expect(await user.archive.tryStopRecordingByIdentity(recordingId)).toBe(true);
     await eventually('stopped', async () => (await user.archive.getStopPosition(recordingId)) === 0);
     expect(await user.archive.tryStopRecordingByIdentity(recordingId)).toBe(false);
-    expect(await refusalOf(user.archive.tryStopRecordingByIdentity(NO_RECORDING))).toBe('UNKNOWN_RECORDING');
+    expect(await rejectionOf(user.archive.tryStopRecordingByIdentity(NO_RECORDING))).toBe('UNKNOWN_RECORDING');
     await user.client.closePublication('p');
   });
 
@@ -267,7 +267,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     expect(await user.archive.deleteDetachedSegments(recordingId)).toBe(1);
     await eventually('deleted', async () => (await user.archive.signals()).includes(`DELETE ${recordingId} -1`));
     expect(await user.archive.purgeSegments(recordingId, 2 * SEGMENT_LENGTH)).toBe(1);
-    expect(await refusalOf(user.archive.purgeSegments(recordingId, SEGMENT_LENGTH + FRAME_LENGTH))).toBe('GENERIC');
+    expect(await rejectionOf(user.archive.purgeSegments(recordingId, SEGMENT_LENGTH + FRAME_LENGTH))).toBe('GENERIC');
     await eventually('truncated', async () => {
       const deletedCount = await user.archive.truncateRecording(recordingId, 3 * SEGMENT_LENGTH).catch(() => undefined);
       return deletedCount !== undefined;
@@ -275,6 +275,6 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     expect(await user.archive.getStopPosition(recordingId)).toBe(3 * SEGMENT_LENGTH);
     await eventually('purged', async () => (await user.archive.purgeRecording(recordingId).catch(() => 0)) > 0);
     expect(await user.archive.listRecording(recordingId)).toEqual([]);
-    expect(await refusalOf(user.archive.getStopPosition(recordingId))).toBe('UNKNOWN_RECORDING');
+    expect(await rejectionOf(user.archive.getStopPosition(recordingId))).toBe('UNKNOWN_RECORDING');
   });
 });

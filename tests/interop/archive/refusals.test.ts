@@ -6,8 +6,8 @@
 import { itUnless } from '../../support/skips.ts';
 import { isKnown, JAVA_AERON_VERSION, lacks } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import type { ArchiveOperations } from './support/archive-operations.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
 import { type ArchiveUser, type ArchiveUserKind, localAddress } from './support/archive-users.ts';
 import type { ArchiveKind } from './support/archives.ts';
 import {
@@ -18,7 +18,7 @@ import {
   SEGMENT_LENGTH,
   SEGMENT_OF_MESSAGES,
 } from './support/recorded-stream.ts';
-import { type Refusal, refusalBy } from './support/refusal.ts';
+import { type Rejection, rejectionBy } from './support/refusal.ts';
 
 const SECONDS = 1000;
 const REPLAY_CHANNEL = 'aeron:ipc';
@@ -248,7 +248,7 @@ const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
 ];
 
 describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archiveKind, clientKind) => {
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   let user: ArchiveUser;
   let recorded: Recorded;
 
@@ -265,13 +265,13 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
   }, 60 * SECONDS);
   afterAll(() => setting.close(), 60 * SECONDS);
 
-  const expectRefusal = async (operation: Promise<unknown>, errorCode: string, words: string): Promise<void> => {
-    expect(await refusalBy(operation)).toEqual<Refusal>({ errorCode, text: expect.stringContaining(words) });
+  const expectRejection = async (operation: Promise<unknown>, errorCode: string, words: string): Promise<void> => {
+    expect(await rejectionBy(operation)).toEqual<Rejection>({ errorCode, text: expect.stringContaining(words) });
   };
 
   it.each(ROWS)('$what', async ({ ask, code, words, olderWords = words }) => {
     const isOlder = code === 'INVALID_POSITION' && !isKnown('invalid-position', JAVA_AERON_VERSION, archiveKind);
-    await expectRefusal(ask(user.archive, recorded), isOlder ? 'GENERIC' : code, isOlder ? olderWords : words);
+    await expectRejection(ask(user.archive, recorded), isOlder ? 'GENERIC' : code, isOlder ? olderWords : words);
   });
 
   it('to continue a recording with a stream that does not fit, when it begins', async () => {
@@ -291,11 +291,11 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
     await user.client.addSubscription('replay', REPLAY_CHANNEL, REPLAY_STREAM_ID);
     const sessionId = await user.archive.startReplay(recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID);
     const another = user.archive.startReplay(recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID);
-    await expectRefusal(another, 'MAX_REPLAYS', 'max concurrent replays reached 1');
+    await expectRejection(another, 'MAX_REPLAYS', 'max concurrent replays reached 1');
     const words = `cannot purge recording with active replay ${recordingId}`;
-    await expectRefusal(user.archive.purgeRecording(recordingId), 'ACTIVE_RECORDING', words);
+    await expectRejection(user.archive.purgeRecording(recordingId), 'ACTIVE_RECORDING', words);
     const detach = user.archive.detachSegments(recordingId, 2 * SEGMENT_LENGTH);
-    await expectRefusal(detach, 'GENERIC', 'invalid detach: replay in progress');
+    await expectRejection(detach, 'GENERIC', 'invalid detach: replay in progress');
     await user.archive.stopReplay(sessionId);
     await user.client.closeSubscription('replay');
   });
@@ -303,7 +303,7 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
   itUnless(lacks('replay-and-stop', JAVA_AERON_VERSION, archiveKind))(
     'to replay an empty recording up to its end',
     async () => {
-      const { errorCode, text } = await refusalBy(replay('empty', { length: -2 })(user.archive, recorded));
+      const { errorCode, text } = await rejectionBy(replay('empty', { length: -2 })(user.archive, recorded));
       expect(errorCode).toBe('EMPTY_RECORDING');
       expect(text).toMatch(/when replaying and stopping the replay length must be non-zero, recordingId=\d/i);
     },
@@ -313,7 +313,7 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
     const { recordingId, position } = recorded.stopped;
     const middle = SEGMENT_LENGTH + 64;
     const truncate = user.archive.truncateRecording(recordingId, middle);
-    await expectRefusal(truncate, 'GENERIC', `${middle} position not aligned to a data header`);
+    await expectRejection(truncate, 'GENERIC', `${middle} position not aligned to a data header`);
     // Java Aeron has changed the catalog by then.
     expect(await user.archive.getStopPosition(recordingId)).toBe(archiveKind === 'java' ? middle : position);
   });
@@ -322,17 +322,17 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
     const sessionId = await user.archive.addRecordedExclusivePublication('second', CHANNEL, 1);
     await eventually('recording', async () => (await user.archive.recordingCounter(sessionId)).counterId >= 0);
     const third = user.archive.startRecording(CHANNEL, 2, 'LOCAL');
-    await expectRefusal(third, 'MAX_RECORDINGS', 'max concurrent recordings reached 2');
+    await expectRejection(third, 'MAX_RECORDINGS', 'max concurrent recordings reached 2');
   });
 });
 
 it.each(SIDES)('an archive of kind %s refuses a client of kind %s to record on a full disk', async (...sides) => {
   const [archiveKind, clientKind] = sides;
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   try {
     const settings = { 'aeron.archive.low.storage.space.threshold': `${2 ** 52}` };
     const user = await setting.user(clientKind, localAddress(await setting.archive(archiveKind, { settings })));
-    const { errorCode, text } = await refusalBy(user.archive.startRecording(CHANNEL, 1, 'LOCAL'));
+    const { errorCode, text } = await rejectionBy(user.archive.startRecording(CHANNEL, 1, 'LOCAL'));
     expect(errorCode).toBe('STORAGE_SPACE');
     expect(text).toContain(`low storage threshold=${2 ** 52} <= usableSpace=`);
   } finally {

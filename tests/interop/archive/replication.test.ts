@@ -2,8 +2,8 @@
 /** An archive of each implementation copies recordings of the other one, with every option, and joins live streams. */
 import { freePort } from '../../support/ports.ts';
 import { eventually } from '../support/wait.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import type { ReplicationInfo } from './support/archive-operations.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
 import { type ArchiveUser, type ArchiveUserKind, localAddress } from './support/archive-users.ts';
 import type { ArchiveKind, InteropArchive } from './support/archives.ts';
 import {
@@ -14,7 +14,7 @@ import {
   recordStream,
   SEGMENT_OF_MESSAGES,
 } from './support/recorded-stream.ts';
-import { refusalOf } from './support/refusal.ts';
+import { rejectionOf } from './support/refusal.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;
@@ -44,7 +44,7 @@ const OPTIONS: readonly ReplicationInfo[] = [
 
 describe.each(SIDES)('from an archive of kind %s to one of kind %s, asked by a client of kind %s', (...sides) => {
   const [sourceKind, copyKind, clientKind] = sides;
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   const run = { ...SEGMENT_OF_MESSAGES, count: 3 * SEGMENT_OF_MESSAGES.count };
   let source: InteropArchive;
   let publisher: ArchiveUser;
@@ -116,7 +116,7 @@ describe.each(SIDES)('from an archive of kind %s to one of kind %s, asked by a c
     await user.archive.stopReplication(replicationId);
     await eventually('stopped', async () => (await user.archive.getStopPosition(copyId)) === position);
     expect(await user.archive.tryStopReplication(replicationId)).toBe(false);
-    expect(await refusalOf(user.archive.stopReplication(replicationId))).toBe('UNKNOWN_REPLICATION');
+    expect(await rejectionOf(user.archive.stopReplication(replicationId))).toBe('UNKNOWN_REPLICATION');
     await publisher.client.closePublication('live');
   });
 

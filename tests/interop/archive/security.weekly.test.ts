@@ -4,11 +4,11 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { eventually } from '../support/wait.ts';
-import { ArchiveSetting } from './support/archive-setting.ts';
+import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { type ArchiveAddress, type ArchiveUserKind, localAddress } from './support/archive-users.ts';
 import type { ArchiveKind, InteropArchive } from './support/archives.ts';
 import { CHANNEL, recordStream, SEGMENT_OF_MESSAGES } from './support/recorded-stream.ts';
-import { refusalBy, refusalOf } from './support/refusal.ts';
+import { rejectionBy, rejectionOf } from './support/refusal.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;
@@ -32,7 +32,7 @@ const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
 ];
 
 describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveKind, clientKind) => {
-  const setting = new ArchiveSetting();
+  const setting = new ArchiveInteropFixture();
   let archive: InteropArchive;
   let address: ArchiveAddress;
 
@@ -42,7 +42,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
   }, 60 * SECONDS);
   afterAll(() => setting.close(), 60 * SECONDS);
 
-  it.each([{ credentials: 'admin:secret' }, { credentials: 'admin:challenge', answer: 'answer' }])(
+  it.each([{ credentials: 'admin:secret' }, { credentials: 'admin:challenge', response: 'answer' }])(
     'accepts %j',
     async (options) => {
       const user = await setting.user(clientKind, address, options);
@@ -50,17 +50,17 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     },
   );
 
-  it.each([{}, { credentials: 'somebody' }, { credentials: 'admin:challenge', answer: 'guess' }])(
+  it.each([{}, { credentials: 'somebody' }, { credentials: 'admin:challenge', response: 'guess' }])(
     'rejects %j',
     async (options) => {
-      expect(await refusalOf(setting.user(clientKind, address, options))).toBe('AUTHENTICATION_REJECTED');
+      expect(await rejectionOf(setting.user(clientKind, address, options))).toBe('AUTHENTICATION_REJECTED');
     },
   );
 
   it('lets a client do only what it is authorised to do', async () => {
     const user = await setting.user(clientKind, address, { credentials: 'reader:secret' });
     expect(await user.archive.listRecordings(0, 10)).toEqual([]);
-    expect(await refusalBy(user.archive.startRecording(CHANNEL, STREAM_ID, 'LOCAL'))).toEqual({
+    expect(await rejectionBy(user.archive.startRecording(CHANNEL, STREAM_ID, 'LOCAL'))).toEqual({
       errorCode: 'UNAUTHORISED_ACTION',
       text: expect.stringContaining('unauthorised action'),
     });

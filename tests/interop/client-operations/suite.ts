@@ -7,9 +7,9 @@ import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { variants } from '../../support/variants.ts';
 import { type ClientKind, eventually } from '../support/clients.ts';
 import type { DriverKind } from '../support/drivers.ts';
-import type { ConsumeWay, PublishWay } from '../support/interop-client.ts';
+import { InteropFixture } from '../support/fixture.ts';
+import type { ConsumeMethod, PublishMethod } from '../support/interop-client.ts';
 import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
-import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
 const CHANNEL = 'aeron:ipc?term-length=64k';
@@ -21,7 +21,7 @@ const HEARTBEAT_TYPE_ID = 11;
 const COUNTER_TYPE_ID = 1001;
 const PUBLISHER_POSITION_TYPE_ID = 12;
 
-const WAYS: readonly [PublishWay, ConsumeWay, number][] = [
+const WAYS: readonly [PublishMethod, ConsumeMethod, number][] = [
   ['vector', 'controlled', 8192],
   ['claim', 'bounded', 1344],
   ['padded', 'block', 1344],
@@ -41,7 +41,7 @@ export function describeClientOperations(kind: DriverKind): void {
   // The acting client is of the other implementation than the driver.
   const sides = variants(SIDES, ([acting]) => (acting === 'java') !== (kind === 'java'));
   describe.each(sides)('from a client of kind %s to one of kind %s', (from, to) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 
     it('transfers messages with all ways to publish and poll', async () => {

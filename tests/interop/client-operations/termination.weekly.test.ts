@@ -5,8 +5,8 @@ import { existsSync } from 'node:fs';
 import { MediaDriver } from '@aeron/driver';
 import { eventually } from '../support/clients.ts';
 import { freshDirectory } from '../support/driver-directories.ts';
+import { InteropFixture } from '../support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
-import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
 const CHANNEL = 'aeron:ipc?term-length=64k';
@@ -17,7 +17,7 @@ function ownDriverWithToken(): Promise<MediaDriver> {
     aeronDirectoryName: freshDirectory(),
     dirDeleteOnShutdown: true,
     threadingMode: 'SHARED',
-    callingThread: 'guest',
+    callingThread: 'cooperative',
     validateTermination: (_directory, token) => new TextDecoder().decode(token) === 'the word',
   });
 }
@@ -27,7 +27,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
     ['aeronmd', 'java'],
     ['java', 'node'],
   ] as const)('a driver of kind %s, with a termination request of a client of kind %s', (kind, client) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 
     it('continues if that is not permitted', async () => {
@@ -51,7 +51,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
 
   // The Java driver does not pass the token to its validator: docs/interop.md.
   it('our driver passes the token of a Java client to its validator', async () => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     const driver = await ownDriverWithToken();
     try {
       const directory = driver.aeronDirectoryName;

@@ -12,7 +12,7 @@ import { clusterTool } from '../../cluster/support/cluster-tool.ts';
 import { freePort } from '../../support/ports.ts';
 import { until } from '../../support/until.ts';
 import { killForRestart, type NodeKind, ofKind } from './support/java-nodes.ts';
-import { ToolStage } from './support/tool-stage.ts';
+import { ToolFixture } from './support/tool-fixture.ts';
 
 const LIMIT_MS = 240_000;
 const SERVICE = fileURLToPath(new URL('./programs/counting-service.mjs', import.meta.url));
@@ -23,13 +23,13 @@ const credentialsSupplier = {
   onChallenge: () => Buffer.from('answer'),
 };
 
-async function ask(stage: ToolStage, text: string): Promise<string> {
+async function ask(stage: ToolFixture, text: string): Promise<string> {
   await using client = await stage.connect({ credentialsSupplier });
   return (await client.request(text, (message) => message.text().endsWith(text))).text();
 }
 
 /** Gives the node one message and a snapshot. */
-async function prepare(stage: ToolStage) {
+async function prepare(stage: ToolFixture) {
   await ask(stage, 'one');
   expect(await stage.ours(stage.directory, 'snapshot')).toMatch(/^0 /);
   const { activeMembers } = await new ClusterTool(stage.directory, { timeoutNs: '60s' }).members();
@@ -41,17 +41,17 @@ async function prepare(stage: ToolStage) {
 
 /** Lets a running backup fetch a second snapshot and the log after it. */
 async function follow(
-  stage: ToolStage,
+  stage: ToolFixture,
   directory: string,
 
   status: () => Promise<string>,
 ): Promise<void> {
-  const untilLevel = () =>
+  const untilCaughtUp = () =>
     until(
       async () => (await status()) === `BACKING_UP:${stage.nodes.status(0)?.commitPosition}`,
       'the backup is level',
     );
-  await untilLevel();
+  await untilCaughtUp();
   await ask(stage, 'two');
   expect(await stage.ours(stage.directory, 'snapshot')).toMatch(/^0 /);
   expect(await stage.java(directory, 'backup-query')).toMatch(/^0 .* next: /);
@@ -62,10 +62,10 @@ async function follow(
     'the second snapshot',
   );
   await ask(stage, 'three');
-  await untilLevel();
+  await untilCaughtUp();
 }
 
-async function restore(stage: ToolStage, directory: string, kind: NodeKind, members: string[] = []): Promise<void> {
+async function restore(stage: ToolFixture, directory: string, kind: NodeKind, members: string[] = []): Promise<void> {
   const { nodes } = stage;
   const targets = [stage.directory, nodes.directory(0, 'archive')];
   await killForRestart(nodes, 0);
@@ -83,7 +83,7 @@ async function restore(stage: ToolStage, directory: string, kind: NodeKind, memb
 it(
   'the Java backup copies our node',
   async () => {
-    await using stage = await ToolStage.start('ours', { [AUTHENTICATOR]: SECURITY });
+    await using stage = await ToolFixture.start('ours', { [AUTHENTICATOR]: SECURITY });
     const { directory, endpoints } = await prepare(stage);
     await stage.peer.call('backup', `${directory}-driver`, directory, endpoints, `localhost:${await freePort()}`);
     await follow(stage, directory, async () => String(await stage.peer.call('backup-status')));
@@ -109,7 +109,7 @@ it(
 it(
   'our backup copies a Java node',
   async () => {
-    await using stage = await ToolStage.start('java', { [AUTHENTICATOR]: 'interop.ArchiveAuthenticator' });
+    await using stage = await ToolFixture.start('java', { [AUTHENTICATOR]: 'interop.ArchiveAuthenticator' });
     const { directory, endpoints } = await prepare(stage);
     {
       await using server = await ArchivingMediaDriver.launchEmbedded({
@@ -157,10 +157,10 @@ it(
 it(
   'our backup tells two Java clusters apart, although they have no id and the second has the longer log',
   async () => {
-    await using first = await ToolStage.start('java', {});
+    await using first = await ToolFixture.start('java', {});
     const { directory, endpoints } = await prepare(first);
     expect(await clusterTool([directory, 'backup', endpoints])).toMatch(/^0 /);
-    await using second = await ToolStage.start('java', {});
+    await using second = await ToolFixture.start('java', {});
     const backUp = [directory, 'backup', (await prepare(second)).endpoints, '--keep-last', '1'];
     await ask(second, 'two');
     expect(await clusterTool(backUp)).toMatch(/^1 .*lacks log .*--accept-incarnation log-0\.1 /s);

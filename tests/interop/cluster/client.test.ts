@@ -34,8 +34,8 @@ describe('a ClusterClient of a Java cluster', () => {
     });
 
   const ask = async (client: ClusterClient, text: string): Promise<string> => {
-    const answer = await client.request(text, (message) => message.text().endsWith(`:${text}`), TIMEOUT);
-    return answer.text().slice(0, 20);
+    const response = await client.request(text, (message) => message.text().endsWith(`:${text}`), TIMEOUT);
+    return response.text().slice(0, 20);
   };
 
   it('gets an answer to each message, also to long ones, and stays connected while it is silent', async () => {

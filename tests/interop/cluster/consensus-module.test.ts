@@ -10,7 +10,7 @@ import { until } from '../../support/until.ts';
 import { variants } from '../../support/variants.ts';
 import { JavaPeer } from '../support/java-peer.ts';
 import { CountingClient } from './support/counting-client.ts';
-import { CLUSTER_VERSION, type NodeKind, ofKind, startMixedNodes, untilLevel } from './support/java-nodes.ts';
+import { CLUSTER_VERSION, type NodeKind, ofKind, startMixedNodes, untilCaughtUp } from './support/java-nodes.ts';
 
 const SECONDS = 1000;
 
@@ -38,7 +38,7 @@ it.each(variants(CLOCKS, ([clock]) => clock === 'Millisecond'))(
         await nodes.stop(node);
         await nodes.startNode(node, ofKind(kind));
       }
-      await untilLevel(nodes);
+      await untilCaughtUp(nodes);
       expect(nodes.status(node)?.snapshotCount).toBe(0); // a replay of the whole log would take the snapshots again
       await using ours = await CountingClient.connect(nodes.ingressEndpoints);
       ours.count = count;
@@ -65,7 +65,7 @@ it(
         await nodes.stop(0);
         await nodes.startNode(0, ofKind(kind));
       }
-      await untilLevel(nodes);
+      await untilCaughtUp(nodes);
       await using ours = await CountingClient.connect(nodes.ingressEndpoints);
       ours.count = count;
       await ours.ask('in the snapshot');
@@ -84,7 +84,7 @@ it(
     await using nodes = await startMixedNodes(['ours'], {
       properties: { 'aeron.cluster.authenticator.supplier': join(__dirname, '../archive/support/node-security.mjs') },
     });
-    const target = ['client', nodes.directory(await untilLevel(nodes), 'driver'), nodes.ingressEndpoints];
+    const target = ['client', nodes.directory(await untilCaughtUp(nodes), 'driver'), nodes.ingressEndpoints];
     await expect(java.call('cluster-connect', ...target, 'guess')).rejects.toThrow('session failed authentication');
     await java.call('cluster-connect', ...target, 'answer');
     expect(await java.call('cluster-ask', 'client', 'hello')).toEqual(['1:hello']);
@@ -99,7 +99,7 @@ it(
     await using nodes = await startMixedNodes(['java'], {
       properties: { 'aeron.cluster.authenticator.supplier': 'interop.ArchiveAuthenticator' },
     });
-    const aeronDirectoryName = nodes.directory(await untilLevel(nodes), 'driver');
+    const aeronDirectoryName = nodes.directory(await untilCaughtUp(nodes), 'driver');
     const { ingressEndpoints } = nodes;
     const connect = (response: string) =>
       ClusterClient.connect({

@@ -54,8 +54,8 @@ describe('our services under three Java consensus modules', () => {
       const changes: ClusterSessionInfo[] = [];
       client.on('leaderChanged', (session) => changes.push(session));
       const ask = async (text: string): Promise<void> => {
-        const isAnswer = (message: { text(): string }): boolean => message.text().endsWith(`:${text}`);
-        await client.request(text, isAnswer, { timeoutMs: 60 * SECONDS, isRepeatable: true });
+        const isResponse = (message: { text(): string }): boolean => message.text().endsWith(`:${text}`);
+        await client.request(text, isResponse, { timeoutMs: 60 * SECONDS, idempotent: true });
       };
       await ask('with the first leader');
       const { session } = client;

@@ -6,7 +6,7 @@ import type { ClusterClient } from '@aeron/cluster';
 import { Registry } from 'prom-client';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { ownTool } from '../support/java-tools.ts';
-import { startMixedNodes, untilLevel } from './support/java-nodes.ts';
+import { startMixedNodes, untilCaughtUp } from './support/java-nodes.ts';
 
 jest.setTimeout(400_000);
 
@@ -24,14 +24,14 @@ let nodes: ClusterNodes;
 beforeAll(async () => {
   const properties = { 'aeron.cluster.appointed.leader.id': String(LEADER) };
   nodes = await startMixedNodes(['java', 'java', 'ours'], { properties });
-  expect(await untilLevel(nodes)).toBe(LEADER);
+  expect(await untilCaughtUp(nodes)).toBe(LEADER);
 });
 afterAll(() => nodes.close());
 
 /** Sends messages at a rate, or as fast as the cluster answers them. */
 class Load implements Disposable {
   messagesPerMs = Number.POSITIVE_INFINITY;
-  #answerCount = 0;
+  #responseCount = 0;
   readonly #timer: NodeJS.Timeout;
 
   constructor(client: ClusterClient) {
@@ -40,13 +40,13 @@ class Load implements Disposable {
     const send = (): void => {
       const nowMs = performance.now();
       dueMs = Math.max(dueMs, nowMs - 100);
-      while (dueMs <= nowMs && sentCount - this.#answerCount < MAX_IN_FLIGHT && client.offer(MESSAGE) > 0) {
+      while (dueMs <= nowMs && sentCount - this.#responseCount < MAX_IN_FLIGHT && client.offer(MESSAGE) > 0) {
         sentCount++;
         dueMs += 1 / this.messagesPerMs;
       }
     };
     client.on('message', () => {
-      this.#answerCount++;
+      this.#responseCount++;
       send();
     });
     this.#timer = setInterval(send, 1);
@@ -54,9 +54,9 @@ class Load implements Disposable {
 
   /** @returns answers per ms. */
   async measure(): Promise<number> {
-    const [startMs, startCount] = [performance.now(), this.#answerCount];
+    const [startMs, startCount] = [performance.now(), this.#responseCount];
     await nodes.until(() => performance.now() >= startMs + MEASURE_MS, 'the end of the measurement');
-    return (this.#answerCount - startCount) / (performance.now() - startMs);
+    return (this.#responseCount - startCount) / (performance.now() - startMs);
   }
 
   [Symbol.dispose](): void {
@@ -66,7 +66,7 @@ class Load implements Disposable {
 
 const positionOf = (memberId: number): number => nodes.status(memberId)?.commitPosition ?? 0;
 const lagBytes = (): number => positionOf(LEADER) - positionOf(OURS);
-const isInStep = (): boolean => nodes.status(OURS)?.electionState === 'CLOSED' && lagBytes() < TERM_LENGTH;
+const isInSync = (): boolean => nodes.status(OURS)?.electionState === 'CLOSED' && lagBytes() < TERM_LENGTH;
 
 async function metricsOf(memberId: number): Promise<string[]> {
   const registry = new Registry();
@@ -94,14 +94,14 @@ it('catches up again and again at half of the rate that the cluster carries, and
   using load = new Load(await nodes.connect());
   await load.measure(); // warms up
   load.messagesPerMs = (await load.measure()) / 2;
-  await nodes.until(isInStep, 'our member is in step after the full load');
+  await nodes.until(isInSync, 'our member is in step after the full load');
   const durationsMs: number[] = [];
   for (let round = 0; round < 4; round++) {
     nodes.node(OURS).signal('SIGSTOP');
     await nodes.until(() => lagBytes() > 16 * TERM_LENGTH, 'our member falls behind');
     nodes.node(OURS).signal('SIGCONT');
     const startMs = performance.now();
-    await nodes.until(isInStep, 'our member catches up', CATCHUP_LIMIT_MS);
+    await nodes.until(isInSync, 'our member catches up', CATCHUP_LIMIT_MS);
     durationsMs.push(Math.round(performance.now() - startMs));
   }
   console.log(

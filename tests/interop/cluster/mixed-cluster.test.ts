@@ -5,7 +5,7 @@ import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { until } from '../../support/until.ts';
 import { CountingClient } from './support/counting-client.ts';
-import { killForRestart, kindOf, type NodeKind, ofKind, startMixedNodes, untilLevel } from './support/java-nodes.ts';
+import { killForRestart, kindOf, type NodeKind, ofKind, startMixedNodes, untilCaughtUp } from './support/java-nodes.ts';
 
 const SECONDS = 1000;
 
@@ -14,7 +14,7 @@ const otherKind = (nodes: ClusterNodes, memberId: number): NodeKind => (nodes.is
 /** Restarts followers until the leader is the only one of its kind. Then the next leader is of the other kind. */
 async function singleOutLeader(nodes: ClusterNodes, client: CountingClient): Promise<number> {
   for (;;) {
-    const leader = await untilLevel(nodes);
+    const leader = await untilCaughtUp(nodes);
     const twin = nodes.memberIds.find((node) => node !== leader && kindOf(nodes, node) === kindOf(nodes, leader));
     if (twin === undefined) {
       return leader;
@@ -33,13 +33,13 @@ async function loseLeadersAndTakeSnapshot(nodes: ClusterNodes): Promise<number> 
     const leader = await singleOutLeader(nodes, client);
     const kind = kindOf(nodes, leader);
     await client.ask('with all members');
-    await untilLevel(nodes);
+    await untilCaughtUp(nodes);
     await killForRestart(nodes, leader);
     killed.add(kind);
     await client.ask(`without the leader of kind ${kind}`);
     await nodes.startNode(leader, ofKind(kind));
   }
-  await untilLevel(nodes);
+  await untilCaughtUp(nodes);
   await client.ask('in the snapshot');
   await client.client.requestSnapshot();
   await until(
@@ -54,14 +54,14 @@ it(
   'a mixed cluster loses a leader of each kind, catches up, takes snapshots, and restarts from them',
   async () => {
     await using nodes = await startMixedNodes(['java', 'ours', 'ours'], { properties: SHORT_TIMEOUTS.leader });
-    await untilLevel(nodes);
+    await untilCaughtUp(nodes);
     const count = await loseLeadersAndTakeSnapshot(nodes);
-    await untilLevel(nodes);
+    await untilCaughtUp(nodes);
 
     const swapped = nodes.memberIds.map((node) => otherKind(nodes, node));
     await Promise.all(nodes.memberIds.map((node) => killForRestart(nodes, node)));
     await Promise.all(nodes.memberIds.map((node) => nodes.startNode(node, ofKind(swapped[node] as NodeKind))));
-    await untilLevel(nodes);
+    await untilCaughtUp(nodes);
     await using client = await CountingClient.connect(nodes.ingressEndpoints);
     client.count = count;
     await client.ask('after the restart');

@@ -10,7 +10,7 @@ import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { LONG_TIMEOUT_MS, SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { until } from '../../support/until.ts';
 import { CountingClient } from './support/counting-client.ts';
-import { ofKind, startMixedNodes, untilLevel } from './support/java-nodes.ts';
+import { ofKind, startMixedNodes, untilCaughtUp } from './support/java-nodes.ts';
 
 const [JAVA, OURS] = [0, 1];
 /**
@@ -28,12 +28,12 @@ async function tool(nodes: ClusterNodes, memberId: number, command: string, ...a
 
 /** @returns the leader, which is one of our members. */
 async function makeOursLead(nodes: ClusterNodes): Promise<number> {
-  if ((await untilLevel(nodes)) === JAVA) {
+  if ((await untilCaughtUp(nodes)) === JAVA) {
     await nodes.stop(JAVA);
-    await untilLevel(nodes);
+    await untilCaughtUp(nodes);
     await nodes.startNode(JAVA);
   }
-  return untilLevel(nodes);
+  return untilCaughtUp(nodes);
 }
 
 it('transfers leadership to a Java member, keeps the log for it, and rejoins it with an empty disk', async () => {
@@ -41,7 +41,7 @@ it('transfers leadership to a Java member, keeps the log for it, and rejoins it 
   const leader = await makeOursLead(nodes);
   expect(nodes.isOurs(leader)).toBe(true);
   expect(await tool(nodes, leader, 'transfer-leadership', '0')).toBe('member 0 leads');
-  await untilLevel(nodes);
+  await untilCaughtUp(nodes);
   await using client = await CountingClient.connect(nodes.ingressEndpoints);
   await client.ask('after the leadership transfer');
 
@@ -57,5 +57,5 @@ it('transfers leadership to a Java member, keeps the log for it, and rejoins it 
   // ballot.
   await nodes.startNode(OURS, ofKind('ours', SHORT_TIMEOUTS.leader));
   await client.ask('with a new disk');
-  await untilLevel(nodes);
+  await untilCaughtUp(nodes);
 }, 300_000);

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../support/until.ts';
 import { isKnown, JAVA_AERON_VERSION, NEWEST_VERSION } from '../support/java-versions.ts';
-import { ToolStage } from './support/tool-stage.ts';
+import { ToolFixture } from './support/tool-fixture.ts';
 
 const LIMIT_MS = 240_000;
 const ENTRY_LENGTH = 64;
@@ -45,7 +45,7 @@ function timeless(output: string): string {
 it.each(['ours', 'java'] as const)(
   'both tools print and do the same on a node of this kind: %s',
   async (kind) => {
-    await using stage = await ToolStage.start(kind);
+    await using stage = await ToolFixture.start(kind);
     const { nodes, directory, ours, java } = stage;
     const foreign = kind === 'ours' ? java : ours;
     const control = async (command: string, action = command.toUpperCase()): Promise<void> => {

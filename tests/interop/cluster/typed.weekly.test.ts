@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { connect } from '@aeron/typed';
 import { v2 } from '../../../samples/src/ledger/ledger.ts';
 import { until } from '../../support/until.ts';
-import { ofKind, startMixedNodes, untilLevel } from './support/java-nodes.ts';
+import { ofKind, startMixedNodes, untilCaughtUp } from './support/java-nodes.ts';
 
 const SOURCE = join(__dirname, '..', '..', '..', 'samples', 'src', 'ledger', 'ledger.ts');
 
@@ -21,7 +21,7 @@ it('a typed service runs under a Java module, where queries go through the log, 
     });
   const pay = { from: 'ann', to: 'bob', amount: 100n };
   const position = (): number => nodes.status(node)?.commitPosition ?? 0;
-  await untilLevel(nodes);
+  await untilCaughtUp(nodes);
   {
     await using ledger = await open();
     await ledger.open({ account: 'ann', amount: 1000n });
@@ -46,7 +46,7 @@ it('a typed service runs under a Java module, where queries go through the log, 
 
   await nodes.stop(node);
   await nodes.startNode(node, ofKind('ours'));
-  await untilLevel(nodes);
+  await untilCaughtUp(nodes);
   await using ledger = await open();
   expect(await ledger.transfer(pay, { idempotencyKey: 'first' })).toEqual({ fee: 1n });
   expect(await ledger.balance('ann')).toEqual({ balance: 899n, held: 0n });
@@ -56,7 +56,7 @@ it('our leader puts queries into the log if its quorum needs a Java member', asy
   const kinds = ['ours', 'Java module, our service'] as const;
   const properties = { 'aeron.cluster.appointed.leader.id': '0' };
   await using nodes = await startMixedNodes(kinds, { properties, service: SOURCE });
-  const leader = await untilLevel(nodes);
+  const leader = await untilCaughtUp(nodes);
   await using ledger = await connect(v2, { ingressEndpoints: nodes.ingressEndpoints, connectTimeoutMs: 120_000 });
   await Promise.all(['ann', 'bob'].map((account) => ledger.open({ account, amount: 7n })));
   const before = nodes.status(leader)?.commitPosition as number;

@@ -40,26 +40,26 @@ export interface Outcome {
 }
 
 /**
- * @param folder empty, and inside the repository.
+ * @param directory empty, and inside the repository.
  * @param successors the texts of later versions of schemas, by path. Their code must write the same bytes as Java.
  */
 export function checkBatch(
   paths: readonly string[],
-  folder: string,
+  directory: string,
   successors: ReadonlyMap<string, string>,
 ): Outcome[] {
-  const prepared = paths.map((path, index) => attempt(() => prepare(path, join(folder, `s${index}`))));
-  const typeErrors = compileStrictly(folder);
-  runJava(paths, folder);
+  const prepared = paths.map((path, index) => attempt(() => prepare(path, join(directory, `s${index}`))));
+  const typeErrors = compileStrictly(directory);
+  runJava(paths, directory);
   return prepared.map((ours, index) => {
-    const refusal = join(folder, `s${index}`, 'refused.txt');
+    const rejection = join(directory, `s${index}`, 'refused.txt');
     const problems = [
       ...typeErrors.filter((line) => line.startsWith(`s${index}/`)).slice(0, 1),
       ...(typeof ours === 'string' ? [`ours: ${ours}`] : []),
-      ...(existsSync(refusal) ? [readFileSync(refusal, 'utf8')] : []),
+      ...(existsSync(rejection) ? [readFileSync(rejection, 'utf8')] : []),
     ];
     const path = paths[index] ?? '';
-    const check = (): number => compare(ours as Ours, join(folder, `s${index}`), successors.get(path));
+    const check = (): number => compare(ours as Ours, join(directory, `s${index}`), successors.get(path));
     const result = problems.length > 0 ? problems.join('\n') : attempt(check);
     return typeof result === 'number' ? { path, messageCount: result } : { path, messageCount: 0, problem: result };
   });
@@ -74,14 +74,14 @@ function attempt<T>(act: () => T): T | string {
 }
 
 /** Generates and loads our code, and writes random messages with it. */
-function prepare(path: string, folder: string): Ours {
-  mkdirSync(folder);
-  writeFileSync(join(folder, 'ours.txt'), '');
+function prepare(path: string, directory: string): Ours {
+  mkdirSync(directory);
+  writeFileSync(join(directory, 'ours.txt'), '');
   for (const { name, text } of generateSbe(readSchemaFile(path), {}, readIncludedFile)) {
-    writeFileSync(join(folder, name), text);
+    writeFileSync(join(directory, name), text);
   }
   const { outputFiles } = buildSync({
-    entryPoints: [join(folder, 'index.ts')],
+    entryPoints: [join(directory, 'index.ts')],
     bundle: true,
     format: 'cjs',
     packages: 'external',
@@ -101,7 +101,7 @@ function prepare(path: string, folder: string): Ours {
       .map((values) => [message.templateId, values] as const),
   );
   writeFileSync(
-    join(folder, 'ours.txt'),
+    join(directory, 'ours.txt'),
     samples.map(([id, values]) => `ours ${id} ${encode(create(id), values)}\n`).join(''),
   );
   return { model, create, sent: samples.map(([, values]) => values) };
@@ -115,9 +115,9 @@ function encode(message: Message, values: object): string {
   );
 }
 
-function compare({ model, create, sent }: Ours, folder: string, successor: string | undefined): number {
+function compare({ model, create, sent }: Ours, directory: string, successor: string | undefined): number {
   const later = successor === undefined ? undefined : loadMessages(successor);
-  const lines = readFileSync(join(folder, 'java.txt'), 'utf8').split('\n').slice(0, -1);
+  const lines = readFileSync(join(directory, 'java.txt'), 'utf8').split('\n').slice(0, -1);
   for (const [index, line] of lines.entries()) {
     const [writer, id, hex = '', json = ''] = line.split(' ');
     const bytes = Buffer.from(hex, 'hex');
@@ -142,25 +142,28 @@ function compare({ model, create, sent }: Ours, folder: string, successor: strin
   return lines.length;
 }
 
-function compileStrictly(folder: string): string[] {
+function compileStrictly(directory: string): string[] {
   const config = { extends: ['base', 'paths'].map((name) => join(ROOT, `tsconfig.${name}.json`)), include: ['*/*.ts'] };
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+  writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify(config));
   const tsc = join(ROOT, 'node_modules/typescript-native/bin/tsc');
-  const { status, stdout, stderr } = spawnSync(process.execPath, [tsc, '-p', '.'], { cwd: folder, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, [tsc, '-p', '.'], {
+    cwd: directory,
+    encoding: 'utf8',
+  });
   if (status !== 0 && !/^s\d+\//.test(stdout)) {
     throw new Error(`tsc failed: ${stdout}${stderr}`);
   }
   return stdout.split('\n');
 }
 
-function runJava(paths: readonly string[], folder: string): void {
+function runJava(paths: readonly string[], directory: string): void {
   const target = join(PROJECT, 'target');
   const list = join(target, 'classpath.txt');
   const run = (command: string, args: string[]) => execFileSync(command, args, { cwd: PROJECT, stdio: 'pipe' });
   if (isStale(list, ['pom.xml'])) {
     runMaven(PROJECT, ['dependency:build-classpath', '-Dmdep.regenerateFile', `-Dmdep.outputFile=${list}`]);
   }
-  const classpath = ['-cp', [readFileSync(list, 'utf8').trim(), target, folder].join(delimiter)];
+  const classpath = ['-cp', [readFileSync(list, 'utf8').trim(), target, directory].join(delimiter)];
   const sources = ['Exchange.java', 'Codecs.java'];
   if (isStale(join(target, 'Exchange.class'), sources)) {
     run('javac', ['-J-XX:TieredStopAtLevel=1', ...classpath, '-d', target, ...sources]);
@@ -175,7 +178,7 @@ function runJava(paths: readonly string[], folder: string): void {
     '-Xms768m',
     '-Dfile.encoding=UTF-8',
   ];
-  run('java', [...machine, ...options, ...classpath, 'Exchange', folder, ...paths]);
+  run('java', [...machine, ...options, ...classpath, 'Exchange', directory, ...paths]);
 }
 
 function isStale(path: string, sources: readonly string[]): boolean {

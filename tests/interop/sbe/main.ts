@@ -28,10 +28,10 @@ const { values, positionals } = parseArgs({
 const first = values.first === 'random' ? randomInt(2 ** 30) : Number(values.first);
 const build = fileURLToPath(new URL('../../../.build', import.meta.url));
 mkdirSync(build, { recursive: true });
-const folder = mkdtempSync(join(build, 'sbe-'));
+const directory = mkdtempSync(join(build, 'sbe-'));
 const paths = positionals.map((path) => resolve(path));
 for (let seed = first; seed < first + Number(values.schemas); seed++) {
-  const path = join(folder, `seed-${seed}.xml`);
+  const path = join(directory, `seed-${seed}.xml`);
   writeFileSync(path, randomSchema(seed));
   paths.push(path);
 }
@@ -39,7 +39,7 @@ const successors = new Map<string, string>();
 for (let seed = first; seed < first + Number(values.evolved); seed++) {
   const xml = randomSchema(seed, true);
   for (let version = 0; version <= EVOLVED_VERSION; version++) {
-    const path = join(folder, `seed-${seed}-version-${version}.xml`);
+    const path = join(directory, `seed-${seed}-version-${version}.xml`);
     writeFileSync(path, earlierSchema(xml, version));
     paths.push(path);
     successors.set(path, xml);
@@ -49,7 +49,7 @@ const outcomes: Outcome[] = [];
 for (let start = 0; start < paths.length; start += BATCH_LENGTH) {
   for (const outcome of checkBatch(
     paths.slice(start, start + BATCH_LENGTH),
-    mkdtempSync(join(folder, 'batch-')),
+    mkdtempSync(join(directory, 'batch-')),
     successors,
   )) {
     outcomes.push(outcome);
@@ -60,8 +60,8 @@ const failedCount = outcomes.filter(({ problem }) => problem !== undefined).leng
 const messageCount = outcomes.reduce((sum, outcome) => sum + outcome.messageCount, 0);
 console.log(`schemas=${outcomes.length} failed=${failedCount} messages=${messageCount}`);
 if (failedCount === 0 && messageCount > 0) {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 } else {
-  console.log(`Schemas and code are kept in ${folder}`);
+  console.log(`Schemas and code are kept in ${directory}`);
   process.exitCode = 1;
 }

@@ -7,7 +7,7 @@ import { ControlledAction, ControlledFragmentAssembler, type ControlledFragmentH
 import { AtomicBuffer } from '@aeron/core';
 import { messageLength, messageMatches } from '../../support/messages.ts';
 import { pause } from '../../support/until.ts';
-import type { ConsumeWay, MessageRun } from './interop-client.ts';
+import type { ConsumeMethod, MessageSequence } from './interop-client.ts';
 import { LIMIT_MS } from './wait.ts';
 
 const HEADER_LENGTH = 32;
@@ -17,9 +17,9 @@ const BLOCK_LENGTH_LIMIT = 8192;
 /** What has been received of a run. */
 class Received {
   index: number;
-  readonly #run: MessageRun;
+  readonly #run: MessageSequence;
 
-  constructor(run: MessageRun) {
+  constructor(run: MessageSequence) {
     this.index = run.first;
     this.#run = run;
   }
@@ -42,7 +42,7 @@ class Received {
   problem: string | undefined;
 }
 
-export async function consumeBy(subscription: Subscription, way: ConsumeWay, run: MessageRun): Promise<void> {
+export async function consumeBy(subscription: Subscription, way: ConsumeMethod, run: MessageSequence): Promise<void> {
   const received = new Received(run);
   const step = stepOf(subscription, way, received, run.maxLength);
   const deadlineMs = Date.now() + LIMIT_MS;
@@ -60,7 +60,7 @@ export async function consumeBy(subscription: Subscription, way: ConsumeWay, run
   }
 }
 
-function stepOf(subscription: Subscription, way: ConsumeWay, received: Received, maxLength: number): () => number {
+function stepOf(subscription: Subscription, way: ConsumeMethod, received: Received, maxLength: number): () => number {
   switch (way) {
     case 'controlled':
       return controlled(subscription, received);

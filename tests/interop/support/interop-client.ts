@@ -6,8 +6,8 @@
  * own.
  */
 export type ClientKind = 'node' | 'node-process' | 'java';
-export type PublishWay = 'claim' | 'vector' | 'padded' | 'block';
-export type ConsumeWay = 'controlled' | 'bounded' | 'bounded-controlled' | 'block' | 'raw';
+export type PublishMethod = 'claim' | 'vector' | 'padded' | 'block';
+export type ConsumeMethod = 'controlled' | 'bounded' | 'bounded-controlled' | 'block' | 'raw';
 /** What can be added without waiting for the driver. */
 export type AsyncKind = 'publication' | 'exclusive' | 'subscription' | 'counter';
 
@@ -22,7 +22,7 @@ export interface ImageInfo {
 }
 
 /** A run of test messages, see tests/support/messages.ts. */
-export interface MessageRun {
+export interface MessageSequence {
   readonly first: number;
   readonly count: number;
   readonly minLength: number;
@@ -62,8 +62,8 @@ export interface InteropClient {
   /** @returns the position or a negative code. */
   offer(name: string, payload: string): Promise<number>;
   claim(name: string, payload: string, end: 'commit' | 'abort'): Promise<number>;
-  publish(name: string, run: MessageRun): Promise<void>;
-  publishBy(name: string, way: PublishWay, run: MessageRun): Promise<void>;
+  publish(name: string, run: MessageSequence): Promise<void>;
+  publishBy(name: string, way: PublishMethod, run: MessageSequence): Promise<void>;
   /** @returns the registration id. */
   addSubscription(name: string, channel: string, streamId: number): Promise<number>;
   addReceiveDestination(name: string, channel: string): Promise<void>;
@@ -76,8 +76,8 @@ export interface InteropClient {
   awaitImages(name: string, count: number): Promise<void>;
   awaitConnected(name: string): Promise<void>;
   poll(name: string, limit: number): Promise<FragmentInfo[]>;
-  consume(name: string, run: MessageRun): Promise<void>;
-  consumeBy(name: string, way: ConsumeWay, run: MessageRun): Promise<void>;
+  consume(name: string, run: MessageSequence): Promise<void>;
+  consumeBy(name: string, way: ConsumeMethod, run: MessageSequence): Promise<void>;
   /** Messages that carry publisher and number, see support/stress.ts. */
   stressPublish(name: string, publisher: number, count: number, maxLength: number): Promise<void>;
   /** @param counts for each publisher how many to wait for. @returns how many came. */

@@ -2,13 +2,13 @@
 /** The Java client, in a process of its own. */
 import type {
   AsyncKind,
-  ConsumeWay,
+  ConsumeMethod,
   FragmentInfo,
   ImageInfo,
   InteropClient,
-  MessageRun,
+  MessageSequence,
   PublicationInfo,
-  PublishWay,
+  PublishMethod,
 } from './interop-client.ts';
 import { JavaPeer } from './java-peer.ts';
 
@@ -72,7 +72,7 @@ export class JavaClient implements InteropClient {
     return Number((await this.#peer.call('claim', name, Buffer.from(payload).toString('hex'), end))[0]);
   }
 
-  async publish(name: string, run: MessageRun): Promise<void> {
+  async publish(name: string, run: MessageSequence): Promise<void> {
     await this.#peer.call('publish', name, run.first, run.count, run.minLength, run.maxLength, run.seed);
   }
 
@@ -138,15 +138,15 @@ export class JavaClient implements InteropClient {
     });
   }
 
-  async consume(name: string, run: MessageRun): Promise<void> {
+  async consume(name: string, run: MessageSequence): Promise<void> {
     await this.#peer.call('consume', name, run.first, run.count, run.minLength, run.maxLength, run.seed);
   }
 
-  async publishBy(name: string, way: PublishWay, run: MessageRun): Promise<void> {
+  async publishBy(name: string, way: PublishMethod, run: MessageSequence): Promise<void> {
     await this.#peer.call('publish-by', name, way, run.first, run.count, run.minLength, run.maxLength, run.seed);
   }
 
-  async consumeBy(name: string, way: ConsumeWay, run: MessageRun): Promise<void> {
+  async consumeBy(name: string, way: ConsumeMethod, run: MessageSequence): Promise<void> {
     await this.#peer.call('consume-by', name, way, run.first, run.count, run.minLength, run.maxLength, run.seed);
   }
 

@@ -13,7 +13,7 @@ const project = fileURLToPath(new URL('../java', import.meta.url));
 /** Compiles against that version of Java Aeron; throws with Maven's output if that fails. */
 export function compilePeer(aeronVersion: string): void {
   compileJava(project, aeronVersion, classpathFile(aeronVersion), [
-    `-DbuildDirectory=${buildFolder(aeronVersion)}`,
+    `-DbuildDirectory=${buildDirectory(aeronVersion)}`,
     ...(VERSIONS_WITHOUT_ARCHIVE_TESTS.includes(aeronVersion)
       ? ['-DexcludedSources=interop/Archive*', '-DexcludedClusterSources=interop/Cluster*']
       : isKnown('persistent-subscription', aeronVersion, 'java')
@@ -28,7 +28,7 @@ export type PeerClass = 'Peer' | 'ArchivePeers' | 'ClusterPeer';
 /** Arguments of `java` that start a peer with that version of Java Aeron. */
 export function peerArguments(aeronVersion: string, mainClass: PeerClass = 'Peer'): string[] {
   const dependencies = aeronJar(aeronVersion);
-  const classes = join(project, buildFolder(aeronVersion), 'classes');
+  const classes = join(project, buildDirectory(aeronVersion), 'classes');
   return [
     '--add-opens',
     'java.base/jdk.internal.misc=ALL-UNNAMED',
@@ -51,10 +51,10 @@ export function aeronJar(aeronVersion: string): string {
   return readFileSync(classpathFile(aeronVersion), 'utf8').trim();
 }
 
-function buildFolder(aeronVersion: string): string {
+function buildDirectory(aeronVersion: string): string {
   return join('target', aeronVersion);
 }
 
 function classpathFile(aeronVersion: string): string {
-  return join(project, buildFolder(aeronVersion), 'classpath.txt');
+  return join(project, buildDirectory(aeronVersion), 'classpath.txt');
 }

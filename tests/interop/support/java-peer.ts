@@ -5,12 +5,12 @@ import type { Readable, Writable } from 'node:stream';
 import { Subprocess } from '../../support/child.ts';
 import { type PeerClass, peerArguments } from './java-jar.ts';
 
-const ANSWER_LIMIT_MS = 90_000;
+const RESPONSE_DEADLINE_MS = 90_000;
 const END_LIMIT_MS = 40_000;
 
 /** Java Aeron refused: `kind` is the simple name of its exception. */
-export class RefusalByJava extends Error {
-  override readonly name = 'RefusalByJava';
+export class RejectionByJava extends Error {
+  override readonly name = 'RejectionByJava';
   readonly kind: string;
 
   constructor(kind: string, message: string) {
@@ -24,7 +24,7 @@ export interface PeerConnection {
   /** It may have other peers, too. */
   readonly process: Subprocess;
   readonly commands: Writable;
-  readonly answers: Readable;
+  readonly responses: Readable;
   /** Settles when the peer has ended. */
   readonly ended: Promise<unknown>;
 }
@@ -41,11 +41,11 @@ export class JavaPeer {
   #hasEnded = false;
 
   private constructor(connection: PeerConnection) {
-    const { process, answers, commands } = connection;
+    const { process, responses, commands } = connection;
     this.process = process;
     this.#connection = connection;
     commands.on('error', () => undefined); // it may end while it is written to
-    const lines = createInterface({ input: answers });
+    const lines = createInterface({ input: responses });
     lines.on('line', (line) => this.#waiting.shift()?.onLine(line));
     lines.once('close', () => {
       this.#hasEnded = true;
@@ -61,7 +61,7 @@ export class JavaPeer {
     return JavaPeer.over({
       process: child,
       commands: child.process.stdin as Writable,
-      answers: child.process.stdout as Readable,
+      responses: child.process.stdout as Readable,
       ended: child.exited,
     });
   }
@@ -76,13 +76,13 @@ export class JavaPeer {
     return peer;
   }
 
-  /** Runs one command. @returns its values. @throws RefusalByJava when Java Aeron refuses. */
+  /** Runs one command. @returns its values. @throws RejectionByJava when Java Aeron refuses. */
   async call(command: string, ...args: (string | number)[]): Promise<string[]> {
-    const answer = this.#nextLine(command);
+    const response = this.#nextLine(command);
     this.#connection.commands.write(`${[command, ...args].join('\t')}\n`);
-    const [status, ...values] = (await answer).split('\t');
+    const [status, ...values] = (await response).split('\t');
     if (status === 'err') {
-      throw new RefusalByJava(values[0] ?? '', values[1] ?? '');
+      throw new RejectionByJava(values[0] ?? '', values[1] ?? '');
     }
     return values;
   }
@@ -109,7 +109,7 @@ export class JavaPeer {
         const output = this.process.stderr.slice(-2000);
         reject(new Error(`${command}: the Java peer ${why} ${output}`));
       };
-      const timer = setTimeout(() => fail(`gave no answer within ${ANSWER_LIMIT_MS} ms`), ANSWER_LIMIT_MS);
+      const timer = setTimeout(() => fail(`gave no answer within ${RESPONSE_DEADLINE_MS} ms`), RESPONSE_DEADLINE_MS);
       if (this.#hasEnded) {
         fail('has ended');
         return;

@@ -24,7 +24,7 @@ export const DETAIL_VERSIONS =
   process.env[ALL_VERSIONS_VARIABLE] === 'true' ? JAVA_AERON_VERSIONS : JAVA_AERON_VERSIONS.slice(0, 1);
 
 /** The first release that is known to have each behaviour. */
-const FIRST_VERSIONS = {
+const MIN_VERSIONS = {
   'stream-id': '1.47.0',
   'pub-wnd': '1.47.0',
   revoke: '1.48.0',
@@ -45,16 +45,16 @@ const FIRST_VERSIONS = {
   'persistent-subscription': '1.51.0',
 } as const;
 
-export type NewerOperation = keyof typeof FIRST_VERSIONS;
+export type NewerOperation = keyof typeof MIN_VERSIONS;
 
 /** Returns false if one of the sides is Java Aeron in a version without the operation. */
 export function isKnown(operation: NewerOperation, version: string, ...sides: readonly string[]): boolean {
-  return !sides.includes('java') || version.localeCompare(FIRST_VERSIONS[operation], 'en', { numeric: true }) >= 0;
+  return !sides.includes('java') || version.localeCompare(MIN_VERSIONS[operation], 'en', { numeric: true }) >= 0;
 }
 
 /** The reason to skip a test of the operation, or undefined if `isKnown`. */
 export function lacks(operation: NewerOperation, version: string, ...sides: readonly string[]): string | undefined {
-  return isKnown(operation, version, ...sides) ? undefined : needs(FIRST_VERSIONS[operation]);
+  return isKnown(operation, version, ...sides) ? undefined : needs(MIN_VERSIONS[operation]);
 }
 
 function needs(version: string): string {

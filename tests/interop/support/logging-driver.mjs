@@ -14,7 +14,7 @@ const properties = Object.fromEntries(defines.map((define) => define.slice(2).sp
 const memory = EventMemory.create(8 * 1024 * 1024);
 memory.flags = EventFlag.RENDER_DATA;
 memory.setEnabled(driverEvents.typeCode, maskOf(Object.values(driverEvents.rows).map(({ id }) => id)));
-nodePlatform().host.offerSharedMemory(EVENT_MEMORY_NAME, memory.shared);
+nodePlatform().host.publishSharedMemory(EVENT_MEMORY_NAME, memory.shared);
 
 const NO_LINE = Buffer.alloc(2);
 writeFileSync(file, '');

@@ -2,7 +2,7 @@
 /** The main paths over UDP, for files that take each of them with drivers set up in different ways. */
 
 import { freePort } from '../../support/ports.ts';
-import type { InteropClient, MessageRun } from './interop-client.ts';
+import type { InteropClient, MessageSequence } from './interop-client.ts';
 
 export interface UdpCell {
   readonly name: string;
@@ -67,7 +67,7 @@ export const MAIN_UDP_CELLS: readonly UdpCell[] = [
 ];
 
 /** Carries the messages of the cell from one client to the other, and their stream to its end. */
-export async function carry(
+export async function transfer(
   cell: UdpCell,
   publisher: InteropClient,
   subscriber: InteropClient,
@@ -75,7 +75,7 @@ export async function carry(
 ): Promise<void> {
   const port = await freePort();
   const { count, minLength, maxLength } = cell;
-  const run: MessageRun = { first: 0, count, minLength, maxLength, seed: streamId };
+  const run: MessageSequence = { first: 0, count, minLength, maxLength, seed: streamId };
   await subscriber.addSubscription('s', cell.subscription(port), streamId);
   await publisher.addExclusivePublication('p', cell.publication(port), streamId);
   if (cell.destination !== undefined) {

@@ -14,17 +14,17 @@ import { AtomicBuffer } from '@aeron/core';
 import { fillMessage, messageLength } from '../../support/messages.ts';
 import { pause } from '../../support/until.ts';
 import { consumeBy } from './consume-kinds.ts';
-import { consumeRun } from './consume-run.ts';
+import { consumeSequence } from './consume-sequence.ts';
 import type {
   AsyncKind,
   ClientKind,
-  ConsumeWay,
+  ConsumeMethod,
   FragmentInfo,
   ImageInfo,
   InteropClient,
-  MessageRun,
+  MessageSequence,
   PublicationInfo,
-  PublishWay,
+  PublishMethod,
 } from './interop-client.ts';
 import { publishBy } from './publish-kinds.ts';
 import { consumeWithGaps, stressConsume, stressPublish } from './stress.ts';
@@ -128,7 +128,7 @@ export class NodeClient implements InteropClient {
     return position;
   }
 
-  async publish(name: string, run: MessageRun): Promise<void> {
+  async publish(name: string, run: MessageSequence): Promise<void> {
     const publication = this.publication(name);
     const deadlineMs = Date.now() + LIMIT_MS;
     for (let index = run.first; index < run.first + run.count; index++) {
@@ -207,15 +207,15 @@ export class NodeClient implements InteropClient {
     return fragments;
   }
 
-  async consume(name: string, run: MessageRun): Promise<void> {
-    await consumeRun(run, this.subscription(name));
+  async consume(name: string, run: MessageSequence): Promise<void> {
+    await consumeSequence(run, this.subscription(name));
   }
 
-  publishBy(name: string, way: PublishWay, run: MessageRun): Promise<void> {
+  publishBy(name: string, way: PublishMethod, run: MessageSequence): Promise<void> {
     return publishBy(this.publication(name), way, run);
   }
 
-  consumeBy(name: string, way: ConsumeWay, run: MessageRun): Promise<void> {
+  consumeBy(name: string, way: ConsumeMethod, run: MessageSequence): Promise<void> {
     return consumeBy(this.subscription(name), way, run);
   }
 

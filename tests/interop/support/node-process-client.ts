@@ -13,7 +13,7 @@ export interface NodeProcessCall {
   readonly args: readonly unknown[];
 }
 
-export interface NodeProcessAnswer {
+export interface NodeProcessResponse {
   readonly id: number;
   readonly value?: unknown;
   readonly error?: unknown;
@@ -54,13 +54,13 @@ export async function connectNodeProcess(directory: string, driverTimeoutMs: num
 function caller(child: Child): (method: string, args: readonly unknown[]) => Promise<unknown> {
   const waiting = new Map<number, Waiting>();
   let calls = 0;
-  child.process.on('message', (answer: NodeProcessAnswer) => {
-    const call = waiting.get(answer.id);
-    waiting.delete(answer.id);
-    if ('error' in answer) {
-      call?.reject(Object.assign(new Error('refused'), answer.error));
+  child.process.on('message', (response: NodeProcessResponse) => {
+    const call = waiting.get(response.id);
+    waiting.delete(response.id);
+    if ('error' in response) {
+      call?.reject(Object.assign(new Error('refused'), response.error));
     } else {
-      call?.resolve(answer.value);
+      call?.resolve(response.value);
     }
   });
   child.process.on('exit', (code, signal) => {

@@ -2,15 +2,15 @@
 /** Runs our client in a process of its own: does what the parent's messages name, ends with it. */
 import type { InteropClient } from './interop-client.ts';
 import { NodeClient } from './node-client.ts';
-import type { NodeProcessAnswer, NodeProcessCall } from './node-process-client.ts';
+import type { NodeProcessCall, NodeProcessResponse } from './node-process-client.ts';
 
 let client: InteropClient | undefined;
 
 process.on('message', (call: NodeProcessCall) => {
   run(call).then(
-    (value) => answer({ id: call.id, value }),
+    (value) => respond({ id: call.id, value }),
     (error: unknown) =>
-      answer({ id: call.id, error: error instanceof Error ? { ...error, message: error.message } : error }),
+      respond({ id: call.id, error: error instanceof Error ? { ...error, message: error.message } : error }),
   );
 });
 process.on('disconnect', () => process.exit());
@@ -27,6 +27,6 @@ async function run({ method, args }: NodeProcessCall): Promise<unknown> {
   return Reflect.apply(operation, client, args);
 }
 
-function answer(message: NodeProcessAnswer): void {
+function respond(message: NodeProcessResponse): void {
   process.send?.(message);
 }

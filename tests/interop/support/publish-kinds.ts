@@ -6,7 +6,7 @@ import { DirectBufferVector } from '@aeron/client/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { fillMessage, messageLength } from '../../support/messages.ts';
 import { pause } from '../../support/until.ts';
-import type { MessageRun, PublishWay } from './interop-client.ts';
+import type { MessageSequence, PublishMethod } from './interop-client.ts';
 import { LIMIT_MS } from './wait.ts';
 
 const SCRATCH_LENGTH = 1024 * 1024;
@@ -17,7 +17,7 @@ const ADMIN_ACTION = -3;
 
 type Offer = (message: AtomicBuffer, length: number) => number;
 
-export async function publishBy(publication: Publication, way: PublishWay, run: MessageRun): Promise<void> {
+export async function publishBy(publication: Publication, way: PublishMethod, run: MessageSequence): Promise<void> {
   const offer = offerOf(publication, way);
   const scratch = AtomicBuffer.allocate(SCRATCH_LENGTH);
   const deadlineMs = Date.now() + LIMIT_MS;
@@ -34,7 +34,7 @@ export async function publishBy(publication: Publication, way: PublishWay, run: 
   }
 }
 
-function offerOf(publication: Publication, way: PublishWay): Offer {
+function offerOf(publication: Publication, way: PublishMethod): Offer {
   switch (way) {
     case 'claim':
       return (message, length) => claim(publication, message, length);

@@ -12,7 +12,7 @@ const platform = nodePlatform();
 const INT_LENGTH = 4;
 const LONG_LENGTH = 8;
 /** Events that answer someone. */
-const ANSWERS: ReadonlySet<number> = new Set([
+const RESPONSES: ReadonlySet<number> = new Set([
   EventId.ON_ERROR,
   EventId.ON_OPERATION_SUCCESS,
   EventId.ON_PUBLICATION_READY,
@@ -27,7 +27,7 @@ const ANSWERS: ReadonlySet<number> = new Set([
 export type Field = bigint | number | string | Uint8Array;
 
 /** The answer of a driver to a command. */
-export interface Answer {
+export interface Response {
   readonly typeId: number;
   /** As the answer has it: 0 where the driver has not looked for it. */
   readonly correlationId: bigint;
@@ -65,39 +65,39 @@ export class RawClient {
   }
 
   /** Sends a command as `write` does. @returns the first answer that comes, whoever is named in it. */
-  async ask(typeId: number, fields: readonly Field[], length?: number): Promise<Answer> {
+  async ask(typeId: number, fields: readonly Field[], length?: number): Promise<Response> {
     this.write(CommandId.CLIENT_KEEPALIVE, []);
     while (this.#events.receive(() => undefined) > 0) {
       // what came of earlier commands
     }
     this.write(typeId, fields, length);
-    return this.nextAnswer();
+    return this.nextResponse();
   }
 
   /** As `ask`. @returns the correlation id, which is a registration id. @throws when it is refused. */
   async add(typeId: number, fields: readonly Field[]): Promise<bigint> {
-    const answer = await this.ask(typeId, fields);
-    if (answer.code !== undefined) {
-      throw new Error(`refused: typeId=${typeId} code=${answer.code} ${answer.text}`);
+    const response = await this.ask(typeId, fields);
+    if (response.code !== undefined) {
+      throw new Error(`refused: typeId=${typeId} code=${response.code} ${response.text}`);
     }
-    return answer.correlationId;
+    return response.correlationId;
   }
 
-  async nextAnswer(): Promise<Answer> {
-    const answers: Answer[] = [];
+  async nextResponse(): Promise<Response> {
+    const responses: Response[] = [];
     const onEvent = (typeId: number, buffer: AtomicBuffer, offset: number): void => {
       // The counter of this client's heartbeat comes with its first command.
-      if (ANSWERS.has(typeId) && buffer.getBigInt64(offset) !== this.clientId) {
-        answers.push(decoded(typeId, buffer, offset));
+      if (RESPONSES.has(typeId) && buffer.getBigInt64(offset) !== this.clientId) {
+        responses.push(decoded(typeId, buffer, offset));
       }
     };
     await eventually('an answer', () => {
-      while (answers.length === 0 && this.#events.receive(onEvent) > 0) {
+      while (responses.length === 0 && this.#events.receive(onEvent) > 0) {
         // one at a time: what follows may answer the next command
       }
-      return answers.length > 0;
+      return responses.length > 0;
     });
-    return answers[0] as Answer;
+    return responses[0] as Response;
   }
 
   close(): void {
@@ -110,7 +110,7 @@ export class RawClient {
   }
 }
 
-function decoded(typeId: number, buffer: AtomicBuffer, offset: number): Answer {
+function decoded(typeId: number, buffer: AtomicBuffer, offset: number): Response {
   const correlationId = buffer.getBigInt64(offset);
   if (typeId !== EventId.ON_ERROR) {
     return { typeId, correlationId, code: undefined, text: '' };

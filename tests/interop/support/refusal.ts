@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a driver answered to a request that it refused, whichever client tells of it. */
 
-export interface Refusal {
+export interface Rejection {
   readonly code: number;
   readonly text: string;
 }
 
 /** @returns undefined when there was none. @throws what was no refusal by a driver. */
-export async function refusalOf(action: Promise<unknown>): Promise<Refusal | undefined> {
+export async function rejectionOf(action: Promise<unknown>): Promise<Rejection | undefined> {
   try {
     await action;
     return undefined;

@@ -4,10 +4,10 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Subprocess } from '../../support/child.ts';
 import { freshDirectory } from '../support/driver-directories.ts';
+import { InteropFixture } from '../support/fixture.ts';
 import { peerArguments } from '../support/java-jar.ts';
 import { failureOf, javaTool, ownTool } from '../support/java-tools.ts';
 import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
-import { Setting } from '../support/setting.ts';
 import { eventually } from '../support/wait.ts';
 
 jest.setTimeout(120_000);
@@ -22,7 +22,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
   });
 
   it('the Java DriverTool terminates our driver', async () => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     try {
       const { directory } = await setting.driver('aeronmd', {
         'aeron.driver.termination.validator': 'io.aeron.driver.DefaultAllowTerminationValidator',

@@ -2,13 +2,13 @@
 /** `aeron-stat --explain` with one driver for each end of a stream. */
 import { Aeron } from '@aeron/client';
 import { freePort } from '../../support/ports.ts';
+import { InteropFixture } from '../support/fixture.ts';
 import { ownTool } from '../support/java-tools.ts';
 import { JAVA_AERON_VERSION } from '../support/java-versions.ts';
-import { Setting } from '../support/setting.ts';
 
 jest.setTimeout(180_000);
 
-const setting = new Setting(JAVA_AERON_VERSION);
+const setting = new InteropFixture(JAVA_AERON_VERSION);
 afterAll(() => setting.close());
 
 it.each(['java', 'aeronmd'] as const)('names a slow subscriber from its own side, on drivers of %s', async (kind) => {

@@ -13,9 +13,9 @@ import { until } from '../../support/until.ts';
 import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import type { DriverKind, InteropDriver } from '../support/drivers.ts';
+import { InteropFixture } from '../support/fixture.ts';
 import { javaTool, ownTool } from '../support/java-tools.ts';
 import { JAVA_AERON_VERSIONS, NEWEST_VERSION } from '../support/java-versions.ts';
-import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
 const STREAM = 4001;
@@ -34,7 +34,7 @@ type Mask = (line: string) => string | undefined;
 
 export function describeTools(driverKind: DriverKind): void {
   describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     let driver: InteropDriver;
     let directory: string;
     let node: InteropClient;
@@ -167,8 +167,8 @@ export function describeTools(driverKind: DriverKind): void {
     const logKinds = variants(['publications', 'images'], (kind) => kind === 'images');
     it.each(logKinds)('log-inspector prints the same %s', async (kind) => {
       await leaveUnread(node, kind === 'images' ? `aeron:udp?endpoint=127.0.0.1:${await freePort()}|` : 'aeron:ipc?');
-      const folder = join(directory, kind);
-      const logs = readdirSync(folder).map((name) => join(folder, name));
+      const dir = join(directory, kind);
+      const logs = readdirSync(dir).map((name) => join(dir, name));
       expect(logs.length).toBeGreaterThan(0);
       const untimed: Mask = (line) => line.replace(/^.*( Inspection dump for )/, 'now$1');
       const lines: string[] = [];
@@ -180,8 +180,8 @@ export function describeTools(driverKind: DriverKind): void {
     });
 
     it('log-inspector prints the same with all of its settings @weekly', async () => {
-      const folder = join(directory, 'images');
-      const log = join(folder, readdirSync(folder)[0] ?? '');
+      const dir = join(directory, 'images');
+      const log = join(dir, readdirSync(dir)[0] ?? '');
       const theirs = await javaTool(version, directory, ['LogInspector', log, '8'], {
         'aeron.log.inspector.data.format': 'ascii',
         'aeron.log.inspector.skipDefaultHeader': 'true',

@@ -9,9 +9,9 @@ import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import { streamCounter, systemCounter } from '../support/driver-counters.ts';
 import type { DriverKind } from '../support/drivers.ts';
+import { InteropFixture } from '../support/fixture.ts';
 import { isKnown, JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { LOSSES } from '../support/losses.ts';
-import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
 const KINDS: readonly DriverKind[] = ['aeronmd', 'java'];
@@ -29,7 +29,7 @@ const SEND_LOSSES = Object.fromEntries(Object.entries(LOSSES).filter(([name]) =>
 export function describeGroupLoss(from: DriverKind): void {
   const receiverKinds = variants(KINDS, (kind) => kind !== from);
   describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-    const setting = new Setting(version);
+    const setting = new InteropFixture(version);
     const clients = new Map<string, InteropClient>();
     let streamId = 10_000;
 

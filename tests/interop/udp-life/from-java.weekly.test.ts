@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by interop/udp-restart and sim/udp/faults.
-import { describeLife } from './suite.ts';
+import { describeLifecycle } from './suite.ts';
 
-describeLife('java', 'aeronmd');
+describeLifecycle('java', 'aeronmd');

@@ -6,8 +6,8 @@ import { freePort } from '../../support/ports.ts';
 import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import type { InteropClient } from '../support/clients.ts';
 import type { DriverKind } from '../support/drivers.ts';
+import { clientOf, InteropFixture } from '../support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
-import { clientOf, Setting } from '../support/setting.ts';
 import { eventually } from '../support/wait.ts';
 
 const SECONDS = 1000;
@@ -20,10 +20,10 @@ const RESOLVER_CACHE_TYPE_ID = 16;
 
 const run = (seed: number) => ({ first: 0, count: 300, minLength: 0, maxLength: 2048, seed });
 
-export function describeLife(publisherDriver: DriverKind, subscriberDriver: DriverKind): void {
+export function describeLifecycle(publisherDriver: DriverKind, subscriberDriver: DriverKind): void {
   describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
     describe(`from a driver of kind ${publisherDriver} to one of kind ${subscriberDriver}`, () => {
-      const setting = new Setting(version);
+      const setting = new InteropFixture(version);
       afterEach(() => setting.close(), 60 * SECONDS);
 
       const exchange = async (publisher: InteropClient, subscriber: InteropClient, seed: number): Promise<void> => {

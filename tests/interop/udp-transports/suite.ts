@@ -6,10 +6,10 @@
 import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import { systemCounter } from '../support/driver-counters.ts';
+import { InteropFixture } from '../support/fixture.ts';
 import { ALL_VERSIONS_VARIABLE, JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { LOSSES } from '../support/losses.ts';
-import { carry, MAIN_UDP_CELLS, UNICAST } from '../support/main-udp-cells.ts';
-import { Setting } from '../support/setting.ts';
+import { MAIN_UDP_CELLS, transfer, UNICAST } from '../support/main-udp-cells.ts';
 
 const SECONDS = 1000;
 const MULTICAST = 'multicast';
@@ -29,7 +29,7 @@ const WAYS: readonly [name: string, settings: Readonly<Record<string, string>>, 
   ],
 ];
 /** Each transport and each threading mode once. `--all-versions` runs all combinations. */
-const CHOSEN_WAYS = WAYS.filter(
+const CHOSEN_VARIANTS = WAYS.filter(
   ([name]) =>
     process.env[ALL_VERSIONS_VARIABLE] === 'true' ||
     ['over batch', 'in SHARED_NETWORK mode', 'in DEDICATED mode over dgram'].includes(name),
@@ -42,7 +42,7 @@ const CELLS = variants(MAIN_UDP_CELLS, ({ name }) => /1344 bytes|MTU|^multicast/
 const ON_LINUX_ONLY = ['batch', 'offload'];
 
 const [version = ''] = JAVA_AERON_VERSIONS;
-const setting = new Setting(version);
+const setting = new InteropFixture(version);
 let theirs: InteropClient;
 let streamId = 7000;
 
@@ -52,15 +52,15 @@ beforeAll(async () => {
 afterAll(() => setting.close(), 60 * SECONDS);
 
 /** @param prefix of the names of the ways. */
-export function describeWays(prefix: string): void {
-  describe.each(CHOSEN_WAYS.filter(([name]) => name.startsWith(prefix)))(
+export function describeVariants(prefix: string): void {
+  describe.each(CHOSEN_VARIANTS.filter(([name]) => name.startsWith(prefix)))(
     'our driver %s',
     (name, settings, transport) => {
       if (ON_LINUX_ONLY.includes(transport ?? '') && process.platform !== 'linux') {
         it.skip(`${name}: only on Linux`, () => {});
         return;
       }
-      const own = new Setting(version);
+      const own = new InteropFixture(version);
       let ours: InteropClient;
       let losing: InteropClient;
 
@@ -82,8 +82,8 @@ export function describeWays(prefix: string): void {
         expect(labels).toContainEqual(expect.stringMatching(`^Conductor max cycle time doing its work in ns: ${mode}`));
       });
 
-      it.each(CELLS)('sends to Java Aeron: $name', (cell) => carry(cell, ours, theirs, streamId), 60 * SECONDS);
-      it.each(CELLS)('receives from Java Aeron: $name', (cell) => carry(cell, theirs, ours, streamId), 60 * SECONDS);
+      it.each(CELLS)('sends to Java Aeron: $name', (cell) => transfer(cell, ours, theirs, streamId), 60 * SECONDS);
+      it.each(CELLS)('receives from Java Aeron: $name', (cell) => transfer(cell, theirs, ours, streamId), 60 * SECONDS);
 
       const withLosses = variants(
         [UNICAST, ...MAIN_UDP_CELLS.filter((cell) => cell.name === MULTICAST)],
@@ -93,7 +93,7 @@ export function describeWays(prefix: string): void {
         'delivers everything although it loses sent datagrams: $name',
         async (cell) => {
           const before = await systemCounter(losing, 'NAK_MESSAGES_RECEIVED');
-          await carry(cell, losing, theirs, streamId);
+          await transfer(cell, losing, theirs, streamId);
           expect(await systemCounter(losing, 'NAK_MESSAGES_RECEIVED')).toBeGreaterThan(before);
         },
         90 * SECONDS,
@@ -102,7 +102,7 @@ export function describeWays(prefix: string): void {
         'gets everything although it loses received datagrams: $name',
         async (cell) => {
           const before = await systemCounter(losing, 'NAK_MESSAGES_SENT');
-          await carry(cell, theirs, losing, streamId);
+          await transfer(cell, theirs, losing, streamId);
           expect(await systemCounter(losing, 'NAK_MESSAGES_SENT')).toBeGreaterThan(before);
         },
         90 * SECONDS,

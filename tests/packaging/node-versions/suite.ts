@@ -6,49 +6,56 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { entriesOf, MINUTE_MS, NPM_QUIET, PACKAGES, packedPackages, temporaryFolder } from '../support/packages.ts';
+import { entriesOf, MINUTE_MS, NPM_QUIET, PACKAGES, packedPackages, temporaryDirectory } from '../support/packages.ts';
 import { Project } from '../support/project.ts';
-import { entriesProgram, LIFE_CJS, LIFE_ESM, LIFE_OUTPUT, LOGGED, LOGGING } from '../support/user-programs.ts';
+import {
+  entriesProgram,
+  LIFECYCLE_CJS,
+  LIFECYCLE_ESM,
+  LIFECYCLE_OUTPUT,
+  LOGGED,
+  LOGGING,
+} from '../support/user-programs.ts';
 
 const CURRENT = Number(process.versions.node.split('.')[0]);
 
 export function testOnNode(major: number): void {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   let node = process.execPath;
 
   beforeAll(() => {
-    node = major === CURRENT ? process.execPath : installNode(join(folder, 'node'), major);
+    node = major === CURRENT ? process.execPath : installNode(join(directory, 'node'), major);
   }, 5 * MINUTE_MS);
 
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it(
     'installs and runs the packed packages',
     () => {
       expect(execFileSync(node, ['--version'], { encoding: 'utf8' })).toMatch(new RegExp(`^v${major}\\.`));
-      const project = new Project(join(folder, 'project'), packedPackages(), {
+      const project = new Project(join(directory, 'project'), packedPackages(), {
         node,
         npmOptions: ['--ignore-scripts', '--engine-strict'],
       });
       expect(project.run('entries.mjs', entriesProgram(PACKAGES.flatMap(entriesOf)))).toBe('all entries');
-      expect(project.run('esm.mjs', LIFE_ESM)).toBe(LIFE_OUTPUT);
-      expect(project.run('cjs.cjs', LIFE_CJS)).toBe(LIFE_OUTPUT);
-      expect(project.run('logged.mjs', LIFE_ESM, ...LOGGING)).toMatch(LOGGED);
-      expect(project.run('logged.cjs', LIFE_CJS, ...LOGGING)).toMatch(LOGGED);
+      expect(project.run('esm.mjs', LIFECYCLE_ESM)).toBe(LIFECYCLE_OUTPUT);
+      expect(project.run('cjs.cjs', LIFECYCLE_CJS)).toBe(LIFECYCLE_OUTPUT);
+      expect(project.run('logged.mjs', LIFECYCLE_ESM, ...LOGGING)).toMatch(LOGGED);
+      expect(project.run('logged.cjs', LIFECYCLE_CJS, ...LOGGING)).toMatch(LOGGED);
       expect(project.command('aeronmd', '--version').stdout).toMatch(/\d+\.\d+\.\d+/);
       // The tool reports a missing driver, so all of its modules were loaded.
-      const stat = project.command('aeron-stat', '-d', join(folder, 'nobody'), '-t', '0', 'watch=false');
-      expect([stat.status, stat.stderr]).toEqual([1, expect.stringContaining(join(folder, 'nobody'))]);
+      const stat = project.command('aeron-stat', '-d', join(directory, 'nobody'), '-t', '0', 'watch=false');
+      expect([stat.status, stat.stderr]).toEqual([1, expect.stringContaining(join(directory, 'nobody'))]);
     },
     5 * MINUTE_MS,
   );
 }
 
 /** Installs Node from the registry, which has a package for each platform. @returns path of the binary. */
-function installNode(folder: string, major: number): string {
-  mkdirSync(folder);
-  writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'binaries', private: true }));
+function installNode(directory: string, major: number): string {
+  mkdirSync(directory);
+  writeFileSync(join(directory, 'package.json'), JSON.stringify({ name: 'binaries', private: true }));
   const name = `node-${process.platform}-${process.arch}`;
-  execFileSync('npm', ['install', `${name}@${major}`, ...NPM_QUIET], { cwd: folder, encoding: 'utf8' });
-  return join(folder, 'node_modules', name, 'bin', 'node');
+  execFileSync('npm', ['install', `${name}@${major}`, ...NPM_QUIET], { cwd: directory, encoding: 'utf8' });
+  return join(directory, 'node_modules', name, 'bin', 'node');
 }

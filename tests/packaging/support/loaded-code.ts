@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { root, temporaryFolder } from './packages.ts';
+import { root, temporaryDirectory } from './packages.ts';
 import { WITHOUT_REQUIRE_OF_ESM } from './user-programs.ts';
 
 export type ModuleFormat = 'module' | 'commonjs';
@@ -48,15 +48,15 @@ export function loadedBy(format: ModuleFormat, specifier: string): LoadedCode {
 
 /** The coverage report of V8 lists every script that a process has run, however it was loaded. */
 function loadedPaths(format: ModuleFormat, specifier: string): string[] {
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   try {
-    runProgram(format, importOf(format, specifier), { ...process.env, NODE_V8_COVERAGE: folder });
-    return readdirSync(folder)
-      .flatMap((name): { url: string }[] => JSON.parse(readFileSync(join(folder, name), 'utf8')).result)
+    runProgram(format, importOf(format, specifier), { ...process.env, NODE_V8_COVERAGE: directory });
+    return readdirSync(directory)
+      .flatMap((name): { url: string }[] => JSON.parse(readFileSync(join(directory, name), 'utf8')).result)
       .filter(({ url }) => /^file:.*\.[cm]?js$/.test(url))
       .map(({ url }) => fileURLToPath(url));
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

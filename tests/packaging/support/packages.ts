@@ -24,27 +24,27 @@ interface Manifest {
 
 export interface PublishedPackage {
   /** Name of its folder in packages/. */
-  readonly folder: string;
+  readonly directory: string;
   readonly manifest: Manifest;
 }
 
 /** All published packages, each after its dependencies. */
 export const PACKAGES: readonly PublishedPackage[] = inOrder(
   readdirSync(join(root, 'packages'))
-    .filter((folder) => existsSync(join(root, 'packages', folder, 'package.json')))
-    .map((folder) => ({ folder, manifest: readManifest(folder) }))
+    .filter((directory) => existsSync(join(root, 'packages', directory, 'package.json')))
+    .map((directory) => ({ directory, manifest: readManifest(directory) }))
     .filter(({ manifest }) => manifest.private !== true),
 );
 
-function readManifest(folder: string): Manifest {
-  return JSON.parse(readFileSync(join(root, 'packages', folder, 'package.json'), 'utf8')) as Manifest;
+function readManifest(directory: string): Manifest {
+  return JSON.parse(readFileSync(join(root, 'packages', directory, 'package.json'), 'utf8')) as Manifest;
 }
 
 function inOrder(packages: readonly PublishedPackage[]): PublishedPackage[] {
   const ordered: PublishedPackage[] = [];
   const add = (each: PublishedPackage): void => {
     if (!ordered.includes(each)) {
-      for (const sister of sistersOf(each, packages)) {
+      for (const sister of workspaceDependencies(each, packages)) {
         add(sister);
       }
       ordered.push(each);
@@ -55,18 +55,21 @@ function inOrder(packages: readonly PublishedPackage[]): PublishedPackage[] {
 }
 
 /** Its direct dependencies among the published packages. */
-function sistersOf({ manifest }: PublishedPackage, packages: readonly PublishedPackage[]): PublishedPackage[] {
+function workspaceDependencies(
+  { manifest }: PublishedPackage,
+  packages: readonly PublishedPackage[],
+): PublishedPackage[] {
   const names = Object.keys(manifest.dependencies ?? {});
   return packages.filter((other) => names.includes(other.manifest.name));
 }
 
 /** A package and its direct and indirect dependencies among the published packages. */
-export function closureOf(folder: string): PublishedPackage[] {
-  const one = PACKAGES.find((each) => each.folder === folder);
+export function closureOf(directory: string): PublishedPackage[] {
+  const one = PACKAGES.find((each) => each.directory === directory);
   if (one === undefined) {
-    throw new Error(`no such package: ${folder}`);
+    throw new Error(`no such package: ${directory}`);
   }
-  const sisters = sistersOf(one, PACKAGES).flatMap((sister) => closureOf(sister.folder));
+  const sisters = workspaceDependencies(one, PACKAGES).flatMap((sister) => closureOf(sister.directory));
   return [...new Set([...sisters, one])];
 }
 
@@ -83,7 +86,7 @@ export function programs(): string[] {
 }
 
 export interface Packed {
-  readonly folder: string;
+  readonly directory: string;
   /** Path of the tarball. */
   readonly tarball: string;
   /** Paths of its files. */
@@ -113,16 +116,16 @@ export function packedPackages(): Packed[] {
   return PACKAGES.map((each) => packedOf(each, outputs));
 }
 
-function packedOf({ folder, manifest }: PublishedPackage, outputs: readonly NpmPackOutput[]): Packed {
+function packedOf({ directory, manifest }: PublishedPackage, outputs: readonly NpmPackOutput[]): Packed {
   const packed = outputs.find(({ name }) => name === manifest.name);
   if (packed === undefined) {
-    throw new Error(`npm pack reported no tarball: package=${folder}`);
+    throw new Error(`npm pack reported no tarball: package=${directory}`);
   }
   const { filename, unpackedSize, files } = packed;
   const paths = files.map(({ path }) => path);
-  return { folder, tarball: join(TARBALLS, filename), files: paths, unpackedLength: unpackedSize };
+  return { directory, tarball: join(TARBALLS, filename), files: paths, unpackedLength: unpackedSize };
 }
 
-export function temporaryFolder(): string {
+export function temporaryDirectory(): string {
   return mkdtempSync(join(tmpdir(), 'aeron-packaging-'));
 }

@@ -34,7 +34,7 @@ export function releaseCopy(copy: string) {
     for (const file of MANIFESTS) {
       cpSync(join(root, file), join(copy, file), { recursive: true });
     }
-    for (const { folder: name } of PACKAGES) {
+    for (const { directory: name } of PACKAGES) {
       cpSync(join(root, 'packages', name), join(copy, 'packages', name), {
         recursive: true,
         filter: (path) => !path.includes('node_modules'),

@@ -22,16 +22,16 @@ async function resolved(subscription) {
   return 'aeron:udp?endpoint=' + subscription.resolvedEndpoint;
 }
 `;
-export const LIFE_OUTPUT = 'packed\npacked';
+export const LIFECYCLE_OUTPUT = 'packed\npacked';
 
 /** Exchanges messages between a driver and a client over shared memory and UDP. An ES module. */
-export const LIFE_ESM = `import { Aeron } from '@aeron/client';\nimport { MediaDriver } from '@aeron/driver';\n${LIFE}`;
+export const LIFECYCLE_ESM = `import { Aeron } from '@aeron/client';\nimport { MediaDriver } from '@aeron/driver';\n${LIFE}`;
 
 /** The same without `await` at the top level, so that it can be bundled as CommonJS. */
-export const LIFE_ESM_IN_FUNCTION = LIFE_ESM.replace(LIFE, `(async () => {${LIFE}})();`);
+export const LIFECYCLE_ESM_IN_FUNCTION = LIFECYCLE_ESM.replace(LIFE, `(async () => {${LIFE}})();`);
 
 /** The same as CommonJS. */
-export const LIFE_CJS = `const { Aeron } = require('@aeron/client');
+export const LIFECYCLE_CJS = `const { Aeron } = require('@aeron/client');
 const { MediaDriver } = require('@aeron/driver');
 (async () => {${LIFE}})();`;
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# as-mac.sh COMMAND…: runs COMMAND as an ordinary user of an emulated Mac, in new namespaces. It needs root. MAC_FOLDER
+# as-mac.sh COMMAND…: runs COMMAND as an ordinary user of an emulated Mac, in new namespaces. It needs root. MAC_DIRECTORY
 # names a folder that emulation.ts has prepared.
 set -e
 if [ "$1" != --inside ]; then
@@ -22,7 +22,7 @@ echo '49152 65535' > /proc/sys/net/ipv4/ip_local_port_range
 hostname Adas-MacBook-Pro.local
 
 # The temporary directory has a long path, which leads through a symbolic link and ends with a slash.
-disk=$MAC_FOLDER/disk
+disk=$MAC_DIRECTORY/disk
 temporary=var/folders/j7/0w59t0zs7vs1j4r5x0tlywy80000gq/T
 mkdir -p "$disk/private/$temporary" "$disk/Users/ada"
 ln -sfn private/var "$disk/var"
@@ -39,4 +39,4 @@ mount -t tmpfs -o ro,size=4k none /dev/shm
 ulimit -Sn 256
 ulimit -Hn 10240
 exec setpriv --reuid=501 --regid=20 --clear-groups env HOME=/srv/Users/ada USER=ada TMPDIR="/srv/$temporary/" \
-  LD_PRELOAD="$MAC_FOLDER/darwin.so" NODE_OPTIONS="--require $MAC_FOLDER/darwin.cjs" npm_config_update_notifier=false "$@"
+  LD_PRELOAD="$MAC_DIRECTORY/darwin.so" NODE_OPTIONS="--require $MAC_DIRECTORY/darwin.cjs" npm_config_update_notifier=false "$@"

@@ -14,9 +14,9 @@ export const MAC_USER = '501:20';
  * @returns the variables with which a process and its children run as on macOS. as-mac.sh sets them too, and adds the
  * network, the directories and the user.
  */
-export function prepareMacEmulation(sources: string, folder: string): Record<string, string> {
-  const [library, module] = [join(folder, 'darwin.so'), join(folder, 'darwin.cjs')];
-  mkdirSync(folder, { recursive: true });
+export function prepareMacEmulation(sources: string, directory: string): Record<string, string> {
+  const [library, module] = [join(directory, 'darwin.so'), join(directory, 'darwin.cjs')];
+  mkdirSync(directory, { recursive: true });
   execFileSync('gcc', ['-O2', '-shared', '-fPIC', '-o', library, join(sources, 'darwin.c'), '-ldl']);
   copyFileSync(join(sources, 'darwin.cjs'), module);
   return { LD_PRELOAD: library, NODE_OPTIONS: `--require ${module}` };

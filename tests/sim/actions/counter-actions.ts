@@ -48,7 +48,7 @@ const closeCounter = clientAction('close counter', 1, (client, { world }) => {
 });
 
 /** Requests that must be refused, and the text of the refusal. */
-const REFUSALS: readonly (readonly [channel: string, words: RegExp])[] = [
+const REJECTIONS: readonly (readonly [channel: string, words: RegExp])[] = [
   ['aeron:ipc?term-length=65535', /term-length.*65535|termLength.*65535/i],
   ['aeron:ipc?term-length=2g', /term-length|2g|2147483648/i],
   ['aeron:ipc?mtu=33', /mtu.*33/i],
@@ -62,13 +62,13 @@ const REFUSALS: readonly (readonly [channel: string, words: RegExp])[] = [
 ];
 
 /** Texts of refusals, which the driver also logs as errors. */
-export const REFUSAL_WORDS: readonly RegExp[] = REFUSALS.map(([, words]) => words);
+export const REJECTION_WORDS: readonly RegExp[] = REJECTIONS.map(([, words]) => words);
 
-const refused = clientAction('ask for the impossible', 1, (client, { world, plan }) => {
-  const [channel, words] = world.random.pick(REFUSALS);
+const rejected = clientAction('ask for the impossible', 1, (client, { world, plan }) => {
+  const [channel, words] = world.random.pick(REJECTIONS);
   const { streamId } = world.random.pick(plan.streams);
   client.asked('exclusive', client.aeron.asyncAddExclusivePublication(channel, streamId), words);
   return channel;
 });
 
-export const counterActions: readonly Action[] = [addCounter, addStaticCounter, useCounter, closeCounter, refused];
+export const counterActions: readonly Action[] = [addCounter, addStaticCounter, useCounter, closeCounter, rejected];

@@ -3,7 +3,7 @@
 import { isAeronError } from '@aeron/core';
 import { expectThat } from '../model/expect.ts';
 import type { ClientNode } from '../nodes/client-node.ts';
-import { POLL_WAYS, type Subscriber } from '../nodes/subscriber.ts';
+import { POLL_METHODS, type Subscriber } from '../nodes/subscriber.ts';
 import type { Simulation } from '../simulation.ts';
 import { type Action, clientAction } from './action.ts';
 
@@ -48,7 +48,7 @@ export const addSubscription = clientAction('add subscription', 4, (client, { wo
 });
 
 const poll = subscriptionAction('poll', 70, (subscriber, { world }) => {
-  const way = world.random.pick(POLL_WAYS);
+  const way = world.random.pick(POLL_METHODS);
   const count = subscriber.poll(way, world.random.nextBetween(1, 20));
   return `${way} count=${count}`;
 });

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { COMMANDS as ARCHIVE_COMMANDS } from '@aeron/archive/tools/archive-tool';
-import { REMEDIES } from '@aeron/cluster/consensus/refusals';
+import { FIXES } from '@aeron/cluster/consensus/start-rejections';
 import { CLUSTER_COMMANDS } from '@aeron/cluster/tools/commands';
 import { BACKUP_COMMANDS } from '@aeron/topics/tool/backup-commands';
 import { COMMANDS as TOPIC_COMMANDS } from '@aeron/topics/tool/commands';
@@ -14,10 +14,10 @@ import { COMMANDS as TYPED_COMMANDS } from '@aeron/typed/tools/commands';
 import ts from 'typescript';
 import { readPackages } from '../../../tools/bootstrap/packages.cjs';
 import { OTHER_ADVICE, PROOFS } from './proofs.ts';
-import { CASES } from './troubles.ts';
+import { CASES } from './start-failures.ts';
 
 const ROOT = join(__dirname, '../../..');
-const PACKAGES = readPackages(ROOT).map(({ folder }) => basename(folder));
+const PACKAGES = readPackages(ROOT).map(({ directory }) => basename(directory));
 const NO_PRODUCT = /\.test\.ts$|\/(testing|fixtures|generated|conformance)\//;
 /** What a tool prints is no error of a server. */
 const NEEDS_NO_PROOF = /\/(bin|tools?)\/|\/refusals\.ts$/;
@@ -49,7 +49,7 @@ const MENTIONS = SOURCES.filter(({ code }) => /-tool |aeron-\w+ | --[a-z]|remed/
 );
 
 interface Mention {
-  /** `remedy`, `option`, or the program that has the command. */
+  /** `fix`, `option`, or the program that has the command. */
   readonly kind: string;
   readonly name: string;
 }
@@ -110,11 +110,11 @@ it('each place where a server names a command or a remedy has a row in proofs.ts
 });
 
 it('each remedy is followed, also by each case that a row names for it', () => {
-  const isFollowed = (remedy: string, trouble?: unknown): boolean =>
-    CASES.some(({ name, step }) => step === remedy && name === (trouble ?? name));
+  const isFollowed = (fix: string, trouble?: unknown): boolean =>
+    CASES.some(({ name, step }) => step === fix && name === (trouble ?? name));
   const rows = Object.values(PROOFS).flat();
-  expect(Object.keys(REMEDIES).filter((remedy) => !isFollowed(remedy))).toEqual([]);
-  expect(rows.filter(([named, proof]) => named in REMEDIES && !isFollowed(named, proof))).toEqual([]);
+  expect(Object.keys(FIXES).filter((fix) => !isFollowed(fix))).toEqual([]);
+  expect(rows.filter(([named, proof]) => named in FIXES && !isFollowed(named, proof))).toEqual([]);
 });
 
 it('the tests and the words that rows point to exist', () => {

@@ -12,10 +12,10 @@ import { createWriteList } from '../cluster-nodes/operator/writes.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
-import { verdictsOnEdges } from './edges.ts';
+import { expectNoVerdict, verdictsOn } from './check-output.ts';
 import { EPISODES, type Episode, type Expectation, hinder } from './episodes.ts';
-import { expectNoVerdict, verdictsOn } from './judge.ts';
-import { claimsOf } from './truth.ts';
+import { claimsOf } from './parse-trace.ts';
+import { checkStateTransitions } from './state-transitions.ts';
 
 const STEP_MS = 16;
 /** A fault that lasts this long must have been reported. */
@@ -56,7 +56,7 @@ export class DiagnosesRun implements SimulatedRun {
       properties: { ...PROPERTIES, ...(this.#hasKeys && KEY_PROPERTIES) },
       log: (line: string): void => void this.trace.push(line),
       prepare: (cluster: unknown): void => {
-        bootstrap = this.#hinderBootstrap(cluster as Cluster);
+        bootstrap = this.#blockBootstrap(cluster as Cluster);
       },
       memory,
       // An answer names the incarnation, so it differs when a restored member replays it.
@@ -73,7 +73,7 @@ export class DiagnosesRun implements SimulatedRun {
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
-    expectNoVerdict([...this.#verdicts, ...verdictsOn(this.trace, 'all'), ...verdictsOnEdges(this.trace)]);
+    expectNoVerdict([...this.#verdicts, ...verdictsOn(this.trace, 'all'), ...checkStateTransitions(this.trace)]);
     return {
       steps: entryCount,
       virtualMs,
@@ -85,12 +85,12 @@ export class DiagnosesRun implements SimulatedRun {
     };
   }
 
-  async #hinderBootstrap(cluster: Cluster): Promise<void> {
+  async #blockBootstrap(cluster: Cluster): Promise<void> {
     this.world = cluster.world;
     if (this.#hasKeys) {
       giveKeys(cluster);
     }
-    cluster.setCalmStep(5 * STEP_MS);
+    cluster.setIdleStep(5 * STEP_MS);
     await cluster.advance(cluster.random.nextBetween(100, 1500));
     hinder(cluster, cluster.random.pick(cluster.nodes));
     await cluster.advance(cluster.random.nextInt(15_000));
@@ -104,10 +104,10 @@ export class DiagnosesRun implements SimulatedRun {
     const others = random.shuffle(cluster.nodes.filter((other) => other !== node));
     const firstLine = this.trace.length;
     const last = async (...expectations: Expectation[]): Promise<void> => {
-      const isLasting = random.chance(0.8);
-      await cluster.advance(isLasting ? REPORT_LIMIT_MS : random.nextInt(REPORT_LIMIT_MS / 2));
+      const isPersistent = random.chance(0.8);
+      await cluster.advance(isPersistent ? REPORT_LIMIT_MS : random.nextInt(REPORT_LIMIT_MS / 2));
       const claims = claimsOf(this.trace.slice(firstLine));
-      for (const [nodes, code] of isLasting ? expectations : []) {
+      for (const [nodes, code] of isPersistent ? expectations : []) {
         if (!claims.some((claim) => claim.code === code && nodes.some(({ host }) => host.name === claim.host))) {
           this.#verdicts.push(`never reported: code=${code} memberIds=${nodes.map(({ id }) => id)}: ${name}`);
         }
@@ -117,7 +117,7 @@ export class DiagnosesRun implements SimulatedRun {
     await episode.run({ cluster, node, others, majority: others.slice(0, others.length / 2 + 1), last });
     for (const { host, isWarning, text } of episode.isHealthy ? claimsOf(this.trace.slice(firstLine)) : []) {
       // The hindered bootstrap may have left errors, which the next start rightly mentions.
-      if (isWarning && !text.endsWith('[EARLIER_ERRORS]')) {
+      if (isWarning && !text.endsWith('[PREVIOUS_RUN_ERRORS]')) {
         this.#verdicts.push(`false alarm: host=${host}: ${text}`);
       }
     }

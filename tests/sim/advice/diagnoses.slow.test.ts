@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The judge of diagnoses can fail, and the seeds at which it has found misleading texts stay right. */
-import { REMEDIES } from '@aeron/cluster/consensus/refusals';
+import { FIXES } from '@aeron/cluster/consensus/start-rejections';
+import { verdictsOn } from './check-output.ts';
 import { DiagnosesRun } from './diagnoses-run.ts';
-import { verdictsOnEdges } from './edges.ts';
-import { verdictsOn } from './judge.ts';
+import { checkStateTransitions } from './state-transitions.ts';
 
 const KILL = '1.000 node1 is killed';
 const WAITS = 'node0: not ready, because it waits for other members: memberIds=1 [WAITING_FOR_MEMBERS]';
@@ -12,14 +12,14 @@ it.each([
   [undefined, [KILL, `50.000 ${WAITS}`]],
   ['false claim', ['1.000 node2 is killed', `50.000 ${WAITS}`]],
   ['false claim', [KILL, '2.000 node1: member 1 follows member 0', `50.000 ${WAITS}`]],
-  ['harmful advice', [KILL, `2.000 node0 reports: ${REMEDIES.FORCE} [CLUSTER_ELECTION]`]],
+  ['harmful advice', [KILL, `2.000 node0 reports: ${FIXES.FORCE} [CLUSTER_ELECTION]`]],
   ['no condition', [KILL, '2.000 clients reports: anything [CLUSTER]']],
 ])('the verdict is %s for %j', (verdict, trace) => {
   expect(verdictsOn(trace, 'all')[0]?.split(':')[0]).toBe(verdict);
 });
 
-const SILENT = '5.000 node0: member 1 is silent: peerId=1 [MEMBER_SILENT]';
-const BACK = '9.000 node0: member 1 is heard again: peerId=1 [MEMBER_BACK]';
+const SILENT = '5.000 node0: member 1 is silent: peerId=1 [MEMBER_UNREACHABLE]';
+const BACK = '9.000 node0: member 1 is heard again: peerId=1 [MEMBER_REACHABLE]';
 
 it.each([
   [undefined, [KILL, SILENT, BACK]],
@@ -28,7 +28,7 @@ it.each([
   ['no end', [KILL, `2.000 ${WAITS}`]],
   ['end without a beginning', [BACK]],
 ])('the verdict on changes of state is %s for %j', (verdict, trace) => {
-  expect([...verdictsOn(trace, 'all'), ...verdictsOnEdges(trace)][0]?.split(':')[0]).toBe(verdict);
+  expect([...verdictsOn(trace, 'all'), ...checkStateTransitions(trace)][0]?.split(':')[0]).toBe(verdict);
 });
 
 it.each([

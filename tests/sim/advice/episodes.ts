@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The faults of the scenario `diagnoses`, and what must be reported if they last. Each ends without lost data. */
-import { memberAt } from '@aeron/cluster/config/cluster-members';
-import { TimeKeeper } from '@aeron/cluster/module/peers/time-keeper';
+import { memberFromAddress } from '@aeron/cluster/config/cluster-members';
+import { ClockSynchroniser } from '@aeron/cluster/module/peers/clock-synchroniser';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { AeronErrorCode } from '@aeron/core';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
-import { VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+import { VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
 import { type Cluster, MemberMachine, runTool } from '../cluster-nodes/operator/machine.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 
 /** One of these members must report this code. */
 export type Expectation = readonly [nodes: readonly SimulatedNode[], code: AeronErrorCode];
 
-export interface Scene {
+export interface FaultContext {
   readonly cluster: Cluster;
   /** A random member, and the others in random order. */
   readonly node: MemberMachine['node'];
@@ -28,7 +28,7 @@ export interface Episode {
   readonly hasKeys?: boolean;
   /** Whether nothing goes wrong, so that nobody may warn. */
   readonly isHealthy?: boolean;
-  run(scene: Scene): Promise<unknown>;
+  run(scene: FaultContext): Promise<unknown>;
 }
 
 /** Makes a member slow or silent, for all others or for some. */
@@ -37,15 +37,15 @@ export function hinder(cluster: Cluster, node: SimulatedNode): void {
   cluster.random.pick([
     () => node.kill(),
     () => node.limitCpu(0.05),
-    () => cluster.distance(node, cluster.random.nextBetween(200, 900)),
+    () => cluster.delayMember(node, cluster.random.nextBetween(200, 900)),
     () => cluster.partition(node),
-    () => some.map((other) => cluster.cut(other, node)),
-    () => some.map((other) => cluster.cut(node, other)),
+    () => some.map((other) => cluster.partitionOneWay(other, node)),
+    () => some.map((other) => cluster.partitionOneWay(node, other)),
   ])();
 }
 
 /** Restarts the members in turn. Then it stops all of them, and starts them again, with long gaps. */
-export async function restartInOrder(cluster: SimulatedCluster): Promise<void> {
+export async function restartGracefully(cluster: SimulatedCluster): Promise<void> {
   const shuffled = () => cluster.random.shuffle([...cluster.nodes]);
   const allReady = () => cluster.until(() => cluster.nodes.every(({ isReady }) => isReady));
   for (const node of shuffled()) {
@@ -66,7 +66,7 @@ export async function restartInOrder(cluster: SimulatedCluster): Promise<void> {
 export const EPISODES: Readonly<Record<string, Episode>> = {
   'idling, and restarts in order': {
     isHealthy: true,
-    run: ({ cluster, last }) => last().then(() => restartInOrder(cluster)),
+    run: ({ cluster, last }) => last().then(() => restartGracefully(cluster)),
   },
   'a slow or silent member': {
     run({ cluster, node, last }) {
@@ -77,28 +77,28 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
   'a majority is down': {
     run({ node, majority, last }) {
       majority.map((each) => each.kill());
-      return last([[node], 'NO_QUORUM_HEARD']);
+      return last([[node], 'QUORUM_UNREACHABLE']);
     },
   },
   'a partition': {
     hasKeys: true,
     run({ cluster, node, others, last }) {
       cluster.partition(node);
-      return last([[node], 'NO_QUORUM_HEARD'], [others, 'MEMBER_SILENT']);
+      return last([[node], 'QUORUM_UNREACHABLE'], [others, 'MEMBER_UNREACHABLE']);
     },
   },
   'a start that hears nobody': {
     hasKeys: true,
     async run({ cluster, node, others, last }) {
       await node.stop();
-      others.map((other) => cluster.cut(other, node));
+      others.map((other) => cluster.partitionOneWay(other, node));
       node.start();
-      await last([[node], 'NO_QUORUM_HEARD']);
+      await last([[node], 'QUORUM_UNREACHABLE']);
     },
   },
   'a lossy network': {
     run({ cluster, node, last }) {
-      cluster.disturb(0.4);
+      cluster.degradeNetwork(0.4);
       node.kill();
       node.start();
       return last();
@@ -126,18 +126,18 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
       writeKeys(cluster.world, node.host.name, keyOf(node), [node, ...others.slice(1)].map(keyOf));
       await node.stop();
       node.start();
-      await last([[node], 'SECURITY_UNKNOWN_KEY'], [others.slice(0, 1), 'SECURITY_OTHER_KEY']);
+      await last([[node], 'SECURITY_UNKNOWN_KEY'], [others.slice(0, 1), 'SECURITY_KEY_MISMATCH']);
       giveKeys(cluster);
     },
   },
   'a bug in reading the messages of peers': {
     async run({ cluster, node, last }) {
-      const { onMessage } = TimeKeeper.prototype;
+      const { onMessage } = ClockSynchroniser.prototype;
       cluster.note('everybody has a bug');
-      TimeKeeper.prototype.onMessage = () => {
+      ClockSynchroniser.prototype.onMessage = () => {
         throw new TypeError('an injected bug');
       };
-      await last([[node], 'MEMBER_FAILING']).finally(() => Object.assign(TimeKeeper.prototype, { onMessage }));
+      await last([[node], 'MEMBER_FAILING']).finally(() => Object.assign(ClockSynchroniser.prototype, { onMessage }));
     },
   },
   'an empty disk while a majority is away': {
@@ -150,10 +150,10 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
   },
   'a damaged log while copies fail': {
     async run({ cluster, node, others, last }) {
-      const ports = others.map(({ address }) => Number(memberAt(0, address).archiveEndpoint.split(':')[1]));
+      const ports = others.map(({ address }) => Number(memberFromAddress(0, address).archiveEndpoint.split(':')[1]));
       await cluster.snapshot();
       await node.stop();
-      damageRecordings(node);
+      corruptRecordings(node);
       cluster.note('the network is cut: only the ports of the archives');
       cluster.world.network.filters.push(({ targetPort }) => ports.includes(targetPort));
       node.start();
@@ -165,14 +165,14 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
   'a damaged log beside a slow member': {
     async run({ cluster, node, others, last }) {
       await node.stop();
-      damageRecordings(node);
+      corruptRecordings(node);
       node.start();
       hinder(cluster, cluster.random.pick(others));
       await last([[node], 'REPAIR_NEEDED']);
     },
   },
   'all logs are damaged': {
-    run: (scene) => withLostData(scene, scene.cluster.nodes, damageRecordings, 'NO_INTACT_COPY'),
+    run: (scene) => withLostData(scene, scene.cluster.nodes, corruptRecordings, 'NO_INTACT_COPY'),
   },
   'the volumes of a majority are not mounted': {
     run: (scene) => withLostData(scene, scene.majority, (each) => each.wipeDisk(), 'MAJORITY_LOST'),
@@ -180,7 +180,7 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
   'a correct restore with slow members': {
     hasKeys: false,
     async run({ cluster, node, majority, last }) {
-      const endpoints = cluster.nodes.map(({ address }) => memberAt(0, address).consensusEndpoint).join();
+      const endpoints = cluster.nodes.map(({ address }) => memberFromAddress(0, address).consensusEndpoint).join();
       const directory = `/backup-${cluster.nowMs}`;
       await runTool(cluster, VAULT, [directory, 'backup', endpoints]);
       cluster.nodes.map((each) => each.kill());
@@ -194,16 +194,16 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
   },
 };
 
-export function damageRecordings({ disk }: SimulatedNode): void {
+export function corruptRecordings({ disk }: SimulatedNode): void {
   for (const path of disk.files().filter((each) => each.endsWith('.rec'))) {
-    disk.flip(path, 40);
+    disk.flipBit(path, 40);
   }
 }
 
 /** Harms the disks of some members, and puts their volumes back afterwards. */
 async function withLostData(
-  { cluster, last }: Scene,
-  nodes: Scene['others'],
+  { cluster, last }: FaultContext,
+  nodes: FaultContext['others'],
   harm: (node: SimulatedNode) => void,
   code: AeronErrorCode,
 ): Promise<void> {

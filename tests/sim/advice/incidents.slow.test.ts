@@ -9,7 +9,7 @@ import { memberSubject } from '@aeron/cluster/launcher/node-health';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/internal-testing';
 import { type Health, HealthReader } from '@aeron/driver/health/health-reader';
-import { clustersOf, type DriverState, explain } from '@aeron/driver/internal-findings';
+import { type DriverState, explain, groupIntoClusters } from '@aeron/driver/internal-findings';
 import { MachineObserver } from '@aeron/driver/observe/machine-observer';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import type { Cluster } from '../cluster-nodes/operator/machine.ts';
@@ -79,7 +79,7 @@ function verdictsOn(cause: Cause, operator: Operator, drivers: DriverState[], lo
     }
   }
   for (const line of log) {
-    const blamed = /(?:silentIds|waits for .*memberIds)=([\d,]+)|peerId=(\d+).*MEMBER_SILENT/.exec(line);
+    const blamed = /(?:unreachableIds|waits for .*memberIds)=([\d,]+)|peerId=(\d+).*MEMBER_UNREACHABLE/.exec(line);
     const ids = (blamed?.[1] ?? blamed?.[2])?.split(',') ?? [];
     check(
       ids.every((id) => absent.some((node) => `${node.id}` === id)),
@@ -90,7 +90,10 @@ function verdictsOn(cause: Cause, operator: Operator, drivers: DriverState[], lo
   const problems = explain(drivers).filter(({ severity }) => severity !== 'notice');
   check((finding ?? says).test(problems[0]?.text ?? ''), `the first finding is: ${problems[0]?.text}`);
   check(problems.length <= MAX_PROBLEM_COUNT, `aeron-view shows ${problems.length} problems`);
-  check(clustersOf(drivers).length <= clusterCount, `aeron-view shows ${clustersOf(drivers).map(({ key }) => key)}`);
+  check(
+    groupIntoClusters(drivers).length <= clusterCount,
+    `aeron-view shows ${groupIntoClusters(drivers).map(({ key }) => key)}`,
+  );
   return verdicts;
 }
 
@@ -119,7 +122,7 @@ async function runIncident(name: string, { hasKeys, inject, nodes = 3, propertie
     };
     await write();
     await cluster.settle();
-    cluster.setCalmStep(80);
+    cluster.setIdleStep(80);
     const leader = cluster.leader as Node;
     const [first, second] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
     const firstLine = trace.length;

@@ -3,19 +3,19 @@
  * The table of incidents. Each row injects one fault into a simulated cluster, and names its cause. The rows follow
  * docs/guides/operating/recovering.md. See docs/internals/testing.md#testing-advice.
  */
-import { memberAt } from '@aeron/cluster/config/cluster-members';
+import { memberFromAddress } from '@aeron/cluster/config/cluster-members';
 import { MemberFiles } from '@aeron/cluster/files/member-files';
-import { TimeKeeper } from '@aeron/cluster/module/peers/time-keeper';
+import { ClockSynchroniser } from '@aeron/cluster/module/peers/clock-synchroniser';
 import { isAeronError } from '@aeron/core';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
-import { VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+import { VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
 import { type Cluster, MemberMachine, runTool } from '../cluster-nodes/operator/machine.ts';
 import { createWriteList } from '../cluster-nodes/operator/writes.ts';
-import { damageRecordings } from './episodes.ts';
+import { corruptRecordings } from './episodes.ts';
 
 export type Node = MemberMachine['node'];
 
-export interface Stage {
+export interface IncidentContext {
   readonly cluster: Cluster;
   readonly leader: Node;
   /** Two of the followers. */
@@ -51,12 +51,12 @@ export interface Incident {
   readonly hasKeys?: boolean;
   readonly properties?: Readonly<Record<string, string>>;
   /** The clock of the incident starts when this returns. */
-  inject(stage: Stage): Promise<Cause>;
+  inject(stage: IncidentContext): Promise<Cause>;
 }
 
 const MEMBERS = 'aeron.cluster.members';
 const BACKUP = '/backup';
-const ON_LOOPBACK = /is loopback.*address=127.0.1.1.*\/etc\/hosts.*WRONG_ADDRESS/;
+const ON_LOOPBACK = /is loopback.*address=127.0.1.1.*\/etc\/hosts.*ADDRESS_MISCONFIGURED/;
 
 const idsOf = (...nodes: readonly Node[]): string => `${nodes.map(({ id }) => id).sort()}`;
 const pattern = (source: string): RegExp => new RegExp(source, 's');
@@ -67,7 +67,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'a follower crashes': {
     async inject({ leader, first }) {
       first.kill();
-      const says = pattern(`peerId=${first.id}.*MEMBER_SILENT`);
+      const says = pattern(`peerId=${first.id}.*MEMBER_UNREACHABLE`);
       return { reporters: [leader], says, isServing: true, finding: isDown(first), absent: [first] };
     },
   },
@@ -75,15 +75,15 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     async inject({ leader, first, second }) {
       leader.kill();
       second.kill();
-      const says = pattern(`silentIds=${idsOf(leader, second)}.*NO_QUORUM_HEARD`);
+      const says = pattern(`unreachableIds=${idsOf(leader, second)}.*QUORUM_UNREACHABLE`);
       return { reporters: [first], says, finding: isDown(leader, second), absent: [leader, second] };
     },
   },
   'a follower is partitioned': {
     async inject({ cluster, first }) {
       cluster.partition(first);
-      const finding = pattern(`^Member ${first.id} .*NO_QUORUM_HEARD`);
-      return { reporters: [first], says: /cut off.*NO_QUORUM_HEARD/, finding, absent: cluster.nodes };
+      const finding = pattern(`^Member ${first.id} .*QUORUM_UNREACHABLE`);
+      return { reporters: [first], says: /cut off.*QUORUM_UNREACHABLE/, finding, absent: cluster.nodes };
     },
   },
   'a follower has a new disk, and the leader crashes before it has caught up': {
@@ -123,12 +123,12 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   },
   'a member has a wrong member list': {
     async inject({ cluster, leader, first, second }) {
-      const [right, other] = [leader, second].map(({ address }) => memberAt(0, address).consensusEndpoint);
+      const [right, other] = [leader, second].map(({ address }) => memberFromAddress(0, address).consensusEndpoint);
       const wrong = (endpoint = ''): string => endpoint.replace(/:\d/, ':7');
       const list = `${first.properties[MEMBERS]}`.replace(`${right}`, wrong(right)).replace(`${other}`, wrong(other));
       await restartWith(cluster, [first], { [MEMBERS]: list });
-      const says = pattern(`${MEMBERS}.*found=\\S*${right}\\S* own=\\S*${wrong(right)}.*CLUSTER_PEER_REFUSED`);
-      return { reporters: [first], says, never: /NO_QUORUM_HEARD/ };
+      const says = pattern(`${MEMBERS}.*found=\\S*${right}\\S* own=\\S*${wrong(right)}.*CLUSTER_PEER_REJECTED`);
+      return { reporters: [first], says, never: /QUORUM_UNREACHABLE/ };
     },
   },
   'a member has a wrong cluster id': {
@@ -141,7 +141,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'a majority gets a wrong cluster id while the leader runs': {
     async inject({ cluster, leader, first, second }) {
       await restartWith(cluster, [first, second], { 'aeron.cluster.id': '7' });
-      const says = /aeron.cluster.id\): found=7 own=0.*CLUSTER_PEER_REFUSED/;
+      const says = /aeron.cluster.id\): found=7 own=0.*CLUSTER_PEER_REJECTED/;
       const finding = /aeron.cluster.id\): found=(7 own=0|0 own=7)/;
       return { reporters: [leader], says, finding, absent: [first, second], clusterCount: 2 };
     },
@@ -149,7 +149,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'a machine maps its own name to loopback': {
     async inject({ cluster, first }) {
       await restartWith(cluster, [first], {}, (node) => mapNameToLoopback(cluster, node));
-      return { reporters: [first], says: ON_LOOPBACK, absent: [first], never: /NO_QUORUM_HEARD/ };
+      return { reporters: [first], says: ON_LOOPBACK, absent: [first], never: /QUORUM_UNREACHABLE/ };
     },
   },
   'all machines of a new cluster map their own names to loopback': {
@@ -182,8 +182,8 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       files.change({ incarnationId: 7 });
       files.close();
       first.start();
-      const says = /another cluster: foundIncarnationId=\w+ ownIncarnationId=0+7.*CLUSTER_PEER_REFUSED/;
-      return { reporters: [first], says, clusterCount: 2, never: /NO_QUORUM_HEARD/ };
+      const says = /another cluster: foundIncarnationId=\w+ ownIncarnationId=0+7.*CLUSTER_PEER_REJECTED/;
+      return { reporters: [first], says, clusterCount: 2, never: /QUORUM_UNREACHABLE/ };
     },
   },
   'all members move, and know only their own new address': {
@@ -193,7 +193,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
         machine.moveTo(machine.nextAddress());
         machine.start();
       }
-      return { reporters: cluster.nodes, says: /MOVED_MEMBER_ALONE/, absent: cluster.nodes };
+      return { reporters: cluster.nodes, says: /MOVED_MEMBER_ISOLATED/, absent: cluster.nodes };
     },
   },
   "the leader's disk is full": {
@@ -238,7 +238,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     async inject({ cluster, leader, first, second }) {
       await cluster.snapshot();
       await first.stop();
-      damageRecordings(first);
+      corruptRecordings(first);
       blockArchives(cluster, [leader, second]);
       first.start();
       return { reporters: [first], says: /REPAIR_NEEDED/ };
@@ -246,7 +246,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   },
   'all logs are corrupt': {
     async inject({ cluster }) {
-      await restartWith(cluster, cluster.nodes, {}, damageRecordings);
+      await restartWith(cluster, cluster.nodes, {}, corruptRecordings);
       return { reporters: cluster.nodes, says: /NO_INTACT_COPY/ };
     },
   },
@@ -278,9 +278,9 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   },
   'the members keep throwing errors': {
     async inject({ cluster, defer }) {
-      const { onMessage } = TimeKeeper.prototype;
-      defer(() => Object.assign(TimeKeeper.prototype, { onMessage }));
-      TimeKeeper.prototype.onMessage = () => {
+      const { onMessage } = ClockSynchroniser.prototype;
+      defer(() => Object.assign(ClockSynchroniser.prototype, { onMessage }));
+      ClockSynchroniser.prototype.onMessage = () => {
         throw new TypeError('an injected bug');
       };
       return { reporters: cluster.nodes, says: /an injected bug.*MEMBER_FAILING/ };
@@ -323,7 +323,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
         node.pause('service');
         node.counter('CONTAINER_ENTRY')?.set(1216);
       }
-      return { reporters: cluster.nodes, says: /logPosition=1216.*SERVICE_HANGS/, absent: cluster.nodes };
+      return { reporters: cluster.nodes, says: /logPosition=1216.*SERVICE_STALLED/, absent: cluster.nodes };
     },
   },
   'the service of a restarted member does not start': {
@@ -361,7 +361,7 @@ async function restartWith(
 }
 
 function blockArchives(cluster: Cluster, nodes: readonly Node[]): void {
-  const ports = nodes.map(({ address }) => Number(memberAt(0, address).archiveEndpoint.split(':')[1]));
+  const ports = nodes.map(({ address }) => Number(memberFromAddress(0, address).archiveEndpoint.split(':')[1]));
   cluster.world.network.filters.push(({ targetPort }) => ports.includes(targetPort));
 }
 
@@ -371,7 +371,7 @@ function mapNameToLoopback({ world }: Cluster, { host }: Node): void {
   world.platform = (...args) => {
     const platform = createPlatform(...args);
     if (args[0] === host.name) {
-      platform.names.lookup = (name) => world.names.lookup(name === host.name ? '127.0.1.1' : name);
+      platform.dns.lookup = (name) => world.names.lookup(name === host.name ? '127.0.1.1' : name);
     }
     return platform;
   };
@@ -387,7 +387,7 @@ async function startWithNewDisk(cluster: Cluster, node: Node): Promise<void> {
 
 /** Takes a backup, stops all members, and restores the backup on one of them. */
 async function restore(cluster: Cluster, node: Node): Promise<void> {
-  const endpoints = cluster.nodes.map(({ address }) => memberAt(0, address).consensusEndpoint).join();
+  const endpoints = cluster.nodes.map(({ address }) => memberFromAddress(0, address).consensusEndpoint).join();
   await runTool(cluster, VAULT, [BACKUP, 'backup', endpoints]);
   await Promise.all(cluster.nodes.map((each) => each.stop()));
   cluster.permitLoss();

@@ -3,7 +3,7 @@
  * Each place in a server's code that names a command or a remedy, and the test that follows it. See
  * docs/internals/testing.md#testing-advice.
  */
-import type { TroubleName } from './troubles.ts';
+import type { TroubleName } from './start-failures.ts';
 
 interface OtherTest {
   readonly path: string;
@@ -16,11 +16,11 @@ export type Proof = TroubleName | OtherTest | { readonly exemption: string };
 
 const by = (path: string, title: string): OtherTest => ({ path, title });
 
-const FILE_DAMAGE = 'tests/sim/cluster-nodes/service-files-damage.test.ts';
+const FILE_CORRUPTION = 'tests/sim/cluster-nodes/service-files-damage.test.ts';
 const UPGRADES = 'tests/sim/typed/upgrades.slow.test.ts';
 const VALUES = 'tests/sim/topics/values.slow.test.ts';
-const BLOCK_NEEDED = by(FILE_DAMAGE, 'the advised repair brings them back');
-const ALL_NEED_BLOCK = by(FILE_DAMAGE, 'go on after a repair of one of them');
+const BLOCK_NEEDED = by(FILE_CORRUPTION, 'the advised repair brings them back');
+const ALL_NEED_BLOCK = by(FILE_CORRUPTION, 'go on after a repair of one of them');
 const TABLES_FULL = by('tests/sim/typed/full-tables.slow.test.ts', 'until an operator raises it');
 const HANG = by('tests/cluster/typed-hang.test.ts', 'a member names the entry, and skips it');
 const ONE_CALL = { exemption: 'The server works, and refuses one wrong call.' };
@@ -33,11 +33,11 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['migrate', by('packages/archive/src/tools/migrate.test.ts', 'an archive refuses')],
   ],
   'cluster/src/files/member-files.ts': [['RESTORE', 'RECORD_LOST']],
-  'cluster/src/files/service-file-list.ts': [['repair', 'FILE_DAMAGED']],
+  'cluster/src/files/service-file-list.ts': [['repair', 'FILE_CORRUPT']],
   'cluster/src/module/base/log-publisher.ts': [['seed-recording-log-from-snapshot', 'LOG_FULL']],
   'cluster/src/module/operating/member-changes.ts': [['add-member', 'NOT_ADDED']],
   'cluster/src/module/peers/configuration-exchange.ts': [
-    ['NAME_PEERS', 'ALL_MOVED'],
+    ['LIST_NEW_ADDRESSES', 'ALL_MOVED'],
     ['JOIN', 'REMOVED'],
     ['OWN_ADDRESS', 'MOVED'],
   ],
@@ -47,9 +47,9 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['JOIN', 'GUESSED_ID'],
     ['shutdown', 'PEER_VERSION'],
   ],
-  'cluster/src/module/recovery/startup-file-repair.ts': [['fileRemedy', ALL_NEED_BLOCK]],
+  'cluster/src/module/recovery/startup-file-repair.ts': [['fileFix', ALL_NEED_BLOCK]],
   'cluster/src/module/recovery/repair-member.ts': [
-    ['fileRemedy', BLOCK_NEEDED],
+    ['fileFix', BLOCK_NEEDED],
     ['RESTORE', 'NO_SOURCE'],
   ],
   'cluster/src/module/recovery/start-member.ts': [
@@ -59,16 +59,16 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['FORCE', 'MAJORITY_LOST'],
     ['RESTORE', 'MAJORITY_LOST'],
     ['RESTORE', 'RESTORED_ALONE'],
-    ['NAME_MEMBERS', 'RESTORED_ALONE'],
+    ['LIST_MEMBERS', 'RESTORED_ALONE'],
     ['OWN_ARCHIVE', 'OTHER_LOG'],
-    ['remedyText', 'ALL_DAMAGED'],
-    ['RESTORE', 'ALL_DAMAGED'],
-    ['fileRemedy', ALL_NEED_BLOCK],
+    ['fixText', 'ALL_CORRUPT'],
+    ['RESTORE', 'ALL_CORRUPT'],
+    ['fileFix', ALL_NEED_BLOCK],
   ],
   'cluster/src/service/online-file-repair.ts': [
-    ['fileRemedy', BLOCK_NEEDED],
+    ['fileFix', BLOCK_NEEDED],
     ['RESTORE', 'NO_SOURCE'],
-    ['fileRemedy', 'FILE_DAMAGED'],
+    ['fileFix', 'FILE_CORRUPT'],
   ],
   'cluster/src/service/log-entries.ts': [['shutdown', 'LOG_VERSION']],
   'typed/src/topics/service/admin-commands.ts': [['grants', HINT]],
@@ -76,7 +76,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
   'typed/src/topics/service/topic-settings.ts': [['configure', by(VALUES, 'refuses the other encoding')]],
   'typed/src/topics/store/topic.ts': [['reset', ONE_CALL]],
   'typed/src/service/executor.ts': [['set-limit', TABLES_FULL]],
-  'driver/src/observe/clusters.ts': [['redeliver', by('tests/cluster/topics.test.ts', 'and sends the letters back')]],
+  'driver/src/observe/clusters.ts': [['redrive', by('tests/cluster/topics.test.ts', 'and sends the letters back')]],
   'driver/src/observe/read-errors.ts': [['list', HINT]],
   'driver/src/security/key-files.ts': [['new', SETTING]],
   'codecs/src/keys/key-text.ts': [['show', SETTING]],
@@ -88,9 +88,9 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
   'thin-client/src/topics/messages.ts': [['skip', by('tests/sim/topics/stuck.slow.test.ts', 'and skip gets it going')]],
   'thin-client/src/topics/sink.ts': [['reset', by('tests/sim/topics/sinks.slow.test.ts', 'until the advised reset')]],
   'thin-client/src/topics/settings.ts': [['configure', ONE_CALL]],
-  'thin-client/src/wire/damage.ts': [
-    ['repair', 'MESSAGES_DAMAGED'],
-    ['accept-loss', 'MESSAGES_DAMAGED'],
+  'thin-client/src/wire/corruption.ts': [
+    ['repair', 'MESSAGES_CORRUPT'],
+    ['accept-loss', 'MESSAGES_CORRUPT'],
   ],
   'thin-client/src/wire/resources.ts': [
     ['set-limit', TABLES_FULL],

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ways on that errors offer. Each does what its words say, with the command or the path of the printed text. */
-import { REMEDIES, type Remedy } from '@aeron/cluster/consensus/refusals';
+import { FIXES, type Fix } from '@aeron/cluster/consensus/start-rejections';
 import type { MemberMachine } from '../cluster-nodes/operator/machine.ts';
-import { range } from '../topics/stage.ts';
-import { type AdviceSite, COUNTS, PLACES } from './site.ts';
+import { range } from '../topics/fixture.ts';
+import { type AdviceFixture, COUNTS, PLACES } from './fixture.ts';
 
 export const APP_VERSION = 'aeron.cluster.app.version';
 export const RESTORE = 'cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR';
@@ -12,7 +12,7 @@ export const ELSEWHERE = '/data/elsewhere';
 
 /** The words by which each step is found in a text. */
 const WORDS = {
-  ...REMEDIES,
+  ...FIXES,
   ADD_MEMBER: 'On a member, first run',
   UNSET_STANDBY: 'unset aeron.cluster.standby',
   ADD_STANDBY: 'Remove it, and add it as a standby',
@@ -27,12 +27,12 @@ const WORDS = {
   UPGRADE: 'go back to the version of the log',
   UPGRADE_ALL: 'such an upgrade needs',
   NEW_LOG: 'To begin a new log',
-} satisfies Record<Remedy, string> & Record<string, string>;
+} satisfies Record<Fix, string> & Record<string, string>;
 
 export type Step = keyof typeof WORDS;
 
 interface Advice {
-  readonly site: AdviceSite;
+  readonly site: AdviceFixture;
   /** The member that has printed the text. */
   readonly machine: MemberMachine;
   readonly text: string;
@@ -45,7 +45,7 @@ const COMMAND_LINE = /(cluster-tool|aeron-typed|aeron-topics) .*?(?=[.,;:] |"|$)
 export const stepsIn = (text: string): Step[] =>
   (Object.keys(WORDS) as Step[]).filter((step) => text.includes(WORDS[step]));
 
-export function follow(step: Step, site: AdviceSite, machine: MemberMachine, text: string): Promise<unknown> {
+export function follow(step: Step, site: AdviceFixture, machine: MemberMachine, text: string): Promise<unknown> {
   const [command = ''] = COMMAND_LINE.exec(text.slice(text.indexOf(WORDS[step]))) ?? [];
   return STEPS[step]({ site, machine, text, command });
 }
@@ -79,7 +79,7 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
       return site.shell(machine, RESTORE);
     });
   },
-  NAME_MEMBERS(advice) {
+  LIST_MEMBERS(advice) {
     advice.site.members.map((each) => Object.assign(each, { peers: advice.site.addresses }));
     return restore(advice);
   },
@@ -111,9 +111,10 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
   OWN_ADDRESS: ({ site, machine, text }) => site.restart([machine], () => machine.moveTo(detailOf('address', text))),
   UNSET_JOIN: ({ site, machine }) => site.restart([machine], () => Object.assign(machine, { join: [] })),
   UPDATE_JOIN: ({ site, machine }) => site.restart([machine], () => Object.assign(machine, { join: site.addresses })),
-  NAME_INITIAL_MEMBERS: ({ site, machine }) =>
+  LIST_INITIAL_MEMBERS: ({ site, machine }) =>
     site.restart([machine], () => Object.assign(machine, { peers: site.addresses })),
-  NAME_PEERS: ({ site }) => site.restart(site.members, (each) => Object.assign(each, { peers: site.addresses })),
+  LIST_NEW_ADDRESSES: ({ site }) =>
+    site.restart(site.members, (each) => Object.assign(each, { peers: site.addresses })),
   TRUST_FILES({ site, machine, text }) {
     const paths = /and then delete (.*?)\. /.exec(text)?.[1]?.split(' and ') ?? [];
     return site.restart([machine], ({ node }) => paths.map((path) => node.disk.delete(path)));
@@ -149,7 +150,7 @@ function restore({ site, command }: Advice): Promise<void> {
 }
 
 /** @param printed by the command that has made the survivor the only member. It must say how the others come back. */
-async function goOnFrom(site: AdviceSite, survivor: MemberMachine, printed: string): Promise<void> {
+async function goOnFrom(site: AdviceFixture, survivor: MemberMachine, printed: string): Promise<void> {
   survivor.start();
   for (const each of site.others(survivor)) {
     expect(stepsIn(printed)).toEqual(['JOIN']);

@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Harms one file of a single server at a time. The server must work, at once or after the advice that it gives. */
 import type { MemberMachine } from '../cluster-nodes/operator/machine.ts';
-import { range } from '../topics/stage.ts';
-import { type AdviceSite, COUNTS, onSite } from './site.ts';
+import { range } from '../topics/fixture.ts';
+import { type AdviceFixture, COUNTS, withAdviceFixture } from './fixture.ts';
 import { follow, stepsIn } from './steps.ts';
 
-type Harm = (disk: MemberMachine['node']['disk'], path: string, usedLength: number) => void;
+type Corruption = (disk: MemberMachine['node']['disk'], path: string, usedLength: number) => void;
 
-export const HARMS = {
-  'a flip at its start': (disk, path) => disk.flip(path, 2),
-  'a flip in its header': (disk, path) => disk.flip(path, 10),
-  'a flip at its end': (disk, path, length) => disk.flip(path, length - 1),
-  'a cut': (disk, path, length) => disk.cut(path, length >> 1),
-  'no bytes': (disk, path) => disk.cut(path, 0),
+export const CORRUPTIONS = {
+  'a flip at its start': (disk, path) => disk.flipBit(path, 2),
+  'a flip in its header': (disk, path) => disk.flipBit(path, 10),
+  'a flip at its end': (disk, path, length) => disk.flipBit(path, length - 1),
+  'a cut': (disk, path, length) => disk.truncate(path, length >> 1),
+  'no bytes': (disk, path) => disk.truncate(path, 0),
   zeros: (disk, path, length) => disk.overwrite(path, 0, new Uint8Array(length)),
   'a deletion': (disk, path) => disk.delete(path),
-  'a bad first sector': (disk, path) => disk.spoil(path, 0),
-  'a bad last sector': (disk, path, length) => disk.spoil(path, length - 1),
-} satisfies Record<string, Harm>;
+  'a bad first sector': (disk, path) => disk.addBadSector(path, 0),
+  'a bad last sector': (disk, path, length) => disk.addBadSector(path, length - 1),
+} satisfies Record<string, Corruption>;
 
 /** Only these files have data of which the directory has no second copy. */
 const MAY_COST_MESSAGES = /\/0-\d+\.rec$|\.seg\.dat$/;
 
 /** @param end how the server has ended before. */
-export function sweep(harm: Harm, end: 'kill' | 'stop', pattern = /./): Promise<unknown> {
-  return onSite(1, false, async (site) => {
+export function sweep(harm: Corruption, end: 'kill' | 'stop', pattern = /./): Promise<unknown> {
+  return withAdviceFixture(1, false, async (site) => {
     const machine = site.leader;
     await machine.node[end]();
     const image = machine.image().map((file) => ({ ...file, data: Uint8Array.from(file.data) }));
@@ -44,7 +44,7 @@ export function sweep(harm: Harm, end: 'kill' | 'stop', pattern = /./): Promise<
   });
 }
 
-async function goOn(site: AdviceSite, machine: MemberMachine): Promise<void> {
+async function goOn(site: AdviceFixture, machine: MemberMachine): Promise<void> {
   const { node } = machine;
   machine.start();
   await site.cluster.until(() => node.isReady || node.failure !== undefined);

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { HARMS, sweep } from './sweep.ts';
+import { CORRUPTIONS, sweep } from './sweep.ts';
 
 const LIMIT_MS = 300_000;
 
 describe.each(['kill', 'stop'] as const)('after a %s', (end) => {
-  it.each(Object.entries(HARMS))('a single server goes on if any file has %s', (_, harm) => sweep(harm, end), LIMIT_MS);
+  it.each(Object.entries(CORRUPTIONS))(
+    'a single server goes on if any file has %s',
+    (_, harm) => sweep(harm, end),
+    LIMIT_MS,
+  );
 });

@@ -4,7 +4,7 @@
  * that fails.
  */
 import { ArchiveClient, type ArchiveClientOptions } from '@aeron/archive';
-import { AERON_DIRECTORY } from '@aeron/archive/testing/archive-stage';
+import { AERON_DIRECTORY } from '@aeron/archive/testing/archive-fixture';
 import { delay } from '@aeron/client/internal';
 import type { SeededRandom, SimulatedPlatform } from '@aeron/core/internal-testing';
 import type { RecordedStream } from './recorded-stream.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What goes wrong around an archive: one row each. Most last for a while; `heal` ends them. */
-import { ARCHIVE_DIRECTORY, type ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ARCHIVE_DIRECTORY, type ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import type { SeededRandom } from '@aeron/core/internal-testing';
 
 const MIB = 1024 * 1024;
@@ -9,7 +9,7 @@ const CLOCK_JUMPS_MS = [15_000, -15_000, 3_600_000];
 const CALLS_MAX = 300;
 
 export interface FaultDependencies {
-  readonly stage: ArchiveStage;
+  readonly stage: ArchiveFixture;
   readonly random: SeededRandom;
   note(what: string, details?: string): void;
   /** Ends the archive, and starts it again after a while. */
@@ -54,7 +54,7 @@ export const ARCHIVE_FAULTS: Readonly<Record<string, ArchiveFault>> = {
 };
 
 /** Ends what lasts. */
-export function heal({ world, host }: ArchiveStage): void {
+export function heal({ world, host }: ArchiveFixture): void {
   host.disk.faults.clear();
   host.disk.volumeOf(ARCHIVE_DIRECTORY).capacity = 1024 * MIB;
   world.network.setLoopback({ lossRate: 0, duplicateRate: 0, reorderRate: 0 });

@@ -11,7 +11,7 @@
  */
 
 import { ArchiveClient, type RecordingDescriptor } from '@aeron/archive';
-import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import type { Properties } from '../../settings/row.ts';
 import { RunLog } from '../run-log.ts';
@@ -32,14 +32,14 @@ const FAILING_START_RATE = 0.3;
 /** More calls of the disk than a start makes. */
 const START_CALLS = 150;
 /** When nothing fails any more, all must be well after this time. */
-const CALM_LIMIT_MS = 60_000;
+const RECOVERY_TIMEOUT_MS = 60_000;
 const STOP_CHECK_INTERVAL_MS = 1000;
 const CONTROL_SESSION_TYPE_ID = 113;
 const SEGMENT_FILE_LENGTH = '64k';
 
 export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies, FaultDependencies {
   readonly world: SimulatedWorld;
-  readonly stage: ArchiveStage;
+  readonly stage: ArchiveFixture;
   readonly streams = new Map<string, RecordedStream>();
   isEnding = false;
   readonly #log: RunLog;
@@ -49,7 +49,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
 
   constructor(seed: number) {
     this.world = new SimulatedWorld(seed);
-    this.stage = new ArchiveStage(this.world, { clientLivenessTimeoutNs: '2s', publicationLingerTimeoutNs: '1s' });
+    this.stage = new ArchiveFixture(this.world, { clientLivenessTimeoutNs: '2s', publicationLingerTimeoutNs: '1s' });
     this.#log = new RunLog(this.world);
   }
 
@@ -92,7 +92,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
         heal(this.stage);
       }
     }
-    await this.#comeToRest();
+    await this.#quiesce();
     await this.#checkRecordings();
     return {
       steps: 0,
@@ -188,7 +188,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
   }
 
   /** Nothing fails any more. Publishers end, and readers get everything. */
-  async #comeToRest(): Promise<void> {
+  async #quiesce(): Promise<void> {
     heal(this.stage);
     this.isEnding = true;
     const publishers = this.#applications.filter((each) => each instanceof RecordedPublisher);
@@ -213,7 +213,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
 
   /** A failure of the disk must not leave a recording active without a publisher. */
   async #awaitRecordingsStopped(): Promise<void> {
-    const deadlineNs = this.world.nowNs + CALM_LIMIT_MS * NS_PER_MS;
+    const deadlineNs = this.world.nowNs + RECOVERY_TIMEOUT_MS * NS_PER_MS;
     while ([...(await this.#describeRecordings()).values()].some(({ stopPosition }) => stopPosition < 0)) {
       if (this.world.nowNs > deadlineNs) {
         throw new Error('a recording stays active without a publisher');
@@ -257,7 +257,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
           results.add(message.text(), this.streams);
         }
       })();
-      await this.stage.settle(reading, CALM_LIMIT_MS);
+      await this.stage.settle(reading, RECOVERY_TIMEOUT_MS);
       await this.stage.settle(client.awaitDurable(stream.recordingId, stream.endPosition));
       this.#readLength += results.length;
       if (!results.hasAllOf(stream)) {
@@ -274,7 +274,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
 
   async #until(what: string, condition: () => boolean): Promise<void> {
     for (let waitedMs = 0; !condition(); waitedMs += 5) {
-      if (waitedMs > CALM_LIMIT_MS) {
+      if (waitedMs > RECOVERY_TIMEOUT_MS) {
         const states = this.#applications.map((application) => `${application}`).join(', ');
         throw new Error(`did not come to pass: ${what}: ${states}`);
       }

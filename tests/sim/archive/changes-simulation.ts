@@ -10,15 +10,15 @@
 
 import { ok } from 'node:assert/strict';
 import { verifyRecording } from '@aeron/archive/internal';
-import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { ProtectedStage } from '@aeron/archive/testing/protected-stage';
+import { ARCHIVE_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
+import { ProtectedFixture } from '@aeron/archive/testing/protected-fixture';
 import { SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
 import type { Properties } from '../../settings/row.ts';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
 
-const LIVES = 5;
+const LIFETIMES = 5;
 const SEGMENT_LENGTH = 64 * 1024;
 /** After this time the last confirmation is on the disk: see docs/internals/archive.md#protected-recordings. */
 const CHECKPOINT_MS = 70;
@@ -34,8 +34,8 @@ interface Model {
 export class ChangesSimulation implements SimulatedRun {
   readonly world: SimulatedWorld;
   readonly #log: RunLog;
-  readonly #stage: ArchiveStage;
-  readonly #member: ProtectedStage;
+  readonly #stage: ArchiveFixture;
+  readonly #member: ProtectedFixture;
   readonly #isProtected: boolean;
   /** As in a cluster node. Otherwise only the session asks for protection. */
   readonly #protectsAll: boolean;
@@ -47,10 +47,10 @@ export class ChangesSimulation implements SimulatedRun {
   constructor(seed: number) {
     this.world = new SimulatedWorld(seed);
     this.#log = new RunLog(this.world);
-    this.#stage = new ArchiveStage(this.world);
+    this.#stage = new ArchiveFixture(this.world);
     this.#isProtected = this.world.random.chance(0.8);
     this.#protectsAll = this.#isProtected && seed % 2 === 0;
-    this.#member = new ProtectedStage(this.#stage, this.#isProtected);
+    this.#member = new ProtectedFixture(this.#stage, this.#isProtected);
   }
 
   get trace(): readonly string[] {
@@ -70,7 +70,7 @@ export class ChangesSimulation implements SimulatedRun {
       logger: testLogger((text) => this.#log.note('archive notice', text)),
     });
     await this.#member.connect();
-    for (let life = 0; life < LIVES; life++) {
+    for (let life = 0; life < LIFETIMES; life++) {
       for (let count = random.nextInt(4); count >= 0; count--) {
         await this.#stopAll();
         this.#copies.push(this.#member.copyFiles());
@@ -194,20 +194,20 @@ export class ChangesSimulation implements SimulatedRun {
     const end = random.pick(['stop', 'kill', 'lost', 'random'] as const);
     // Without the setting and without a recording, nothing shows that the directory is a protected one: see
     // docs/internals/archive.md#protected-recordings.
-    const isDamaging = this.#isProtected && random.chance(0.6) && (this.#protectsAll || this.#models.size > 0);
-    await this.#stage.advance(isDamaging && end !== 'kill' ? CHECKPOINT_MS : random.nextInt(4));
+    const isCorrupting = this.#isProtected && random.chance(0.6) && (this.#protectsAll || this.#models.size > 0);
+    await this.#stage.advance(isCorrupting && end !== 'kill' ? CHECKPOINT_MS : random.nextInt(4));
     this.#log.note('crash', end);
-    let damagedFile = '';
+    let corruptFile = '';
     await this.#member.restart(end, () => {
       this.#stage.host.disk.faults.clear();
-      damagedFile = isDamaging ? this.#damageFile() : '';
+      corruptFile = isCorrupting ? this.#corruptFile() : '';
     });
     for (const model of this.#models) {
-      await this.#check(model, Number.parseInt(damagedFile, 10) === model.recordingId);
+      await this.#check(model, Number.parseInt(corruptFile, 10) === model.recordingId);
     }
   }
 
-  #damageFile(): string {
+  #corruptFile(): string {
     const { random } = this.world;
     const [name, content] = random.pick([...this.#member.copyFiles()]);
     const offset = random.nextInt(content.findLastIndex((byte) => byte !== 0) + 2);
@@ -222,11 +222,11 @@ export class ChangesSimulation implements SimulatedRun {
     };
     const kind = random.pick(['flipped', 'flipped', 'cut', 'emptied', 'deleted', 'old', 'old'] as const);
     this.#log.note('damage', `${name} ${kind} ${offset}`);
-    this.#member.plant(name, kinds[kind]);
+    this.#member.replaceFile(name, kinds[kind]);
     return name;
   }
 
-  async #check(model: Model, mayBeDamaged: boolean): Promise<void> {
+  async #check(model: Model, mayBeCorrupt: boolean): Promise<void> {
     const { recordingId } = model;
     const { client } = this.#member;
     if ((await this.#stage.settle(client.listRecording(recordingId))) === undefined) {
@@ -234,12 +234,15 @@ export class ChangesSimulation implements SimulatedRun {
       this.#models.delete(model);
       return;
     }
-    const damage = await this.#member.run((session) => verifyRecording(session, recordingId));
-    if (damage !== undefined) {
-      const isHonest = damage.confirmedPosition < 0 || damage.confirmedPosition >= model.durablePosition;
-      ok(mayBeDamaged && isHonest, `wrong report: ${JSON.stringify(damage)} durablePosition=${model.durablePosition}`);
-      this.#log.note('reported', damage.reason);
-      await this.#truncate(model, damage.intactPosition);
+    const corruption = await this.#member.run((session) => verifyRecording(session, recordingId));
+    if (corruption !== undefined) {
+      const isHonest = corruption.ackedPosition < 0 || corruption.ackedPosition >= model.durablePosition;
+      ok(
+        mayBeCorrupt && isHonest,
+        `wrong report: ${JSON.stringify(corruption)} durablePosition=${model.durablePosition}`,
+      );
+      this.#log.note('reported', corruption.reason);
+      await this.#truncate(model, corruption.intactPosition);
     }
     const stopPosition = await this.#stage.settle(client.getStopPosition(recordingId));
     ok(stopPosition >= model.durablePosition, `lost data: recordingId=${recordingId} stopPosition=${stopPosition}`);

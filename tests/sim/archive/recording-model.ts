@@ -4,7 +4,7 @@
 import { FrameCursor } from '@aeron/archive/storage/frame-cursor';
 import type { RecordingDescriptor } from '@aeron/archive/storage/recording-descriptor';
 import { SegmentStore } from '@aeron/archive/storage/segment-store';
-import type { StorageStage } from '@aeron/archive/testing/storage-stage';
+import type { StorageFixture } from '@aeron/archive/testing/storage-fixture';
 import type { SentFrame, TestStream } from '@aeron/archive/testing/test-stream';
 import { alignFrame } from '@aeron/codecs/internal';
 import type { CounterReference, Files } from '@aeron/core/internal';
@@ -40,7 +40,7 @@ export class RecordingModel {
   }
 
   /** @param isSyncedAtOnce whether what the counter shows is durable. */
-  doDriverWork(stage: StorageStage, isSyncedAtOnce: boolean): void {
+  doDriverWork(stage: StorageFixture, isSyncedAtOnce: boolean): void {
     if (this.stream !== undefined && this.counter !== undefined) {
       this.stream.doDriverWork();
       this.#writtenPosition = stage.valueOf(this.counter);

@@ -4,7 +4,7 @@
  * docs/internals/archive.md#syncs and docs/internals/archive.md#readers-and-copies.
  */
 import { Archive, ArchiveClient, type ArchiveOptions, type RecordedPublication } from '@aeron/archive';
-import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { AERON_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { delay } from '@aeron/client/internal';
 import {
   type SimulatedPlatform,
@@ -28,7 +28,7 @@ jest.setTimeout(120_000);
 
 async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { hasKeys?: boolean } = {}) {
   const world = new SimulatedWorld(SEED);
-  const stage = new ArchiveStage(world);
+  const stage = new ArchiveFixture(world);
   const keys = Object.entries(ROLES).map(([name, role]) => testKey(world.platform(name).cryptography, name, role));
   for (const key of keys) {
     writeKeys(world, key.name, key, keys);
@@ -152,7 +152,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
     'after a %s and a start, calls and loops go on within 3 s, and a publication with resume loses nothing',
     async (end) => {
       const { world, stage, start, vault, client, read } = await open({ hasKeys });
-      const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001, { resume: true }));
+      const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001, { autoRecover: true }));
       let sentCount = 0;
       const sending = async (): Promise<void> => {
         for (; sentCount < 60; sentCount++) {

@@ -11,18 +11,18 @@ import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { SimulatedWorld, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
-import { NEEDS } from '../../../packages/archive/src/server/conductor/request-rights.ts';
+import { REQUIREMENTS } from '../../../packages/archive/src/server/conductor/request-permissions.ts';
 import {
   AERON_DIRECTORY,
   ARCHIVE_DIRECTORY,
-  ArchiveStage,
-} from '../../../packages/archive/src/testing/archive-stage.ts';
+  ArchiveFixture,
+} from '../../../packages/archive/src/testing/archive-fixture.ts';
 
 const ROLES = { 'archive-host': 'member', shop: 'client', guest: 'client', backup: 'replica' } as const;
 const QUIET = { errorHandler: () => undefined };
 const DRIVER = { ...QUIET, logger: testLogger(), publicationTermBufferLength: '64k', ipcTermBufferLength: '64k' };
 const ORDERS = 'aeron:udp?endpoint=archive-host:9000';
-const REFUSED = 'UNAUTHORISED_ACTION';
+const REJECTED = 'UNAUTHORISED_ACTION';
 const outcomeOf = (call: Promise<unknown>) =>
   call.then(
     () => 'ok',
@@ -36,7 +36,7 @@ async function open(options: ArchiveOptions = {}, security = 'clients') {
   for (const key of keys) {
     writeKeys(world, key.name, key, keys);
   }
-  const stage = new ArchiveStage(world, { ...DRIVER, ...KEY_OPTIONS });
+  const stage = new ArchiveFixture(world, { ...DRIVER, ...KEY_OPTIONS });
   const controlChannel = `aeron:udp?endpoint=archive-host:8010|security=${security}`;
   await stage.startDriver();
   await stage.startArchive({ controlChannel, ...options });
@@ -128,7 +128,7 @@ function fieldsFor(recordingId: number, more: object = {}): object {
 }
 
 const namesWith = (...needs: string[]) =>
-  Object.entries(NEEDS).flatMap(([name, need]) => (needs.includes(need) ? [name] : []));
+  Object.entries(REQUIREMENTS).flatMap(([name, need]) => (needs.includes(need) ? [name] : []));
 const each = (names: string[], outcome: string) => Object.fromEntries(names.map((name) => [name, outcome]));
 
 it('no request of another key reads, changes, finds or stops a recording, also after a compaction', async () => {
@@ -138,16 +138,16 @@ it('no request of another key reads, changes, finds or stops a recording, also a
   const own = await record(guest, 'note'); // on the same channel and stream
   expect([await list(shop), await list(guest)]).toEqual([[recordingId], [own.recordingId]]);
 
-  const names = Object.keys(ARCHIVE_SCHEMA.messages).filter((name) => name in NEEDS);
+  const names = Object.keys(ARCHIVE_SCHEMA.messages).filter((name) => name in REQUIREMENTS);
   const outcomes: Record<string, string> = {};
-  const refused = namesWith('read', 'change', 'readsAll', 'readsFiles', 'unlimited', 'local');
-  expect(names.length - refused.length).toBe(16); // those that follow, and those that name nothing
-  for (const name of refused) {
+  const rejected = namesWith('read', 'change', 'readsAll', 'readsFiles', 'unlimited', 'local');
+  expect(names.length - rejected.length).toBe(16); // those that follow, and those that name nothing
+  for (const name of rejected) {
     outcomes[name] = await ask(guest, name, fieldsFor(recordingId));
   }
-  expect(outcomes).toEqual(each(refused, REFUSED));
+  expect(outcomes).toEqual(each(rejected, REJECTED));
   for (const ids of [{ srcRecordingId: recordingId }, { dstRecordingId: recordingId }]) {
-    expect(await ask(guest, 'MigrateSegmentsRequest', fieldsFor(own.recordingId, ids))).toBe(REFUSED);
+    expect(await ask(guest, 'MigrateSegmentsRequest', fieldsFor(own.recordingId, ids))).toBe(REJECTED);
   }
   expect(await stage.settle(guest.listRecording(recordingId))).toBeUndefined();
   expect(await ask(guest, 'StopRecordingSubscriptionRequest', { subscriptionId })).toBe('UNKNOWN_SUBSCRIPTION');
@@ -161,7 +161,7 @@ it('no request of another key reads, changes, finds or stops a recording, also a
   const started = await stage.settle(shop.request('ReplayRequest', fieldsFor(recordingId, { replayChannel }) as never));
   const replay = BigInt(started.relevantIdExact);
   await stage.until(() => replayed.isConnected);
-  expect(await stage.settle(outcomeOf(guest.stopReplay(replay)))).toBe(REFUSED);
+  expect(await stage.settle(outcomeOf(guest.stopReplay(replay)))).toBe(REJECTED);
   await stage.settle(guest.stopAllReplays(-1));
   await stage.throughout(200, () => expect(replayed.isConnected).toBe(true));
   await stage.settle(shop.stopReplay(replay));
@@ -176,13 +176,13 @@ it('no request of another key reads, changes, finds or stops a recording, also a
     directory: ARCHIVE_DIRECTORY,
     print: () => undefined,
     confirm: yes,
-    askForMore: yes,
+    promptToContinue: yes,
     isForced: false,
   });
   await stage.startArchive();
   const [shopAgain, guestAgain] = [await connect('shop'), await connect('guest')];
   expect(await read(shopAgain, recordingId)).toEqual(['order']);
-  expect(await ask(guestAgain, 'PurgeRecordingRequest', { recordingId })).toBe(REFUSED);
+  expect(await ask(guestAgain, 'PurgeRecordingRequest', { recordingId })).toBe(REJECTED);
   expect(await ask(shopAgain, 'PurgeRecordingRequest', { recordingId })).toBe('ok');
 });
 
@@ -200,9 +200,9 @@ it('the archive opens no channel that the client could not use itself', async ()
   ]) {
     const fields = fieldsFor(recordingId, { channel, replayChannel: channel });
     const outcomes = [await ask(guest, 'ReplayRequest', fields), await ask(guest, 'StartRecordingRequest', fields)];
-    expect([channel, outcomes]).toEqual([channel, [REFUSED, REFUSED]]);
+    expect([channel, outcomes]).toEqual([channel, [REJECTED, REJECTED]]);
   }
-  expect(await ask(guest, 'StartRecordingRequest', fieldsFor(-1, { streamId: 7, sourceLocation: 0 }))).toBe(REFUSED);
+  expect(await ask(guest, 'StartRecordingRequest', fieldsFor(-1, { streamId: 7, sourceLocation: 0 }))).toBe(REJECTED);
 
   // These are accepted, but only the key of the client gets through.
   const victims = [
@@ -243,9 +243,9 @@ it('a grant gives its right for its scope, and a replica only reads', async () =
   for (const { recordingId } of made) {
     stops.push(await ask(guest, 'StopRecordingByIdentityRequest', { recordingId }));
   }
-  expect(stops).toEqual([REFUSED, 'ok', REFUSED, 'ok']);
+  expect(stops).toEqual([REJECTED, 'ok', REJECTED, 'ok']);
   for (const name of namesWith('change', 'record', 'unlimited')) {
-    expect([name, await ask(backup, name, fieldsFor(1))]).toEqual([name, REFUSED]);
+    expect([name, await ask(backup, name, fieldsFor(1))]).toEqual([name, REJECTED]);
   }
   await expect(stage.startOtherArchive({ grants: ['guest:read:*'] })).rejects.toThrow('grant=guest:read:*');
 });
@@ -268,7 +268,7 @@ it('an authorisation service sees stream, recording and channel, and can only na
   for (const streamId of [1001, 1002]) {
     await stage.settle(shop.stopRecording((await record(shop, 'order', streamId)).subscriptionId));
   }
-  expect(await ask(guest, 'ReplayRequest', fieldsFor(0))).toBe(REFUSED);
+  expect(await ask(guest, 'ReplayRequest', fieldsFor(0))).toBe(REJECTED);
   const recording = { recordingId: 0, channel: expect.stringContaining(ORDERS), owner: 'shop' };
   expect(seen).toEqual([{ streamId: 1001, channel: 'aeron:udp?endpoint=guest:9100', recording }]);
   await stage.settle(shop.applyRetention({ maxCount: 0 }));
@@ -281,7 +281,7 @@ it('clients without keys can use an archive with keys that invites them, but not
   const secret = await stage.settle(local.addRecordedPublication('aeron:ipc', 5));
   const { recordingId } = await record(java, 'plain');
   expect([await list(java), await read(java, recordingId)]).toEqual([[recordingId], ['plain']]);
-  expect(await ask(java, 'ReplayRequest', fieldsFor(secret.recording.recordingId))).toBe(REFUSED);
+  expect(await ask(java, 'ReplayRequest', fieldsFor(secret.recording.recordingId))).toBe(REJECTED);
   const replayChannel = 'aeron:udp?endpoint=shop:9100|security=members';
-  expect(await ask(java, 'ReplayRequest', fieldsFor(recordingId, { replayChannel }))).toBe(REFUSED);
+  expect(await ask(java, 'ReplayRequest', fieldsFor(recordingId, { replayChannel }))).toBe(REJECTED);
 });

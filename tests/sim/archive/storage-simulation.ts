@@ -11,7 +11,7 @@
  */
 import { Catalog } from '@aeron/archive/storage/catalog';
 import { recoverRecordings } from '@aeron/archive/storage/recovery';
-import { StorageStage } from '@aeron/archive/testing/storage-stage';
+import { StorageFixture } from '@aeron/archive/testing/storage-fixture';
 import { TEST_TERM_LENGTH } from '@aeron/archive/testing/test-stream';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { RunLog } from '../run-log.ts';
@@ -21,8 +21,8 @@ import { RecordingModel } from './recording-model.ts';
 
 const HOST = 'archive';
 const DIRECTORY = '/var/archive';
-const LIVES = 5;
-const STEPS_PER_LIFE_MAX = 80;
+const LIFETIMES = 5;
+const MAX_STEPS_PER_LIFETIME = 80;
 const PASSES_PER_STEP_MAX = 4;
 const START_FAULT_RATE = 0.3;
 /** More than a start makes. */
@@ -45,7 +45,7 @@ const INFO = {
 interface Life {
   readonly platform: SimulatedPlatform;
   readonly catalog: Catalog;
-  readonly stage: StorageStage;
+  readonly stage: StorageFixture;
   readonly fileSyncLevel: number;
 }
 
@@ -68,7 +68,7 @@ export class StorageSimulation implements SimulatedRun {
   }
 
   async run(): Promise<RunSummary> {
-    for (let count = 0; count < LIVES; count++) {
+    for (let count = 0; count < LIFETIMES; count++) {
       this.#failToStart();
       const life = this.#start();
       this.#live(life);
@@ -108,7 +108,7 @@ export class StorageSimulation implements SimulatedRun {
     const { faults } = this.world.host(HOST).disk;
     faults.errorRate = random.pick([0, 0, FAULT_RATE]);
     try {
-      for (let steps = random.nextInt(STEPS_PER_LIFE_MAX); steps > 0; steps--) {
+      for (let steps = random.nextInt(MAX_STEPS_PER_LIFETIME); steps > 0; steps--) {
         this.#stepCount++;
         this.#act(life);
         this.#work(life);
@@ -129,7 +129,7 @@ export class StorageSimulation implements SimulatedRun {
     for (const model of this.#recordings.values()) {
       this.#checkRecording(platform, catalog, model);
     }
-    const stage = new StorageStage(platform, DIRECTORY, config);
+    const stage = new StorageFixture(platform, DIRECTORY, config);
     return { platform, catalog, stage, fileSyncLevel: config.fileSyncLevel };
   }
 
@@ -175,7 +175,7 @@ export class StorageSimulation implements SimulatedRun {
     } else if (choice === 1) {
       const { recordingId } = random.pick(active);
       this.#log.note('stop', String(recordingId));
-      life.stage.tellRecorder({ type: 'stopRecording', recordingId });
+      life.stage.sendToRecorder({ type: 'stopRecording', recordingId });
     } else if (choice === 2 && stopped.length > 0) {
       this.#extend(life, random.pick(stopped));
     } else {

@@ -72,7 +72,7 @@ export const ALSO_VALID: Readonly<Record<string, readonly BadValue[]>> = {
   // With these values, the call is one of another overload.
   ...each(
     `subscriptionId, ArchiveClient.stopRecording publication, AeronArchive.stopRecording publication,
-    AeronArchive.startReplay position, AeronArchive.replay position, parts, ResumingPublication.offer message,
+    AeronArchive.startReplay position, AeronArchive.replay position, parts, RecoveringPublication.offer message,
     AeronCluster message`,
     ['text'],
   ),

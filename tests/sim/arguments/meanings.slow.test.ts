@@ -2,13 +2,13 @@
 /** What the sweep can't see: that huge values mean all or never, and that a call which fails late fails alone. */
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { SimpleAuthenticator, SimpleAuthorisationService } from '@aeron/client/low-level';
-import { type ArgumentScene, IPC, withScene } from './rows.ts';
+import { type ArgumentFixture, IPC, withFixture } from './rows.ts';
 
 const HUGE = [Number.POSITIVE_INFINITY, Number.MAX_VALUE, 2 ** 63 - 1, Number.MAX_SAFE_INTEGER, 2 ** 32];
-const REFUSED = { code: 'INVALID_ARGUMENT' };
+const REJECTED = { code: 'INVALID_ARGUMENT' };
 
 /** A stopped recording of three messages. */
-async function record({ archive, simulated }: ArgumentScene, streamId: number): Promise<number> {
+async function record({ archive, simulated }: ArgumentFixture, streamId: number): Promise<number> {
   const { publication, recording } = await archive.addRecordedPublication(IPC, streamId);
   for (const text of 'abc') {
     await archive.awaitRecorded(recording.recordingId, await publication.offerAsync(text));
@@ -19,7 +19,7 @@ async function record({ archive, simulated }: ArgumentScene, streamId: number): 
 }
 
 it('a huge count lists all recordings, and a huge limit reads all messages', () =>
-  withScene(async (scene) => {
+  withFixture(async (scene) => {
     const { aeron, archive } = scene;
     const recordingId = await record(scene, 2001);
     const all = await archive.listRecordings(0, 1000);
@@ -44,7 +44,7 @@ it('a huge count lists all recordings, and a huge limit reads all messages', () 
   }));
 
 it('a huge end or length of a replay follows the recording', () =>
-  withScene(async (scene) => {
+  withFixture(async (scene) => {
     const recordingId = await record(scene, 2001);
     const aeronArchive = scene.rows['AeronArchive']?.instance as AeronArchive;
     for (const huge of HUGE) {
@@ -56,14 +56,14 @@ it('a huge end or length of a replay follows the recording', () =>
   }));
 
 it('a call with a huge timeout waits, and then succeeds', () =>
-  withScene(async ({ aeron, archive, client, simulated }) => {
+  withFixture(async ({ aeron, archive, client, simulated }) => {
     const node = await simulated.awaitLeader();
     node.pause();
     const calls = HUGE.flatMap((timeoutMs, index) => [
       aeron.addPublication(IPC, 2010 + index, { timeoutMs }),
       archive.listRecording(0, { timeoutMs }),
       archive.addRecordedPublication(IPC, 2020 + index, { timeoutMs }),
-      client.request(`huge ${index}`, (answer) => answer.text() === `huge ${index}`, { timeoutMs }),
+      client.request(`huge ${index}`, (response) => response.text() === `huge ${index}`, { timeoutMs }),
       client.members({ timeoutMs }),
     ]);
     await simulated.advance(100);
@@ -72,7 +72,7 @@ it('a call with a huge timeout waits, and then succeeds', () =>
   }));
 
 it('a timer with a huge deadline does not expire', () =>
-  withScene(async ({ service, simulated, inEntry }) => {
+  withFixture(async ({ service, simulated, inEntry }) => {
     await inEntry(() => {
       for (const [id, deadline] of [...HUGE.slice(0, -1), 2n ** 70n].entries()) {
         service.cluster.scheduleTimer(id, deadline);
@@ -84,7 +84,7 @@ it('a timer with a huge deadline does not expire', () =>
   }));
 
 it('a request that is too long to be sent fails alone, also if it has waited for its turn', () =>
-  withScene(async ({ archive, errors }) => {
+  withFixture(async ({ archive, errors }) => {
     const tooLong = () => archive.listRecordingsForUri(0, 10, 'x'.repeat(100_000), 1);
     const results = await Promise.allSettled([
       tooLong(),
@@ -93,20 +93,20 @@ it('a request that is too long to be sent fails alone, also if it has waited for
       archive.listRecording(0),
     ]);
     expect(results).toMatchObject([
-      { reason: REFUSED },
+      { reason: REJECTED },
       { status: 'fulfilled' },
-      { reason: REFUSED },
+      { reason: REJECTED },
       { status: 'fulfilled' },
     ]);
     expect(errors).toEqual([]);
   }));
 
 it('a bad message behind waiting offers fails at once, and alone', () =>
-  withScene(async ({ aeron, errors }) => {
+  withFixture(async ({ aeron, errors }) => {
     const publication = await aeron.addPublication(IPC, 2002);
     const first = publication.offerAsync('first');
     for (const bad of [undefined, 7, ['part', 7]]) {
-      await expect(publication.offerAsync(bad as never)).rejects.toMatchObject(REFUSED);
+      await expect(publication.offerAsync(bad as never)).rejects.toMatchObject(REJECTED);
     }
     const last = publication.offerAsync('last');
     const subscription = await aeron.addSubscription(IPC, 2002);
@@ -119,8 +119,8 @@ it('a bad message behind waiting offers fails at once, and alone', () =>
   }));
 
 it('the negative result of an offer is not taken for a position that has been recorded', () =>
-  withScene(async (scene) => {
-    await expect(scene.archive.awaitDurable(await record(scene, 2001), -2)).rejects.toMatchObject(REFUSED);
+  withFixture(async (scene) => {
+    await expect(scene.archive.awaitDurable(await record(scene, 2001), -2)).rejects.toMatchObject(REJECTED);
   }));
 
 it('a mistake in a rule or a principal lets nobody in', () => {

@@ -49,11 +49,11 @@ class ProbedService implements ClusteredService {
   }
 }
 
-export type ArgumentScene = Awaited<ReturnType<typeof openScene>>;
+export type ArgumentFixture = Awaited<ReturnType<typeof openFixture>>;
 
-export async function withScene(script: (scene: ArgumentScene) => Promise<void>): Promise<void> {
+export async function withFixture(script: (scene: ArgumentFixture) => Promise<void>): Promise<void> {
   const options = { nodes: 1, service: () => new ProbedService() };
-  await simulate(options, async (simulated) => script(await openScene(simulated)));
+  await simulate(options, async (simulated) => script(await openFixture(simulated)));
 }
 
 /** A member has either a service or an extension, so the extension's control comes from a cluster of its own. */
@@ -71,7 +71,7 @@ export async function withExtension(script: (row: Row) => void): Promise<void> {
   );
 }
 
-async function openScene(simulated: SimulatedCluster<ProbedService>) {
+async function openFixture(simulated: SimulatedCluster<ProbedService>) {
   const node = await simulated.awaitLeader();
   const { service } = node;
   const platform = simulated.world.platform('node0');
@@ -81,7 +81,7 @@ async function openScene(simulated: SimulatedCluster<ProbedService>) {
   const aeron = await Aeron.connect({ aeronDirectoryName, platform, errorHandler });
   const archive = await ArchiveClient.connect({ aeron, errorHandler });
   const aeronArchive = await AeronArchive.connect({ aeron, errorHandler });
-  const resuming = await archive.addRecordedPublication(IPC, 1010, { resume: true });
+  const resuming = await archive.addRecordedPublication(IPC, 1010, { autoRecover: true });
   const { recordingId } = resuming.recording;
   const client = await simulated.connect();
   const ingressEndpoints = client.config.settings.ingressEndpoints as string;
@@ -221,7 +221,7 @@ async function openScene(simulated: SimulatedCluster<ProbedService>) {
     ArchiveProxy: { instance: aeronArchive.session.proxy, values: { ...request, fields: { correlationId: 1 } } },
     AsyncConnect: { values: { config: archive.config } },
     RecordingEventsAdapter: { values: { listener: {} } },
-    ResumingPublication: { instance: resuming.publication },
+    RecoveringPublication: { instance: resuming.publication },
     PersistentSubscription: {
       instance: PersistentSubscription.create({ archive: { aeron }, recordingId, ...streams }),
     },
@@ -257,7 +257,7 @@ async function openScene(simulated: SimulatedCluster<ProbedService>) {
     service.task = () => {
       result = task();
     };
-    await client.request('run', (answer) => answer.text() === 'run');
+    await client.request('run', (response) => response.text() === 'run');
     return result as T;
   };
 

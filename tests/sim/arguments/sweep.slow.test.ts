@@ -3,15 +3,15 @@
  * Each public argument and option refuses nonsense, before it has any effect (docs/internals/transport.md#arguments). A
  * new method of a known class is swept at once. A new class needs a row in rows.ts, or a reason in exceptions.ts.
  */
-import { type Entrance, publicEntrances } from './entrances.ts';
-import { type ArgumentScene, withExtension, withScene } from './rows.ts';
+import { type EntryPoint, publicEntryPoints } from './entry-points.ts';
+import { type ArgumentFixture, withExtension, withFixture } from './rows.ts';
 import { isSwept, probesOf, startProbes } from './sweep.ts';
 
-const entrances = publicEntrances();
+const entrances = publicEntryPoints();
 const ofExtension = entrances.filter(({ owner }) => owner === 'ConsensusModuleControl');
 const swept = entrances.filter((each) => isSwept(each) && !ofExtension.includes(each));
 
-function probesIn(scene: ArgumentScene, chosen: readonly Entrance[]) {
+function probesIn(scene: ArgumentFixture, chosen: readonly EntryPoint[]) {
   return chosen.flatMap((entrance) => {
     const row = scene.rows[entrance.owner] ?? {};
     if (row.instance === undefined && (entrance.kind === 'method' || entrance.kind === 'setter')) {
@@ -31,10 +31,10 @@ it('finds inherited methods, setters, and options inside options', () => {
 });
 
 it('each bad argument is refused by name and value, has no effect, and leaves the clients usable', async () => {
-  await withScene(async (scene) => {
+  await withFixture(async (scene) => {
     await scene.simulated.advance(1000); // Lets the member finish its start, which takes ids too.
     const before = scene.effects();
-    const inService = ({ owner }: Entrance): boolean => ['Cluster', 'ClientSession', 'ServiceFiles'].includes(owner);
+    const inService = ({ owner }: EntryPoint): boolean => ['Cluster', 'ClientSession', 'ServiceFiles'].includes(owner);
     const outside = probesIn(
       scene,
       swept.filter((each) => !inService(each)),

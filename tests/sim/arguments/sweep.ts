@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Calls an entrance once for each bad value in each of its slots, and judges how it answers. */
 import { isAeronError } from '@aeron/client';
-import type { Entrance, Slot } from './entrances.ts';
+import type { EntryPoint, Slot } from './entry-points.ts';
 import { ALSO_VALID, INT32_NAMES, NAMED_AS, NOT_SWEPT, TAKES_ANY_MEMBER, THROWS_RANGE_ERROR } from './exceptions.ts';
 
 /** A valid value for each name of a parameter or of a required option. */
@@ -34,7 +34,7 @@ export type BadValue = keyof typeof BAD_VALUES;
 
 /** One call with one mistake. */
 export interface Probe {
-  readonly entrance: Entrance;
+  readonly entrance: EntryPoint;
   /** Says which call it is. */
   readonly title: string;
   /** Makes the call. */
@@ -55,12 +55,17 @@ interface Mistake {
   readonly isSetting?: boolean;
 }
 
-export function isSwept({ owner, name, member }: Entrance): boolean {
+export function isSwept({ owner, name, member }: EntryPoint): boolean {
   return [owner, name, `*.${member}`].every((key) => NOT_SWEPT[key] === undefined);
 }
 
 /** @param overloads all overloads of the entrance. An error may name the parameter of another one. */
-export function probesOf(entrance: Entrance, overloads: readonly Entrance[], row: Row, common: ValidValues): Probe[] {
+export function probesOf(
+  entrance: EntryPoint,
+  overloads: readonly EntryPoint[],
+  row: Row,
+  common: ValidValues,
+): Probe[] {
   const values = { ...common, ...row.values };
   const { parameters } = entrance;
   const otherNames = overloads.length > 1 ? overloads.flatMap((each) => each.parameters.map(({ name }) => name)) : [];
@@ -102,7 +107,7 @@ export function startProbes(probes: readonly Probe[]): () => string[] {
   return () => [...faults].flatMap(([{ title }, fault]) => (fault === undefined ? [] : `${title} ${fault}`));
 }
 
-function invoke({ entry, owner, member, kind }: Entrance, { instance }: Row, args: readonly unknown[]): unknown {
+function invoke({ entry, owner, member, kind }: EntryPoint, { instance }: Row, args: readonly unknown[]): unknown {
   const exported = require(entry)[owner];
   if (kind === 'constructor') {
     return new exported(...args);
@@ -114,7 +119,7 @@ function invoke({ entry, owner, member, kind }: Entrance, { instance }: Row, arg
   return kind === 'setter' ? Reflect.set(target, member, args[0]) : target[member](...args);
 }
 
-function mistakesIn(entrance: Entrance, slot: Slot, values: ValidValues, isSetting = false): Mistake[] {
+function mistakesIn(entrance: EntryPoint, slot: Slot, values: ValidValues, isSetting = false): Mistake[] {
   const lookUp = <T>(table: Readonly<Record<string, T>>): T | undefined =>
     table[`${entrance.name} ${slot.name}`] ?? table[`${entrance.owner} ${slot.name}`] ?? table[slot.name];
   if (slot.types.has('unknown') || lookUp(NOT_SWEPT) !== undefined) {
@@ -134,7 +139,7 @@ function mistakesIn(entrance: Entrance, slot: Slot, values: ValidValues, isSetti
   return [...own, ...mistakesInOptions(entrance, slot, values)];
 }
 
-function mistakesInOptions(entrance: Entrance, slot: Slot, values: ValidValues): Mistake[] {
+function mistakesInOptions(entrance: EntryPoint, slot: Slot, values: ValidValues): Mistake[] {
   const [first] = slot.options;
   if (first === undefined) {
     return [];
@@ -174,7 +179,7 @@ function isAllowedByType({ name, isOptional, types }: Slot, bad: BadValue): bool
   }
 }
 
-function validValue(entrance: Entrance, slot: Slot, values: ValidValues): unknown {
+function validValue(entrance: EntryPoint, slot: Slot, values: ValidValues): unknown {
   const key = [`${entrance.member} ${slot.name}`, slot.name].find((each) => each in values);
   if (slot.options.length > 0 && (key === undefined || values[key]?.constructor === Object)) {
     return validOptions(entrance, slot, values);
@@ -186,7 +191,7 @@ function validValue(entrance: Entrance, slot: Slot, values: ValidValues): unknow
 }
 
 /** The required options, and the platform, which keeps a call that is wrongly accepted away from the real machine. */
-function validOptions(entrance: Entrance, { name, options }: Slot, values: ValidValues): object {
+function validOptions(entrance: EntryPoint, { name, options }: Slot, values: ValidValues): object {
   const needed = options.filter((option) => !option.isOptional || option.name === 'platform');
   const given = values[`${entrance.member} ${name}`] ?? values[name];
   return {

@@ -3,7 +3,7 @@
 
 import { ArchiveClient } from '@aeron/archive';
 import { PersistentSubscription } from '@aeron/archive/low-level';
-import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { AERON_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import * as client from '@aeron/client/internal';
 import { type ClientSession, type Cluster, ClusterBackup, ClusterClient, type ClusteredService } from '@aeron/cluster';
 import { AeronCluster } from '@aeron/cluster/low-level';
@@ -25,7 +25,7 @@ import { readSamples } from '../../../packages/codecs/src/metrics/counter-sample
 import { apiLines, methodsOf } from '../../support/api-reports.ts';
 
 const LINES = apiLines(/^(client|driver|archive|cluster)(?!-testing)/);
-const REFUSAL = 'must be synchronous';
+const REJECTION = 'must be synchronous';
 /** An unhandled rejection would fail the test. */
 const rejecting = (async () => {
   throw new Error('too late');
@@ -42,17 +42,17 @@ const CALLBACKS = {
     FlowControlSupplier FragmentHandler NameResolverSupplier RawBlockHandler ReservedValueSupplier`,
   'isApproved refuses all but true': 'AuthorisationService TerminationValidator',
   'a promise is awaited': `
-    AeronProgram ArchiveToolCall.askForMore ArchiveToolCall.confirm Authenticator ConsumeOptions.loadCheckpoint
+    AeronRunCallback ArchiveToolContext.askForMore ArchiveToolContext.confirm Authenticator ConsumeOptions.loadCheckpoint
     RequestHandler WritablePublication openOnce`,
   'it is told of something, and its result is not read': `
     Aeron.addCloseHandler Aeron.printCounters Aeron.removeCloseHandler ArchiveRequestOptions.onDone
-    ArchiveSessionListener ArchiveToolCall.print ArchiveToolCall.printProgress AvailableCounterHandler
+    ArchiveSessionListener ArchiveToolContext.print ArchiveToolContext.printProgress AvailableCounterHandler
     AvailableImageHandler ChannelUri.forEachParameter ClientDependencies.closeHandler ClusterRequestOptions.onSent
     ClusterToolDependencies.print ClusterToolDependencies.printError ClusterToolDependencies.printProgress
     CounterConsumer CounterMetadataConsumer CubicOptions.onRtt CubicOptions.onWindow DriverActivityOptions.log
     DriverDependencies.onTerminationRequested ErrorHandler FlowControlListener FollowListener Logger
-    PublicationErrorFrameHandler RecordingEventsListener RequestFollower.onDisconnected RequestFollower.onLaterError
-    RequestFollower.onSignal Subscription.forEachImage UnavailableCounterHandler UnavailableImageHandler`,
+    PublicationErrorFrameHandler RecordingEventsListener RequestObserver.onDisconnected RequestObserver.onAsyncError
+    RequestObserver.onSignal Subscription.forEachImage UnavailableCounterHandler UnavailableImageHandler`,
   'it is a part of a duty cycle, and is trusted like our own': `
     CongestionControl FlowControl IdleStrategy LossGenerator NameResolution NameResolver NameResolverAgent`,
   'we or another library implement it': `
@@ -91,7 +91,7 @@ describe('a poll', () => {
   );
 
   it('of each class refuses an async handler, and reads nothing', async () => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const aeron = stage.connect();
     const subscription = await stage.settle(aeron.addSubscription('aeron:ipc', 1));
     const publication = await stage.settle(aeron.addPublication('aeron:ipc', 1));
@@ -119,7 +119,7 @@ describe('a poll', () => {
         member === 'constructor'
           ? Reflect.construct(Reflect.get(client, owner), [rejecting])
           : target[member as string](rejecting, ...(member === 'startPolling' ? [] : [1024, 1024]));
-      expect(call).toThrow(REFUSAL);
+      expect(call).toThrow(REJECTION);
     }
     expect([polls.length > 10, image?.position]).toEqual([true, 0]);
   });
@@ -128,7 +128,7 @@ describe('a poll', () => {
     ['pollEgress', 'abc'],
     ['controlledPollEgress', 'aabc'],
   ] as const)('%s of a listener that returns the result of push delivers %s', async (method, expected) => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const member = await ScriptedMember.open(stage, 0);
     const inbox: string[] = [];
     const foreign: number[] = [];
@@ -139,7 +139,7 @@ describe('a poll', () => {
       },
       { aeron: stage.connect(), ingressEndpoints: `0=${member.endpoint}` },
     );
-    await member.answer((await member.awaitConnectRequest()).correlationId, 'OK');
+    await member.respond((await member.awaitConnectRequest()).correlationId, 'OK');
     const session = await stage.settle(connecting);
     await member.sendBytes([new Uint8Array(8)]);
     for (const text of 'abc') {
@@ -151,10 +151,10 @@ describe('a poll', () => {
 });
 
 describe('a promise is refused', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
 
   beforeAll(async () => {
-    stage = await ArchiveStage.open();
+    stage = await ArchiveFixture.open();
   });
 
   const agentWith = (name: string) => () => {
@@ -170,7 +170,7 @@ describe('a promise is refused', () => {
   };
   const credentials = (name: string) => ({ credentialsSupplier: { ...client.NULL_CREDENTIALS, [name]: rejecting } });
   const driverWith = (name: string) => () =>
-    new ArchiveStage(stage.world, {
+    new ArchiveFixture(stage.world, {
       aeronDirectoryName: '/dev/shm/other',
       suppliers: { [name]: rejecting },
     }).startDriver();
@@ -195,7 +195,7 @@ describe('a promise is refused', () => {
     ['filter', () => readSamples(stage.connect(), new Map() as never, rejecting)],
     ['read', () => new client.DriverDirectory(AERON_DIRECTORY, { platform: stage.platform() }).readCounters(rejecting)],
   ])('from %s', async (name, act) => {
-    await expect(stage.settle((async () => act())())).rejects.toThrow(`${name} ${REFUSAL}`);
+    await expect(stage.settle((async () => act())())).rejects.toThrow(`${name} ${REJECTION}`);
   });
 
   it('from the supplier of a reserved value, whose message is dropped', async () => {
@@ -203,7 +203,7 @@ describe('a promise is refused', () => {
     const subscription = await stage.settle(aeron.addSubscription('aeron:ipc', 1));
     const publication = await stage.settle(aeron.addPublication('aeron:ipc', 1));
     await stage.settle(publication.waitForSubscriber());
-    expect(() => publication.offer('x', rejecting)).toThrow(`supplier ${REFUSAL}`);
+    expect(() => publication.offer('x', rejecting)).toThrow(`supplier ${REJECTION}`);
     expect(subscription.poll(() => {}, 1)).toBe(0);
   });
 
@@ -213,13 +213,13 @@ describe('a promise is refused', () => {
   )('from %s of a service', (name) => {
     const reports: unknown[] = [];
     const callbacks = new ServiceCallbacks({
-      tap: { onFailure: () => false },
+      ioObserver: { onFailure: () => false },
       failures: { report: (_: string, error: Error) => reports.push(error.message) },
     } as never);
     expect(HANDLES_ENTRY).toHaveProperty(name);
     expect(callbacks.attempt(name as never, () => Promise.resolve(true))).toBeUndefined();
     expect(callbacks.attempt(name as never, async function* () {})).toBeUndefined();
-    expect(reports).toEqual([1, 2].map(() => expect.stringContaining(`${name} ${REFUSAL}`)));
+    expect(reports).toEqual([1, 2].map(() => expect.stringContaining(`${name} ${REJECTION}`)));
   });
 
   it.each(methodsOf('ConsensusModuleExtension'))('from %s of an extension', async (name) => {
@@ -251,7 +251,7 @@ describe('a promise is refused', () => {
       host.slowWork(0);
       host.takeSnapshot();
       host.close();
-    }).toThrow(`${name} ${REFUSAL}`);
+    }).toThrow(`${name} ${REJECTION}`);
   });
 });
 
@@ -300,8 +300,8 @@ describe('a service', () => {
       for (const text of [
         'steps must be',
         'steps must be',
-        `write ${REFUSAL}`,
-        `write ${REFUSAL}`,
+        `write ${REJECTION}`,
+        `write ${REJECTION}`,
         'done',
         'done',
         'done',
@@ -339,10 +339,13 @@ describe('a service', () => {
   it("a client's keyOf and match can't take an answer with a promise", () =>
     withService([], async (cluster) => {
       const errors: string[] = [];
-      const asker = await cluster.connect({ keyOf: rejecting, errorHandler: ({ message }) => errors.push(message) });
-      await expect(asker.request('go', rejecting)).rejects.toThrow(`match ${REFUSAL}`);
-      await expect(asker.query('go', rejecting)).rejects.toThrow(`match ${REFUSAL}`);
+      const asker = await cluster.connect({
+        correlationIdOf: rejecting,
+        errorHandler: ({ message }) => errors.push(message),
+      });
+      await expect(asker.request('go', rejecting)).rejects.toThrow(`match ${REJECTION}`);
+      await expect(asker.query('go', rejecting)).rejects.toThrow(`match ${REJECTION}`);
       await expect(asker.request('go', 1, { timeoutMs: 100 })).rejects.toThrow();
-      expect(errors).toContainEqual(expect.stringContaining(`keyOf ${REFUSAL}`));
+      expect(errors).toContainEqual(expect.stringContaining(`keyOf ${REJECTION}`));
     }));
 });

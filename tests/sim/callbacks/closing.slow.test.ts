@@ -2,7 +2,7 @@
 /** Closing what has gone does nothing. */
 import { ArchiveClient } from '@aeron/archive';
 import { AeronArchive, AsyncConnect, PersistentSubscription, ReplayMerge } from '@aeron/archive/low-level';
-import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import type { Aeron } from '@aeron/client';
 import { AgentRunner, createIdleStrategy, ReadableCounter } from '@aeron/client/low-level';
 import { ClusterClient } from '@aeron/cluster';
@@ -19,7 +19,7 @@ const REQUESTS = {
   responseStreamId: 2,
 };
 
-type Open = (aeron: Aeron, stage: ArchiveStage) => Promise<object | undefined> | object;
+type Open = (aeron: Aeron, stage: ArchiveFixture) => Promise<object | undefined> | object;
 
 const archiveOf = (aeron: Aeron) => ArchiveClient.connect({ aeron });
 const subscriptionOf = (aeron: Aeron) => aeron.addSubscription(IPC, 1);
@@ -32,10 +32,10 @@ async function recorded(aeron: Aeron): Promise<ArchiveClient> {
 }
 
 /** Opens a session with a member that accepts it. */
-async function session<T>(stage: ArchiveStage, connect: (ingressEndpoints: string) => Promise<T>): Promise<T> {
+async function session<T>(stage: ArchiveFixture, connect: (ingressEndpoints: string) => Promise<T>): Promise<T> {
   const member = await ScriptedMember.open(stage, 0);
   const connecting = connect(`0=${member.endpoint}`);
-  await member.answer((await member.awaitConnectRequest()).correlationId, 'OK');
+  await member.respond((await member.awaitConnectRequest()).correlationId, 'OK');
   return connecting;
 }
 
@@ -63,8 +63,8 @@ const OPENERS: [name: string, open: Open][] = [
     (aeron) => new ClusterConnect(aeron, resolveClusterClientOptions({ aeron, ingressEndpoints: '0=localhost:9002' })),
   ],
   [
-    'ResumingPublication',
-    async (aeron) => (await (await archiveOf(aeron)).addRecordedPublication(IPC, 1, { resume: true })).publication,
+    'RecoveringPublication',
+    async (aeron) => (await (await archiveOf(aeron)).addRecordedPublication(IPC, 1, { autoRecover: true })).publication,
   ],
   ['Replay', (aeron) => recorded(aeron).then(async () => (await AeronArchive.connect({ aeron })).replay(0, IPC, 2))],
   [
@@ -118,7 +118,7 @@ it('each class of the API that can be closed has a row', () => {
 });
 
 it.each(OPENERS)('%s can be closed after its client, and again', async (_, open) => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const aeron = stage.connect();
   const resource = (await stage.settle((async () => open(aeron, stage))())) as Record<string, () => unknown>;
   const close = () => stage.settle((async () => (resource.close ?? resource.stop)?.call(resource))());

@@ -8,7 +8,7 @@ import { finished } from 'node:stream/promises';
 import { readable, readableStream, type Subscription, writable, writableStream } from '@aeron/client';
 import type { Topic } from '@aeron/topics';
 import { pay } from '../typed/bank.ts';
-import { type CallScene, IPC } from './call-scene.ts';
+import { type CallFixture, IPC } from './call-fixture.ts';
 
 /**
  * - `fair`: a loop of the call lets timers and I/O run, whether the call succeeds or fails.
@@ -24,7 +24,7 @@ export type Call = () => unknown;
 
 export interface Row {
   /** Opens what the call needs. Absent if no kind applies. */
-  readonly prepare?: (scene: CallScene) => Call | Promise<Call>;
+  readonly prepare?: (scene: CallFixture) => Call | Promise<Call>;
   /** For each kind that is not exercised here: why it does not apply, or which test covers it. */
   readonly except: Partial<Record<Kind, string | undefined>>;
 }
@@ -61,11 +61,11 @@ const onSubscription = (use: (subscription: Subscription) => unknown, except?: R
   }, except);
 
 const onPublication = (
-  use: (publication: Awaited<ReturnType<CallScene['stream']>>['publication']) => Call,
+  use: (publication: Awaited<ReturnType<CallFixture['stream']>>['publication']) => Call,
   except?: Row['except'],
 ): Row => call(async (scene) => use((await scene.stream()).publication), except);
 
-const onTyped = (use: (typed: CallScene['typed']) => unknown, except?: Row['except']): Row =>
+const onTyped = (use: (typed: CallFixture['typed']) => unknown, except?: Row['except']): Row =>
   call(
     ({ typed }) =>
       () =>
@@ -76,7 +76,7 @@ const onTyped = (use: (typed: CallScene['typed']) => unknown, except?: Row['exce
 const onTopic = (use: (topic: Topic) => unknown, except?: Row['except']): Row =>
   onTyped(({ events }) => use(events as unknown as Topic), except);
 
-const requestChannels = (scene: CallScene) => ({
+const requestChannels = (scene: CallFixture) => ({
   requestChannel: IPC,
   requestStreamId: scene.newStreamId(),
   responseStreamId: scene.newStreamId(),
@@ -111,7 +111,9 @@ const ARCHIVE_OPERATIONS: Record<string, unknown[]> = {
   recordings: [],
 };
 
-const OWN_PUBLICATION = { resumes: 'it checks that its publication was the last one recorded: see OwnPublications' };
+const OWN_PUBLICATION = {
+  resumes: 'it checks that its publication was the last one recorded: see RecordedPublications',
+};
 const NEW_POSITION = { resumes: 'it continues at the end that the recording has now, and returns that position' };
 const ARCHIVE_POSITIONS: Record<string, Row['except']> = {
   awaitRecorded: OWN_PUBLICATION,
@@ -212,15 +214,17 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'ArchiveClient.addRecordedPublication': call(
     ({ archive, newStreamId }) =>
       async () => {
-        const both = [false, true].map((extend) => archive.addRecordedPublication(IPC, newStreamId(), { extend }));
+        const both = [false, true].map((extend) =>
+          archive.addRecordedPublication(IPC, newStreamId(), { extendLatest: extend }),
+        );
         await Promise.allSettled(both); // so that one failure does not hide a call that never ends
         return await Promise.all(both);
       },
     NEW_POSITION,
   ),
-  'ResumingPublication.offerAsync': call(
+  'RecoveringPublication.offerAsync': call(
     async ({ stage, archive }) => {
-      const { publication } = await stage.settle(archive.addRecordedPublication(IPC, 79, { resume: true }));
+      const { publication } = await stage.settle(archive.addRecordedPublication(IPC, 79, { autoRecover: true }));
       return () => publication.offerAsync('x');
     },
     { resumes: 'covered by feed.slow.test.ts' },
@@ -343,7 +347,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'ConsumableTopic.work': onTopic((topic) => topic.work('w', () => undefined), RESUMES),
   'ConsumableTopic.resetConsumer': onTopic((topic) => topic.resetConsumer('c', 'now')),
   'ConsumableTopic.dropConsumer': onTopic((topic) => topic.dropConsumer('c')),
-  'ConsumableTopic.redeliver': onTopic((topic) => topic.redeliver('w')),
+  'ConsumableTopic.redrive': onTopic((topic) => topic.redrive('w')),
   'ManagedTopic.configure': onTopic((topic) => topic.configure({})),
   'ManagedTopic.delete': onTopic((topic) => topic.delete()),
   'Delivered.extend': none('its worker sends it with its next request, and tests/sim/topics covers its end'),

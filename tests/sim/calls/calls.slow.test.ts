@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { encode } from '../../../packages/thin-client/src/wire/encoding.ts';
 import { pay } from '../typed/bank.ts';
-import { type CallScene, openScene } from './call-scene.ts';
+import { type CallFixture, openFixture } from './call-fixture.ts';
 import { CALLS, type Call, type Kind, rowsFor } from './call-table.ts';
 import { publicCalls } from './public-calls.ts';
 
@@ -14,7 +14,7 @@ jest.setTimeout(60_000);
 
 const isIterable = (result: unknown): result is AsyncIterable<unknown> => Symbol.asyncIterator in Object(result);
 
-async function prepared(scene: CallScene, kind: Kind): Promise<[string, Call][]> {
+async function prepared(scene: CallFixture, kind: Kind): Promise<[string, Call][]> {
   const calls = rowsFor(kind).map(async ([name, { prepare }]): Promise<[string, Call]> => {
     if (prepare === undefined) {
       throw new Error(`the row must prepare its call, or say why this kind does not apply: name=${name} kind=${kind}`);
@@ -25,7 +25,7 @@ async function prepared(scene: CallScene, kind: Kind): Promise<[string, Call][]>
 }
 
 /** Ends the driver, and waits until the program has noticed. */
-async function loseDriver({ stage, aeron }: CallScene): Promise<void> {
+async function loseDriver({ stage, aeron }: CallFixture): Promise<void> {
   stage.killArchive();
   await stage.settle(stage.driver.close());
   await stage.until(() => aeron.closeReason !== undefined, 1000, 50);
@@ -53,7 +53,7 @@ async function use(call: Call, limit = Number.POSITIVE_INFINITY, onItem = (): bo
 }
 
 /** Runs a loop that ignores errors for a few turns. @returns whether it has held up the event loop. */
-async function starves(scene: CallScene, call: Call, itemLimit: number): Promise<boolean> {
+async function starves(scene: CallFixture, call: Call, itemLimit: number): Promise<boolean> {
   let stepCount = 0;
   let isOver = false;
   const step = (): boolean => {
@@ -95,7 +95,7 @@ describe('each public call', () => {
     ['while it works', false],
     ['while it fails at once', true],
   ])('lets the event loop turn in a loop, %s', async (_, isDriverLost) => {
-    const scene = await openScene();
+    const scene = await openFixture();
     const calls = await prepared(scene, 'fair');
     if (isDriverLost) {
       await loseDriver(scene);
@@ -111,7 +111,7 @@ describe('each public call', () => {
   });
 
   it('fails and names the driver when that has gone, whether it waits already or is made later', async () => {
-    const scene = await openScene();
+    const scene = await openFixture();
     const calls = await prepared(scene, 'ends');
     const outcomes = new Map<string, string>();
     const watch = (name: string, call: Call): void => {
@@ -122,7 +122,7 @@ describe('each public call', () => {
       );
     };
     const wrong = (): unknown[] => [...outcomes].filter(([, outcome]) => outcome !== 'right');
-    const isAnswered = (): boolean => ![...outcomes.values()].includes('pending');
+    const hasResponded = (): boolean => ![...outcomes.values()].includes('pending');
     for (const [name, call] of calls) {
       watch(name, call);
     }
@@ -134,25 +134,25 @@ describe('each public call', () => {
     }
     expect(outcomes.size).toBeGreaterThan(20);
     await loseDriver(scene);
-    await scene.stage.until(isAnswered, 1500, 50);
+    await scene.stage.until(hasResponded, 1500, 50);
     expect(wrong()).toEqual([]);
     for (const [name, call] of calls) {
       watch(name, call);
     }
-    await scene.stage.until(isAnswered, 1500, 50);
+    await scene.stage.until(hasResponded, 1500, 50);
     expect(wrong()).toEqual([]);
   });
 });
 
 describe('a loop over a recording', () => {
-  const loopsOf = ({ archive, recordingId }: CallScene): Promise<unknown>[] =>
+  const loopsOf = ({ archive, recordingId }: CallFixture): Promise<unknown>[] =>
     [
       () => archive.replay(recordingId, { end: 'never' }),
       () => archive.consume(recordingId, { name: 'a', checkpoints: '/checkpoints' }),
     ].map((call) => use(call).catch((error) => error.code));
 
   it('fails when its archive stays away', async () => {
-    const scene = await openScene();
+    const scene = await openFixture();
     const loops = Promise.all(loopsOf(scene));
     await scene.stage.advance(300);
     await scene.stage.stopArchive();
@@ -161,7 +161,7 @@ describe('a loop over a recording', () => {
   });
 
   it('ends normally when the program closes its client', async () => {
-    const scene = await openScene();
+    const scene = await openFixture();
     const loops = Promise.all(loopsOf(scene));
     await scene.stage.advance(300);
     await scene.stage.settle(scene.archive.close());
@@ -170,7 +170,7 @@ describe('a loop over a recording', () => {
 });
 
 it('a typed command keeps its timeout when one message answers commands of two messages', async () => {
-  const { stage, typed, members } = await openScene();
+  const { stage, typed, members } = await openFixture();
   const outcomeOf = (id: number) => typed.transfer(pay(id)).catch((error) => error.code);
   const first = [outcomeOf(1), outcomeOf(2)];
   await stage.tick();

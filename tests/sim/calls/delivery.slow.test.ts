@@ -2,14 +2,14 @@
 /** Closing and flushing deliver, also over a network that loses datagrams. One stalled requester delays no other. */
 import { finished } from 'node:stream/promises';
 import { RecordingPos } from '@aeron/archive/low-level';
-import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { AERON_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { Aeron, type Publication, writable, writableStream } from '@aeron/client';
 import { DRIVER_COUNTERS } from '@aeron/client/low-level';
 import { Receipts } from '@aeron/codecs/internal';
 import { SimulatedWorld, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { deliverAtClose } from '../../../packages/driver/src/launch/deliver-at-close.ts';
-import { IPC, openScene } from './call-scene.ts';
+import { IPC, openFixture } from './call-fixture.ts';
 
 const COUNT = 40;
 const MESSAGE = Buffer.alloc(1000);
@@ -20,7 +20,7 @@ jest.setTimeout(60_000);
 
 /** A publisher, and on another host a subscriber that reads nothing. */
 async function openStream(channel = CHANNEL) {
-  const stage = new ArchiveStage(new SimulatedWorld(1));
+  const stage = new ArchiveFixture(new SimulatedWorld(1));
   const { world } = stage;
   await stage.startDriver();
   const far = { aeronDirectoryName: AERON_DIRECTORY, platform: world.platform('far') };
@@ -175,23 +175,23 @@ it('a responder that drains answers the requests that it is handling', async () 
     responseChannel: `aeron:udp?control=${near}:9002|term-length=64k`,
     responseStreamId: 3,
   };
-  let answer: ((text: string) => void) | undefined;
+  let reply: ((text: string) => void) | undefined;
   const handler = () =>
     new Promise<string>((resolve) => {
-      answer = resolve;
+      reply = resolve;
     });
   const responder = await stage.settle(aeron.addResponder(channels, handler));
   const response = (await stage.settle(receiver.addRequester(channels))).request('question');
-  await stage.until(() => answer !== undefined);
+  await stage.until(() => reply !== undefined);
   const drained = responder.drain();
   await stage.advance(20);
-  answer?.('answer');
+  reply?.('answer');
   await stage.settle(drained);
   expect([(await stage.settle(response, 5)).text(), responder.isClosed, errors]).toEqual(['answer', true, []]);
 });
 
 it('a requester that stops reading delays no other', async () => {
-  const { stage, aeron } = await openScene();
+  const { stage, aeron } = await openFixture();
   const channels = {
     requestChannel: 'aeron:ipc?term-length=1m',
     requestStreamId: 50,
@@ -215,7 +215,7 @@ it('a requester that stops reading delays no other', async () => {
 });
 
 it('closing an archive client waits until its publications are recorded', async () => {
-  const { stage, archive, errors } = await openScene();
+  const { stage, archive, errors } = await openFixture();
   const { publication, recording } = await stage.settle(archive.addRecordedPublication(IPC, 60));
   const position = await stage.settle(
     publication.offerAsync(MESSAGE).then(async () => {
@@ -233,7 +233,7 @@ it('closing an archive client waits until its publications are recorded', async 
 });
 
 it.each(['flush', 'close'] as const)('ClusterClient.%s waits until the leader has the messages', async (name) => {
-  const { stage, cluster, members, errors } = await openScene();
+  const { stage, cluster, members, errors } = await openFixture();
   stage.world.network.setLoopback({ lossRate: 0.3, delayNs: 5e6 });
   const offers = Array.from({ length: COUNT }, () => cluster.offerAsync('x'.repeat(1000)));
   await stage.settle(Promise.all([cluster[name](), ...offers]));

@@ -16,9 +16,9 @@ import { parseProperties } from '../../../packages/core/src/config/properties.ts
 import { parseFlowControl } from '../../../packages/driver/src/strategies/create-flow-control.ts';
 import { parseStatArguments } from '../../../packages/driver/src/tools/aeron-stat.ts';
 import { boundedBytes, boundedMs } from '../../../packages/thin-client/src/topics/topic-link.ts';
-import { parsePlace } from '../../../packages/topics/src/tool/texts.ts';
+import { parsePosition } from '../../../packages/topics/src/tool/formatting.ts';
 import { pay } from '../typed/bank.ts';
-import { type CallScene, IPC, openScene } from './call-scene.ts';
+import { type CallFixture, IPC, openFixture } from './call-fixture.ts';
 
 type Read = (text: string) => number | undefined;
 
@@ -78,7 +78,7 @@ const DURATION_READERS: Record<string, Read> = {
   'the limits of a service': (text) => limitsOf({ eventMaxAgeMs: text }).eventMaxAgeMs,
   'topics and workers': (text) => boundedMs('maxAge', text, 1),
   'aeron-stat delay=': (text) => parseStatArguments([`delay=${text}`]).updateIntervalMs,
-  'aeron-topics --from': (text) => (parsePlace(text) as { ageMs: number }).ageMs,
+  'aeron-topics --from': (text) => (parsePosition(text) as { ageMs: number }).ageMs,
 };
 
 const SIZE_READERS: Record<string, Read> = {
@@ -104,20 +104,20 @@ describe.each([
   });
 });
 
-let scene: CallScene;
+let scene: CallFixture;
 beforeAll(async () => {
-  scene = await openScene();
+  scene = await openFixture();
 });
 
 describe('a call that waits', () => {
-  const unanswered = (scene: CallScene) => ({
+  const outstanding = (scene: CallFixture) => ({
     requestChannel: IPC,
     requestStreamId: scene.newStreamId(),
     responseStreamId: scene.newStreamId(),
   });
-  const alone = ({ aeron, newStreamId }: CallScene) => aeron.addPublication(IPC, newStreamId());
+  const alone = ({ aeron, newStreamId }: CallFixture) => aeron.addPublication(IPC, newStreamId());
   /** Nothing answers these. */
-  const CALLS: Record<string, (scene: CallScene, timeoutMs: string) => Promise<unknown>> = {
+  const CALLS: Record<string, (scene: CallFixture, timeoutMs: string) => Promise<unknown>> = {
     offerAsync: async (scene, timeoutMs) => (await alone(scene)).offerAsync('x', { timeoutMs }),
     waitForSubscriber: async (scene, timeoutMs) => (await alone(scene)).waitForSubscriber({ timeoutMs }),
     waitForImage: async ({ aeron, newStreamId }, timeoutMs) =>
@@ -129,7 +129,7 @@ describe('a call that waits', () => {
       return publication.flush({ timeoutMs });
     },
     request: async (scene, timeoutMs) => {
-      const channels = unanswered(scene);
+      const channels = outstanding(scene);
       await scene.aeron.addResponder(channels, () => new Promise<never>(() => undefined), { sendTimeoutMs: timeoutMs });
       return (await scene.aeron.addRequester(channels, { timeoutMs })).request('x', { timeoutMs });
     },

@@ -2,11 +2,11 @@
 /** The column `resumes` of the table of calls: each reader meets each accident after which positions are used again. */
 import { ArchiveClient, type Checkpoint, FROM_START, type RecordedPublication } from '@aeron/archive';
 import { PersistentSubscription } from '@aeron/archive/low-level';
-import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { simulateService } from '@aeron/typed/testing';
-import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+import { BACKUP, BackupFixture, VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
 import { bankV1, pay } from '../typed/bank.ts';
-import { IPC } from './call-scene.ts';
+import { IPC } from './call-fixture.ts';
 import { rowsFor } from './call-table.ts';
 
 const STREAM_ID = 1001;
@@ -25,8 +25,8 @@ const GROWTHS = {
 jest.setTimeout(120_000);
 
 /** A recording with the messages OLD and LOST, and a copy of the archive from the time between them. */
-async function openScene() {
-  const stage = await ArchiveStage.open();
+async function openFixture() {
+  const stage = await ArchiveFixture.open();
   const connect = () =>
     stage.settle(
       ArchiveClient.connect({
@@ -85,7 +85,7 @@ async function openScene() {
       await stopSynced();
       await withoutArchive(() => {
         wipe();
-        copy.forEach((file) => void disk.plantFile(...file));
+        copy.forEach((file) => void disk.putDurableFile(...file));
       });
     },
     'a new archive': async () => {
@@ -107,7 +107,7 @@ async function openScene() {
   return { stage, client: () => archive, record, stop, accidents };
 }
 
-type Scene = Awaited<ReturnType<typeof openScene>>;
+type Scene = Awaited<ReturnType<typeof openFixture>>;
 /** Takes the next messages. Between two calls the reader does nothing. */
 type Take = (count: number) => Promise<string[]>;
 
@@ -191,7 +191,7 @@ describe('a reader of a recording', () => {
   ] as [keyof Scene['accidents'], keyof typeof GROWTHS][];
 
   it.each(cases)('fails after %s if the new recording %s, and can begin again', async (accident, growth) => {
-    const scene = await openScene();
+    const scene = await openFixture();
     const stored: { text?: string | undefined } = {};
     const running = accident === 'a power failure' ? [] : Object.values(RUNNING).map((open) => open(scene));
     const readers = [restarting(scene, stored), ...running];
@@ -217,7 +217,7 @@ describe('a reader of a recording', () => {
       ['a restart', 6],
       ['a restore', 3],
     ] as const) {
-      const scene = await openScene();
+      const scene = await openFixture();
       const running = accident === 'a restart' ? Object.values(RUNNING).map((open) => open(scene)) : [];
       const readers = [restarting(scene), ...running];
       for (const take of readers) {
@@ -232,7 +232,7 @@ describe('a reader of a recording', () => {
   });
 
   it('fails also if it began at `now`, and has not got a message yet', async () => {
-    const scene = await openScene();
+    const scene = await openFixture();
     scene.stage.host.disk.faults.syncMs = 0;
     const options = { name: 'a', checkpoints: '/checkpoints', from: 'now' } as const;
     const abort = new AbortController();
@@ -249,7 +249,7 @@ describe('a reader of a recording', () => {
   });
 
   it('fails when a new archive gives out the id of a finished recording later on', async () => {
-    const scene = await openScene();
+    const scene = await openFixture();
     const { stage } = scene;
     const options = { name: 'a', checkpoints: '/checkpoints', saveIntervalMs: 10 };
     stage.host.disk.faults.syncMs = 0;
@@ -280,7 +280,7 @@ describe('a reader of a recording', () => {
 it.each([...Object.keys(GROWTHS), 'continues the old one'])(
   'a replication compares its copy with a recording that %s',
   async (growth) => {
-    const scene = await openScene();
+    const scene = await openFixture();
     const { stage } = scene;
     const controlChannel = 'aeron:udp?endpoint=localhost:8110';
     stage.host.disk.faults.syncMs = 0;
@@ -319,7 +319,7 @@ it.each([...Object.keys(GROWTHS), 'continues the old one'])(
 
 it('a reader of events fails after a restore unless the backup has all that it has read, and can go on', async () => {
   await simulateService({ service: bankV1, nodes: 1, timeLimitMs: 120_000 }, async ({ cluster, connect }) => {
-    const stage = new BackupStage(cluster as never);
+    const stage = new BackupFixture(cluster as never);
     const client = await connect();
     const next = async (events: ReturnType<typeof client.events.read>) => (await events.next()).value;
     await client.transfer(pay(0));

@@ -4,11 +4,11 @@ import { ArchiveClient } from '@aeron/archive';
 import { resolveArchiveClientOptions } from '@aeron/archive/client/control/archive-client-options';
 import { AsyncConnect } from '@aeron/archive/client/control/async-connect';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import type { ClusteredService } from '@aeron/cluster';
 import { AeronCluster } from '@aeron/cluster/low-level';
 import { simulate } from '@aeron/cluster/testing';
-import { IPC } from './call-scene.ts';
+import { IPC } from './call-fixture.ts';
 
 /** Far less than any timeout that would end the stalled session. */
 const MAX_DELAY_MS = 200;
@@ -23,7 +23,7 @@ it.each([
     },
   ],
 ])('a stalled client of an archive delays no other, over %s', async (_, channels) => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const options = { ...channels, controlTermBufferLength: 65_536 };
   const archive = await stage.settle(ArchiveClient.connect({ ...options, aeron: stage.connect() }));
   const aeron = stage.connect();

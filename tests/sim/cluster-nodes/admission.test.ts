@@ -6,21 +6,21 @@
 import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, simulate, simulateWork } from '@aeron/cluster/testing';
 import { readProblems } from '../../../packages/cluster/src/status/readiness.ts';
-import { Batch, commitPositionOf, expectLightCalls, heavyMachine, revokeHeavy, STAGE } from './admission-stage.ts';
+import { Batch, commitPositionOf, expectLightCalls, heavyMachine, revokeHeavy, STAGE } from './admission-fixture.ts';
 
-/** A message is `id costMs answerLength padding`. Anything else is invalid. */
+/** A message is `id costMs responseLength padding`. Anything else is invalid. */
 function service(): ClusteredService & { count: number; slowness: number } {
   let cluster: Cluster;
   const fieldsOf = (bytes: Uint8Array, offset: number, length: number) =>
     /^(\d+) (\d+) (\d+) /.exec(Buffer.from(bytes.subarray(offset, offset + Math.min(length, 32))).toString());
   const handle: NonNullable<ClusteredService['onQuery']> = (session, { bytes }, offset, length) => {
-    const [, id, costMs, answerLength] = fieldsOf(bytes, offset, length) ?? [];
+    const [, id, costMs, responseLength] = fieldsOf(bytes, offset, length) ?? [];
     if (id === undefined) {
-      cluster.markRefused();
+      cluster.markRejected();
     } else {
       self.count++;
       simulateWork(Number(costMs) * self.slowness);
-      session.send(id.padEnd(Number(answerLength)));
+      session.send(id.padEnd(Number(responseLength)));
     }
   };
   const self: ReturnType<typeof service> = {
@@ -42,10 +42,10 @@ type Stage = SimulatedCluster<ReturnType<typeof service>>;
 let nextId = 0;
 const keyOf = (message: { text(): string }): number => Number(message.text());
 const call = (client: ClusterClient, costMs: number, way: 'request' | 'query' = 'request', length = 0) =>
-  client[way](`${++nextId} ${costMs} 0 `.padEnd(length), nextId, way === 'request' ? { isRepeatable: true } : {});
+  client[way](`${++nextId} ${costMs} 0 `.padEnd(length), nextId, way === 'request' ? { idempotent: true } : {});
 const counterOf = (
   { leader }: Stage,
-  name: 'CLIENT_TIMEOUTS' | 'OPEN_SESSIONS' | 'HELD_BACK_CALLERS' | 'REJECTED_MESSAGES',
+  name: 'CLIENT_TIMEOUTS' | 'OPEN_SESSIONS' | 'THROTTLED_CALLERS' | 'REJECTED_MESSAGES',
 ) => leader?.counter(name)?.get();
 
 function run(
@@ -60,11 +60,11 @@ function run(
   const properties = { ...STAGE.properties, ...options.properties };
   return simulate({ ...STAGE, ...options, properties, service }, async (cluster) => {
     const machine = await heavyMachine(cluster);
-    const light = await cluster.connect({ keyOf });
+    const light = await cluster.connect({ correlationIdOf: keyOf });
     await script(
       cluster,
       () => call(light, 0),
-      (given) => cluster.connect({ ...machine, keyOf, ...given }),
+      (given) => cluster.connect({ ...machine, correlationIdOf: keyOf, ...given }),
     );
   });
 }
@@ -79,12 +79,12 @@ it.each(['request', 'query'] as const)(
       const batch = new Batch(400, () => call(heavy, 20, way));
       await expectLightCalls(cluster, light, 2000);
       const { countersReader } = cluster.leader?.aeron ?? {};
-      const { id = -1 } = cluster.leader?.counter('HELD_BACK_CALLERS') ?? {};
+      const { id = -1 } = cluster.leader?.counter('THROTTLED_CALLERS') ?? {};
       expect(countersReader?.getCounterLabel(id)).toMatch(/callers=.*client:heavy/);
       await batch.ended;
       expect([batch.doneCount, heavy.session]).toEqual([400, session]);
       expect(cluster.nowMs - startMs).toBeLessThan((400 * 20) / 0.95);
-      await cluster.until(() => counterOf(cluster, 'HELD_BACK_CALLERS') === 0);
+      await cluster.until(() => counterOf(cluster, 'THROTTLED_CALLERS') === 0);
     }),
 );
 
@@ -99,7 +99,7 @@ it('lets a timeout that the caller has chosen end a call that waits', () =>
 it('shares the time equally between keys, whatever their calls cost and however many sessions they have', () =>
   run({}, async (cluster, _light, connect) => {
     const many = await Promise.all(Array.from({ length: 8 }, () => connect()));
-    const single = await cluster.connect({ keyOf });
+    const single = await cluster.connect({ correlationIdOf: keyOf });
     const costly = many.map((client) => new Batch(50, () => call(client, 20)));
     const cheap = new Batch(1500, () => call(single, 1));
     const costlyMs = (): number => 20 * costly.reduce((sum, { doneCount }) => sum + doneCount, 0);
@@ -242,7 +242,7 @@ it('is not ready, and says why, while its service is far behind', () =>
     const batch = new Batch(50, () => call(heavy, 20));
     await cluster.until(() => !follower.isReady);
     expect(readProblems(follower.aeron?.countersReader as never, 0)).toEqual([
-      'its service is more than 3 s behind the committed log [SERVICE_BEHIND]',
+      'its service is more than 3 s behind the committed log [SERVICE_LAGGING]',
     ]);
     expect(cluster.leader?.isReady).toBe(true);
     await batch.ended;

@@ -12,7 +12,7 @@ import { planMembers } from '../../../packages/cluster/src/launcher/port-plan.ts
 import { variants } from '../../support/variants.ts';
 import { fuzzClient } from '../fuzz/client-fuzz.ts';
 import type { Move } from '../hostile/hostile-client.ts';
-import { HostileScene } from '../hostile/hostile-scene.ts';
+import { HostileFixture } from '../hostile/hostile-fixture.ts';
 import { expectService } from './expect-service.ts';
 import { giveKeys } from './swarm/keys.ts';
 import { createTally as service } from './tally-service.ts';
@@ -59,10 +59,10 @@ function counters({ countersReader: reader }: Aeron, label: RegExp): number[] {
   return values;
 }
 
-const refusals = (aeron: Aeron, name: LimitName) => counters(aeron, new RegExp(`^${limitLabel(name)}( -|$)`))[0];
+const rejections = (aeron: Aeron, name: LimitName) => counters(aeron, new RegExp(`^${limitLabel(name)}( -|$)`))[0];
 
 function attack(cluster: SimulatedCluster, hasKeys: boolean, move: Move, durationMs: number) {
-  const hostile = new HostileScene(cluster, hasKeys, () => new Uint8Array(1), [move]);
+  const hostile = new HostileFixture(cluster, hasKeys, () => new Uint8Array(1), [move]);
   void cluster.advance(durationMs).then(() => hostile.stop());
   return hostile.run(1, 100).then(() => hostile);
 }
@@ -71,7 +71,7 @@ it('each limit of driver, archive and consensus module has its counter', () =>
   onMember({}, async ({ member }) => {
     const names = Object.keys(LIMITS) as LimitName[];
     const missing = names.filter(
-      (name) => refusals(member, name) === undefined && String(LIMITS[name].owner) !== 'service',
+      (name) => rejections(member, name) === undefined && String(LIMITS[name].owner) !== 'service',
     );
     expect(missing).toEqual([]);
   }));
@@ -100,7 +100,7 @@ it('a publisher is told why its stream is refused, and a place is free again whe
       await cluster.until(() => third.isConnected);
       const fourth = await remote.addExclusivePublication(CHANNEL, 1);
       await cluster.until(() => errorFrames.some((text) => text.includes('aeron.driver.peer.max.streams')));
-      expect([fourth.isConnected, refusals(member, 'STREAMS')]).toEqual([false, expect.any(Number)]);
+      expect([fourth.isConnected, rejections(member, 'STREAMS')]).toEqual([false, expect.any(Number)]);
       third.close();
       await cluster.until(() => fourth.isConnected);
     },
@@ -132,7 +132,7 @@ it.each([
       return receivedCount * message.byteLength > 14 * MIB;
     }, 5000);
     expect(mostLength).toBeLessThan(1.1 * MIB);
-    expect(refusals(member, 'MEMORY')).toBeGreaterThan(0);
+    expect(rejections(member, 'MEMORY')).toBeGreaterThan(0);
   }),
 );
 
@@ -204,7 +204,7 @@ it('ingress has places for the images of each peer, of which a long term takes s
     await cluster.until(() => long.isConnected && short.isConnected);
     const waiting = await add('64k');
     await cluster.until(() => errorFrames.some((text) => /images of one subscription .* limit=4 /.test(text)));
-    expect([waiting.isConnected, refusals(member, 'INGRESS_IMAGES')]).toEqual([false, 1]);
+    expect([waiting.isConnected, rejections(member, 'INGRESS_IMAGES')]).toEqual([false, 1]);
     expect((await attack(cluster, false, 'calls', 1000)).client.openedCount).toBeGreaterThan(0);
     short.close();
     await cluster.until(() => waiting.isConnected, 5000);
@@ -244,7 +244,7 @@ it('a client beyond the limit on connect requests gets its session in the next p
     for (let i = 0; i < 26; i++) {
       await (await cluster.connect({ egressChannel: 'aeron:udp?endpoint=clients:0|term-length=128m' })).close();
     }
-    expect(refusals(member, 'CONNECT_REQUESTS')).toBeGreaterThan(0);
+    expect(rejections(member, 'CONNECT_REQUESTS')).toBeGreaterThan(0);
     expect(cluster.nowMs - startMs).toBeLessThan(6000);
   }));
 
@@ -255,24 +255,24 @@ it('the consensus channel assembles the long messages of a stranger one after th
     await cluster.until(() => publications.every(({ isConnected }) => isConnected));
     const positions = publications.map((publication) => publication.offer(new Uint8Array(0.75 * MIB)));
     await cluster.until(() => counters(member, /^sub-pos: \S+ \S+ 108 /).join() === positions.join());
-    expect(refusals(member, 'CONSENSUS_ASSEMBLY')).toBeGreaterThan(0);
+    expect(rejections(member, 'CONSENSUS_ASSEMBLY')).toBeGreaterThan(0);
   }));
 
 it('long messages beyond the limit for assembly all arrive, one after the other', () =>
   onMember({ 'aeron.cluster.peer.max.assembly.bytes': '4k' }, async ({ cluster, member }) => {
     const clients = await Promise.all([1, 2, 3].map(() => cluster.connect()));
-    const answers = clients.map((client) => new Promise((resolve) => client.on('message', resolve)));
+    const responses = clients.map((client) => new Promise((resolve) => client.on('message', resolve)));
     for (const client of clients) {
       client.offer('1 '.padEnd(8000, 'x'));
     }
-    await Promise.all(answers);
-    expect(refusals(member, 'INGRESS_ASSEMBLY')).toBe(3);
+    await Promise.all(responses);
+    expect(rejections(member, 'INGRESS_ASSEMBLY')).toBe(3);
   }));
 
 it('a message without an end is dropped when it is longer than its term allows', () =>
   onMember({}, async ({ cluster }) => {
     const { client } = await attack(cluster, false, 'endless', 2000);
-    expect([...client.refusals].join()).toContain('a message is longer than its term length allows');
+    expect([...client.rejections].join()).toContain('a message is longer than its term length allows');
   }));
 
 it.each([1, 2])('an honest client of a typed service is served beside the hostile one: seed=%i', async (seed) => {

@@ -3,7 +3,7 @@
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { SimulatedRouter } from '@aeron/core/internal-testing';
-import { VAULT } from './backup/backup-stage.ts';
+import { VAULT } from './backup/backup-fixture.ts';
 
 const NETWORKS = {
   open: {},

@@ -13,7 +13,7 @@ const NANOSECOND_CLOCK = { 'aeron.cluster.clock': 'NANOS' };
 
 /** Cluster time minus the true time. */
 async function errorMs(cluster: SimulatedCluster, client: ClusterClient): Promise<number> {
-  const { timestamp } = await client.request('now', () => true, { isRepeatable: true, timeoutMs: 30_000 });
+  const { timestamp } = await client.request('now', () => true, { idempotent: true, timeoutMs: 30_000 });
   return timestamp - cluster.world.platform('clients').clock.epochMs();
 }
 
@@ -48,7 +48,7 @@ it.each(skews)(
       victim.stepClock(offsetMs);
       await cluster.snapshot();
       await cluster.until(() => hasReported(leader, `the wall clock of member ${victim.id} differs`), 2000);
-      expect(leader.counter('WRONG_CLOCKS')?.get()).toBe(1);
+      expect(leader.counter('SKEWED_CLOCKS')?.get()).toBe(1);
       expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
       for (const node of cluster.nodes) {
         node.kill();
@@ -58,7 +58,7 @@ it.each(skews)(
       await makeLeader(cluster, victim);
       expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
       victim.stepClock(-offsetMs);
-      await cluster.until(() => victim.counter('WRONG_CLOCKS')?.get() === 0, 2000);
+      await cluster.until(() => victim.counter('SKEWED_CLOCKS')?.get() === 0, 2000);
     }),
 );
 

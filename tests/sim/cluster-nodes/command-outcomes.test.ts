@@ -68,7 +68,7 @@ it('a change may still happen if the leader has the request and stands still, or
     const leader = await cluster.awaitLeader();
     const follower = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
     const mayHappen = [1, expect.stringContaining('interrupted, but the change may still happen')];
-    cluster.cut(leader, follower);
+    cluster.partitionOneWay(leader, follower);
     expect(await interrupted(cluster, follower, ['add-member', 'node9:9000'], 500)).toEqual(mayHappen);
     await cluster.recover();
     follower.pause('module');
@@ -95,15 +95,20 @@ it('members shows, at any member, who leads, who is reachable and who is behind'
       (await client.members()).every(({ id, isReachable }) => id !== dead.id || !isReachable),
     );
     const shown = JSON.parse((await tool(cluster, alive, ['members'], { isJson: true }))[1]);
-    expect(shown).toMatchObject({ askedId: alive.id, leaderId: cluster.leader?.id });
+    expect(shown).toMatchObject({ queriedId: alive.id, leaderId: cluster.leader?.id });
     expect(shown.members[alive.id]).toMatchObject({
       role: 'voter',
       isReachable: true,
-      isInStep: true,
-      behindBytes: 0,
+      isInSync: true,
+      lagBytes: 0,
     });
-    expect(shown.members[dead.id].behindBytes).toBeGreaterThan(0);
-    expect(shown.members[3]).toMatchObject({ role: 'learner', isReachable: false, silentMs: null, behindBytes: null });
+    expect(shown.members[dead.id].lagBytes).toBeGreaterThan(0);
+    expect(shown.members[3]).toMatchObject({
+      role: 'learner',
+      isReachable: false,
+      lastContactAgeMs: null,
+      lagBytes: null,
+    });
     expect((await tool(cluster, alive, ['members']))[1]).toMatch(
       new RegExp(`${dead.address} +voter +not reachable +[1-9]\\d* B +[\\d.]+ m?s ago`),
     );

@@ -32,7 +32,7 @@ export function createCounter(): CounterService {
 
 /** @returns the count after one more message. */
 export async function count(client: ClusterClient): Promise<number> {
-  return Number((await client.request('one more', () => true, { isRepeatable: true, timeoutMs: 30_000 })).text());
+  return Number((await client.request('one more', () => true, { idempotent: true, timeoutMs: 30_000 })).text());
 }
 
 /** Ends all faults, and waits until each member is ready with this count. */

@@ -44,7 +44,7 @@ const IN_CI = [
 
 it.each(variants(CASES, (each) => IN_CI.includes(each.join())))(
   'nothing is lost with copies from before the last %s: older %s, %s %s',
-  (age, first, damage, second) =>
+  (age, first, corruption, second) =>
     simulate({ service: createCounter, stepMs: 8, timeLimitMs: 200_000 }, async (cluster) => {
       const oldLeader = cluster.leader as Node;
       const client = await cluster.connect();
@@ -62,11 +62,11 @@ it.each(variants(CASES, (each) => IN_CI.includes(each.join())))(
       await count(client);
       await lagging.stop();
       const older = age === 'term' ? (ofLastTerm[witness.id] ?? []) : copyFiles(witness);
-      const answered = await count(client);
+      const completed = await count(client);
       leader.kill();
       witness.kill();
       for (const [index, copy] of older.entries()) {
-        if (index === 1 && damage === 'deleted') {
+        if (index === 1 && corruption === 'deleted') {
           witness.disk.delete(copy.path);
         } else {
           witness.disk.restore(copy);
@@ -76,6 +76,6 @@ it.each(variants(CASES, (each) => IN_CI.includes(each.join())))(
       lagging.start();
       await cluster.advance(ELECTION_MS);
       await cluster.recover();
-      await cluster.until(() => cluster.nodes.every(({ isReady, service }) => isReady && service.count === answered));
+      await cluster.until(() => cluster.nodes.every(({ isReady, service }) => isReady && service.count === completed));
     }),
 );

@@ -126,7 +126,7 @@ describe('members with different versions that disagree', () => {
   });
   const [earlier, later] = [release('1.0.0', 1), release('1.0.1', 100)];
   const disagreements = ({ errors }: SimulatedNode): string[] =>
-    errors.filter((error) => isAeronError(error, 'CLUSTER_VERSIONS_DISAGREE')).map(({ message }) => message);
+    errors.filter((error) => isAeronError(error, 'CLUSTER_VERSIONS_DIVERGED')).map(({ message }) => message);
 
   it('say that first, keep their data, and agree again when the deployment is undone', async () => {
     const { trace } = await simulate({ ...options, ...earlier, stepMs: 4 }, async (cluster) => {
@@ -147,9 +147,9 @@ describe('members with different versions that disagree', () => {
       cluster.deploy(upgraded, earlier);
       await agreement(cluster, 1);
     });
-    const remedyIndex = trace.findLastIndex((line) => line.includes('not ready, because its state has diverged'));
-    expect(trace[remedyIndex]).toContain('[WAITING]');
-    expect(trace.findLastIndex((line) => line.includes('pauseMs='))).toBeLessThan(remedyIndex);
+    const fixIndex = trace.findLastIndex((line) => line.includes('not ready, because its state has diverged'));
+    expect(trace[fixIndex]).toContain('[WAITING]');
+    expect(trace.findLastIndex((line) => line.includes('pauseMs='))).toBeLessThan(fixIndex);
     expect(trace.join()).toContain('pauseMs=2000');
     expect(trace.filter((line) => line.includes('REPAIR_NEEDED'))).toEqual([]);
     expect(trace.join()).toContain('not ready, because versions 1.0.1 and 1.0.0 of the service disagree');
@@ -206,18 +206,18 @@ it('all members go on if no majority agrees', () =>
   }));
 
 it('correct services raise no alarm through faults, also if they answer only as leader, or name their member', () => {
-  const answering = (answerOf: (cluster: Cluster) => string[]) => (): Sum => ({
+  const responding = (responseOf: (cluster: Cluster) => string[]) => (): Sum => ({
     ...createSum(),
     onSessionMessage(session) {
-      for (const answer of answerOf(this.cluster as Cluster)) {
-        session?.send(answer);
+      for (const response of responseOf(this.cluster as Cluster)) {
+        session?.send(response);
       }
     },
   });
   const service = [
     createTally,
-    answering(({ role }) => (role === 'LEADER' ? ['done'] : [])),
-    answering(({ memberId }) => [`${memberId}`]),
+    responding(({ role }) => (role === 'LEADER' ? ['done'] : [])),
+    responding(({ memberId }) => [`${memberId}`]),
   ];
   return simulate<ClusteredService>({ service, checksDeterminism: false }, async (cluster) => {
     await cluster.runFaults({ durationMs: 5000, faults: ['kill'], message: (_, index) => `${index}` });

@@ -19,7 +19,7 @@ function enableEvents(): EventMemory {
   const { platform } = SimulatedWorld.prototype;
   jest.spyOn(SimulatedWorld.prototype, 'platform').mockImplementation(function (this: SimulatedWorld, ...args) {
     const ports = platform.apply(this, args);
-    ports.host.offerSharedMemory(EVENT_MEMORY_NAME, memory.shared);
+    ports.host.publishSharedMemory(EVENT_MEMORY_NAME, memory.shared);
     return ports;
   });
   return memory;

@@ -4,7 +4,7 @@ import type { SimulatedCluster } from '@aeron/cluster/testing';
 
 const RETRY_MS = 200;
 
-function ifUnanswered(error: { code?: string }): undefined {
+function ifNoResponse(error: { code?: string }): undefined {
   if (error.code !== 'TIMEOUT' && error.code !== 'CLUSTER_SESSION_LOST') {
     throw error;
   }
@@ -19,8 +19,8 @@ export async function expectService(
   const startMs = cluster.nowMs;
   while (cluster.nowMs - startMs < limitMs) {
     const request = `${cluster.nowMs} `;
-    const answer = client.request(request, (message) => message.text().startsWith(request), { timeoutMs: RETRY_MS });
-    if (await answer.catch(ifUnanswered)) {
+    const response = client.request(request, (message) => message.text().startsWith(request), { timeoutMs: RETRY_MS });
+    if (await response.catch(ifNoResponse)) {
       return cluster.nowMs - startMs;
     }
   }

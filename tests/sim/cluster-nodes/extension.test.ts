@@ -101,9 +101,9 @@ it('talks to clients, survives an error in ingress, and ends with one in the log
   simulate({ service: [], nodes: 1, module, allowsNodeFailures: true }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const { control, calls } = leading(cluster);
-    const answers: string[] = [];
+    const responses: string[] = [];
     const onForeignMessage = (buffer: AtomicBuffer, offset: number, length: number) =>
-      void answers.push(decode(buffer, offset, length));
+      void responses.push(decode(buffer, offset, length));
     const client = await AeronCluster.connect(
       { onMessage: () => undefined, onForeignMessage },
       { aeron: node.aeron, ingressEndpoints: '0=node0:9002', egressChannel: 'aeron:udp?endpoint=node0:0' },
@@ -111,7 +111,7 @@ it('talks to clients, survives an error in ingress, and ends with one in the log
     client.ingressPublication?.offer(encode('invalid'));
     client.ingressPublication?.offer(encode('hello'));
     await cluster.until(() => client.pollEgress() > 0);
-    expect(answers).toEqual(['hello']);
+    expect(responses).toEqual(['hello']);
     expect(hasReported(node, 'must begin with an SBE header')).toBe(true);
     expect([control.principalOf(1)?.length, control.principalOf(2)]).toEqual([0, undefined]);
     expect(await control.archive.getRecordingPosition(0)).toBeGreaterThan(0);

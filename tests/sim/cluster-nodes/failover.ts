@@ -2,7 +2,7 @@
 /** How long a change of leader takes, and how long it may take. */
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 export function failoverLimitMs(syncMs: number, leaderTimeoutMs = 1500): number {
   return leaderTimeoutMs + 1000 + 12 * syncMs;
@@ -14,7 +14,7 @@ export async function timeNextTerm(cluster: SimulatedCluster, endTerm: () => unk
   const commitPosition = (): number => cluster.leader?.counter('COMMIT_POSITION')?.get() ?? 0;
   const [startMs, lastTermId] = [cluster.nowMs, termId()];
   endTerm();
-  await cluster.until(() => termId() > lastTermId, PATIENCE_MS);
+  await cluster.until(() => termId() > lastTermId, TIMEOUT_MS);
   const basePosition = commitPosition();
   await cluster.until(() => commitPosition() > basePosition);
   return cluster.nowMs - startMs;

@@ -56,7 +56,7 @@ export function createService(): FileService {
       } else if (verb === 'delete') {
         files.delete(name);
       } else if (verb === 'give-up') {
-        files.giveUp(name, Number(appendLength), Number(count));
+        files.abandon(name, Number(appendLength), Number(count));
       } else if (verb === 'check') {
         check();
       } else {

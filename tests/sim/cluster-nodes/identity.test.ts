@@ -132,23 +132,23 @@ async function goBack(cluster: Cluster, [leader, witness, lagging]: Node[] & [No
   await cluster.advance(200);
   const older = copyOf(witness, directory);
   await count(client);
-  const answered = await count(client);
+  const completed = await count(client);
   await cluster.advance(50);
   leader.kill();
   witness.kill();
   mount(witness, older, directory);
   witness.start();
   lagging.start();
-  return answered;
+  return completed;
 }
 
 it('a member whose archive has gone back by a moment elects nobody', () =>
   run(1, async (cluster, roles) => {
-    const answered = await goBack(cluster, roles, '/data/archive/');
+    const completed = await goBack(cluster, roles, '/data/archive/');
     await cluster.until(() => hasReported(roles[1], 'the log has lost committed entries'));
     await cluster.until(() => cluster.leader === undefined);
     await cluster.throughout(ELECTION_MS, () => expect(cluster.leader).toBeUndefined());
-    await expectCount(cluster, answered);
+    await expectCount(cluster, completed);
   }));
 
 it('a killed leader keeps its answered entries if the others have lost them unnoticed', () =>

@@ -14,9 +14,9 @@ it('damages files for good, and loses the data of a failed sync', () =>
       return [...disk.copy(PATH).data];
     };
     disk.restore({ path: PATH, data: Uint8Array.of(1, 2, 3), length: 3 });
-    disk.flip(PATH, 1, 2);
+    disk.flipBit(PATH, 1, 2);
     expect(stored()).toEqual([1, 6, 3]);
-    disk.cut(PATH, 2);
+    disk.truncate(PATH, 2);
     expect(stored()).toEqual([1, 6]);
 
     const file = cluster.world.platform(node.host.name).files.open(PATH, 'read-write');

@@ -63,8 +63,8 @@ it('clients stay with their incarnation while one of its members answers, and sa
     }
     await cluster.until(() => listening.cluster.session === undefined && silent.cluster.session === undefined);
     await cluster.until(() => (listening.cluster.session ?? silent.cluster.session) !== undefined);
-    const refused = listening.cluster.session === undefined ? listening : silent;
-    await expect(refused.add('no room', { timeoutMs: 40_000 })).rejects.toMatchObject({
+    const rejected = listening.cluster.session === undefined ? listening : silent;
+    await expect(rejected.add('no room', { timeoutMs: 40_000 })).rejects.toMatchObject({
       code: 'TIMEOUT',
       outcome: 'not-applied',
       message: expect.stringContaining('members of another incarnation answer'),

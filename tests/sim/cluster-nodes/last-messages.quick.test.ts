@@ -6,7 +6,7 @@ import { AeronCluster } from '@aeron/cluster/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { createCounter } from './counter-service.ts';
 
-const answering = (count: number, length: number, closedIds: number[]) => (): ReturnType<typeof createCounter> => ({
+const responding = (count: number, length: number, closedIds: number[]) => (): ReturnType<typeof createCounter> => ({
   ...createCounter(),
   onSessionMessage(session) {
     for (let index = 0; index < count; index++) {
@@ -39,7 +39,7 @@ async function connect(cluster: Pick<SimulatedCluster, 'awaitLeader'>) {
 }
 
 it('a client that sends to a closed session gets the last messages and the reason, and causes one more stream', () =>
-  simulate({ service: answering(500, 1000, [1]), nodes: 1 }, async (cluster) => {
+  simulate({ service: responding(500, 1000, [1]), nodes: 1 }, async (cluster) => {
     const { client, received, events } = await connect(cluster);
     await cluster.until(() => client.offer('goodbye') > 0);
     await cluster.advance(100);
@@ -55,7 +55,7 @@ it('a client that sends to a closed session gets the last messages and the reaso
   }));
 
 it('a session ends although another one, which reads nothing, holds up its last messages', () =>
-  simulate({ service: answering(500, 1000, [1, 2]), nodes: 1 }, async (cluster) => {
+  simulate({ service: responding(500, 1000, [1, 2]), nodes: 1 }, async (cluster) => {
     const { client, events } = await connect(cluster);
     await connect(cluster);
     await cluster.until(() => client.offer('goodbye') > 0);
@@ -66,7 +66,7 @@ it('a session ends although another one, which reads nothing, holds up its last 
   }));
 
 it('two close notices on a shared stream give one event', () =>
-  simulate({ service: answering(1, 8, [1]), nodes: 1 }, async (cluster) => {
+  simulate({ service: responding(1, 8, [1]), nodes: 1 }, async (cluster) => {
     const { client, events } = await connect(cluster);
     await connect(cluster);
     await cluster.until(() => client.offer('goodbye') > 0);
@@ -78,7 +78,7 @@ it('two close notices on a shared stream give one event', () =>
   }));
 
 it('the event of a new leader leaves no gap in the long messages of the former one', () =>
-  simulate({ service: answering(8, 30_000, []) }, async (cluster) => {
+  simulate({ service: responding(8, 30_000, []) }, async (cluster) => {
     const { client, received } = await connect(cluster);
     await cluster.until(() => client.offer('question') > 0);
     await cluster.advance(100);

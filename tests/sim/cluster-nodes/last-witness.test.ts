@@ -9,7 +9,7 @@ import { count, createCounter, expectCount, hasReported } from './counter-servic
 type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
 type Node = SimulatedNode<Counter>;
-type Damage = (node: Node, cluster: Cluster) => unknown;
+type Corruption = (node: Node, cluster: Cluster) => unknown;
 
 const SEGMENT = '/data/archive/0-0.rec';
 const APPOINTED_LEADER = 'aeron.cluster.appointed.leader.id';
@@ -46,7 +46,7 @@ async function loseCommitFileTwice(node: Node, cluster: Cluster): Promise<void> 
 async function loseLastCommit(
   cluster: Cluster,
   [leader, witness, lagging]: [Node, Node, Node],
-  damage: Damage,
+  corruption: Corruption,
 ): Promise<number> {
   const client = await cluster.connect();
   await count(client);
@@ -54,33 +54,33 @@ async function loseLastCommit(
   await cluster.advance(500);
   await count(client);
   const older = witness.disk.copy(SEGMENT);
-  const answered = await count(client);
+  const completed = await count(client);
   leader.kill();
   await cluster.advance(CONFIRMATION_MS);
   witness.losePower('lost');
   witness.disk.restore(older);
-  await damage(witness, cluster);
+  await corruption(witness, cluster);
   await cluster.advance(REBOOT_MS);
   witness.start();
   lagging.start();
   await cluster.advance(ELECTION_MS);
-  return answered;
+  return completed;
 }
 
-const DAMAGES: [string, Damage][] = [
+const CORRUPTIONS: [string, Corruption][] = [
   ['nothing else', () => undefined],
-  ['a flipped bit in its commit file', ({ disk }) => disk.flip(COMMIT_FILE, 64 + 20)],
+  ['a flipped bit in its commit file', ({ disk }) => disk.flipBit(COMMIT_FILE, 64 + 20)],
   ['a block of noise in its commit file', ({ disk }) => disk.overwrite(COMMIT_FILE, 0, new Uint8Array(512).fill(7))],
   ['neither segment nor commit file', ({ disk }) => [SEGMENT, COMMIT_FILE].map((path) => disk.delete(path))],
   ['a commit file that is lost again during the repair', loseCommitFileTwice],
 ];
-const damages = variants(DAMAGES, ([name]) => /flipped|neither|lost again/.test(name));
+const corruptions = variants(CORRUPTIONS, ([name]) => /flipped|neither|lost again/.test(name));
 
-it.each(damages)('a member notices the loss of its last commit, with a power cut and %s', (_, damage) =>
+it.each(corruptions)('a member notices the loss of its last commit, with a power cut and %s', (_, corruption) =>
   run(async (cluster, roles) => {
-    const answered = await loseLastCommit(cluster, roles, damage);
+    const completed = await loseLastCommit(cluster, roles, corruption);
     expect(cluster.leader).toBeUndefined();
-    await expectCount(cluster, answered);
+    await expectCount(cluster, completed);
   }),
 );
 
@@ -138,9 +138,9 @@ it('at sync level 0, a member with the only snapshot of a lost log raises an ala
       await cluster.until(() => hasReported(leader, 'the leader lacks committed entries'));
       leader.kill();
       leader.start();
-      const answered = await count(await cluster.connect());
-      await cluster.until(() => leader.isReady && leader.service.count === answered);
-      expect(answered).toBe(1);
+      const completed = await count(await cluster.connect());
+      await cluster.until(() => leader.isReady && leader.service.count === completed);
+      expect(completed).toBe(1);
     },
     { 'aeron.archive.file.sync.level': '0' },
   ));
@@ -182,7 +182,7 @@ it.each<[string, readonly string[]]>([
     await count(client);
     await cluster.advance(500);
     lagging.kill();
-    const answered = await count(client);
+    const completed = await count(client);
     const firstVote = witness.disk.copy(NODE_STATE);
     leader.kill();
     witness.wipeDisk();
@@ -197,7 +197,7 @@ it.each<[string, readonly string[]]>([
     witness.start();
     lagging.start();
     await cluster.throughout(ELECTION_MS, () => expect(cluster.leader).toBeUndefined());
-    await expectCount(cluster, answered);
+    await expectCount(cluster, completed);
   }),
 );
 
@@ -218,27 +218,27 @@ it('a member that has copied snapshots copies the rest of their term, and not th
 
 it('a member gets over an unreadable sector in each of its files', () =>
   run(async (cluster, [, node]) => {
-    const answered = await count(await cluster.connect());
+    const completed = await count(await cluster.connect());
     await cluster.snapshot();
     // The log comes last, because its repair replaces the other recordings.
     for (const path of [...node.disk.files().filter((each) => each !== SEGMENT), SEGMENT]) {
       await node.stop();
       if (node.disk.files().includes(path)) {
-        node.disk.spoil(path, 0);
+        node.disk.addBadSector(path, 0);
       }
-      await expectCount(cluster, answered);
+      await expectCount(cluster, completed);
     }
   }));
 
 it('a member gets over an unreadable catalog before it has any recording', () =>
   run(async (cluster, [, node]) => {
-    const answered = await count(await cluster.connect());
+    const completed = await count(await cluster.connect());
     node.wipeDisk();
     cluster.partition(node);
     node.start();
     await cluster.until(() => node.electionState !== undefined);
     await node.stop();
-    node.disk.spoil('/data/archive/archive.catalog', 0);
+    node.disk.addBadSector('/data/archive/archive.catalog', 0);
     cluster.heal();
-    await expectCount(cluster, answered);
+    await expectCount(cluster, completed);
   }));

@@ -26,7 +26,7 @@ function play(
   });
 }
 
-async function answerMs({ client, cluster }: Scene): Promise<number> {
+async function responseMs({ client, cluster }: Scene): Promise<number> {
   const startMs = cluster.nowMs;
   await count(client);
   return cluster.nowMs - startMs;
@@ -42,7 +42,7 @@ describe('a dead leader', () => {
       const startMs = cluster.nowMs;
       leader.kill();
       const newcomer = cluster.connect();
-      await client.request('one more', () => true, { isRepeatable: true });
+      await client.request('one more', () => true, { idempotent: true });
       expect(cluster.nowMs - startMs).toBeLessThan(3000);
       await count(await newcomer);
       const errors = cluster.nodes.flatMap((node) => node.errors);
@@ -53,7 +53,7 @@ describe('a dead leader', () => {
     play(
       async (scene) => {
         scene.leader.kill();
-        expect(await answerMs(scene)).toBeGreaterThan(3800);
+        expect(await responseMs(scene)).toBeGreaterThan(3800);
       },
       { 'aeron.cluster.leader.heartbeat.timeout': '4s' },
     ));
@@ -129,10 +129,10 @@ it.each(faults)('a leader with %s is not ready, and is replaced in one election'
     fault(scene);
     await cluster.advance(300);
     client.offer('x'.repeat(2000));
-    const answer = answerMs(scene);
+    const response = responseMs(scene);
     await cluster.until(() => !leader.isReady);
     expect(leader.role).toBe('LEADER');
-    expect(await answer).toBeLessThan(13_000);
+    expect(await response).toBeLessThan(13_000);
     expect(leader.role).not.toBe('LEADER');
     expect(follower.leadershipTermId).toBe(leadershipTermId + 1);
     await cluster.recover();
@@ -144,7 +144,7 @@ async function keepAsking(scene: Scene, durationMs: number): Promise<number> {
   for (const endMs = scene.cluster.nowMs + durationMs; scene.cluster.nowMs < endMs; await scene.cluster.advance(500)) {
     await count(scene.client);
   }
-  return answerMs(scene);
+  return responseMs(scene);
 }
 
 describe('a slow disk', () => {
@@ -160,7 +160,7 @@ describe('a slow disk', () => {
       }
       expect(cluster.leader).not.toBe(leader);
       expect(await count(client)).toBe(before + sentCount + 1);
-      expect(await answerMs(scene)).toBeLessThan(50);
+      expect(await responseMs(scene)).toBeLessThan(50);
     }),
   );
 
@@ -183,8 +183,8 @@ describe('a leader that clients can not reach', () => {
   it.each(['to', 'from'])('transfers leadership if the path %s it is cut', (direction) =>
     play(async (scene) => {
       const { cluster, leader } = scene;
-      cluster.cut(direction === 'to' ? 'clients' : leader, direction === 'to' ? leader : 'clients');
-      expect(await answerMs(scene)).toBeLessThan(22_000);
+      cluster.partitionOneWay(direction === 'to' ? 'clients' : leader, direction === 'to' ? leader : 'clients');
+      expect(await responseMs(scene)).toBeLessThan(22_000);
       expect(cluster.leader).not.toBe(leader);
       const termId = cluster.leader?.leadershipTermId;
       expect(await keepAsking(scene, 8000)).toBeLessThan(50);
@@ -197,7 +197,7 @@ describe('a leader that clients can not reach', () => {
       const { cluster, leader } = scene;
       leader.disk.slowSyncs(200);
       for (const node of cluster.nodes.filter((other) => other !== leader)) {
-        cluster.cut('clients', node);
+        cluster.partitionOneWay('clients', node);
       }
       const firstTermId = leader.leadershipTermId;
       while (cluster.leader !== leader || leader.leadershipTermId === firstTermId) {
@@ -224,12 +224,12 @@ describe('a leader that clients can not reach', () => {
 
 // The requests are short, so the log still reaches the followers, and the leader goes on committing.
 describe('an MTU black hole that only an answer meets', () => {
-  const LONG_ANSWER = 'x'.repeat(2000);
+  const LONG_RESPONSE = 'x'.repeat(2000);
   const BURST_COUNT = 100;
   const createTalker = (): ClusteredService => ({
     onSessionMessage(session, _timestamp, _buffer, _offset, length) {
       for (let i = length === 'a burst'.length ? BURST_COUNT : 1; i > 0; i--) {
-        session?.send(length === 'long'.length ? LONG_ANSWER : 'short');
+        session?.send(length === 'long'.length ? LONG_RESPONSE : 'short');
       }
     },
   });
@@ -244,18 +244,18 @@ describe('an MTU black hole that only an answer meets', () => {
   it('lets short answers pass, although they were first sent in long datagrams', () =>
     playBlackHole(async (cluster) => {
       const client = await cluster.connect();
-      let answerCount = 0;
-      client.on('message', () => answerCount++);
+      let responseCount = 0;
+      client.on('message', () => responseCount++);
       client.offer('a burst');
-      await cluster.until(() => answerCount === BURST_COUNT, 1000);
+      await cluster.until(() => responseCount === BURST_COUNT, 1000);
     }));
 
   it('holds up an answer that is too long for the path, and those behind it, until the path is repaired', () =>
     playBlackHole(async (cluster) => {
       const { leader } = cluster;
       const client = await cluster.connect();
-      const answers: string[] = [];
-      client.on('message', (message) => answers.push(message.text()));
+      const responses: string[] = [];
+      client.on('message', (message) => responses.push(message.text()));
       client.offer('long');
       // A leader that commits nothing steps down after 10 s. Waiting longer shows that this one stays.
       const request = client.request('short', () => true, { timeoutMs: 15_000 });
@@ -266,14 +266,14 @@ describe('an MTU black hole that only an answer meets', () => {
       expect((await other.request('short', () => true)).text()).toBe('short');
 
       cluster.heal();
-      await cluster.until(() => answers.length === 2);
-      expect(answers).toEqual([LONG_ANSWER, 'short']);
+      await cluster.until(() => responses.length === 2);
+      expect(responses).toEqual([LONG_RESPONSE, 'short']);
     }));
 
   it('is avoided by a smaller MTU in the egress channel of the client', () =>
     playBlackHole(async (cluster) => {
       const client = await cluster.connect({ egressChannel: 'aeron:udp?endpoint=clients:0|mtu=1152' });
-      expect((await client.request('long', () => true)).text()).toBe(LONG_ANSWER);
+      expect((await client.request('long', () => true)).text()).toBe(LONG_RESPONSE);
     }));
 });
 
@@ -334,10 +334,10 @@ describe('while the log waits for the copy of a snapshot', () => {
     playInSnapshot(async (scene) => {
       const { cluster, leader } = scene;
       finishCopies(cluster.nodes.filter((node) => node !== leader));
-      const answer = answerMs(scene);
+      const response = responseMs(scene);
       await cluster.until(() => !leader.isReady);
       expect(leader.role).toBe('LEADER');
-      expect(await answer).toBeLessThan(13_000);
+      expect(await response).toBeLessThan(13_000);
       expect(hasReported(leader, 'does not finish its snapshot')).toBe(true);
     }));
 
@@ -346,10 +346,10 @@ describe('while the log waits for the copy of a snapshot', () => {
       const { cluster, leader } = scene;
       leader.disk.slowSyncs(Number.POSITIVE_INFINITY);
       finishCopies(cluster.nodes);
-      const answer = answerMs(scene);
+      const response = responseMs(scene);
       await cluster.until(() => !leader.isReady);
       expect(leader.role).toBe('LEADER');
-      expect(await answer).toBeLessThan(13_000);
+      expect(await response).toBeLessThan(13_000);
       expect(hasReported(leader, 'its archive does not record the log')).toBe(true);
     }));
 
@@ -368,10 +368,10 @@ describe('while the log waits for the copy of a snapshot', () => {
       finishCopies(cluster.nodes.filter((node) => node !== stalled));
       await cluster.until(() => cluster.leader !== undefined, 13_000);
       expect(hasReported(stalled, 'does not finish its snapshot')).toBe(true);
-      const answered = await count(await cluster.connect());
+      const completed = await count(await cluster.connect());
       finishCopies([stalled]);
       await cluster.recover();
-      expect(stalled.service).toMatchObject({ count: answered });
+      expect(stalled.service).toMatchObject({ count: completed });
     }));
 
   it('a new leader that replays the entry stays while the others need as long as it does', () =>
@@ -446,7 +446,7 @@ it.each([
       follower.kill();
       leader.kill();
       leader.start();
-      await client.request('in a new term', () => true, { isRepeatable: true, timeoutMs: 60_000 });
+      await client.request('in a new term', () => true, { idempotent: true, timeoutMs: 60_000 });
       await cluster.advance(6000);
       cluster.world.network.filters.push(({ targetPort }) => logEndpoint?.endsWith(`:${targetPort}`) === true);
       follower.start();

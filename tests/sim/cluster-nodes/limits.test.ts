@@ -72,7 +72,7 @@ it.each([
     const client = await cluster.connect();
     const victim = cluster.random.pick(cluster.nodes.filter((node) => node.role === role));
     for (const other of cluster.nodes.filter((node) => node !== victim)) {
-      cluster.cut(direction === 'send' ? victim : other, direction === 'send' ? other : victim);
+      cluster.partitionOneWay(direction === 'send' ? victim : other, direction === 'send' ? other : victim);
     }
     await expectService(cluster, client);
     await cluster.advance(4000);

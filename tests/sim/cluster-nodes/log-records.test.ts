@@ -5,9 +5,9 @@ import type { Cluster, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
 import { ClusterTool } from '@aeron/cluster/tools/cluster-tool';
 import { AgentTerminationError } from '@aeron/core';
-import { verdictsOnEdges } from '../advice/edges.ts';
-import { restartInOrder } from '../advice/episodes.ts';
-import { claimsOf } from '../advice/truth.ts';
+import { restartGracefully } from '../advice/episodes.ts';
+import { claimsOf } from '../advice/parse-trace.ts';
+import { checkStateTransitions } from '../advice/state-transitions.ts';
 
 jest.setTimeout(300_000);
 
@@ -23,11 +23,11 @@ async function run(
   trace = [];
   const options = { service, nodes, stepMs: 16, properties: PROPERTIES, log: (line: string) => trace.push(line) };
   await simulate({ ...options, ...more }, async (cluster) => {
-    cluster.setCalmStep(80);
+    cluster.setIdleStep(80);
     await cluster.until(() => cluster.nodes.every(({ isReady }) => isReady));
     await script(cluster, await cluster.awaitLeader());
   });
-  expect(verdictsOnEdges(trace)).toEqual([]);
+  expect(checkStateTransitions(trace)).toEqual([]);
 }
 
 const logged = (code: string): string[] => trace.filter((line) => line.endsWith(`[${code}]`));
@@ -35,9 +35,9 @@ const warnings = (): string[] => claimsOf(trace).flatMap(({ isWarning, text }) =
 
 it('a start, a rolling restart, and a slow stop and start of all members log no warning', () =>
   run(3, async (cluster) => {
-    await restartInOrder(cluster);
+    await restartGracefully(cluster);
     expect(warnings()).toEqual([]);
-    expect(logged('WAITING').join()).toContain('problem=NO_QUORUM_HEARD');
+    expect(logged('WAITING').join()).toContain('problem=QUORUM_UNREACHABLE');
   }));
 
 it.each([
@@ -51,8 +51,8 @@ it.each([
     await cluster.until(() => warnings().length > 0, limitMs);
     await cluster.throughout(15_000, () => expect(logged('MEMBER_STOPPED').length > 0).toBe(end === 'stop'));
     follower.start();
-    await cluster.until(() => follower.isReady && logged('MEMBER_BACK').length > 0);
-    expect(logged('MEMBER_SILENT')).toEqual([expect.stringContaining(`member ${follower.id} ${text}`)]);
+    await cluster.until(() => follower.isReady && logged('MEMBER_REACHABLE').length > 0);
+    expect(logged('MEMBER_UNREACHABLE')).toEqual([expect.stringContaining(`member ${follower.id} ${text}`)]);
   }),
 );
 
@@ -75,12 +75,12 @@ it('a member whose service fails does not announce an orderly stop', () => {
   const script = async (cluster: SimulatedCluster, leader: SimulatedNode) => {
     failingId = (leader.id + 1) % 3;
     await cluster.connect();
-    await cluster.until(() => logged('MEMBER_SILENT').length + logged('MEMBER_STOPPED').length > 0);
+    await cluster.until(() => logged('MEMBER_UNREACHABLE').length + logged('MEMBER_STOPPED').length > 0);
     expect(logged('MEMBER_STOPPED')).toEqual([]);
     const failed = cluster.nodes[failingId];
     failingId = -1;
     failed?.start();
-    await cluster.until(() => logged('MEMBER_BACK').length > 0);
+    await cluster.until(() => logged('MEMBER_REACHABLE').length > 0);
   };
   return run(3, script, { service: failing, allowsNodeFailures: true });
 });
@@ -90,7 +90,7 @@ it('the leader warns once when it loses many sessions', () =>
     for (let count = 0; count < 20; count++) {
       await cluster.connect();
     }
-    cluster.cut('clients', leader);
+    cluster.partitionOneWay('clients', leader);
     await cluster.until(() => logged('SESSIONS_LOST').length > 0);
     await cluster.advance(11_000);
     expect(logged('SESSIONS_LOST')).toEqual([expect.stringContaining('count=20 ')]);
@@ -122,5 +122,5 @@ it('each command of an operator is logged once, and so is what it causes', () =>
     ).toEqual(['SNAPSHOT', 'SUSPEND', 'RESUME']);
     expect(logged('SNAPSHOT_TAKEN')).toHaveLength(1);
     // Only the log is still being recorded.
-    expect(logged('RECORDING_STARTED').length - logged('RECORDING_ENDED').length).toBe(1);
+    expect(logged('RECORDING_STARTED').length - logged('RECORDING_FINISHED').length).toBe(1);
   }));

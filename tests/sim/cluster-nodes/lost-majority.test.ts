@@ -35,7 +35,7 @@ function force(cluster: SimulatedCluster, node: SimulatedNode, isDryRun = false)
   return run(cluster, node, 'force-new-cluster', { isDryRun });
 }
 
-async function expectRefusal(
+async function expectRejection(
   cluster: SimulatedCluster,
   node: SimulatedNode,
   text: RegExp,
@@ -125,12 +125,12 @@ it('the dry run shows which survivor has an answered call that neither knows to 
     expect(figures('logEndPosition').map((end) => Math.sign(end - committed))).toEqual([0, 1]);
     expect(figures('lastTermId')).toEqual([leadershipTermId, leadershipTermId]);
 
-    await expectRefusal(cluster, behind, /--archive-dir/, { archiveDirectoryName: '/elsewhere' });
-    behind.disk.flip('/data/archive/0-0.rec', 40);
-    await expectRefusal(cluster, behind, /lacks committed entries.*salvage/);
+    await expectRejection(cluster, behind, /--archive-dir/, { archiveDirectoryName: '/elsewhere' });
+    behind.disk.flipBit('/data/archive/0-0.rec', 40);
+    await expectRejection(cluster, behind, /lacks committed entries.*salvage/);
 
     // One wrong bit hides the answered call from the ranking, though salvage can correct it.
-    const flipBit = () => ahead.disk.flip('/data/archive/0-0.rec', committed + 40);
+    const flipBit = () => ahead.disk.flipBit('/data/archive/0-0.rec', committed + 40);
     flipBit();
     expect(await force(cluster, ahead, true)).toEqual([0, expect.stringMatching(/may lie beyond.*salvage/)]);
     expect(await run(cluster, ahead, 'salvage', { isDryRun: true })).toEqual([
@@ -160,15 +160,15 @@ it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
       await cluster.settle();
       cluster.nodes.map((node) => node.kill());
       cluster.permitLoss();
-      survivor.disk.flip('/data/archive/1-0.rec', 40);
+      survivor.disk.flipBit('/data/archive/1-0.rec', 40);
       if (log === 'damaged') {
-        survivor.disk.flip('/data/archive/0-0.rec', 40);
+        survivor.disk.flipBit('/data/archive/0-0.rec', 40);
       }
 
       if (log === 'intact') {
         expect(await force(cluster, survivor)).toEqual([0, expect.stringMatching(/snapshots .* are damaged/)]);
       } else {
-        await expectRefusal(cluster, survivor, /snapshots .* are damaged.*nothing was changed.*salvage/s);
+        await expectRejection(cluster, survivor, /snapshots .* are damaged.*nothing was changed.*salvage/s);
         expect(await run(cluster, survivor, 'salvage', {})).toEqual([0, expect.stringContaining('given up: nothing')]);
       }
       survivor.start();
@@ -176,7 +176,7 @@ it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
     }),
 );
 
-it.each(['a start', 'salvage'])('%s helps if the catalog ends the log before the snapshots', (remedy) => {
+it.each(['a start', 'salvage'])('%s helps if the catalog ends the log before the snapshots', (fix) => {
   const trace: string[] = [];
   return simulateService({ service, stepMs: 8, log: (line) => trace.push(line) }, async ({ cluster, connect }) => {
     await (await connect()).add();
@@ -190,8 +190,8 @@ it.each(['a start', 'salvage'])('%s helps if the catalog ends the log before the
     const offset = CATALOG_HEADER_LENGTH + ENTRY_HEADER_LENGTH + RECORDING_DESCRIPTOR_STOP_POSITION_OFFSET;
     files.write(path, files.read(path).fill(0, offset, offset + 8));
 
-    await expectRefusal(cluster, survivor, /lacks committed entries.*start the member once.*salvage/);
-    if (remedy === 'salvage') {
+    await expectRejection(cluster, survivor, /lacks committed entries.*start the member once.*salvage/);
+    if (fix === 'salvage') {
       expect(await run(cluster, survivor, 'salvage', {})).toEqual([0, expect.stringContaining('given up: nothing')]);
     } else {
       survivor.start();

@@ -56,10 +56,10 @@ it('a change that has waited for a snapshot is refused if a voter has died meanw
     gate = cluster.advance(3000);
     await cluster.until(() => cluster.requestSnapshot());
     await cluster.until(() => leader.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT);
-    const answer = tool(cluster, leader, 'remove-member', String(alive.id));
+    const response = tool(cluster, leader, 'remove-member', String(alive.id));
     await cluster.advance(500);
     dead.kill();
-    expect([await answer, await count(client)]).toEqual([expect.stringContaining('would cost the quorum'), 1]);
+    expect([await response, await count(client)]).toEqual([expect.stringContaining('would cost the quorum'), 1]);
   });
 });
 
@@ -115,7 +115,7 @@ it.each(pasts)(
       for (let i = 0; i < 10; i++) {
         await count(client);
       }
-      const answered = await count(client);
+      const completed = await count(client);
 
       initialMember.disk.restore(older);
       initialMember.disk.delete('/data/cluster/member-state-1.dat');
@@ -131,7 +131,7 @@ it.each(pasts)(
       await cluster.throughout(2000, () =>
         expect(cluster.nodes.slice(1).map(({ isRunning }) => isRunning)).toEqual([true, true]),
       );
-      await expectCount(cluster, answered);
+      await expectCount(cluster, completed);
       expect(hasReported(initialMember, 'has gone back')).toBe(true);
     }),
 );
@@ -143,7 +143,7 @@ it('a removed member that is started again does not repair a member with its old
     await cluster.until(() => !removed.isRunning);
     await addVoter(cluster, client);
     await addVoter(cluster, client);
-    const answered = await count(client);
+    const completed = await count(client);
 
     initialMember.kill();
     initialMember.wipeDisk();
@@ -158,13 +158,13 @@ it('a removed member that is started again does not repair a member with its old
     initialMember.properties['aeron.cluster.join'] = 'node2:9202';
     cluster.heal();
     initialMember.start();
-    await cluster.until(() => initialMember.isReady && initialMember.service.count === answered);
+    await cluster.until(() => initialMember.isReady && initialMember.service.count === completed);
   }));
 
 it('a removed member can begin a new cluster, and then no longer tells a supervisor to delete its data', () =>
   run({ nodes: 2 }, async (cluster, client) => {
     const [initialMember, removed] = cluster.nodes as [Node, Node];
-    const answered = await count(client);
+    const completed = await count(client);
     await client.removeMember(removed.id);
     await cluster.until(() => !removed.isRunning);
     initialMember.kill();
@@ -172,5 +172,5 @@ it('a removed member can begin a new cluster, and then no longer tells a supervi
     await tool(cluster, removed, 'force-new-cluster');
     expect(removed.disk.files()).not.toContain('/data/cluster/removed.txt');
     removed.start();
-    await cluster.until(() => removed.isReady && removed.service.count === answered);
+    await cluster.until(() => removed.isReady && removed.service.count === completed);
   }));

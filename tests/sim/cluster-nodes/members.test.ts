@@ -174,7 +174,7 @@ it.each([
     const standby = await join(cluster, client, true);
     await count(client);
     const { leadershipTermId } = await cluster.awaitLeader();
-    cluster.distance(standby, 150);
+    cluster.delayMember(standby, 150);
     expect(await latencyMs()).toBeLessThanOrEqual(limitMs);
     standby.pause();
     expect(await latencyMs()).toBeLessThanOrEqual(limitMs);
@@ -228,7 +228,7 @@ it('a member without a majority names the silent voters, also to a tool that wou
     const leader = await cluster.awaitLeader();
     const survivor = cluster.nodes.find((node) => node !== leader) as Node;
     const lost = cluster.nodes.filter((node) => node !== survivor);
-    const problem = `no majority of the voters: voterIds=0,1,2 silentIds=${lost.map(({ id }) => id)}`;
+    const problem = `no majority of the voters: voterIds=0,1,2 unreachableIds=${lost.map(({ id }) => id)}`;
     lost.map((node) => node.kill());
     expect(await tool(cluster, survivor, 'remove-member', String(leader.id))).toEqual([
       1,

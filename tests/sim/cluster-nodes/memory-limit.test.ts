@@ -22,7 +22,7 @@ const limitTo = (limitMiB: number) => (cluster: SimulatedCluster) => {
   sharedMemoryOf(cluster).memoryLimitBytes = limitMiB * MIB;
 };
 
-async function connectUntilRefused(
+async function connectUntilRejected(
   cluster: SimulatedCluster,
   first: ClusterClient,
   clients: ClusterClient[],
@@ -45,7 +45,7 @@ it('refused clients of cluster and archive learn the limit, and existing session
   simulate({ service, nodes: 1, stepMs: 8, prepare: limitTo(128) }, async (cluster) => {
     const first = await cluster.connect();
     sharedMemoryOf(cluster).used += 30 * MIB;
-    await expect(connectUntilRefused(cluster, first, [])).rejects.toThrow('memoryLimit=128m');
+    await expect(connectUntilRejected(cluster, first, [])).rejects.toThrow('memoryLimit=128m');
     const platform = cluster.world.platform('clients');
     const connecting = AeronArchive.connect({
       platform,
@@ -70,22 +70,22 @@ it('the sessions of one address fill its quota, and the first refused one learns
     async (cluster) => {
       const first = await cluster.connect();
       const clients = [first];
-      await expect(connectUntilRefused(cluster, first, clients)).rejects.toThrow('aeron.driver.peer.max.memory.bytes');
+      await expect(connectUntilRejected(cluster, first, clients)).rejects.toThrow('aeron.driver.peer.max.memory.bytes');
       const quotaMiB = (0.4 * 96 - 11) / 2;
       expect(clients.length).toBeGreaterThan((1200 * quotaMiB) / 386);
     },
   ));
 
-const LONG_ANSWER = new Uint8Array(2_000_000);
+const LONG_RESPONSE = new Uint8Array(2_000_000);
 
 /** Answers a message of one byte with a long one, and all others with themselves. */
 const echo = (): ClusteredService => ({
   onSessionMessage: (session, _time, buffer, offset, length) =>
-    length === 1 ? session?.send(LONG_ANSWER) : session?.send(buffer, offset, Math.min(length, 100)),
+    length === 1 ? session?.send(LONG_RESPONSE) : session?.send(buffer, offset, Math.min(length, 100)),
   onTakeSnapshot: () => [],
 });
 
-const LONG_TERMS = {
+const LARGE_TERMS = {
   'aeron.cluster.log.channel': 'aeron:udp?term-length=16m',
   'aeron.cluster.ingress.ipc.allowed': 'true',
 };
@@ -93,14 +93,14 @@ const LONG_TERMS = {
 /** Opens a session from the member's own machine, is answered, and closes it. */
 async function expectLocalService(cluster: SimulatedCluster): Promise<void> {
   const { aeron } = await cluster.awaitLeader();
-  const answerLengths: number[] = [];
+  const responseLengths: number[] = [];
   const channels = { ingressChannel: 'aeron:ipc', egressChannel: 'aeron:ipc' };
   const client = await AeronCluster.connect(
-    { onMessage: (...answer) => void answerLengths.push(answer[4]) },
+    { onMessage: (...response) => void responseLengths.push(response[4]) },
     { aeron, ...channels },
   );
   await cluster.until(() => client.offer('hello') > 0, 1000);
-  await cluster.until(() => client.pollEgress() >= 0 && answerLengths.length > 0, 1000);
+  await cluster.until(() => client.pollEgress() >= 0 && responseLengths.length > 0, 1000);
   await client.close();
 }
 
@@ -120,7 +120,7 @@ it.each([false, true])(
         giveKeys(cluster);
       }
     };
-    const properties = { ...LONG_TERMS, ...(hasKeys && KEY_PROPERTIES) };
+    const properties = { ...LARGE_TERMS, ...(hasKeys && KEY_PROPERTIES) };
     return simulate({ service: echo, nodes: 1, stepMs: 8, properties, prepare }, async (cluster) => {
       const first = await cluster.connect();
       const options = { aeron: first.aeron, ingressEndpoints: `0=${planMembers(['node0'])[0]?.ingressEndpoint}` };
@@ -151,12 +151,12 @@ it('an answer that waits only for its memory does not count as unread', () =>
     async (cluster) => {
       const client = await cluster.connect({ egressChannel: 'aeron:udp?endpoint=clients:0|term-length=16m' });
       await client.request('hello', () => true);
-      expect((await client.request('?', () => true)).data.length).toBe(LONG_ANSWER.length);
+      expect((await client.request('?', () => true)).data.length).toBe(LONG_RESPONSE.length);
     },
   ));
 
 it('without any free memory, sessions still close, and a leader whose log is blocked says why', () =>
-  simulate({ service: echo, nodes: 1, stepMs: 8, properties: LONG_TERMS, prepare: limitTo(96) }, async (cluster) => {
+  simulate({ service: echo, nodes: 1, stepMs: 8, properties: LARGE_TERMS, prepare: limitTo(96) }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const problems = () => readProblems(leader.aeron?.countersReader as CountersReader, 0);
     const [client, leaving] = [
@@ -171,10 +171,10 @@ it('without any free memory, sessions still close, and a leader whose log is blo
     await leaving.close();
     await cluster.until(() => leader.counter('OPEN_SESSIONS')?.get() === 1, 2000);
 
-    const answer = client.request(LONG_ANSWER, () => true, { timeoutMs: 60_000 });
+    const response = client.request(LONG_RESPONSE, () => true, { timeoutMs: 60_000 });
     await cluster.until(() => problems().length > 0);
     expect(problems()).toEqual([expect.stringMatching(/can't append to its log: .* no shared memory .*LOG_STALLED/)]);
     sharedMemoryOf(cluster).used -= 26 * MIB;
-    await answer;
+    await response;
     await cluster.until(() => problems().length === 0);
   }));

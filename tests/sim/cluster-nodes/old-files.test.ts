@@ -64,14 +64,14 @@ it.each(variants(CASES, (each) => IN_CI.includes(each.join())))(
       await cluster.advance(REST_MS);
 
       await lagging.stop();
-      const answered = await count(client);
+      const completed = await count(client);
       leader.kill();
       await (state === 'running' ? witness.stop() : witness.kill());
       witness.disk.restore(older);
       witness.start();
       lagging.start();
       await cluster.advance(ELECTION_MS);
-      await expectCount(cluster, answered);
+      await expectCount(cluster, completed);
     }),
 );
 
@@ -83,7 +83,7 @@ it('a member whose log has a later term than its old recording.log does not foll
     const older = cluster.nodes.map(({ disk }) => disk.copy('/data/cluster/recording.log'));
     // The leader hears the others until their ballot, so it stays in office for 3 s more.
     for (const node of others) {
-      cluster.cut(deposed, node);
+      cluster.partitionOneWay(deposed, node);
     }
     await cluster.until(() => others.some(({ electionState }) => electionState?.endsWith('BALLOT')));
     cluster.partition(deposed);
@@ -106,18 +106,18 @@ it('a member whose log has a later term than its old recording.log does not foll
 
 it('a term in the log that is far beyond recording.log counts as damage, because Java Aeron writes no frame checksums', () =>
   run(async (cluster, [, node]) => {
-    const answered = await count(await cluster.connect());
+    const completed = await count(await cluster.connect());
     const older = node.disk.copy('/data/cluster/recording.log');
     const vote = encodeNodeState({ candidateTermId: 1100, logPosition: 0, timestamp: 1 });
     for (const each of cluster.nodes) {
       await each.stop();
       each.disk.overwrite('/data/cluster/node-state.dat', 0, vote);
     }
-    await expectCount(cluster, answered);
+    await expectCount(cluster, completed);
     await cluster.advance(REST_MS);
     await node.stop();
     deleteBelow(node, '/data/cluster/');
     node.disk.restore(older);
-    await expectCount(cluster, answered);
+    await expectCount(cluster, completed);
     expect(hasReported(node, 'name different leadership terms')).toBe(true);
   }));

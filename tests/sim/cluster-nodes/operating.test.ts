@@ -33,7 +33,7 @@ class OperatingSite {
 
   async ask(): Promise<void> {
     const prefix = `${this.#index++} `;
-    await this.#client.request(`${prefix}${PADDING}`, (answer) => answer.text().startsWith(prefix));
+    await this.#client.request(`${prefix}${PADDING}`, (response) => response.text().startsWith(prefix));
   }
 
   /** Each round fills a segment file and takes a snapshot. */
@@ -80,7 +80,10 @@ class OperatingSite {
   }
 }
 
-function onSite(properties: Record<string, string>, script: (site: OperatingSite) => Promise<void>): Promise<unknown> {
+function withAdviceFixture(
+  properties: Record<string, string>,
+  script: (site: OperatingSite) => Promise<void>,
+): Promise<unknown> {
   return simulate({ service: createTally, properties, seed: SEED }, async (cluster) => {
     await cluster.settle();
     await script(new OperatingSite(cluster, await cluster.connect()));
@@ -88,7 +91,7 @@ function onSite(properties: Record<string, string>, script: (site: OperatingSite
 }
 
 it('transfers leadership within 500 ms and without a warning, and says why it does not', () =>
-  onSite({}, async (site) => {
+  withAdviceFixture({}, async (site) => {
     const { cluster, followers, leader } = site;
     expect(await site.tool(followers[0], 'transfer-leadership')).toBe(
       '1 no leadership transfer: this member does not lead',
@@ -105,7 +108,7 @@ it('transfers leadership within 500 ms and without a warning, and says why it do
   }));
 
 it('purges what a dry run has listed, and a stopped member returns by a snapshot', () =>
-  onSite({}, async (site) => {
+  withAdviceFixture({}, async (site) => {
     const { followers, leader } = site;
     await site.fill(1);
     await followers[0].stop();
@@ -125,7 +128,7 @@ it('purges what a dry run has listed, and a stopped member returns by a snapshot
   }));
 
 it('bounds the disk use, and members with new disks rejoin and lead', () =>
-  onSite(RETENTION, async (site) => {
+  withAdviceFixture(RETENTION, async (site) => {
     const { cluster, followers, leader } = site;
     await site.handTo(followers[0]);
     await site.fill(4);
@@ -144,7 +147,7 @@ it('bounds the disk use, and members with new disks rejoin and lead', () =>
   }));
 
 it('keeps the disks bounded while a member is away, which then forms a majority with one other', () =>
-  onSite(RETENTION, async (site) => {
+  withAdviceFixture(RETENTION, async (site) => {
     const { cluster, followers, leader } = site;
     const [away, other] = followers;
     await site.ask();
@@ -159,7 +162,7 @@ it('keeps the disks bounded while a member is away, which then forms a majority 
   }));
 
 it('does not lose entries that only a stopped member still has', () =>
-  onSite({}, async (site) => {
+  withAdviceFixture({}, async (site) => {
     const { cluster, followers, leader } = site;
     await followers[0].stop();
     await site.ask();
@@ -172,7 +175,7 @@ it('does not lose entries that only a stopped member still has', () =>
   }));
 
 it('says what is missing after a purge by hand, and repairs it', () =>
-  onSite({}, async (site) => {
+  withAdviceFixture({}, async (site) => {
     const { cluster, followers, leader } = site;
     await followers[0].stop();
     await site.fill(1);

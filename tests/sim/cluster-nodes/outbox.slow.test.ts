@@ -8,24 +8,24 @@ import type { ClusterClient } from '@aeron/cluster/client';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { AtomicBuffer } from '@aeron/codecs/sbe';
 import {
-  AnswerFlyweight,
   BatchFlyweight,
   BuyFlyweight,
   FetchFlyweight,
+  ReplyFlyweight,
   Result,
   SaleFlyweight,
 } from '../../../samples/src/outbox/generated/index.ts';
 import { FEED_STREAM_ID, relay } from '../../../samples/src/outbox/relay.ts';
-import { createService, REMEMBER_MS } from '../../../samples/src/outbox/seat-service.ts';
+import { createService, DEDUPLICATION_WINDOW_MS } from '../../../samples/src/outbox/seat-service.ts';
 import { variants } from '../../support/variants.ts';
 
 async function buy(client: ClusterClient, requestId: bigint, seat: number, deadlineMs: number): Promise<Result> {
   const { data } = await client.request(
     BuyFlyweight.encode({ requestId, deadlineMs, seat }),
-    (answer) => AnswerFlyweight.decode(answer.data).requestId === requestId,
-    { isRepeatable: true, timeoutMs: '60s' },
+    (response) => ReplyFlyweight.decode(response.data).requestId === requestId,
+    { idempotent: true, timeoutMs: '60s' },
   );
-  return AnswerFlyweight.decode(data).result;
+  return ReplyFlyweight.decode(data).result;
 }
 
 async function withArchive<T>(cluster: SimulatedCluster, use: (archive: ArchiveClient) => Promise<T>): Promise<T> {
@@ -58,7 +58,7 @@ it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
       for (let round = 0; round < 4; round++) {
         const client = await cluster.connect();
         const requests = Array.from({ length: 8 }, () => [++requestId, cluster.random.nextInt(40)] as const);
-        const deadlineMs = clock.epochMs() + REMEMBER_MS / 2;
+        const deadlineMs = clock.epochMs() + DEDUPLICATION_WINDOW_MS / 2;
         const results: Result[] = [];
         for (const [id, seat] of requests) {
           results.push(await buy(client, id, seat, deadlineMs));
@@ -129,7 +129,7 @@ it('an answer is forgotten only when no copy of its request can be handled', () 
     let result: Result | undefined;
     const session = {
       send(bytes: Uint8Array): void {
-        ({ result } = AnswerFlyweight.decode(bytes));
+        ({ result } = ReplyFlyweight.decode(bytes));
       },
     };
     const bytes = BuyFlyweight.encode({ requestId, deadlineMs, seat: requestId });
@@ -137,10 +137,10 @@ it('an answer is forgotten only when no copy of its request can be handled', () 
     return result;
   };
   const snapshotCount = (): number => Reflect.apply(service.onTakeSnapshot as () => unknown[], service, []).length;
-  expect(resultAt(0, 1, REMEMBER_MS + 1)).toBe(Result.BAD_DEADLINE);
-  expect(resultAt(0, 2, REMEMBER_MS)).toBe(Result.SOLD);
-  expect(resultAt(REMEMBER_MS, 2, REMEMBER_MS)).toBe(Result.SOLD);
+  expect(resultAt(0, 1, DEDUPLICATION_WINDOW_MS + 1)).toBe(Result.BAD_DEADLINE);
+  expect(resultAt(0, 2, DEDUPLICATION_WINDOW_MS)).toBe(Result.SOLD);
+  expect(resultAt(DEDUPLICATION_WINDOW_MS, 2, DEDUPLICATION_WINDOW_MS)).toBe(Result.SOLD);
   expect(snapshotCount()).toBe(3);
-  expect(resultAt(REMEMBER_MS + 1, 2, REMEMBER_MS)).toBe(Result.BAD_DEADLINE);
+  expect(resultAt(DEDUPLICATION_WINDOW_MS + 1, 2, DEDUPLICATION_WINDOW_MS)).toBe(Result.BAD_DEADLINE);
   expect(snapshotCount()).toBe(2);
 });

@@ -11,7 +11,7 @@ const service = (): ClusteredService => ({
 const OPTIONS = { service, seed: 1 };
 
 const echo = (client: ClusterClient, text: string) =>
-  client.request(text, (message) => message.text() === text, { timeoutMs: 30_000, isRepeatable: true });
+  client.request(text, (message) => message.text() === text, { timeoutMs: 30_000, idempotent: true });
 const errorsOf = ({ errors }: SimulatedNode): string => errors.map(({ message }) => message).join('\n');
 const followerOf = ({ nodes, leader }: SimulatedCluster) => nodes.find((node) => node !== leader) as SimulatedNode;
 

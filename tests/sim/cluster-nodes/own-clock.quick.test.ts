@@ -26,15 +26,15 @@ it("an application's own clock gives the timestamps and expires the timers, but 
   const options = { service, nodes: 1, module: () => ({ clusterClock }), log: (line: string) => lines.push(line) };
   return simulate(options, async (cluster) => {
     const client = await cluster.connect();
-    const answerAt = async (timeUs: number) => {
+    const responseAt = async (timeUs: number) => {
       nowUs = timeUs;
       await cluster.advance(500);
       return (await client.request('time?', () => true)).text();
     };
-    expect(await answerAt(START_US)).toBe(`${START_US} MICROS 0`);
-    expect(await answerAt(DEADLINE_US)).toBe(`${DEADLINE_US} MICROS 1`);
-    expect(await answerAt(START_US)).toBe(`${DEADLINE_US} MICROS 1`);
-    expect(await answerAt(Number.NaN)).toBe(`${DEADLINE_US} MICROS 1`);
+    expect(await responseAt(START_US)).toBe(`${START_US} MICROS 0`);
+    expect(await responseAt(DEADLINE_US)).toBe(`${DEADLINE_US} MICROS 1`);
+    expect(await responseAt(START_US)).toBe(`${DEADLINE_US} MICROS 1`);
+    expect(await responseAt(Number.NaN)).toBe(`${DEADLINE_US} MICROS 1`);
     expect(lines.filter((line) => line.includes('clock'))).toEqual([expect.stringContaining('time=NaN')]);
   });
 });

@@ -10,7 +10,7 @@ import type { ConsensusModuleControl } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
-import { KEY_PROPERTIES, SecureEnd, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { KEY_PROPERTIES, SecureEndpoint, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
 import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';
 import { ownerOf } from '../../../packages/cluster/src/state/session-owner.ts';
@@ -198,7 +198,7 @@ it('the authorisation service of an archive sees the name of the key', () =>
     const controlChannel = 'aeron:udp?endpoint=node0:7000|term-length=64k|security=clients';
     await Archive.launch({
       platform: cluster.world.platform('node0'),
-      callingThread: 'guest',
+      callingThread: 'cooperative',
       threadingMode: 'SHARED',
       aeronDirectoryName: '/dev/shm/aeron',
       archiveDirectoryName: '/second-archive',
@@ -230,7 +230,7 @@ it('a client cannot write into the stream of another key', () =>
       frame.writeInt32LE(word, 4 * i);
     }
     frame.write('forged', 32);
-    const attacker = new SecureEnd(cluster.world.platform('other'), '', keysOf(cluster), {});
+    const attacker = new SecureEndpoint(cluster.world.platform('other'), '', keysOf(cluster), {});
     for (let i = 0; i < 20; i++) {
       attacker.socket.send(frame, 0, frame.length, { family: 'IPv4', address: host.addresses[0] ?? '', port: 7000 });
       await cluster.advance(20);

@@ -61,8 +61,8 @@ it('a wiped member takes the latest term as its vote, and needs all voters until
   }));
 
 it.each([
-  { kind: 'DAMAGED', wasRejoining: false, isRejoining: false },
-  { kind: 'DAMAGED', wasRejoining: true, isRejoining: true },
+  { kind: 'CORRUPT', wasRejoining: false, isRejoining: false },
+  { kind: 'CORRUPT', wasRejoining: true, isRejoining: true },
   { kind: 'LOST', wasRejoining: false, isRejoining: true },
 ] as const)(
   'a repair keeps the vote, and trusts only a known end of the log: %j',

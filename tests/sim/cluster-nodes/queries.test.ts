@@ -11,7 +11,7 @@ import { createCounter, hasReported } from './counter-service.ts';
 /** Messages are `write id` or `read id`. Answers are `id count way`. */
 function createRegister() {
   const counter = createCounter();
-  const answer = (way: string, session: ClientSession | undefined, text: string): void =>
+  const respond = (way: string, session: ClientSession | undefined, text: string): void =>
     session?.send(`${text.split(' ')[1]} ${register.count} ${way}`);
   const register = {
     ...counter,
@@ -25,7 +25,7 @@ function createRegister() {
     ) {
       const text = buffer.getAscii(offset, length);
       register.count += text.startsWith('write') ? 1 : 0;
-      answer('log', session, text);
+      respond('log', session, text);
     },
     onQuery(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number) {
       const text = buffer.getAscii(offset, length);
@@ -33,7 +33,7 @@ function createRegister() {
       if (text.startsWith('schedule')) {
         register.cluster?.scheduleTimer(1, 0);
       }
-      answer('barrier', session, text);
+      respond('barrier', session, text);
     },
   };
   return register;
@@ -45,11 +45,11 @@ const READER_PORT = 7000;
 let nextId = 0;
 
 const connect = (cluster: SimulatedCluster, options?: ClusterClientOptions): Promise<ClusterClient> =>
-  cluster.connect({ ...options, keyOf: (message) => message.text().split(' ')[0] });
+  cluster.connect({ ...options, correlationIdOf: (message) => message.text().split(' ')[0] });
 
 async function write(client: ClusterClient): Promise<number> {
   const id = String(nextId++);
-  return Number((await client.request(`write ${id}`, id, { ...WAIT, isRepeatable: true })).text().split(' ')[1]);
+  return Number((await client.request(`write ${id}`, id, { ...WAIT, idempotent: true })).text().split(' ')[1]);
 }
 
 /** @returns `count way`. */
@@ -73,8 +73,8 @@ it.each(memberCounts)('%i members answer queries in batches, and the log does no
 
     const position = commitPosition(leader);
     const rounds = jest.spyOn(ReadBarrier.prototype, 'beginRound');
-    const answers = await Promise.all(Array.from({ length: 500 }, () => read(client)));
-    expect(new Set(answers)).toEqual(new Set(['1 barrier']));
+    const responses = await Promise.all(Array.from({ length: 500 }, () => read(client)));
+    expect(new Set(responses)).toEqual(new Set(['1 barrier']));
     expect(rounds.mock.calls.length).toBeLessThan(50);
     expect(commitPosition(leader)).toBe(position);
     expect(cluster.nodes.map((node) => node.service.queryCount).filter(Boolean)).toEqual([501]);
@@ -90,10 +90,10 @@ it('a query waits for a service that is behind', () =>
     const client = await connect(cluster);
     const leader = await cluster.awaitLeader();
     leader.pause('service');
-    const answers = Promise.all([write(client), read(client)]);
+    const responses = Promise.all([write(client), read(client)]);
     await cluster.advance(200);
     leader.resume();
-    expect(await answers).toEqual([1, '1 barrier']);
+    expect(await responses).toEqual([1, '1 barrier']);
   }));
 
 /** The old leader is cut off, and stalls while the others elect and write. The reader hears only the old leader. */
@@ -111,13 +111,13 @@ function readFromDeposedLeader(): Promise<unknown> {
     await once(writer, 'leaderChanged');
     expect(await write(writer)).toBe(1);
 
-    const answer = read(reader);
+    const response = read(reader);
     deposed.resume();
     await cluster.throughout(100, () =>
       expect([deposed.role, reader.session?.leaderMemberId]).toEqual(['LEADER', deposed.id]),
     );
     cluster.heal();
-    const text = await answer;
+    const text = await response;
     if (text !== '1 barrier') {
       throw new Error(`stale read: ${text}`);
     }

@@ -49,7 +49,10 @@ class RepairSite {
   /** Flips a bit in the last client message. @returns the path of the file. */
   flipLog(node: Node, frameOffset = HEADERS_LENGTH): string {
     const path = this.segment(node);
-    node.disk.flip(path, Buffer.from(node.disk.copy(path).data).lastIndexOf('one more') - HEADERS_LENGTH + frameOffset);
+    node.disk.flipBit(
+      path,
+      Buffer.from(node.disk.copy(path).data).lastIndexOf('one more') - HEADERS_LENGTH + frameOffset,
+    );
     return path;
   }
 
@@ -66,7 +69,7 @@ class RepairSite {
   }
 }
 
-function onSite(
+function withAdviceFixture(
   nodes: number,
   script: (site: RepairSite) => Promise<void>,
   allowsNodeFailures = false,
@@ -100,44 +103,44 @@ const FILES: Record<string, (site: RepairSite, node: Node) => [string, number]> 
   'the snapshot of the module': (site, node) => [site.segment(node, -1), 56],
 };
 
-const DAMAGES: Record<string, (disk: Node['disk'], path: string, offset: number, older: Copy) => void> = {
-  flipped: (disk, path, offset) => disk.flip(path, offset, 3),
-  cut: (disk, path, offset) => disk.cut(path, offset),
-  emptied: (disk, path) => disk.cut(path, 0),
+const CORRUPTIONS: Record<string, (disk: Node['disk'], path: string, offset: number, older: Copy) => void> = {
+  flipped: (disk, path, offset) => disk.flipBit(path, offset, 3),
+  cut: (disk, path, offset) => disk.truncate(path, offset),
+  emptied: (disk, path) => disk.truncate(path, 0),
   deleted: (disk, path) => disk.delete(path),
   older: (disk, path, _, older) => disk.restore({ ...older, path }),
 };
 
 /** In CI, a file gets a flipped bit, and the log is also cut and replaced by an older copy. */
-function damagesOf(file: string) {
+function corruptionsOf(file: string) {
   return variants(
-    Object.entries(DAMAGES),
+    Object.entries(CORRUPTIONS),
     ([kind]) => kind === 'flipped' || (file === 'the log' && ['cut', 'older'].includes(kind)),
   );
 }
 
-const damagedFiles = variants(Object.entries(FILES), ([file]) =>
+const corruptFiles = variants(Object.entries(FILES), ([file]) =>
   ['recording.log', 'the log', 'the snapshot of the service'].includes(file),
 );
 
-it.each(damagedFiles)('a stopped follower recovers from each kind of damage to %s', (file, locate) =>
-  onSite(3, async (site) => {
+it.each(corruptFiles)('a stopped follower recovers from each kind of damage to %s', (file, locate) =>
+  withAdviceFixture(3, async (site) => {
     const [node] = site.followers;
     await site.cluster.snapshot();
-    for (const [, damage] of damagesOf(file)) {
+    for (const [, corruption] of corruptionsOf(file)) {
       const older = node.disk.copy(locate(site, node)[0]);
       await site.cluster.snapshot();
       await site.write();
       await node.stop();
-      damage(node.disk, ...locate(site, node), older);
+      corruption(node.disk, ...locate(site, node), older);
       await site.expectWhole();
     }
   }),
 );
 
-const damages = variants(Object.entries(DAMAGES), ([name]) => name === 'flipped');
-it.each(damages)('a running follower gets an intact log back after it was %s', (_, damage) =>
-  onSite(3, async (site) => {
+const corruptions = variants(Object.entries(CORRUPTIONS), ([name]) => name === 'flipped');
+it.each(corruptions)('a running follower gets an intact log back after it was %s', (_, corruption) =>
+  withAdviceFixture(3, async (site) => {
     const [node] = site.followers;
     const older = node.disk.copy(site.segment(node));
     await site.write();
@@ -147,7 +150,7 @@ it.each(damages)('a running follower gets an intact log back after it was %s', (
             .toString('latin1')
             .split('one more').length - 1
         : 0;
-    damage(node.disk, older.path, Buffer.from(older.data).indexOf('one more'), older);
+    corruption(node.disk, older.path, Buffer.from(older.data).indexOf('one more'), older);
     await site.write();
     while (messageCount() < site.leader.service.count) {
       await site.cluster.advance(500);
@@ -157,7 +160,7 @@ it.each(damages)('a running follower gets an intact log back after it was %s', (
 );
 
 it('a running member whose archive directory is deleted ends, and the next start repairs it', () =>
-  onSite(
+  withAdviceFixture(
     3,
     async (site) => {
       const [node] = site.followers;
@@ -169,7 +172,7 @@ it('a running member whose archive directory is deleted ends, and the next start
   ));
 
 it('two of five members repair frame headers at once, and then delete their old logs', () =>
-  onSite(5, async (site) => {
+  withAdviceFixture(5, async (site) => {
     const [first, second] = site.followers;
     await Promise.all([first.stop(), second.stop()]);
     const [path] = [site.flipLog(first, 1), site.flipLog(second, 6)];
@@ -178,7 +181,7 @@ it('two of five members repair frame headers at once, and then delete their old 
   }));
 
 it('a leader that finds damage transfers leadership, and repairs it without a supervisor', () =>
-  onSite(3, async (site) => {
+  withAdviceFixture(3, async (site) => {
     await site.followers[0].stop();
     await site.write();
     const path = site.flipLog(site.leader);
@@ -189,26 +192,26 @@ it('a leader that finds damage transfers leadership, and repairs it without a su
   }));
 
 it('a damaged member does not vote, says why, and keeps its log while no intact copy exists', () =>
-  onSite(3, async (site) => {
+  withAdviceFixture(3, async (site) => {
     const { cluster, leader } = site;
-    const [lagging, damaged] = site.followers;
+    const [lagging, corrupt] = site.followers;
     await lagging.stop();
     await site.write();
-    await Promise.all([leader.stop(), damaged.stop()]);
-    const path = site.flipLog(damaged);
+    await Promise.all([leader.stop(), corrupt.stop()]);
+    const path = site.flipLog(corrupt);
     site.flipLog(leader);
     lagging.start();
-    damaged.start();
-    await site.says(damaged, `waits for other members: memberIds=${leader.id}: the log is damaged`);
+    corrupt.start();
+    await site.says(corrupt, `waits for other members: memberIds=${leader.id}: the log is damaged`);
     leader.start();
-    await site.says(damaged, 'no member is known to have an intact copy: the log is damaged');
+    await site.says(corrupt, 'no member is known to have an intact copy: the log is damaged');
     await cluster.throughout(6000, () =>
-      expect([cluster.leader, damaged.isReady, site.segment(damaged)]).toEqual([undefined, false, path]),
+      expect([cluster.leader, corrupt.isReady, site.segment(corrupt)]).toEqual([undefined, false, path]),
     );
   }));
 
 it('a repair survives power cuts', () =>
-  onSite(3, async (site) => {
+  withAdviceFixture(3, async (site) => {
     const [node] = site.followers;
     await site.cluster.snapshot();
     await site.write();
@@ -227,7 +230,7 @@ it.each([
   ['archive', 'the log has lost committed entries'],
   ['cluster', 'name different leadership terms'],
 ])('an older copy of the whole %s directory is found and repaired', (directory, text) =>
-  onSite(3, async (site) => {
+  withAdviceFixture(3, async (site) => {
     const [node] = site.followers;
     await site.cluster.advance(1500);
     await node.stop();
@@ -246,7 +249,7 @@ it.each([
 );
 
 it('a single member restores files while it runs, falls back to an older snapshot, and stops without its log', () =>
-  onSite(
+  withAdviceFixture(
     1,
     async (site) => {
       const { cluster, leader: node } = site;

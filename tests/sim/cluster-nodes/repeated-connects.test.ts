@@ -23,7 +23,7 @@ it('a client whose session is slow to commit gets it, although it is the last th
     const leader = await cluster.awaitLeader();
     const { aeron, config } = await cluster.connect();
     for (const node of cluster.nodes.filter((each) => each !== leader)) {
-      cluster.cut(node, leader);
+      cluster.partitionOneWay(node, leader);
     }
     const connecting = new AsyncConnect(aeron, config);
     await cluster.throughout(OVERDUE_MS, () => expect(connecting.poll()).toBeUndefined());

@@ -58,7 +58,7 @@ it('a standby with the key of a replica follows, but neither adds itself, change
       expect(await tool(cluster, voter, 'add-member', standby.address, 'standby')).toMatch(/^0 /);
       standby.start();
       await expectFollows(cluster, client, standby);
-      const reader = await cluster.connect({ readsStandby: true, ingressEndpoints: '3=node3:9302' });
+      const reader = await cluster.connect({ readFromStandby: true, ingressEndpoints: '3=node3:9302' });
       expect((await reader.query('count', () => true)).text()).toBe('read at the standby');
       await reader.close();
       expect(await tool(cluster, standby, 'members')).toMatch(/^0 /);

@@ -192,7 +192,7 @@ it('does not start with a corrupt record, until that is deleted', () =>
     await send(await cluster.connect(), 'on');
     node.kill();
     const text = Buffer.from(cluster.world.platform('node0').files.read(PATH)).toString();
-    node.disk.flip(PATH, text.indexOf('"minReaderVersion":2') + '"minReaderVersion":'.length, 1);
+    node.disk.flipBit(PATH, text.indexOf('"minReaderVersion":2') + '"minReaderVersion":'.length, 1);
     restartAll(cluster, older);
     await cluster.until(() => !node.isRunning);
     expect(node.failure?.message).toMatch(/is corrupt: path=.*min-reader-version-0.dat/);

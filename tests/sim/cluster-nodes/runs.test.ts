@@ -29,14 +29,14 @@ async function expectEchoes(client: ClusterClient, random: SeededRandom): Promis
   const texts = Array.from({ length: MESSAGE_COUNT }, (_, index) => `${index}`.padEnd(lengthOf(), ` ${index}`));
   const messages = client.messages();
   const offers = Promise.all(texts.map((text) => client.offerAsync(text)));
-  const answers: string[] = [];
+  const responses: string[] = [];
   for await (const message of messages) {
-    if (answers.push(message.text()) === COPY_COUNT * MESSAGE_COUNT) {
+    if (responses.push(message.text()) === COPY_COUNT * MESSAGE_COUNT) {
       break;
     }
   }
   await offers;
-  expect(answers).toEqual(texts.flatMap((text) => Array(COPY_COUNT).fill(text)));
+  expect(responses).toEqual(texts.flatMap((text) => Array(COPY_COUNT).fill(text)));
 }
 
 it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(

@@ -2,25 +2,25 @@
 /**
  * Damage in the files of a service costs only the blocks that it has hit. See docs/internals/recovery.md#service-files.
  */
-import { BACKUP, BackupStage, VAULT } from './backup/backup-stage.ts';
+import { BACKUP, BackupFixture, VAULT } from './backup/backup-fixture.ts';
 import { hasReported } from './counter-service.ts';
 import {
   FILES_DIRECTORY,
+  type FileFixture,
   type FileNode,
-  type FileSite,
-  onFileSite,
   PURGING,
   pathOf,
+  withFileFixture,
   writeAndPurge,
-} from './file-site.ts';
+} from './file-fixture.ts';
 
-const damageAt = (node: FileNode, name: string, position: number) =>
-  node.service.cluster?.files.damageAt(name, position);
-const damagedBytes = (node: FileNode) => node.counter('CONTAINER_DAMAGED_BYTES')?.get();
+const corruptionAt = (node: FileNode, name: string, position: number) =>
+  node.service.cluster?.files.corruptionAt(name, position);
+const corruptBytes = (node: FileNode) => node.counter('CONTAINER_CORRUPT_BYTES')?.get();
 
 /** Makes a backup. @returns a function that runs `repair` with it. */
-async function backUp({ cluster }: FileSite): Promise<(node: FileNode) => Promise<string>> {
-  const stage = new BackupStage(cluster as unknown as BackupStage['cluster']);
+async function backUp({ cluster }: FileFixture): Promise<(node: FileNode) => Promise<string>> {
+  const stage = new BackupFixture(cluster as unknown as BackupFixture['cluster']);
   expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^0 /);
   return ({ host }) => {
     const [from, to] = [cluster.world.platform(VAULT).files, cluster.world.platform(host.name).files];
@@ -36,32 +36,32 @@ async function backUp({ cluster }: FileSite): Promise<(node: FileNode) => Promis
 }
 
 it('members and a standby repair one file from each other while they run, also with bad sectors and lost files', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster, leader, followers } = site;
     await writeAndPurge(site);
     cluster.addNode({ standby: true }).start();
     await site.expectWhole();
     const services = cluster.nodes.map(({ service }) => service);
     for (const node of cluster.nodes) {
-      node.disk.flip(pathOf('a'), 10_001 * node.id);
-      node.disk.spoil(pathOf('a'), node === leader ? 50_000 : 69_999);
+      node.disk.flipBit(pathOf('a'), 10_001 * node.id);
+      node.disk.addBadSector(pathOf('a'), node === leader ? 50_000 : 69_999);
     }
     expect(site.holes(leader, 'a')).toBe(`${10_000 * leader.id}-${10_000 * (leader.id + 1)},40000-60000`);
-    expect(damageAt(leader, 'a', 40_000)?.isRepairing).toBe(true);
+    expect(corruptionAt(leader, 'a', 40_000)?.isRepairing).toBe(true);
     await cluster.until(() => cluster.nodes.filter((node) => site.holes(node, 'a') !== '').length === 0, 5000);
     leader.disk.delete(pathOf('a1'));
-    followers[0].disk.cut(pathOf('a1'), 15_000);
-    followers[1].disk.spoil(pathOf('a2'), 69_999);
+    followers[0].disk.truncate(pathOf('a1'), 15_000);
+    followers[1].disk.addBadSector(pathOf('a2'), 69_999);
     await site.append('a', 70_000, 3);
     await cluster.until(() => site.reports(/is repaired/).length === 7, 5000);
     await site.expectWhole();
     expect(site.reports(/is damaged|stays damaged/)).toHaveLength(7);
-    expect(cluster.nodes.map(damagedBytes)).toEqual([0, 0, 0, 0]);
+    expect(cluster.nodes.map(corruptBytes)).toEqual([0, 0, 0, 0]);
     expect(cluster.nodes.every(({ service }, index) => service === services[index])).toBe(true);
   }));
 
 it('without any copy the cluster serves and replaces a member, until a backup repairs one block and one is given up', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     const [wiped, other] = site.followers;
     await writeAndPurge(site);
@@ -71,29 +71,29 @@ it('without any copy the cluster serves and replaces a member, until a backup re
     await cluster.snapshot();
     await cluster.until(() => site.reports(/retention/).length >= 6);
     for (const node of cluster.nodes) {
-      node.disk.flip(pathOf('a'), 25_000);
-      node.disk.flip(pathOf('new'), 100);
+      node.disk.flipBit(pathOf('a'), 25_000);
+      node.disk.flipBit(pathOf('new'), 100);
     }
     wiped.wipeDisk();
     expect(site.holes(leader, 'a')).toBe('20000-30000');
-    await cluster.until(() => damageAt(leader, 'a', 20_000)?.isRepairing === false, 4500);
-    expect(damageAt(leader, 'a', 20_000)?.problem).toContain(`member ${wiped.id}: it could not be reached`);
-    expect(damageAt(leader, 'a', 20_000)?.problem).toContain(`member ${other.id}: its copy is damaged there`);
+    await cluster.until(() => corruptionAt(leader, 'a', 20_000)?.isRepairing === false, 4500);
+    expect(corruptionAt(leader, 'a', 20_000)?.problem).toContain(`member ${wiped.id}: it could not be reached`);
+    expect(corruptionAt(leader, 'a', 20_000)?.problem).toContain(`member ${other.id}: its copy is damaged there`);
     await cluster.recover();
-    await cluster.until(() => damagedBytes(wiped) === 10_500);
+    await cluster.until(() => corruptBytes(wiped) === 10_500);
     expect(await repair(other)).toMatch(
       /^1 repaired: .*a\.dat positions=20000-30000.*still damaged: .*new\.dat positions=0-500/s,
     );
     await site.call('give-up new 0 500');
-    cluster.setCalmStep(50);
-    await cluster.until(() => cluster.nodes.every((node) => damagedBytes(node) === 0), 15_000);
+    cluster.setIdleStep(50);
+    await cluster.until(() => cluster.nodes.every((node) => corruptBytes(node) === 0), 15_000);
     expect(site.reports(new RegExp(`node${leader.id} .*stays damaged`))).toHaveLength(1);
     await site.append('new', 100);
     await cluster.snapshot();
     wiped.wipeDisk();
     await cluster.recover();
     for (const node of cluster.nodes) {
-      expect([site.holes(node, 'a'), site.holes(node, 'new'), damageAt(node, 'new', 0)]).toEqual([
+      expect([site.holes(node, 'a'), site.holes(node, 'new'), corruptionAt(node, 'new', 0)]).toEqual([
         '',
         '0-500',
         undefined,
@@ -103,44 +103,44 @@ it('without any copy the cluster serves and replaces a member, until a backup re
   }));
 
 it('a member whose damage only another one has found learns of it, and gets the block after a repair of the third', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
     const repair = await backUp(site);
     for (const node of cluster.nodes) {
-      node.disk.flip(pathOf('a'), 25_000);
+      node.disk.flipBit(pathOf('a'), 25_000);
     }
     expect(site.holes(leader, 'a')).toBe('20000-30000');
-    await cluster.until(() => cluster.nodes.every((node) => damagedBytes(node) === 10_000), 5000);
+    await cluster.until(() => cluster.nodes.every((node) => corruptBytes(node) === 10_000), 5000);
     expect(await repair(site.followers[0])).toMatch(/^0 /);
-    cluster.setCalmStep(50);
+    cluster.setIdleStep(50);
     await cluster.until(() => site.reports(/is repaired/).length === 3, 15_000);
     await site.expectWhole();
   }));
 
 it('damage that a backup reports restarts no member, until one reads it and writes it again for all', () =>
-  onFileSite({ stepMs: 8 }, async (site) => {
+  withFileFixture({ stepMs: 8 }, async (site) => {
     const { cluster, followers } = site;
-    const stage = new BackupStage(cluster as unknown as BackupStage['cluster']);
+    const stage = new BackupFixture(cluster as unknown as BackupFixture['cluster']);
     await site.append('a', 1000);
     await cluster.snapshot();
-    cluster.nodes.map(({ disk }) => disk.flip(pathOf('a'), 99));
+    cluster.nodes.map(({ disk }) => disk.flipBit(pathOf('a'), 99));
     expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^1 /);
-    await cluster.until(() => cluster.nodes.every((node) => damagedBytes(node) === 1000), 5000);
+    await cluster.until(() => cluster.nodes.every((node) => corruptBytes(node) === 1000), 5000);
     await cluster.throughout(2000, () => expect(site.reports(/must restart/)).toEqual([]));
     expect(site.holes(followers[0], 'a')).toBe('0-1000');
-    expect(damageAt(followers[0], 'a', 0)?.isRepairing).toBe(true);
-    cluster.setCalmStep(50);
+    expect(corruptionAt(followers[0], 'a', 0)?.isRepairing).toBe(true);
+    cluster.setIdleStep(50);
     await cluster.until(() => site.reports(/is repaired/).length === 2, 30_000);
     await site.expectWhole();
   }));
 
 it('a member alone writes again what its log has, also from before its newest snapshot', () =>
-  onFileSite({ nodes: 1, stepMs: 8 }, async (site) => {
+  withFileFixture({ nodes: 1, stepMs: 8 }, async (site) => {
     const { cluster, leader } = site;
     await site.append('a', 70_000);
     await cluster.snapshot();
-    leader.disk.flip(pathOf('a'), 500);
+    leader.disk.flipBit(pathOf('a'), 500);
     const { service } = leader;
     expect(site.holes(leader, 'a')).toBe('0-70000');
     await cluster.until(() => leader.service !== service);
@@ -149,7 +149,7 @@ it('a member alone writes again what its log has, also from before its newest sn
   }));
 
 it('a member alone starts and goes on without its files, and the advised repair brings them back', () =>
-  onFileSite({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
+  withFileFixture({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
     const repair = await backUp(site);
@@ -164,27 +164,27 @@ it('a member alone starts and goes on without its files, and the advised repair 
     expect(hasReported(leader, 'the directory with ALL files of a service is missing')).toBe(true);
     await site.append('a', 100);
     await cluster.snapshot();
-    expect([site.holes(leader, 'a'), damagedBytes(leader), leader.isReady]).toEqual(['0-70000', 210_100, true]);
+    expect([site.holes(leader, 'a'), corruptBytes(leader), leader.isReady]).toEqual(['0-70000', 210_100, true]);
     site.call('check a').catch(() => undefined);
     await cluster.until(() => !leader.isRunning);
     expect(leader.failure?.message).toContain('cluster-tool /data/cluster repair BACKUP_DIR');
     expect(site.reports(/force-new-cluster|must restart/)).toEqual([]);
-    expect(await repair(leader)).toMatch(/^1 .*repairedBytes=210000 damagedBytes=100/s);
+    expect(await repair(leader)).toMatch(/^1 .*repairedBytes=210000 corruptBytes=100/s);
     await cluster.recover();
     expect([await site.call('check a'), site.holes(leader, 'a1')]).toEqual(['70100', '70000-70100']);
   }));
 
 it('members whose entry needs a block without any copy wait, and go on after a repair of one of them', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
     const repair = await backUp(site);
     for (const node of cluster.nodes) {
-      node.disk.flip(pathOf('a'), 25_000);
+      node.disk.flipBit(pathOf('a'), 25_000);
     }
     site.call('check a').catch(() => undefined);
     await cluster.until(() => site.reports(/newer snapshots. To repair it from a backup/).length >= 2);
-    cluster.setCalmStep(50);
+    cluster.setIdleStep(50);
     await cluster.throughout(5000, () => expect(site.reports(/must restart/).length).toBeLessThanOrEqual(6));
     expect(site.reports(/force-new-cluster/)).toEqual([]);
     expect(await repair(leader)).toMatch(/^0 /);
@@ -192,15 +192,15 @@ it('members whose entry needs a block without any copy wait, and go on after a r
   }));
 
 it('a member that answers with an error may still have a copy', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     const [witness, other] = site.followers;
     await writeAndPurge(site);
-    [leader, other].forEach(({ disk }) => void disk.flip(pathOf('a'), 25_000));
+    [leader, other].forEach(({ disk }) => void disk.flipBit(pathOf('a'), 25_000));
     witness.host.disk.faults.failNext({ operation: 'open', pathIncludes: pathOf('a') }, 'EMFILE');
     expect(site.holes(leader, 'a')).toBe('20000-30000');
-    await cluster.until(() => damageAt(leader, 'a', 20_000)?.isRepairing === false);
-    expect(damageAt(leader, 'a', 20_000)).toMatchObject({
+    await cluster.until(() => corruptionAt(leader, 'a', 20_000)?.isRepairing === false);
+    expect(corruptionAt(leader, 'a', 20_000)).toMatchObject({
       mayHaveCopy: true,
       problem: expect.stringMatching(/EMFILE/),
     });

@@ -3,8 +3,8 @@
 import { createHash } from 'node:crypto';
 import { simulate } from '@aeron/cluster/testing';
 import { SEED } from '../../support/seed.ts';
+import { PURGING, pathOf, withFileFixture, writeAndPurge } from './file-fixture.ts';
 import { createService } from './file-service.ts';
-import { onFileSite, PURGING, pathOf, writeAndPurge } from './file-site.ts';
 
 /** Snapshots are frequent, so that members fall behind the retained log. */
 const properties = {
@@ -44,27 +44,27 @@ it.each(Array.from({ length: 6 }, (_, index) => SEED + index))(
 );
 
 it('a quiet cluster takes the two snapshots that a deleted file waits for', () =>
-  onFileSite(
+  withFileFixture(
     { nodes: 1, properties: { 'aeron.cluster.retention.snapshots': '2' }, timeLimitMs: 700_000 },
     async (site) => {
       const { cluster, leader } = site;
       await site.append('a', 100);
       await cluster.snapshot();
       await site.delete('a');
-      cluster.setCalmStep(100);
+      cluster.setIdleStep(100);
       await cluster.until(() => !site.has(leader, 'a'), 615_000);
       expect(leader.counter('SNAPSHOT_COUNT')?.get()).toBe(3);
     },
   ));
 
 it('a power cut at any point of a copy leaves no unverified bytes in use', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;
     await writeAndPurge(site);
     for (const callCount of [2, 3, 4, 6, 8]) {
       node.kill();
-      node.disk.cut(pathOf('a'), 100);
+      node.disk.truncate(pathOf('a'), 100);
       node.disk.delete(pathOf('a1'));
       node.start();
       node.crashAtDiskCall(callCount, 'power', 'service-files');
@@ -75,13 +75,13 @@ it('a power cut at any point of a copy leaves no unverified bytes in use', () =>
   }));
 
 it('a power cut at any point of a repair in a running member harms no other block', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;
     await writeAndPurge(site);
     for (const callCount of [1, 2, 3, 4]) {
-      node.disk.flip(pathOf('a'), 15_000);
-      node.disk.flip(pathOf('a'), 40_001);
+      node.disk.flipBit(pathOf('a'), 15_000);
+      node.disk.flipBit(pathOf('a'), 40_001);
       node.crashAtDiskCall(callCount, 'power', 'service-files');
       site.holes(node, 'a');
       await cluster.until(() => !node.isRunning);
@@ -93,7 +93,7 @@ it('a power cut at any point of a repair in a running member harms no other bloc
   }));
 
 it('a replaced member whose sources end during its copy does not use the snapshots before it has their files', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     const [node, other] = site.followers;
     await site.append('many', 100, 20);

@@ -4,10 +4,10 @@
  * docs/internals/recovery.md#service-files.
  */
 import { hasReported } from './counter-service.ts';
-import { type FileNode, type FileSite, onFileSite, PURGING, pathOf, writeAndPurge } from './file-site.ts';
+import { type FileFixture, type FileNode, PURGING, pathOf, withFileFixture, writeAndPurge } from './file-fixture.ts';
 
 /** Starts a node. @returns the files that it writes until it is whole. */
-async function copiesOf(site: FileSite, node: FileNode): Promise<string[]> {
+async function copiesOf(site: FileFixture, node: FileNode): Promise<string[]> {
   node.start();
   const writes = site.watch(node, 'write');
   await site.expectWhole();
@@ -15,12 +15,12 @@ async function copiesOf(site: FileSite, node: FileNode): Promise<string[]> {
 }
 
 it('a start copies only the missing and the short file, and keeps its snapshots', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const [node] = site.followers;
     await writeAndPurge(site);
     await node.stop();
     node.disk.delete(pathOf('a'));
-    node.disk.cut(pathOf('a1'), 69_000);
+    node.disk.truncate(pathOf('a1'), 69_000);
     expect(await copiesOf(site, node)).toEqual(['a.dat', 'a1.dat']);
     expect(site.reports(/has copied/)).toEqual([
       expect.stringContaining('files of its services: fileCount=2 length=80000'),
@@ -28,7 +28,7 @@ it('a start copies only the missing and the short file, and keeps its snapshots'
   }));
 
 it('an empty disk, a member that joins and a standby get all files, and one left behind gets what is new', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     const [wiped, behind] = site.followers;
     await site.append('gone', 100);
@@ -53,12 +53,12 @@ it('an empty disk, a member that joins and a standby get all files, and one left
   }));
 
 it('a file whose last sector is bad gets its rest, and that sector', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const [behind, other] = site.followers;
     await site.append('gone', 100);
     await writeAndPurge(site);
     await behind.stop();
-    behind.disk.spoil(pathOf('a1'), 69_999);
+    behind.disk.addBadSector(pathOf('a1'), 69_999);
     await site.append('a1', 1000);
     await site.delete('gone');
     await site.fillLog();
@@ -68,10 +68,10 @@ it('a file whose last sector is bad gets its rest, and that sector', () =>
   }));
 
 it('a read of a damaged block ends the entry without an answer, even if the service catches it, and the file is repaired', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
-    leader.disk.flip(pathOf('a1'), 5);
+    leader.disk.flipBit(pathOf('a1'), 5);
     const writes = site.watch(leader, 'write');
     expect(await site.call('swallow a1')).toBe('70000');
     await site.expectWhole();
@@ -81,18 +81,18 @@ it('a read of a damaged block ends the entry without an answer, even if the serv
   }));
 
 it('a member alone repairs from its log what lies after a snapshot, and otherwise says what to do', () =>
-  onFileSite({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
+  withFileFixture({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
     await site.append('a', 70_000);
-    leader.disk.flip(pathOf('a'), 100_000);
+    leader.disk.flipBit(pathOf('a'), 100_000);
     const { service } = leader;
     site.call('check a').catch(() => undefined);
     await cluster.until(() => leader.service !== service);
     await site.expectWhole();
     const intact = leader.disk.copy(pathOf('a2'));
-    leader.disk.flip(pathOf('a2'), 7);
-    cluster.setCalmStep(50);
+    leader.disk.flipBit(pathOf('a2'), 7);
+    cluster.setIdleStep(50);
     await cluster.until(() => hasReported(leader, 'there is no other member'), 130_000);
     expect(leader.isReady).toBe(true);
     site.call('check a2').catch(() => undefined);
@@ -106,21 +106,21 @@ it('a member alone repairs from its log what lies after a snapshot, and otherwis
   }));
 
 it('the scrub finds a flipped bit that nobody reads, and the repair passes over a source with a damaged copy', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     await writeAndPurge(site);
-    const damaged = cluster.nodes.slice(0, 2);
-    for (const node of damaged) {
-      node.disk.flip(pathOf('a'), 1000 + node.id);
+    const corrupt = cluster.nodes.slice(0, 2);
+    for (const node of corrupt) {
+      node.disk.flipBit(pathOf('a'), 1000 + node.id);
     }
-    cluster.setCalmStep(50);
-    await cluster.until(() => damaged.every((node) => hasReported(node, 'a.dat: blocks are not intact')), 130_000);
+    cluster.setIdleStep(50);
+    await cluster.until(() => corrupt.every((node) => hasReported(node, 'a.dat: blocks are not intact')), 130_000);
     await cluster.until(() => site.reports(/is repaired/).length === 2);
     await site.expectWhole();
   }));
 
 it('members that each lack other files repair each other, in whatever order they start', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     await writeAndPurge(site);
     for (const node of cluster.nodes) {
@@ -130,7 +130,7 @@ it('members that each lack other files repair each other, in whatever order they
         node.disk.delete(pathOf(name));
       }
     }
-    cluster.setCalmStep(50);
+    cluster.setIdleStep(50);
     for (const node of cluster.nodes.slice(0, 2)) {
       node.start();
       await cluster.until(() => hasReported(node, 'member 2: it could not be reached'));
@@ -141,7 +141,7 @@ it('members that each lack other files repair each other, in whatever order they
   }));
 
 it('a member whose files differ is outvoted at the next snapshot, and writes them again', () =>
-  onFileSite({ ...PURGING, checksDeterminism: false }, async (site) => {
+  withFileFixture({ ...PURGING, checksDeterminism: false }, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;
     await writeAndPurge(site);
@@ -154,7 +154,7 @@ it('a member whose files differ is outvoted at the next snapshot, and writes the
   }));
 
 it('retention keeps a deleted file while a member copies it', () =>
-  onFileSite(PURGING, async (site) => {
+  withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     const [node, other] = site.followers;
     await site.append('slow', 100, 30);

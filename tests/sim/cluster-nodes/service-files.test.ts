@@ -4,13 +4,13 @@
  * docs/internals/recovery.md#service-files.
  */
 import { hasReported } from './counter-service.ts';
+import { FILES_DIRECTORY, pathOf, withFileFixture } from './file-fixture.ts';
 import { contentOf, createService } from './file-service.ts';
-import { FILES_DIRECTORY, onFileSite, pathOf } from './file-site.ts';
 
 const RETAINING = { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.retention.interval': '100ms' };
 
 it('a start reads no file, cuts them back to its snapshot, and replays the rest, also after a power cut', () =>
-  onFileSite({}, async (site) => {
+  withFileFixture({}, async (site) => {
     const { cluster } = site;
     await site.append('a', 100_000, 3);
     await site.append('..', 50);
@@ -35,7 +35,7 @@ it('a start reads no file, cuts them back to its snapshot, and replays the rest,
   }));
 
 it('short appends share their writes, and a snapshot syncs only what has changed, while the log goes on', () =>
-  onFileSite({ nodes: 1 }, async (site) => {
+  withFileFixture({ nodes: 1 }, async (site) => {
     const { cluster, leader } = site;
     await site.append('old', 1000, 20);
     await cluster.snapshot();
@@ -64,21 +64,21 @@ it('short appends share their writes, and a snapshot syncs only what has changed
   }));
 
 it('refuses bad names and ranges, and changes outside an entry', () =>
-  onFileSite({ nodes: 1, allowsServiceErrors: true }, async (site) => {
+  withFileFixture({ nodes: 1, allowsServiceErrors: true }, async (site) => {
     await site.append('a', 40);
     const files = site.leader.service.cluster?.files;
     expect(() => files?.append('a', new Uint8Array(1))).toThrow('files.append is not possible outside');
     expect(() => files?.delete('a')).toThrow('files.delete is not possible outside');
     expect(() => files?.scan('a', 0, 41)).toThrow('name=a from=0 to=41 fileLength=40');
     expect(() => files?.read('a', 5)).toThrow('no block begins at this position: name=a position=5');
-    expect(() => files?.giveUp('a', 0, 40)).toThrow('files.giveUp is not possible outside');
+    expect(() => files?.abandon('a', 0, 40)).toThrow('files.abandon is not possible outside');
     expect(() => files?.read('b', 0)).toThrow('no such file: name=b');
     site.call('append ../x 20').catch(() => undefined);
     await site.cluster.until(() => hasReported(site.leader, 'name="../x"'));
   }));
 
 it('a deleted file stays until no kept snapshot names it, also through a restart', () =>
-  onFileSite({ properties: RETAINING }, async (site) => {
+  withFileFixture({ properties: RETAINING }, async (site) => {
     const { cluster } = site;
     await site.append('kept', 70_000, 2);
     await cluster.snapshot();
@@ -93,7 +93,7 @@ it('a deleted file stays until no kept snapshot names it, also through a restart
   }));
 
 it('at a low disk the leader takes those snapshots at once, and no more', () =>
-  onFileSite(
+  withFileFixture(
     {
       stepMs: 4,
       properties: { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.storage.reserve.bytes': '8m' },
@@ -113,7 +113,7 @@ it('at a low disk the leader takes those snapshots at once, and no more', () =>
   ));
 
 it('a disk that takes no writes loses nothing: the snapshot fails, and the log waits when the buffers are full', () =>
-  onFileSite({}, async (site) => {
+  withFileFixture({}, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;
     await site.append('a', 70_000);
@@ -134,7 +134,7 @@ it('a disk that takes no writes loses nothing: the snapshot fails, and the log w
   }));
 
 it('after a failed sync the member restarts, and writes the bytes again', () =>
-  onFileSite({}, async (site) => {
+  withFileFixture({}, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;
     await site.append('a', 1000);
@@ -162,7 +162,7 @@ it('a start that takes long, as with many files, ends although the replay of its
       },
     };
   };
-  return onFileSite({ service, nodes: 1, stepMs: 8 }, async (site) => {
+  return withFileFixture({ service, nodes: 1, stepMs: 8 }, async (site) => {
     await site.append('a', 40);
     await site.cluster.snapshot();
     pause = () => site.cluster.advance(8000);

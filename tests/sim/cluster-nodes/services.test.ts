@@ -6,7 +6,7 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
 import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';
 
-const REFUSED_STREAM_ID = 999;
+const REJECTED_STREAM_ID = 999;
 
 /** Trusts its clients in every way. */
 function service(): ClusteredService {
@@ -16,7 +16,7 @@ function service(): ClusteredService {
       cluster = started;
     },
     onSessionOpen(session) {
-      if (session.responseStreamId === REFUSED_STREAM_ID) {
+      if (session.responseStreamId === REJECTED_STREAM_ID) {
         session.send('refused');
         cluster.closeSession(session.id);
       }
@@ -110,7 +110,7 @@ it('what a service sends before closeSession arrives', () =>
       await client.close();
       return count;
     };
-    expect(await lastWords(await cluster.connect({ egressStreamId: REFUSED_STREAM_ID }))).toBe(1);
+    expect(await lastWords(await cluster.connect({ egressStreamId: REJECTED_STREAM_ID }))).toBe(1);
     cluster.delay(10);
     const client = await cluster.connect();
     await client.offerAsync(JSON.stringify(['scheduleTimer', client.session?.clusterSessionId, 0]));

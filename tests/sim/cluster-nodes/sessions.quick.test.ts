@@ -216,8 +216,8 @@ it('a client learns whether the network has failed or the cluster was restarted'
   simulate({ service, nodes: 1, properties: { 'aeron.cluster.session.timeout': '1500ms' } }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const client = await cluster.connect();
-    cluster.cut('clients', node);
-    cluster.cut(node, 'clients');
+    cluster.partitionOneWay('clients', node);
+    cluster.partitionOneWay(node, 'clients');
     await cluster.until(() => node.counter('CLIENT_TIMEOUTS')?.get() === 1);
     cluster.heal();
     expect((await once(client, 'sessionRestored'))[1]).toBe('CONNECTION_LOST');
@@ -233,10 +233,10 @@ it('a suspension holds messages back, and costs no session', () =>
     const client = await cluster.connect();
     node.counter('CONTROL_TOGGLE')?.set(TOGGLE.SUSPEND);
     await cluster.until(() => node.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SUSPENDED);
-    const answer = count(client);
+    const response = count(client);
     await cluster.throughout(2000, () => expect(node.service.count).toBe(0));
     node.counter('CONTROL_TOGGLE')?.set(TOGGLE.RESUME);
-    expect(await answer).toBe(1);
+    expect(await response).toBe(1);
     expect(node.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);
   }));
 
@@ -282,9 +282,9 @@ it('admin requests are answered although their client had no room', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { aeron } = await cluster.awaitLeader();
     const egressChannel = 'aeron:udp?endpoint=node0:0|term-length=64k';
-    const answered = new Set<unknown>();
+    const completed = new Set<unknown>();
     const client = await AeronCluster.connect(
-      { onMessage: () => undefined, onAdminResponse: ({ correlationId }) => void answered.add(correlationId) },
+      { onMessage: () => undefined, onAdminResponse: ({ correlationId }) => void completed.add(correlationId) },
       { aeron, ingressEndpoints: '0=node0:9002', egressChannel },
     );
     const REQUESTS = 800;
@@ -292,5 +292,5 @@ it('admin requests are answered although their client had no room', () =>
       await cluster.until(() => client.sendAdminRequestToTakeASnapshot(id));
     }
     await cluster.advance(100);
-    await cluster.until(() => client.pollEgress() === 0 && answered.size === REQUESTS, 4000);
+    await cluster.until(() => client.pollEgress() === 0 && completed.size === REQUESTS, 4000);
   }));

@@ -20,7 +20,7 @@ it('a member of another cluster is refused, and causes no election', () =>
     stranger.start();
     await cluster.until(() => [leader, stranger].every((node) => hasReported(node, 'another cluster id')));
     expect(await count(await cluster.connect())).toBe(1);
-    expect(leader.errors).toContainEqual(expect.objectContaining({ code: 'CLUSTER_PEER_REFUSED' }));
+    expect(leader.errors).toContainEqual(expect.objectContaining({ code: 'CLUSTER_PEER_REJECTED' }));
     expect(stranger.role).toBeUndefined();
     await stranger.stop();
     stranger.properties['aeron.cluster.id'] = '0';

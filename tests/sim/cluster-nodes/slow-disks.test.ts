@@ -18,7 +18,7 @@ function play(script: (scene: Scene) => Promise<void>, { nodes = 3, stepMs = 16,
   return simulate({ service: createCounter, nodes, stepMs }, async (cluster) => {
     const client = await cluster.connect();
     await cluster.settle();
-    cluster.setCalmStep(3 * stepMs);
+    cluster.setIdleStep(3 * stepMs);
     for (const { disk } of cluster.nodes) {
       disk.slowSyncs(syncMs);
     }
@@ -44,7 +44,7 @@ it('a failover is in time although one survivor is still syncing entries that th
   play(
     async (scene) => {
       const { client, cluster, leader } = scene;
-      cluster.cut(leader, cluster.nodes.find((node) => node !== leader) as SimulatedNode);
+      cluster.partitionOneWay(leader, cluster.nodes.find((node) => node !== leader) as SimulatedNode);
       for (let i = 0; i < 4; i++) {
         client.offer('one more');
         await cluster.advance(100);

@@ -24,11 +24,11 @@ it('a session has no gap in either direction, however long its client was cut of
   };
   return simulate({ service: numbering, nodes: 1, seed: SEED }, async (cluster) => {
     const [leader, client] = [await cluster.awaitLeader(), await cluster.connect()];
-    let session = { sent: 0, answers: [] as number[] };
+    let session = { sent: 0, responses: [] as number[] };
     const sessions = [session];
-    client.on('message', (message) => session.answers.push(Number(message.text())));
+    client.on('message', (message) => session.responses.push(Number(message.text())));
     client.on('sessionLost', () => {
-      session = { sent: 0, answers: [] };
+      session = { sent: 0, responses: [] };
       sessions.push(session);
     });
     const sendFor = async (durationMs: number): Promise<void> => {
@@ -41,16 +41,16 @@ it('a session has no gap in either direction, however long its client was cut of
         [leader, 'clients'],
         ['clients', leader],
       ] as const) {
-        cluster.cut(from, to);
+        cluster.partitionOneWay(from, to);
         await sendFor(cutMs);
         cluster.heal();
         await sendFor(1000);
-        await cluster.until(() => client.isConnected && session.answers.length >= session.sent);
+        await cluster.until(() => client.isConnected && session.responses.length >= session.sent);
       }
     }
     expect(sessions.length).toBeGreaterThan(1);
-    for (const { answers } of sessions) {
-      expect(answers).toEqual(answers.map((_, index) => index + 1));
+    for (const { responses } of sessions) {
+      expect(responses).toEqual(responses.map((_, index) => index + 1));
     }
   });
 });

@@ -73,7 +73,7 @@ it('a minor upgrade needs no shutdown if the clients are gone before a snapshot,
 describe('a snapshot of a newer version', () => {
   const newer = { service: createCounter, appVersion: '1.0.1', allowsNodeFailures: true, stepMs: 4 };
   const older = { service: createCounter, appVersion: '1.0.0' };
-  const REFUSAL = /requires a newer version.* snapshotVersion=1.0.1 minReaderVersion=1.0.1 appVersion=1.0.0/;
+  const REJECTION = /requires a newer version.* snapshotVersion=1.0.1 minReaderVersion=1.0.1 appVersion=1.0.0/;
   const ACCEPT = 'aeron.cluster.accept.snapshot.version';
   const follower = ({ nodes }: Counters) => nodes.find(({ role }) => role === 'FOLLOWER') as Counters['nodes'][0];
   type Counters = SimulatedCluster<ReturnType<typeof createCounter>>;
@@ -99,7 +99,7 @@ describe('a snapshot of a newer version', () => {
       const node = way(cluster);
       cluster.deploy(node, older);
       await cluster.until(() => !node.isRunning);
-      expect(node.failure?.message).toMatch(REFUSAL);
+      expect(node.failure?.message).toMatch(REJECTION);
       expect(node.service.cluster).toBeUndefined();
 
       const versions: (string | undefined)[] = [];
@@ -147,7 +147,7 @@ describe('a snapshot of a newer version', () => {
         await cluster.snapshot();
         cluster.deploy(node, older);
         await cluster.until(() => node.isReady || !node.isRunning);
-        expect(node.failure?.message).toEqual(isReadable ? undefined : expect.stringMatching(REFUSAL));
+        expect(node.failure?.message).toEqual(isReadable ? undefined : expect.stringMatching(REJECTION));
         cluster.deploy(node, { service, appVersion: '1.0.1' });
       }
     });
@@ -162,14 +162,14 @@ describe('a snapshot of a newer version', () => {
         const node = await cluster.awaitLeader();
         await cluster.snapshot();
         node.properties[ACCEPT] = '1.0.1';
-        for (const [appVersion, minReaderVersion, refusal] of [
+        for (const [appVersion, minReaderVersion, rejection] of [
           ['1.0.0', undefined, 'snapshotVersion=1.0.2 minReaderVersion=1.0.1'],
           ['1.0.2', '1.0', 'invalid version: minReaderVersion=1.0'],
           ['1.0.2', () => '1.0.3', 'minReaderVersion=1.0.3 appVersion=1.0.2'],
         ] as const) {
           cluster.deploy(node, { appVersion, service: () => ({ ...createCounter(), minReaderVersion }) });
           await cluster.until(() => !node.isRunning);
-          expect(node.failure?.message).toContain(refusal);
+          expect(node.failure?.message).toContain(rejection);
         }
       },
     );
@@ -194,7 +194,7 @@ describe('a snapshot of a newer version', () => {
       await cluster.snapshot();
       cluster.deploy(node, { ...older, service: [] });
       await cluster.until(() => !node.isRunning);
-      expect(node.failure?.message).toMatch(REFUSAL);
+      expect(node.failure?.message).toMatch(REJECTION);
       if (how === 'declared') {
         minReaderVersion = '1.0.0';
         cluster.deploy(node, { service: [], appVersion: '1.0.1' });

@@ -59,7 +59,7 @@ export class ClusterChecks {
     expectThat(lost === undefined, `(a) member ${memberId} removes the applied entry at ${lost?.startPosition}`);
   }
 
-  onRefusal(memberId: number, reason: string): void {
+  onRejection(memberId: number, reason: string): void {
     expectThat(false, `(a) member ${memberId}: ${reason}`);
   }
 

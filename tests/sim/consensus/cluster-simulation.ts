@@ -8,7 +8,7 @@
 import type { ControlAction } from '@aeron/cluster/consensus/inputs';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
-import { ClusterStage, type StageOptions } from './cluster-stage.ts';
+import { ConsensusFixture, type FixtureOptions } from './consensus-fixture.ts';
 
 /** From an SSD to a disk that is slower than the heartbeat timeout. */
 const SYNCS_MS = [1, 30, 30, 100, 250, 700];
@@ -24,7 +24,7 @@ const NEW_DISK_RATE = 0.002;
 const CONTROLS: readonly ControlAction[] = ['SUSPEND', 'SNAPSHOT', 'SNAPSHOT', 'STANDBY_SNAPSHOT', 'SHUTDOWN', 'ABORT'];
 
 /** Chances per step. */
-interface Weather {
+interface FaultRates {
   readonly crashRate: number;
   readonly cutRate: number;
   readonly healRate: number;
@@ -33,16 +33,16 @@ interface Weather {
 }
 
 export class ClusterSimulation implements SimulatedRun {
-  readonly stage: ClusterStage;
+  readonly stage: ConsensusFixture;
   readonly #restartMs = new Map<number, number>();
   readonly #hasSlowDisks: boolean;
   #operationCount = 0;
 
-  constructor(seed: number, options: Partial<StageOptions> = {}) {
+  constructor(seed: number, options: Partial<FixtureOptions> = {}) {
     const memberCount = options.memberCount ?? [3, 5, 3, 7, 3][seed % 5] ?? 3;
-    const settings = seed % 2 === 0 ? {} : { shortestLeaderTimeoutMs: 300 };
+    const settings = seed % 2 === 0 ? {} : { minLeaderTimeoutMs: 300 };
     this.#hasSlowDisks = seed % 3 === 0;
-    this.stage = new ClusterStage(seed, { settings, ...options, memberCount });
+    this.stage = new ConsensusFixture(seed, { settings, ...options, memberCount });
   }
 
   get world(): { readonly nowNs: number } {
@@ -67,7 +67,7 @@ export class ClusterSimulation implements SimulatedRun {
 
   #disturb(): void {
     const { network, random } = this.stage;
-    const weather: Weather = {
+    const faultRates: FaultRates = {
       crashRate: random.pick([0, 0.002, 0.01]),
       cutRate: random.pick([0, 0.005, 0.02]),
       healRate: random.pick([0.01, 0.05]),
@@ -95,7 +95,7 @@ export class ClusterSimulation implements SimulatedRun {
       disk.isLow = random.chance(0.1);
     }
     for (let step = 0; step < STEPS_PER_PHASE; step++) {
-      this.#act(weather);
+      this.#act(faultRates);
       this.#maintain();
       this.#restart();
       this.#request();
@@ -103,7 +103,7 @@ export class ClusterSimulation implements SimulatedRun {
     }
   }
 
-  #act({ controlRate, crashRate, cutRate, healRate, stallRate }: Weather): void {
+  #act({ controlRate, crashRate, cutRate, healRate, stallRate }: FaultRates): void {
     const { network, processes, random } = this.stage;
     const process = processes.length > 0 ? random.pick(processes) : undefined;
     if (process !== undefined && random.chance(crashRate)) {
@@ -245,17 +245,17 @@ export class ClusterSimulation implements SimulatedRun {
       return checks.acknowledgedCount > acknowledgedCount + 5;
     };
     this.stage.runUntil(isServing, RECOVERY_MAX_MS, 'a leader that serves clients');
-    this.stage.runUntil(() => this.#areLevel(), RECOVERY_MAX_MS, 'the same log on all members');
+    this.stage.runUntil(() => this.#areCaughtUp(), RECOVERY_MAX_MS, 'the same log on all members');
     if (this.stage.random.chance(LOST_DISK_RATE)) {
       const memberId = this.stage.random.pick(memberIds);
       this.stage.count('disk lost');
       this.stage.crash(memberId, 'power');
       this.stage.disks[memberId]?.loseEverything();
-      this.stage.runUntil(() => this.#areLevel(), RECOVERY_MAX_MS, 'the same log on a member with a new disk');
+      this.stage.runUntil(() => this.#areCaughtUp(), RECOVERY_MAX_MS, 'the same log on a member with a new disk');
     }
   }
 
-  #areLevel(): boolean {
+  #areCaughtUp(): boolean {
     this.#restart();
     const { memberIds, processes } = this.stage;
     const { endPosition } = this.stage.checks.applied;

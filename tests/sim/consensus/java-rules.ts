@@ -153,11 +153,11 @@ class StateClock {
 export class JavaRules implements ConsensusView {
   readonly voters: Voters;
   readonly isConfigurationCommitted = true;
-  readonly followerIdsInStep = [];
+  readonly inSyncFollowerIds = [];
   readonly followerDisks = [];
   readonly slowestVoterPosition = Number.POSITIVE_INFINITY;
   readonly settledMs = 0;
-  readonly lastHeardMs = (): number => 0;
+  readonly lastContactMs = (): number => 0;
   readonly problem = undefined;
   /** These two only feed counters, which the model does not have. */
   readonly recordedPosition = 0;
@@ -417,8 +417,8 @@ export class JavaRules implements ConsensusView {
 
   #countVotes(hasTimedOut: boolean): void {
     const votes = this.#others.filter(({ vote }) => vote === true).length + 1;
-    const isRefused = this.#others.some(({ vote }) => vote === false);
-    if (votes > this.#others.length || (hasTimedOut && !isRefused && votes >= quorumSize(this.#others.length + 1))) {
+    const isRejected = this.#others.some(({ vote }) => vote === false);
+    if (votes > this.#others.length || (hasTimedOut && !isRejected && votes >= quorumSize(this.#others.length + 1))) {
       this.role = 'LEADER';
       this.leaderMemberId = this.#settings.memberId;
       this.leadershipTermId = this.#candidateTermId;
@@ -625,8 +625,12 @@ export class JavaRules implements ConsensusView {
   }
 
   #onVote(message: Vote): void {
-    const isForThis = message.candidateMemberId === this.#settings.memberId;
-    if (this.electionState === 'CANDIDATE_BALLOT' && isForThis && message.candidateTermId === this.#candidateTermId) {
+    const isForThisElection = message.candidateMemberId === this.#settings.memberId;
+    if (
+      this.electionState === 'CANDIDATE_BALLOT' &&
+      isForThisElection &&
+      message.candidateTermId === this.#candidateTermId
+    ) {
       const member = this.#update(message.followerMemberId, message.logLeadershipTermId, message.logPosition);
       if (member !== undefined) {
         member.vote = message.vote;

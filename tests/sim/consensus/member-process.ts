@@ -8,7 +8,7 @@ import type { Effect, JoinLogAsFollower, ReplicateLog } from '@aeron/cluster/con
 import type { ControlAction, Input } from '@aeron/cluster/consensus/inputs';
 import type { ConsensusSettings } from '@aeron/cluster/consensus/member-setup';
 import { planRecovery } from '@aeron/cluster/consensus/plan-recovery';
-import type { ClusterStage } from './cluster-stage.ts';
+import type { ConsensusFixture } from './consensus-fixture.ts';
 import { JavaRules } from './java-rules.ts';
 import { ENTRY_LENGTH, type EntryContent, type LogEntry, type Operation } from './log-entry.ts';
 import type { MemberDisk } from './member-disk.ts';
@@ -38,7 +38,7 @@ export class MemberProcess {
   /** Members to which this one replays its log. */
   readonly replayedTo = new Set<number>();
   hasEnded = false;
-  readonly #stage: ClusterStage;
+  readonly #stage: ConsensusFixture;
   readonly #inputs: Input[] = [];
   /** Until the sync of a vote or a term has ended, the member has no duty cycle, and its messages do not leave. */
   #blockedUntilMs = 0;
@@ -57,7 +57,7 @@ export class MemberProcess {
   #reportedPolled = -1;
   #reportedRecorded = -1;
 
-  constructor(stage: ClusterStage, settings: ConsensusSettings, disk: MemberDisk) {
+  constructor(stage: ConsensusFixture, settings: ConsensusSettings, disk: MemberDisk) {
     this.#stage = stage;
     this.#electionTimeoutMs = settings.electionTimeoutMs;
     this.disk = disk;
@@ -95,26 +95,26 @@ export class MemberProcess {
       syncMs: this.#syncMs,
       intervalMs: this.#stage.nowMs - this.#workedAtMs,
       diskLevel: this.disk.isLow ? 1 : 0,
-      hasHeardClient: false,
+      hasClientContact: false,
       hasSnapshotAdvanced: false,
       publishedPosition: this.publication?.log.endPosition ?? 0,
       receivesLiveLog: this.#image?.hasLiveLog === true,
     });
     this.#workedAtMs = this.#stage.nowMs;
-    if (!this.#letsPreferredGoFirst()) {
+    if (!this.#defersToPreferred()) {
       this.handle({ type: 'tick' });
     }
   }
 
   /** A member campaigns only at a tick. So it gets none for a while, if the script prefers another leader. */
-  #letsPreferredGoFirst(): boolean {
+  #defersToPreferred(): boolean {
     const { nowMs, preferredLeaderId = this.memberId } = this.#stage;
     if (this.rules.electionState !== 'NOMINATE' || this.rules instanceof JavaRules) {
       this.#nominatedMs = nowMs;
       return false;
     }
-    const hasRival = preferredLeaderId !== this.memberId && this.#stage.processOf(preferredLeaderId) !== undefined;
-    return hasRival && nowMs - this.#nominatedMs < this.#electionTimeoutMs;
+    const hasCompetitor = preferredLeaderId !== this.memberId && this.#stage.processOf(preferredLeaderId) !== undefined;
+    return hasCompetitor && nowMs - this.#nominatedMs < this.#electionTimeoutMs;
   }
 
   handle(input: Input): void {
@@ -237,11 +237,11 @@ export class MemberProcess {
       case 'leadershipTransferFailed':
         stage.note(memberId, `does not transfer leadership: ${effect.reason}`);
         break;
-      case 'quorumFellBehind':
+      case 'quorumLagging':
         stage.note(memberId, `has a quorum only up to ${effect.quorumPosition}`);
         break;
       case 'truncationRefused':
-        stage.checks.onRefusal(memberId, String(effect.reason));
+        stage.checks.onRejection(memberId, String(effect.reason));
         break;
       case 'electionStarted':
         break;
@@ -325,7 +325,7 @@ export class MemberProcess {
         publication,
         hasCatchup: isCatchup,
         hasLiveLog: !isCatchup,
-        lastHeardMs: this.#stage.nowMs,
+        lastContactMs: this.#stage.nowMs,
       };
       this.#isReading = true;
       return { type: 'logJoined' };
@@ -426,7 +426,7 @@ export class MemberProcess {
     const { nowMs } = this.#stage;
     const isConnected = this.#stage.network.isConnected(leaderMemberId, this.memberId) && state !== 'lost';
     if (isConnected) {
-      image.lastHeardMs = nowMs;
+      image.lastContactMs = nowMs;
       const leader = this.#stage.processOf(leaderMemberId);
       const isReplayed = image.hasCatchup && leader?.replayedTo.has(this.memberId) === true;
       this.#recordFrom((from) => {
@@ -440,7 +440,7 @@ export class MemberProcess {
       if (state === 'ended' && position >= publication.log.endPosition) {
         this.#loseImage('the stream has ended', true);
       }
-    } else if (nowMs - image.lastHeardMs > IMAGE_TIMEOUT_MS) {
+    } else if (nowMs - image.lastContactMs > IMAGE_TIMEOUT_MS) {
       this.#loseImage('the image has closed', false);
     }
   }
@@ -505,7 +505,7 @@ export class MemberProcess {
       checks.onApplied(memberId, entry);
       const isOwn = rules.role === 'LEADER' && entry.leadershipTermId === rules.leadershipTermId;
       if (isOwn && entry.content.type === 'operation') {
-        this.#stage.answer(memberId, entry, entry.content.operation, result);
+        this.#stage.respond(memberId, entry, entry.content.operation, result);
       }
     });
     if (acknowledgement !== undefined) {

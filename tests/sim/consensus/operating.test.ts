@@ -14,7 +14,7 @@ const DEFAULTS = {
 function started(...args: ConstructorParameters<typeof ScriptedCluster>): ScriptedCluster {
   const cluster = new ScriptedCluster(...args);
   cluster.elect(0, ...cluster.memberIds.slice(1));
-  cluster.untilLevel();
+  cluster.untilCaughtUp();
   cluster.preferredLeaderId = undefined;
   return cluster;
 }
@@ -41,7 +41,7 @@ describe('a leadership transfer', () => {
         cluster.step();
       }
       longestMs = Math.max(longestMs, transferLeadership(cluster, leaderId, (leaderId + 1) % 3));
-      cluster.untilLevel();
+      cluster.untilCaughtUp();
     }
     expect(longestMs).toBeLessThan(500);
   });
@@ -72,7 +72,7 @@ describe('a leadership transfer', () => {
 });
 
 it.each([3, 5])('%d members on a slow network replace each dead leader with one ballot', (memberCount) => {
-  const cluster = started(memberCount, { settings: { ...DEFAULTS, shortestLeaderTimeoutMs: 1500 } });
+  const cluster = started(memberCount, { settings: { ...DEFAULTS, minLeaderTimeoutMs: 1500 } });
   cluster.network.delayMaxMs = 80;
   for (let termId = 1; termId <= 30; termId++) {
     cluster.kill(cluster.leaders[0]?.memberId ?? -1);
@@ -145,7 +145,7 @@ describe('a member with a new disk', () => {
 });
 
 it('in a failover, the lowest id wins among equal logs, without a second ballot', () => {
-  const cluster = started(3, { settings: { ...DEFAULTS, shortestLeaderTimeoutMs: 1000 } });
+  const cluster = started(3, { settings: { ...DEFAULTS, minLeaderTimeoutMs: 1000 } });
   const { leadershipTermId } = cluster.member(0).rules;
   cluster.run(500);
   cluster.kill(0); // the others draw the same random delay, which alone would split the vote

@@ -20,5 +20,5 @@ export interface LogImage {
   readonly publication: Publication;
   hasCatchup: boolean;
   hasLiveLog: boolean;
-  lastHeardMs: number;
+  lastContactMs: number;
 }

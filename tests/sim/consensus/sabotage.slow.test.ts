@@ -4,7 +4,7 @@
 import type { SimulatedRun } from '../scenarios.ts';
 import { ClusterSimulation } from './cluster-simulation.ts';
 import { ElectionStorm } from './election-storm.ts';
-import { forgetEmptyTerms } from './forget-empty-terms.ts';
+import { removeEmptyTerms } from './remove-empty-terms.ts';
 
 const SEEDS_MAX = 1000;
 
@@ -49,7 +49,7 @@ describe('the simulation of clusters notices', () => {
   });
 
   it('empty terms that are forgotten', async () => {
-    forgetEmptyTerms();
+    removeEmptyTerms();
     expect(await findFault((seed) => new ElectionStorm(seed))).toMatch(/^\(a\)/);
   });
 

@@ -3,7 +3,7 @@
  * The hard cases of replicated logs, step by step. The checks of the cluster run all the time; here is what they can't
  * know.
  */
-import { SETTINGS } from './cluster-stage.ts';
+import { SETTINGS } from './consensus-fixture.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /** Longer than a leader may be silent, several times. */
@@ -13,7 +13,7 @@ describe("Raft's figure 8: an entry of an old term is on a majority, and yet not
   it('is not applied, so the leader of a later term may replace it', () => {
     const cluster = new ScriptedCluster(5);
     cluster.elect(0, 1, 2, 3, 4);
-    cluster.untilLevel();
+    cluster.untilCaughtUp();
 
     // Term 0: the leader writes an entry that only member 1 gets.
     cluster.partition([0, 1], [2, 3, 4]);
@@ -99,7 +99,7 @@ it('does not count the longer log of a returning leader as a copy of the new one
 it('does not support an earlier leader after a vote for a later one', () => {
   const cluster = new ScriptedCluster(3);
   const leadershipTermId = cluster.elect(0, 1, 2);
-  cluster.untilLevel();
+  cluster.untilCaughtUp();
 
   // The clock of the leader is slow, so it believes in its followers for longer than they believe in it.
   cluster.clockRates[0] = 0.1;

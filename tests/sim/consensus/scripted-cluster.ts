@@ -3,16 +3,16 @@
  * A cluster that does what a script says. The script chooses who leads, who can talk to whom and who dies; the rules do
  * the rest.
  */
-import { ClusterStage, type CrashKind, type StageOptions } from './cluster-stage.ts';
+import { ConsensusFixture, type CrashKind, type FixtureOptions } from './consensus-fixture.ts';
 import { ENTRY_LENGTH, type LogEntry } from './log-entry.ts';
 import type { MemberProcess } from './member-process.ts';
 
 const LIMIT_MS = 8000;
 
-export class ScriptedCluster extends ClusterStage {
+export class ScriptedCluster extends ConsensusFixture {
   #value = 0;
 
-  constructor(memberCount: number, options: Omit<StageOptions, 'memberCount'> = {}, seed = 1) {
+  constructor(memberCount: number, options: Omit<FixtureOptions, 'memberCount'> = {}, seed = 1) {
     super(seed, { ...options, memberCount });
     for (const memberId of this.memberIds) {
       this.start(memberId);
@@ -95,11 +95,11 @@ export class ScriptedCluster extends ClusterStage {
         this.start(memberId);
       }
     }
-    this.untilLevel();
+    this.untilCaughtUp();
   }
 
   /** Runs until all members that are up have applied the same log, and nothing is on its way. */
-  untilLevel(): void {
+  untilCaughtUp(): void {
     this.until('the same log on all members', () => {
       const end = this.leaders.at(-1)?.publication?.log.endPosition;
       return this.processes.every(({ rules, service }) => rules.electionState === 'CLOSED' && service.position === end);

@@ -8,7 +8,7 @@ import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { simulateService } from '@aeron/typed/testing';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 import type { HostileClient, Move } from '../hostile/hostile-client.ts';
-import { HOSTILE_PROPERTIES, HostileScene } from '../hostile/hostile-scene.ts';
+import { HOSTILE_PROPERTIES, HostileFixture } from '../hostile/hostile-fixture.ts';
 import { typedPayloads } from '../hostile/typed-payloads.ts';
 import { expectThat } from '../model/expect.ts';
 import { bankV1, pay } from '../typed/bank.ts';
@@ -30,11 +30,11 @@ export async function fuzzClient(seed: number, moveCount: number, moves?: readon
     properties: { ...HOSTILE_PROPERTIES, ...(hasKeys && KEY_PROPERTIES) },
     prepare: hasKeys ? giveKeys : undefined,
   };
-  let hostile!: HostileScene;
+  let hostile!: HostileFixture;
   await simulateService(options, async ({ cluster, connect }) => {
     const client = await connect();
     const payload = typedPayloads(cluster.random.fork(), { command: 'forget', query: 'applied' }, MAX_PAYLOAD_LENGTH);
-    hostile = new HostileScene(cluster, hasKeys, payload, moves);
+    hostile = new HostileFixture(cluster, hasKeys, payload, moves);
     const beHonest = async (): Promise<void> => {
       for (let id = 0; id < moveCount; id++) {
         await client.transfer(pay(id, 0n), { idempotencyKey: `key-${id}`, timeoutMs: CALL_TIMEOUT_MS });

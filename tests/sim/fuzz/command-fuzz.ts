@@ -2,14 +2,14 @@
 /**
  * Clients send mutated and random commands to a conductor, and write random data into all memory that they may write.
  */
-import { expectServes, Mob } from '@aeron/driver/testing/client-mob';
+import { ClientFuzzer, expectStillServing } from '@aeron/driver/testing/client-fuzzer';
 import { expectThat } from '../model/expect.ts';
 
 const SYSTEM_COUNTERS = 46;
 const WORK_INTERVAL = 4;
 
 export function fuzzCommands(seed: number, count: number): void {
-  const mob = new Mob(seed);
+  const mob = new ClientFuzzer(seed);
   const { driver } = mob;
   for (let i = 0; i < count; i++) {
     mob.act();
@@ -25,7 +25,7 @@ export function fuzzCommands(seed: number, count: number): void {
   };
   driver.elapse(40_000, silence); // all clients die, and their counters can be reused
   driver.events();
-  expectServes(driver);
+  expectStillServing(driver);
   driver.elapse(60_000);
   driver.counters.forEachMetadata((counterId) => {
     const isLeft = counterId >= SYSTEM_COUNTERS && driver.counters.getCounterOwnerId(counterId) !== -1;

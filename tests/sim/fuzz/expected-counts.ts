@@ -35,7 +35,7 @@ export interface KnownStream {
   readonly termLength: number;
 }
 
-export type SenderVerdict =
+export type SenderOutcome =
   | 'INVALID_PACKETS'
   | 'STATUS_MESSAGES_RECEIVED'
   | 'NAK_MESSAGES_RECEIVED'
@@ -58,12 +58,12 @@ function frameType(view: DataView, offset: number, length: number): number | und
 }
 
 /** @returns the counter that a sender increments; undefined for none. */
-export function senderVerdict(
+export function senderOutcome(
   view: DataView,
   offset: number,
   length: number,
   known: KnownStream,
-): SenderVerdict | undefined {
+): SenderOutcome | undefined {
   const int32 = (at: number): number => view.getInt32(offset + at, true);
   const type = frameType(view, offset, length);
   const isKnown = length >= 16 && int32(SESSION_OFFSET) === known.sessionId && int32(12) === known.streamId;
@@ -95,7 +95,7 @@ export function senderVerdict(
  * @returns whether a receiver counts it as invalid: always, never, or, for data, as the image of its session finds,
  * which alone knows its terms.
  */
-export function receiverVerdict(view: DataView, offset: number, length: number): 'invalid' | 'valid' | 'unsure' {
+export function receiverOutcome(view: DataView, offset: number, length: number): 'invalid' | 'valid' | 'unsure' {
   const int32 = (at: number): number => view.getInt32(offset + at, true);
   const type = frameType(view, offset, length);
   if (type === undefined) {

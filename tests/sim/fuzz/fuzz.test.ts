@@ -2,7 +2,7 @@
 /** Short rounds of fuzzing. `npm run sim -- --fuzz-minutes N` runs long ones. */
 
 import { variants } from '../../support/variants.ts';
-import { receiverVerdict, senderVerdict } from './expected-counts.ts';
+import { receiverOutcome, senderOutcome } from './expected-counts.ts';
 import { FuzzFailure, fuzzRound } from './fuzz.ts';
 
 const FRAMES_AND_COMMANDS = 50_000;
@@ -28,7 +28,7 @@ describe('the expected counters', () => {
       new Uint8Array(view.buffer).fill(0);
       view.setUint16(6, 3, true);
       set();
-      return [receiverVerdict(view, 0, length), senderVerdict(view, 0, length, known)];
+      return [receiverOutcome(view, 0, length), senderOutcome(view, 0, length, known)];
     };
     expect(verdicts(() => undefined, 36)).toEqual(['valid', 'STATUS_MESSAGES_RECEIVED']);
     expect(verdicts(() => undefined, 35)).toEqual(['invalid', 'INVALID_PACKETS']);

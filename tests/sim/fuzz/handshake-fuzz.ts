@@ -6,7 +6,7 @@
 
 import type { SeededRandom } from '@aeron/core/internal-testing';
 import { HANDSHAKE_TIMEOUT_MS, SESSIONS_PER_LINK } from '@aeron/driver/security/limits';
-import { type SecureEnd, SecureScene, type SeenDatagram } from '@aeron/driver/testing/security-harness';
+import { type SecureEndpoint, SecureFixture, type SeenDatagram } from '@aeron/driver/testing/security-harness';
 import { expectThat } from '../model/expect.ts';
 
 const PER_STEP = 10;
@@ -14,7 +14,7 @@ const STEP_MS = 10;
 const RESTART_STEPS = 8;
 
 export function fuzzHandshake(seed: number, count: number): void {
-  const scene = new SecureScene(seed);
+  const scene = new SecureFixture(seed);
   const { random } = scene.world;
   const [keyA, keyB] = [scene.key('a'), scene.key('b')];
   const b = scene.open('b', [keyB, keyA]);
@@ -60,7 +60,7 @@ export function fuzzHandshake(seed: number, count: number): void {
   expectThat(b.counts.forged > 0 && scene.world.nonces.reusedCount === 0, () => JSON.stringify(b.counts));
 }
 
-function expectNothing({ received }: SecureEnd): void {
+function expectNothing({ received }: SecureEndpoint): void {
   expectThat(received.length === 0, () => `a forged datagram was delivered: ${received}`);
 }
 

@@ -10,7 +10,7 @@ import {
 } from '@aeron/driver/testing/datagram-fuzz';
 import { MS, ReceiverHarness } from '@aeron/driver/testing/receiver-harness';
 import { expectThat } from '../model/expect.ts';
-import { receiverVerdict } from './expected-counts.ts';
+import { receiverOutcome } from './expected-counts.ts';
 
 const CORPUS_LENGTH = 4096;
 const SESSION_LIMIT = 64;
@@ -32,7 +32,7 @@ export function fuzzReceiver(seed: number, count: number): void {
     let [certain, possible] = [0, 0];
     for (let i = 0; i < BATCH_COUNT; i++) {
       pushMutated(socket, corpus, random);
-      const verdict = receiverVerdict(view, i * MAX_LENGTH, socket.lengths[i] as number);
+      const verdict = receiverOutcome(view, i * MAX_LENGTH, socket.lengths[i] as number);
       certain += verdict === 'invalid' ? 1 : 0;
       possible += verdict === 'valid' ? 0 : 1;
     }
@@ -49,7 +49,7 @@ export function fuzzReceiver(seed: number, count: number): void {
       counted >= certain && counted <= possible,
       () => `invalid packets: counted=${counted} certain=${certain} possible=${possible} after ${done} datagrams`,
     );
-    for (const command of harness.told.splice(0)) {
+    for (const command of harness.conductorCommands.splice(0)) {
       const isProblem = command.kind === 'agent-error' && !command.message.startsWith('exceeded session limit');
       expectThat(!isProblem, () => `the receiver reported: ${JSON.stringify(command)}`);
     }

@@ -12,7 +12,7 @@ import {
   SenderHarness,
 } from '@aeron/driver/testing/sender-harness';
 import { expectThat } from '../model/expect.ts';
-import { type SenderVerdict, senderVerdict } from './expected-counts.ts';
+import { type SenderOutcome, senderOutcome } from './expected-counts.ts';
 
 const CORPUS_LENGTH = 4096;
 const BATCH_NS = 100_000;
@@ -25,7 +25,7 @@ const COUNTED = [
   'STATUS_MESSAGES_RECEIVED',
   'NAK_MESSAGES_RECEIVED',
   'ERROR_FRAMES_RECEIVED',
-] as const satisfies readonly SenderVerdict[];
+] as const satisfies readonly SenderOutcome[];
 /** Maximum data sent to one destination: all data again for each NAK, or a SETUP for each status message. */
 const SENT_LIMIT_PER_BATCH = BATCH_COUNT * (SENT_DATAGRAMS + 1);
 
@@ -62,11 +62,11 @@ export function fuzzSender(seed: number, count: number): void {
     publication.publish(MTU_LENGTH - 32, i);
   }
   const known = { sessionId: SESSION_ID, streamId: STREAM_ID, termLength: TERM_LENGTH };
-  const expected = new Map<SenderVerdict, number>(COUNTED.map((name) => [name, 0]));
+  const expected = new Map<SenderOutcome, number>(COUNTED.map((name) => [name, 0]));
   for (let done = 0; done < count; done += BATCH_COUNT) {
     for (let i = 0; i < BATCH_COUNT; i++) {
       pushMutated(socket, corpus, random);
-      const verdict = senderVerdict(view, i * MAX_LENGTH, socket.lengths[i] as number, known);
+      const verdict = senderOutcome(view, i * MAX_LENGTH, socket.lengths[i] as number, known);
       if (verdict !== undefined) {
         expected.set(verdict, (expected.get(verdict) ?? 0) + 1);
       }
@@ -77,7 +77,7 @@ export function fuzzSender(seed: number, count: number): void {
     while (socket.waitingCount > 0) {
       harness.pass();
     }
-    harness.told.length = 0;
+    harness.conductorCommands.length = 0;
     for (const name of COUNTED) {
       const counted = harness.system(name);
       expectThat(counted === expected.get(name), () => `${name}: counted=${counted} expected=${expected.get(name)}`);

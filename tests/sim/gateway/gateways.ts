@@ -43,7 +43,7 @@ function hostOf({ clock, host, scheduler }: SimulatedPlatform, report: (error: E
       const timer = scheduler.after(delayMs, run, false);
       return () => scheduler.cancel(timer);
     },
-    turns: { due: () => undefined, pass: (result) => result },
+    turns: { yieldIfDue: () => undefined, settleFairly: (result) => result },
     report,
   };
 }
@@ -151,14 +151,14 @@ class SimulatedSocket {
   }
 
   #review(gateway: SimulatedGateway): void {
-    if (!this.#liveness.review()) {
+    if (!this.#liveness.check()) {
       this.reset();
     } else if (!this.isClosedAtGateway && gateway.platform.process.isAlive) {
       gateway.host.after(LIVENESS_INTERVAL_MS, () => this.#review(gateway));
     }
   }
 
-  #onFrame({ relay, sockets, refusesUntilMs, host }: SimulatedGateway, frame: Uint8Array | null): void {
+  #onFrame({ relay, sockets, rejectsUntilMs, host }: SimulatedGateway, frame: Uint8Array | null): void {
     const { toClient, toGateway } = this;
     this.#liveness.onData();
     const control = frame === null ? undefined : decodeControlFrame(frame);
@@ -166,9 +166,9 @@ class SimulatedSocket {
       this.isClosedAtGateway = true;
       this.#connection?.close();
       sockets.delete(this);
-    } else if (control?.type === 'open' && host.nowMs() < refusesUntilMs) {
+    } else if (control?.type === 'open' && host.nowMs() < rejectsUntilMs) {
       const message = 'the provider has issued no new token yet';
-      toClient.write(encodeControlFrame({ type: 'refused', code: 'UNAUTHENTICATED', message, reason: 'expired' }));
+      toClient.write(encodeControlFrame({ type: 'rejected', code: 'UNAUTHENTICATED', message, reason: 'expired' }));
     } else if (control?.type === 'open') {
       const caller = control.token === ANYBODY ? '' : (control.token ?? '');
       toClient.write(encodeControlFrame({ type: 'accepted', caller, expiresInMs: null }));
@@ -176,7 +176,7 @@ class SimulatedSocket {
         get bufferedLength() {
           return toClient.length;
         },
-        send: (answer) => toClient.write(answer),
+        send: (response) => toClient.write(response),
         pause: () => toGateway.setPaused(true),
         resume: () => toGateway.setPaused(false),
         close: () => {
@@ -199,7 +199,7 @@ class SimulatedGateway {
   slowUntilMs = 0;
   readonly host: ClientHost;
   /** Until then, all tokens count as expired. */
-  refusesUntilMs = Number.NEGATIVE_INFINITY;
+  rejectsUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(cluster: SimulatedCluster, options: ClusterConnectOptions = {}) {
     const platform = cluster.world.platform('clients', { minTimerMs: () => DELAY_MS });
@@ -308,7 +308,7 @@ export class Gateways {
     if (kind === 'provider-away') {
       const durationMs = random.nextInt(MAX_PROVIDER_OUTAGE_MS);
       for (const each of this.all) {
-        each.refusesUntilMs = each.host.nowMs() + durationMs;
+        each.rejectsUntilMs = each.host.nowMs() + durationMs;
       }
     }
     if (kind === 'connections-reset' || kind === 'provider-away') {

@@ -5,14 +5,21 @@
  */
 
 import { simulateWork } from '@aeron/cluster/testing';
-import { ANSWER_FRAME, encode, encodeControlFrame, frameOf, QUERY, QUERY_FRAME } from '@aeron/thin-client/internal';
+import {
+  encode,
+  encodeControlFrame,
+  encodeFrame,
+  QUERY,
+  QUERY_FRAME,
+  RESPONSE_FRAME,
+} from '@aeron/thin-client/internal';
 import { type Definition, defineService, type ServiceClient, table } from '@aeron/typed';
 import { Sessions } from '@aeron/typed/gateway/relay/sessions';
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
-import { Batch, expectLightCalls, STAGE } from '../cluster-nodes/admission-stage.ts';
+import { Batch, expectLightCalls, STAGE } from '../cluster-nodes/admission-fixture.ts';
 import { listKeys, startMachine } from '../cluster-nodes/caller-machines.ts';
-import { follow, range } from '../topics/stage.ts';
+import { follow, range } from '../topics/fixture.ts';
 import { Gateways } from './gateways.ts';
 
 const shop = defineService({ version: 1, topics: true, state: { rows: table<number>() }, events: { paid: v.string() } })
@@ -63,19 +70,19 @@ it('vouches for clients only, and only with the key of a member', () =>
 
 it('lets no other publication use a relayed session, even with the same name', () =>
   run(async ({ cluster, gateways }) => {
-    const onAnswer = jest.spyOn(Sessions.prototype, 'onAnswer');
+    const onResponse = jest.spyOn(Sessions.prototype, 'onResponse');
     await gateways.connect(shop, 'eve');
-    const [sessionId = -1] = onAnswer.mock.lastCall ?? [];
+    const [sessionId = -1] = onResponse.mock.lastCall ?? [];
     const thief = await cluster.connect(await startMachine(cluster, 'eve', 8));
-    onAnswer.mockClear();
+    onResponse.mockClear();
     expect(thief.hooks.session?.offerRelayed(sessionId, encode([QUERY, 9, 'page']), true)).toBeGreaterThan(0);
     await cluster.advance(500);
-    expect(onAnswer).not.toHaveBeenCalled();
+    expect(onResponse).not.toHaveBeenCalled();
   }));
 
 it('answers a light caller while a heavy one has more waiting than the leader keeps', () =>
   run(async ({ cluster, gateways }) => {
-    const onHeld = jest.spyOn(Sessions.prototype, 'onHeld');
+    const onHeld = jest.spyOn(Sessions.prototype, 'onThrottled');
     const [light, heavy] = [await gateways.connect(shop, 'light'), await gateways.connect(shop, 'heavy')];
     const batch = new Batch(450, () => heavy.settle('x'.repeat(5000)));
     await expectLightCalls(cluster, () => light.whoAmI(), 4000);
@@ -95,7 +102,7 @@ it('stops reading from a client that reads no answers, and serves the others', (
     deaf.send(encodeControlFrame({ type: 'open', token: 'deaf' }));
     await cluster.advance(500);
     deaf.send(encodeControlFrame({ type: 'begin', round: 1 }));
-    const flood = () => range(50).map((id) => deaf.send(frameOf(QUERY_FRAME, encode([QUERY, id, 'page']))));
+    const flood = () => range(50).map((id) => deaf.send(encodeFrame(QUERY_FRAME, encode([QUERY, id, 'page']))));
     await expectLightCalls(cluster, () => flood() && light.whoAmI(), 5000);
     expect(deaf.toClient.length).toBeGreaterThan(1024 ** 2);
     expect(deaf.toGateway.length).toBeGreaterThan(0);
@@ -146,10 +153,10 @@ it('reads once for all callers that may follow a topic, and gives a revoked one 
     };
     await publish('a');
     await cluster.advance(500);
-    const onAnswer = jest.spyOn(Sessions.prototype, 'onAnswer');
+    const onResponse = jest.spyOn(Sessions.prototype, 'onResponse');
     await publish('b');
     await publish('c');
-    expect(onAnswer).toHaveBeenCalledTimes(2);
+    expect(onResponse).toHaveBeenCalledTimes(2);
 
     // They share one entry of the log.
     const [revoked, ...others] = loops;
@@ -172,7 +179,10 @@ it('copies a long message at most twice where code decides who reads, and still 
       }),
     );
     await cluster.advance(500);
-    const [onAnswer, ask] = [jest.spyOn(Sessions.prototype, 'onAnswer'), jest.spyOn(Sessions.prototype, 'ask')];
+    const [onResponse, ask] = [
+      jest.spyOn(Sessions.prototype, 'onResponse'),
+      jest.spyOn(Sessions.prototype, 'sendQuery'),
+    ];
     const values = ['a'.repeat(5000), 'b'.repeat(5000), 'c'];
     for (const value of values) {
       await news.publish(value);
@@ -184,7 +194,7 @@ it('copies a long message at most twice where code decides who reads, and still 
       ...range(9).map(() => values),
     ]);
     expect(await loops[0]?.ended).toMatchObject({ code: 'FORBIDDEN' });
-    expect(onAnswer.mock.calls.filter(([, { length }]) => length > 5000)).toHaveLength(4);
+    expect(onResponse.mock.calls.filter(([, { length }]) => length > 5000)).toHaveLength(4);
     expect(ask.mock.calls.map(([, name]) => name)).not.toContain('aeron.follow');
   };
   return run(script, 1, {}, service);
@@ -195,10 +205,10 @@ it('shares filtered events only among the connections of one caller, also when t
     const clients = await Promise.all(['ann', 'ann', 'ann', 'bob'].map((name) => gateways.connect(shop, name)));
     const loops = clients.map(({ events }) => follow((signal) => events.read({ signal })));
     await cluster.advance(500);
-    const onAnswer = jest.spyOn(Sessions.prototype, 'onAnswer');
+    const onResponse = jest.spyOn(Sessions.prototype, 'onResponse');
     await operator.pay('ann');
     await cluster.advance(500);
-    expect(onAnswer).toHaveBeenCalledTimes(2);
+    expect(onResponse).toHaveBeenCalledTimes(2);
     await clients[0]?.close();
     await Promise.all([operator.pay('bob'), operator.pay('ann')]);
     await cluster.advance(500);
@@ -209,7 +219,7 @@ it('reads a backlog with several queries on their way, then joins the shared rea
   run(async ({ cluster, gateways, operator }) => {
     const news = await operator.topic('news');
     await Promise.all(range(3000).map(() => news.publish('x'.repeat(50))));
-    const ask = jest.spyOn(Sessions.prototype, 'ask');
+    const ask = jest.spyOn(Sessions.prototype, 'sendQuery');
     const open = async (name: string) => {
       await operator.admin.grant(name, ['read'], 'news');
       return (await gateways.connect(shop, name)).topic('news');
@@ -237,14 +247,14 @@ it('reads a backlog with several queries on their way, then joins the shared rea
 async function openRawFollower({ cluster, gateways, operator }: Stage) {
   await operator.admin.grant('eve', ['read'], '*');
   const lengths: number[] = [];
-  const onFrame = (frame: Uint8Array) => frame[0] === ANSWER_FRAME && lengths.push(frame.length);
+  const onFrame = (frame: Uint8Array) => frame[0] === RESPONSE_FRAME && lengths.push(frame.length);
   const socket = gateways.open({ onOpen: () => undefined, onFrame, onClose: () => undefined });
   socket.send(encodeControlFrame({ type: 'open', token: 'eve' }));
   await cluster.advance(1000);
   socket.send(encodeControlFrame({ type: 'begin', round: 1 }));
   const ask = (topic: string, reader: number): void => {
     const input = { topic, from: 'start', maxBytes: 1, only: null, reader, consumer: null, epoch: 0 };
-    socket.send(frameOf(QUERY_FRAME, encode([QUERY, reader, 'aeron.read', input])));
+    socket.send(encodeFrame(QUERY_FRAME, encode([QUERY, reader, 'aeron.read', input])));
   };
   return { socket, lengths, ask };
 }
@@ -299,10 +309,10 @@ it('begins more shared reads than fit into its window, and stops them all when t
     await cluster.until(() => lengths.length === 1);
     socket.close();
     await cluster.advance(2000);
-    const onAnswer = jest.spyOn(Sessions.prototype, 'onAnswer');
+    const onResponse = jest.spyOn(Sessions.prototype, 'onResponse');
     await Promise.all(topics.map((topic) => topic.publish('b')));
     await cluster.advance(500);
-    expect(onAnswer).not.toHaveBeenCalled();
+    expect(onResponse).not.toHaveBeenCalled();
   }));
 
 it('sends a short answer before the long ones that wait for the stream of the gateway', () =>

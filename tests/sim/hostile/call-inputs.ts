@@ -7,10 +7,10 @@ import {
   type CallRow,
   encodeRecord,
   MAX_DURATION_MS,
-  TOPIC_RIGHTS,
+  TOPIC_PERMISSIONS,
 } from '@aeron/thin-client/internal';
 import type { RecordFields } from '@aeron/thin-client/wire/records';
-import { HOSTILE_HOST } from './hostile-scene.ts';
+import { HOSTILE_HOST } from './hostile-fixture.ts';
 
 export const CALL_NAMES = Object.keys(BUILT_IN_CALLS) as BuiltInName[];
 
@@ -39,7 +39,7 @@ function records(count: number, fieldsOf: (index: number) => Partial<RecordField
 /** Within each type, the candidate that costs the members most comes last. */
 const CANDIDATES: readonly Candidate[] = [
   ...constants(0, 1, 2, 1000, 100_000, MAX_DURATION_MS, Number.MAX_SAFE_INTEGER, true, false),
-  ...constants('', '*', '__proto__', 'n'.repeat(100), 'clients', HOSTILE_HOST, 'answerMemoryBytes', 'last', 'now'),
+  ...constants('', '*', '__proto__', 'n'.repeat(100), 'clients', HOSTILE_HOST, 'responseMemoryBytes', 'last', 'now'),
   ...constants({ offset: 1 }, { offset: 1, fingerprint: 1 }, { offset: 2 ** 40 }, { timeMs: 1 }),
   ...constants({}, { maxBytes: 1024 ** 2, keepUnread: true }, { maxBytes: null, duplicateWindowMs: MAX_DURATION_MS }),
   ...constants(
@@ -60,7 +60,7 @@ const CANDIDATES: readonly Candidate[] = [
   // Every list accepts this one. Keeping messages costs more than ending them, and less than failing them.
   ...constants([]),
   ({ lease, ids }) =>
-    ids.slice(0, 100).map((id) => ({ lease, id, durationMs: MAX_DURATION_MS, isTrial: id % 2 === 0 })),
+    ids.slice(0, 100).map((id) => ({ lease, id, durationMs: MAX_DURATION_MS, isIsolated: id % 2 === 0 })),
   ({ lease, ids }) => ids.slice(0, 32).map((id) => ({ lease, id, reason: 'lost', error: '', next: MAX_DURATION_MS })),
   ({ lease, ids }) =>
     ids.slice(0, 32).map((id) => ({ lease, id, reason: 'failed', error: `${id}`.padEnd(100), next: 'never' })),
@@ -74,7 +74,7 @@ const CANDIDATES: readonly Candidate[] = [
     nextOffset: 1,
     fingerprint: 1,
   }),
-  ...constants([HOSTILE_HOST], TOPIC_RIGHTS, null),
+  ...constants([HOSTILE_HOST], TOPIC_PERMISSIONS, null),
   // It follows null, because a call with `from: null` creates no consumer.
   ...constants('start'),
 ];

@@ -22,7 +22,7 @@ import {
   requestFields,
   resultCodecOf,
 } from '@aeron/thin-client/internal';
-import { decodeAnswer } from '@aeron/thin-client/wire/envelope';
+import { decodeResponse } from '@aeron/thin-client/wire/envelope';
 import { decode, encode } from '@msgpack/msgpack';
 import { chooseInput, GUESSES, type Known } from './call-inputs.ts';
 
@@ -30,7 +30,7 @@ const SECRET = 7;
 /** This many rounds run side by side. */
 const WAVE_COUNT = 40;
 /** Some queries wait, and some copies get no answer. So it goes on after this much silence. */
-const PATIENCE_MS = 400;
+const TIMEOUT_MS = 400;
 const PADDING = new Uint8Array(12_000);
 /** Invalid requests that share a list with a valid command. */
 const STOWAWAY = [new Uint8Array(3000)];
@@ -53,7 +53,7 @@ export const MUTATIONS = [
   'logged-queries',
 ] as const;
 /** These make a call invalid. They hit only some steps, so that the others still build something up. */
-const SPOILERS: Attack['mutations'] = ['unknown-field', 'padding', 'keys'];
+const MUTATORS: Attack['mutations'] = ['unknown-field', 'padding', 'keys'];
 
 export interface Attack {
   /** The calls of one round. */
@@ -102,7 +102,7 @@ export class HostileCaller {
     const [endMs, endLength] = [this.#cluster.nowMs + MAX_ATTACK_MS, this.length + MAX_ATTACK_LENGTH];
     const goesOn = (): boolean => this.#cluster.nowMs < endMs && this.length < endLength;
     const steps = attack.steps.map((name) => {
-      const mutations = attack.mutations.filter((each) => !SPOILERS.includes(each) || this.#random.chance(0.25));
+      const mutations = attack.mutations.filter((each) => !MUTATORS.includes(each) || this.#random.chance(0.25));
       return { name, mutations, requestOf: this.#choose(name, { ...attack, mutations }) };
     });
     this.#cluster.note(`an attack begins: ${JSON.stringify(attack)}`);
@@ -189,7 +189,7 @@ export class HostileCaller {
         this.length += messages.shift()?.length ?? 0;
         this.#progressMs = this.#cluster.nowMs;
       }
-      return messages.length + this.#pending.size === 0 || this.#cluster.nowMs > this.#progressMs + PATIENCE_MS;
+      return messages.length + this.#pending.size === 0 || this.#cluster.nowMs > this.#progressMs + TIMEOUT_MS;
     });
     this.#pending.clear();
   }
@@ -198,7 +198,9 @@ export class HostileCaller {
     const message = decode(bytes);
     this.length += bytes.length;
     this.#progressMs = this.#cluster.nowMs;
-    for (const { id, outcome } of (isList(message) ? message : [message]).flatMap((each) => decodeAnswer(each) ?? [])) {
+    for (const { id, outcome } of (isList(message) ? message : [message]).flatMap(
+      (each) => decodeResponse(each) ?? [],
+    )) {
       const code = outcome.code ?? 'ok';
       this.codes.set(code, (this.codes.get(code) ?? 0) + 1);
       this.#handlers.get(id)?.(outcome);

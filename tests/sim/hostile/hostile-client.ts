@@ -46,7 +46,7 @@ export interface HostileSession {
   readonly leadershipTermId: number;
   readonly stream: RawStream;
   /** What the service has answered last. */
-  answer: Uint8Array | undefined;
+  response: Uint8Array | undefined;
 }
 
 export interface HostileOptions {
@@ -74,7 +74,7 @@ export class HostileClient {
   reflectedLength = 0;
   openedCount = 0;
   /** The texts of error frames and of refused sessions. */
-  readonly refusals = new Set<string>();
+  readonly rejections = new Set<string>();
   readonly #options: HostileOptions;
   readonly #random: SeededRandom;
   readonly #writer = new MessageWriter();
@@ -241,7 +241,7 @@ export class HostileClient {
         clusterSessionId: random.chance(0.8) ? random.nextBetween(1, 4) : random.pick(EXTREME_IDS),
         leadershipTermId: random.chance(0.8) ? (known?.leadershipTermId ?? 0) : random.pick(EXTREME_IDS),
       };
-      const session = { ...ids, stream, answer: undefined };
+      const session = { ...ids, stream, response: undefined };
       if (random.chance(0.5)) {
         this.#call(stream, ids, this.#options.payload(session).subarray(0, PAYLOAD_LENGTH));
       } else {
@@ -277,7 +277,7 @@ export class HostileClient {
         }
         break;
       case FrameType.ERR:
-        this.refusals.add(bytes.toString('latin1', 40));
+        this.rejections.add(bytes.toString('latin1', 40));
         break;
       case FrameType.SETUP:
         acknowledge(word(24), word(8));
@@ -300,7 +300,7 @@ export class HostileClient {
     buffer.bytes.set(bytes);
     const [session, stream] = [this.#sessions.get(id), this.#requests.get(id)];
     if (buffer.getUint16(2) === SessionMessageHeader.templateId && session !== undefined) {
-      session.answer = bytes.subarray(HEADER_LENGTH);
+      session.response = bytes.subarray(HEADER_LENGTH);
     } else if (buffer.getUint16(2) === SessionEvent.templateId && stream !== undefined) {
       const { code, detail, clusterSessionId, leadershipTermId } = new SessionEvent.Flyweight()
         .wrap(buffer, 0)
@@ -308,9 +308,9 @@ export class HostileClient {
       this.#sessions.delete(id);
       if (code === EventCode.OK) {
         this.openedCount++;
-        this.#sessions.set(id, { clusterSessionId, leadershipTermId, stream, answer: undefined });
+        this.#sessions.set(id, { clusterSessionId, leadershipTermId, stream, response: undefined });
       } else if (code === EventCode.ERROR) {
-        this.refusals.add(detail);
+        this.rejections.add(detail);
       }
     }
   }

@@ -14,8 +14,8 @@ import { AuthConnectRequestFlyweight } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
 import { ControlRequest } from '../../../packages/archive/src/server/control/control-request.ts';
 import { PositionWaits } from '../../../packages/archive/src/server/recording/position-waits.ts';
-import { AERON_DIRECTORY, ArchiveStage } from '../../../packages/archive/src/testing/archive-stage.ts';
-import { memoryOfResponse } from '../../../packages/client/src/api/waiting-responses.ts';
+import { AERON_DIRECTORY, ArchiveFixture } from '../../../packages/archive/src/testing/archive-fixture.ts';
+import { estimateResponseBytes } from '../../../packages/client/src/api/pending-responses.ts';
 import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
 import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
 import { StandbyReaders } from '../../../packages/cluster/src/service/standby-readers.ts';
@@ -23,11 +23,11 @@ import { NO_RULES } from '../../../packages/thin-client/src/definition/rules.ts'
 import { decode, encode } from '../../../packages/thin-client/src/wire/encoding.ts';
 import { Executor } from '../../../packages/typed/src/service/executor.ts';
 import { ServiceState } from '../../../packages/typed/src/state/service-state.ts';
-import { answerBuiltIn } from '../../../packages/typed/src/topics/service/built-in-queries.ts';
+import { respondToBuiltIn } from '../../../packages/typed/src/topics/service/built-in-queries.ts';
 import { WaitingReaders } from '../../../packages/typed/src/topics/service/waiting-readers.ts';
 import { memoryFiles } from '../../../packages/typed/src/topics/store/fixtures/memory-files.ts';
 import { DEFAULT_SETTINGS } from '../../../packages/typed/src/topics/store/topic.ts';
-import { MAX_HELD_BYTES, Sessions } from '../../../samples/src/late-joiner/sessions.ts';
+import { MAX_BUFFERED_BYTES, Sessions } from '../../../samples/src/late-joiner/sessions.ts';
 
 const MIB = 1024 ** 2;
 /** For what the test runner allocates meanwhile. */
@@ -50,7 +50,7 @@ async function growthOf(fill: () => unknown): Promise<{ heap: number; all: numbe
   return { heap, all: heap + Math.max(0, after.arrayBuffers - before.arrayBuffers) };
 }
 
-function connect(stage: ArchiveStage): Promise<Aeron> {
+function connect(stage: ArchiveFixture): Promise<Aeron> {
   const options = { platform: stage.platform(), aeronDirectoryName: AERON_DIRECTORY, errorHandler: () => undefined };
   return stage.settle(Aeron.connect(options));
 }
@@ -72,7 +72,7 @@ it.each([
       }
     }, 1),
   );
-  expect(all).toBeLessThan(MAX_HELD_BYTES + NOISE_LENGTH);
+  expect(all).toBeLessThan(MAX_BUFFERED_BYTES + NOISE_LENGTH);
   sessions.remove(image);
 });
 
@@ -98,7 +98,7 @@ it('peers that never finish their messages lose their images, and a modest one g
   );
   const subscription = { images: peers.map(({ image }) => image) };
   const { all } = await growthOf(() => reader.poll(subscription, 1000));
-  expect(all).toBeLessThan(LIMITS.ARCHIVE_ASSEMBLY.all + NOISE_LENGTH);
+  expect(all).toBeLessThan(LIMITS.ARCHIVE_ASSEMBLY.allPeers + NOISE_LENGTH);
   expect(rejected).not.toContain('client:0');
   // A message that follows a lost one would leave a gap in its session.
   for (const { log } of peers) {
@@ -111,7 +111,7 @@ it('peers that never finish their messages lose their images, and a modest one g
 });
 
 it('a responder stops reading a peer that takes no responses on many streams, and answers another one', async () => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const [server, hostile, honest] = [await connect(stage), await connect(stage), await connect(stage)];
   const channels = { requestChannel: 'aeron:ipc?term-length=64k', requestStreamId: 1, responseStreamId: 2 };
   let count = 0;
@@ -129,7 +129,7 @@ it('a responder stops reading a peer that takes no responses on many streams, an
     await stage.until(() => count > 1000);
     await stage.throughout(300, () => expect(count).toBeLessThan(2000));
   });
-  expect(heap).toBeLessThan(count * memoryOfResponse({ length: 1 }, ''));
+  expect(heap).toBeLessThan(count * estimateResponseBytes({ length: 1 }, ''));
   const requester = await stage.settle(honest.addRequester(channels));
   await stage.settle(requester.request('?'));
 });
@@ -145,7 +145,7 @@ describe('a service', () => {
     );
     const executor = new Executor({ state } as never, NO_RULES);
     const codes = new Set<unknown>();
-    const replies = { answer() {}, track: (execution: unknown) => execution };
+    const replies = { respond() {}, track: (execution: unknown) => execution };
     const dependencies = { state, executor, replies } as never;
     const readers = new WaitingReaders(dependencies);
     const sessions = Array.from({ length: 1200 }, (_, id) => session(id));
@@ -154,7 +154,7 @@ describe('a service', () => {
       for (let reader = 0; reader < 60_000; reader++) {
         const input = decode(encode({ ...read, reader, only: [`${reader}`.padEnd(255, '\u4e16')] }));
         const origin = { at: 'leader', session: sessions[reader % 1200] as never, readers, requestId: 1 } as const;
-        codes.add(answerBuiltIn(dependencies, origin, 'aeron.read', input)?.code);
+        codes.add(respondToBuiltIn(dependencies, origin, 'aeron.read', input)?.code);
       }
     });
     expect([[...codes], heap < 40 * MIB + NOISE_LENGTH]).toEqual([[undefined, 'LIMIT_REACHED'], true]);
@@ -183,7 +183,7 @@ describe('a service', () => {
 
 describe('an archive', () => {
   it('keeps no long texts of its clients', async () => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const aeron = await connect(stage);
     const requests = await stage.settle(aeron.addExclusivePublication('aeron:ipc', 10));
     const buffer = AtomicBuffer.allocate(4096);
@@ -221,11 +221,11 @@ describe('an archive', () => {
       dependencies as never,
       { find: () => ({ position: 0 }), durablePosition: () => 0 } as never,
     );
-    let answerCount = 0;
+    let responseCount = 0;
     const sessionOf = (identity: string) => ({
       info: { image: { identity } },
       isBlocked: true,
-      responses: { positionReport: () => answerCount++ },
+      responses: { positionReport: () => responseCount++ },
     });
     const sessions = Array.from({ length: 20 }, (_, index) => sessionOf(`client:${index}`));
     const ask = (session: object, recordingId: number) =>
@@ -237,16 +237,16 @@ describe('an archive', () => {
         }
       }),
     );
-    expect([20 * 5000 - answerCount, heap < 8 * MIB]).toEqual([LIMITS.POSITION_WAITS.all, true]);
+    expect([20 * 5000 - responseCount, heap < 8 * MIB]).toEqual([LIMITS.POSITION_WAITS.allPeers, true]);
     for (const each of added) {
       each.doWork(2e9);
     }
     const isHeld = (): boolean => {
-      const before = answerCount;
+      const before = responseCount;
       ask(sessionOf('client:new'), 0);
-      return answerCount === before;
+      return responseCount === before;
     };
-    expect([answerCount, isHeld()]).toEqual([20 * 5000, false]);
+    expect([responseCount, isHeld()]).toEqual([20 * 5000, false]);
     (sessions[0] as { isBlocked: boolean }).isBlocked = false;
     expect(isHeld()).toBe(true);
   });

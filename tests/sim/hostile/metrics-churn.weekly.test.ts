@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A finding of the scenario `rights`: the commands of a snapshot timed out behind those that change counters. */
 import type { Attack } from './hostile-caller.ts';
-import { RightsRun } from './rights-run.ts';
+import { PermissionsRun } from './permissions-run.ts';
 
 const SEED = 3;
 const ATTACK: Attack = {
@@ -15,7 +15,7 @@ const ATTACK: Attack = {
 jest.setTimeout(300_000);
 
 it('takes snapshots while a key keeps changing the series of the metrics', async () => {
-  await new RightsRun(SEED, {
+  await new PermissionsRun(SEED, {
     nodes: 1,
     role: 'client',
     rights: ['create', 'publish', 'read', 'consume'],

@@ -7,8 +7,8 @@ import { Guard } from '@aeron/typed/topics/service/guard';
 import { OwnerUsage } from '@aeron/typed/topics/store/owner-usage';
 import { Topics } from '@aeron/typed/topics/store/topics';
 import { replace } from '../../support/replace-method.ts';
-import { chooseRightsPlan, RightsRun } from './rights-run.ts';
-import { RESERVE_LENGTH, type RightsPlan } from './rights-script.ts';
+import { choosePermissionsPlan, PermissionsRun } from './permissions-run.ts';
+import { type PermissionsPlan, RESERVE_LENGTH } from './permissions-script.ts';
 
 const MAX_RUN_COUNT = 25;
 
@@ -17,13 +17,13 @@ jest.setTimeout(600_000);
 afterEach(() => jest.restoreAllMocks());
 
 /** @param suits saves the time of the seeds that can't meet the fault. */
-async function expectFinding(invariant: string, suits: (plan: RightsPlan) => boolean): Promise<void> {
+async function expectFinding(invariant: string, suits: (plan: PermissionsPlan) => boolean): Promise<void> {
   let failures = '';
   for (let seed = 1, count = 0; count < MAX_RUN_COUNT && !failures.includes(`[${invariant}]`); seed++) {
-    const plan = chooseRightsPlan(seed);
+    const plan = choosePermissionsPlan(seed);
     if (plan.nodes === 1 && plan.role === 'client' && suits(plan)) {
       count++;
-      await new RightsRun(seed).run().catch((error) => {
+      await new PermissionsRun(seed).run().catch((error) => {
         failures += `${error.message}\n`;
       });
     }
@@ -31,13 +31,14 @@ async function expectFinding(invariant: string, suits: (plan: RightsPlan) => boo
   expect(failures).toContain(`[${invariant}]`);
 }
 
-const hasNoRights = ({ rights }: RightsPlan): boolean => rights.length === 0;
-const takes = ({ rights, attacks }: RightsPlan): boolean =>
+const hasNoRights = ({ rights }: PermissionsPlan): boolean => rights.length === 0;
+const takes = ({ rights, attacks }: PermissionsPlan): boolean =>
   rights.includes('consume') && attacks[0]?.isGreedy === true && attacks[0].steps.includes('aeron.take');
 /** A key that can't create topics fails the long messages of the owner. */
-const buries = (plan: RightsPlan): boolean =>
+const buries = (plan: PermissionsPlan): boolean =>
   takes(plan) && !plan.rights.includes('create') && plan.attacks[0]?.steps.includes('aeron.receive') === true;
-const hoards = (plan: RightsPlan): boolean => takes(plan) && plan.rights.includes('create') && plan.disk === 'large';
+const hoards = (plan: PermissionsPlan): boolean =>
+  takes(plan) && plan.rights.includes('create') && plan.disk === 'large';
 
 it('notices invalid requests that are not rejected', () => {
   replace(Validation.prototype, 'isInvalid', () => false);
@@ -49,14 +50,14 @@ it.each([
   ['aeron.configure', 'changed'],
   ['aeron.grant', 'changed'],
 ])('notices that %s needs no right', (call, invariant) => {
-  replace(Guard.prototype, 'requireRight', (require, name, subject) => name === call || require(name, subject));
+  replace(Guard.prototype, 'requirePermission', (require, name, subject) => name === call || require(name, subject));
   return expectFinding(invariant, hasNoRights);
 });
 
 // Few ordinary seeds publish this much, so the plan is written by hand.
 it('notices messages without a quota', async () => {
   const steps = ['aeron.create', 'aeron.acquire', ...Array<'aeron.publish'>(60).fill('aeron.publish')] as const;
-  const plan: RightsPlan = {
+  const plan: PermissionsPlan = {
     nodes: 1,
     role: 'client',
     rights: ['create', 'publish', 'read', 'consume'],
@@ -64,9 +65,9 @@ it('notices messages without a quota', async () => {
     hasRestart: false,
     attacks: [{ steps, roundCount: 40, topic: 'open-own', consumer: 'c#', mutations: [], isGreedy: true }],
   };
-  expect((await new RightsRun(1, plan).run()).actions.has('LIMIT_REACHED')).toBe(true);
+  expect((await new PermissionsRun(1, plan).run()).actions.has('LIMIT_REACHED')).toBe(true);
   replace(OwnerUsage.prototype, 'diskUsageOf', (usageOf, _publisher, rules) => usageOf(null, rules));
-  await expect(new RightsRun(1, plan).run()).rejects.toThrow('[messages]');
+  await expect(new PermissionsRun(1, plan).run()).rejects.toThrow('[messages]');
 });
 
 function removeDeadLetterQuota(): void {
@@ -89,14 +90,14 @@ it('notices dead letters that neither a quota nor a low disk stops', () => {
 });
 
 it('notices held messages that count for the quota of another key', () => {
-  replace(OwnerUsage.prototype, 'roomLengthOf', (may, { deliveries }) => may({ deliveries, owner: 'hostile' }));
+  replace(OwnerUsage.prototype, 'freeLengthOf', (may, { deliveries }) => may({ deliveries, owner: 'hostile' }));
   return expectFinding('worker', hoards);
 });
 
 it('notices retention that is planned again although it can delete nothing', () => {
   replace(Topics.prototype, 'expire', (expire, topic, nowMs) => {
     expire(topic, nowMs);
-    topic.dueMs = topic.isHeldBack ? nowMs + 100 : topic.dueMs;
+    topic.dueMs = topic.isRetentionBlocked ? nowMs + 100 : topic.dueMs;
   });
   return expectFinding('quiet', hoards);
 });

@@ -23,8 +23,8 @@ export function typedPayloads(random: SeededRandom, names: { command: string; qu
       () => Array.from({ length: 90 }).reduce((inner) => [inner], 0),
     ])();
   return (session: HostileSession): Uint8Array => {
-    const [answeredId, , result] = session.answer === undefined ? [] : (decode(session.answer) as unknown[]);
-    if (answeredId === HELLO_ID) {
+    const [completedId, , result] = session.response === undefined ? [] : (decode(session.response) as unknown[]);
+    if (completedId === HELLO_ID) {
       clientIds.set(session, result);
     }
     const clientId = clientIds.get(session);

@@ -12,24 +12,24 @@ const repliesTo = (address: string, termLength: string): string =>
   `aeron:ipc?owner=address:${address}|term-length=${termLength}`;
 
 /** A server answers a peer with long messages on many streams, all within one duty cycle, and the peer reads none. */
-export async function leaveAnswersUnread(world: SimulatedWorld, sizes: MemorySizes): Promise<string> {
+export async function leaveResponsesUnread(world: SimulatedWorld, sizes: MemorySizes): Promise<string> {
   const driver = await LimitedDriver.launch(world, sizes);
   const honest = [driver.add(repliesTo('10.0.0.8', '8m')), driver.add('aeron:ipc?term-length=8m')];
   const idleBytes = driver.usedBytes();
   const quotaBytes = (allowedBytesOf(sizes) - idleBytes) / 2;
-  const answerLength = world.random.pick([MIB, 2 * MIB]);
-  const count = Math.ceil((1.5 * quotaBytes) / answerLength);
+  const responseLength = world.random.pick([MIB, 2 * MIB]);
+  const count = Math.ceil((1.5 * quotaBytes) / responseLength);
   const unread = Array.from({ length: count }, () => driver.add(repliesTo('10.0.0.9', '16m')));
   for (let round = 0; round < 3; round++) {
     for (const stream of unread) {
-      stream.send(answerLength);
+      stream.send(responseLength);
     }
     driver.step(10);
   }
   const takenBytes = driver.usedBytes() - idleBytes;
-  const details = `takenBytes=${takenBytes} quotaBytes=${quotaBytes} askedBytes=${3 * count * answerLength}`;
+  const details = `takenBytes=${takenBytes} quotaBytes=${quotaBytes} askedBytes=${3 * count * responseLength}`;
   expectThat(takenBytes <= quotaBytes, () => `unread answers pass the quota of their peer: ${details}`);
-  expectThat(takenBytes >= answerLength, () => `no answer was written: ${details}`);
+  expectThat(takenBytes >= responseLength, () => `no answer was written: ${details}`);
 
   honest.push(driver.add(repliesTo('10.0.0.7', '8m')));
   for (const stream of honest) {
@@ -40,7 +40,7 @@ export async function leaveAnswersUnread(world: SimulatedWorld, sizes: MemorySiz
     'the answers',
     () => {
       for (const stream of unread) {
-        stream.send(answerLength, stream.sentLength === 0 ? 1 : 0);
+        stream.send(responseLength, stream.sentLength === 0 ? 1 : 0);
         stream.read();
       }
       return unread.every(({ readLength }) => readLength > 0);

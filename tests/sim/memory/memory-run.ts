@@ -7,7 +7,7 @@
 import { type SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
 import { expectThat } from '../model/expect.ts';
 import type { RunSummary } from '../simulation.ts';
-import { leaveAnswersUnread, sendPadding } from './attacks.ts';
+import { leaveResponsesUnread, sendPadding } from './attacks.ts';
 import { allowedBytesOf, LimitedDriver, type MemorySizes, MIB } from './limited-driver.ts';
 
 const CHANNELS = [
@@ -61,7 +61,7 @@ export class MemoryRun {
     const names = [`memoryLimit=${sizes.limitMiB}m`, `size=${sizes.fileSystemMiB}m`, 'aeron.driver.peer.max.memory'];
     const others = driver.errors.filter(({ message }) => !names.some((name) => message.includes(name)));
     expectThat(others.length === 0, () => `errors that do not name the limit: ${others}`);
-    for (const attack of [leaveAnswersUnread, sendPadding]) {
+    for (const attack of [leaveResponsesUnread, sendPadding]) {
       this.trace.push(`${attack.name}: ${await attack(new SimulatedWorld(this.world.seed), sizes)}`);
     }
     const checkedLength = driver.streams.reduce((sum, { readLength }) => sum + readLength, 0);

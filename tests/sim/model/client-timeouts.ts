@@ -30,7 +30,7 @@ export class ClientTimeouts {
   /**
    * A client has stopped before its first answer. If the disk is too full for its request, the driver never knows it.
    */
-  onStoppedUnanswered(firstRequestNs: number): void {
+  onStoppedWithoutResponse(firstRequestNs: number): void {
     this.#firstRequestTimesNs.push(firstRequestNs);
   }
 

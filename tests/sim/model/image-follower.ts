@@ -127,8 +127,8 @@ export class ImageFollower {
     const { entries } = this.model;
     for (let entry = entries[this.#index]; entry !== undefined && entry.end <= position; ) {
       if (entry.end > this.#position && !this.mayLose) {
-        const isOwed = entry.state === 'committed' || entry.state === 'claimed';
-        expectThat(!isOwed, () => `never read: ${JSON.stringify(entry)} position=${this.#position}→${position}`);
+        const isExpected = entry.state === 'committed' || entry.state === 'claimed';
+        expectThat(!isExpected, () => `never read: ${JSON.stringify(entry)} position=${this.#position}→${position}`);
         entry.state = 'void'; // an orphaned claim that the driver has skipped
       }
       this.#index++;

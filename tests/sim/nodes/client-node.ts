@@ -10,11 +10,11 @@ import { expectThat, InvariantViolation } from '../model/expect.ts';
 import type { StreamModel } from '../model/stream-model.ts';
 import type { DriverNode } from './driver-node.ts';
 import { Publisher } from './publisher.ts';
-import { Subscriber, type SubscriberWishes } from './subscriber.ts';
+import { Subscriber, type SubscriberOptions } from './subscriber.ts';
 
 const NS_PER_MS = 1e6;
 const KEEP_ALIVE_INTERVAL_NS = 200 * NS_PER_MS;
-const ANSWER_LIMIT_NS = 12_000 * NS_PER_MS;
+const RESPONSE_TIMEOUT_NS = 12_000 * NS_PER_MS;
 const DRIVER_TIMEOUT_MS = 3000;
 /** Much shorter than the unblock timeout of the drivers. */
 const CLAIM_AGE_LIMIT_NS = 800 * NS_PER_MS;
@@ -33,7 +33,7 @@ interface PendingAdd {
   readonly kind: 'publication' | 'exclusive' | 'subscription' | 'counter' | 'static';
   readonly registrationId: number;
   /** Expected text of the refusal, for requests that must be refused. */
-  readonly refusal: RegExp | undefined;
+  readonly rejection: RegExp | undefined;
   readonly sentNs: number;
   /** Virtual time at which the client could first see the answer. */
   waitsSinceNs: number;
@@ -63,7 +63,7 @@ export class ClientNode {
   lastInvokedNs = 0;
   pausedUntilNs = 0;
   /** Whether it is suspended for longer than its liveness timeout. */
-  isDoomed = false;
+  willTimeOut = false;
   /** Whether the driver knows this client, because it has created a resource for it. */
   isKnown = false;
   /** Calls that the application awaits. */
@@ -118,7 +118,7 @@ export class ClientNode {
     this.state = 'live';
     this.driverIncarnation = this.driver.incarnation;
     this.isKnown = false;
-    this.isDoomed = false;
+    this.willTimeOut = false;
     this.lastInvokedNs = this.#dependencies.world.nowNs;
   }
 
@@ -134,10 +134,10 @@ export class ClientNode {
       this.#onClientEnded();
       return workCount;
     }
-    expectThat(!this.isDoomed, () => `${this.name} goes on although the driver must have given it up`);
+    expectThat(!this.willTimeOut, () => `${this.name} goes on although the driver must have given it up`);
     const isNoticed = this.isServed || this.driver.absentNs < END_NOTICED_LIMIT_NS;
     expectThat(isNoticed, () => `${this.name} has not noticed the end of the driver: absentNs=${this.driver.absentNs}`);
-    this.#collectAnswers(nowNs);
+    this.#collectResponses(nowNs);
     for (const publisher of this.publishers) {
       publisher.check();
       publisher.finishOlderThan(nowNs - CLAIM_AGE_LIMIT_NS);
@@ -145,12 +145,12 @@ export class ClientNode {
     return workCount;
   }
 
-  asked(kind: PendingAdd['kind'], registrationId: number, refusal?: RegExp): void {
+  asked(kind: PendingAdd['kind'], registrationId: number, rejection?: RegExp): void {
     const { nowNs } = this.#dependencies.world;
-    this.pending.push({ kind, registrationId, refusal, sentNs: nowNs, waitsSinceNs: nowNs });
+    this.pending.push({ kind, registrationId, rejection, sentNs: nowNs, waitsSinceNs: nowNs });
   }
 
-  askedForSubscription(registrationId: number, wishes: SubscriberWishes): void {
+  askedForSubscription(registrationId: number, wishes: SubscriberOptions): void {
     this.subscribers.push(new Subscriber(registrationId, wishes));
     this.asked('subscription', registrationId);
   }
@@ -160,7 +160,7 @@ export class ClientNode {
     this.state = 'paused';
     this.pausedUntilNs = this.#dependencies.world.nowNs + durationNs;
     if (isTooLong) {
-      this.isDoomed = true;
+      this.willTimeOut = true;
       this.#countTimeout();
       this.#abandonPublishers();
     }
@@ -213,7 +213,7 @@ export class ClientNode {
   }
 
   #countTimeout(): void {
-    const asked = this.pending.filter(({ refusal }) => refusal === undefined);
+    const asked = this.pending.filter(({ rejection }) => rejection === undefined);
     if (!this.isServed || (!this.isKnown && asked.length === 0)) {
       return;
     }
@@ -223,7 +223,7 @@ export class ClientNode {
         this.#noteLastCommand();
       }
     } else {
-      this.driver.clientTimeouts.onStoppedUnanswered(Math.min(...asked.map(({ sentNs }) => sentNs)));
+      this.driver.clientTimeouts.onStoppedWithoutResponse(Math.min(...asked.map(({ sentNs }) => sentNs)));
     }
   }
 
@@ -248,7 +248,7 @@ export class ClientNode {
   }
 
   #onClientEnded(): void {
-    const hasReason = this.isDoomed || !this.isServed || this.driver.wasHeldUp;
+    const hasReason = this.willTimeOut || !this.isServed || this.driver.wasHeldUp;
     expectThat(hasReason, () => `${this.name} ended without a reason`);
     for (const { publication } of this.publishers) {
       expectThat(publication.isClosed && publication.offer('x') < 0, () => `still open: ${publication}`);
@@ -269,7 +269,7 @@ export class ClientNode {
       isAeronError(error, 'CONDUCTOR_SERVICE_TIMEOUT');
     // A stream without messages can end, and its log can be deleted, before a slow client has opened it.
     const isGone = isAeronError(error, 'FILE_ACCESS') && /^failed to map log buffer: .*ENOENT/.test(error.message);
-    const isExpected = isGone || (isEnd && (this.isDoomed || !this.isServed || this.driver.wasHeldUp));
+    const isExpected = isGone || (isEnd && (this.willTimeOut || !this.isServed || this.driver.wasHeldUp));
     if (error instanceof InvariantViolation || !isExpected) {
       this.#dependencies.onProblem(error);
     }
@@ -303,12 +303,12 @@ export class ClientNode {
     expectThat(image.isEndOfStream, () => `image went before the end of its stream: ${image}`);
   }
 
-  #collectAnswers(nowNs: number): void {
+  #collectResponses(nowNs: number): void {
     const waiting = this.pending;
     this.pending = [];
     for (const add of waiting) {
       if (!this.#collect(add)) {
-        const isLate = this.isServed && this.driver.state === 'live' && nowNs - add.waitsSinceNs > ANSWER_LIMIT_NS;
+        const isLate = this.isServed && this.driver.state === 'live' && nowNs - add.waitsSinceNs > RESPONSE_TIMEOUT_NS;
         expectThat(!isLate, () => `${this.name} got no answer: ${add.kind} ${add.registrationId}`);
         this.pending.push(add);
       }
@@ -318,10 +318,13 @@ export class ClientNode {
   /** @returns whether the driver has answered. */
   #collect(add: PendingAdd): boolean {
     try {
-      const isAnswered = this.#take(add);
-      expectThat(!isAnswered || add.refusal === undefined, () => `not refused: ${add.kind} refusal=${add.refusal}`);
-      this.isKnown ||= isAnswered;
-      return isAnswered;
+      const hasResponded = this.#take(add);
+      expectThat(
+        !hasResponded || add.rejection === undefined,
+        () => `not refused: ${add.kind} refusal=${add.rejection}`,
+      );
+      this.isKnown ||= hasResponded;
+      return hasResponded;
     } catch (error) {
       if (isAeronError(error, 'FILE_ACCESS') && !this.isServed) {
         return true; // the driver has deleted its files
@@ -331,11 +334,11 @@ export class ClientNode {
         expectThat(hasLostRoom && add.kind !== 'subscription', () => `refused although there was room: ${error}`);
         return true;
       }
-      if (error instanceof InvariantViolation || !isAeronError(error, 'REGISTRATION') || add.refusal === undefined) {
+      if (error instanceof InvariantViolation || !isAeronError(error, 'REGISTRATION') || add.rejection === undefined) {
         throw error;
       }
       const { message } = error;
-      expectThat(add.refusal.test(message), () => `refused with other words than ${add.refusal}: ${message}`);
+      expectThat(add.rejection.test(message), () => `refused with other words than ${add.rejection}: ${message}`);
       return true;
     }
   }

@@ -97,8 +97,8 @@ export class DriverNode {
       this.#driver = await this.#launch(platform);
     } catch (error) {
       platform.crash();
-      const hasNoRoom = isAeronError(error, 'STORAGE_SPACE') && isDiskFull;
-      expectThat(hasNoRoom, () => `driver did not start: ${error}`);
+      const isOutOfSpace = isAeronError(error, 'STORAGE_SPACE') && isDiskFull;
+      expectThat(isOutOfSpace, () => `driver did not start: ${error}`);
       return false;
     }
     this.#platform = platform;

@@ -8,7 +8,7 @@ import { ImageFollower } from '../model/image-follower.ts';
 import { alignedFrameLength, type StreamModel } from '../model/stream-model.ts';
 
 /** Parameters in the URI of the subscription. */
-export interface SubscriberWishes {
+export interface SubscriberOptions {
   readonly streamId: number;
   readonly channel: string;
   /** Undefined: any session. */
@@ -27,7 +27,7 @@ const PADDING_TYPE = 0;
 
 export class Subscriber {
   readonly registrationId: number;
-  readonly wishes: SubscriberWishes;
+  readonly wishes: SubscriberOptions;
   /** Image id → its follower. */
   readonly followers = new Map<number, ImageFollower>();
   /** Undefined until the driver has answered. */
@@ -36,7 +36,7 @@ export class Subscriber {
   /** Checked bytes of payload of closed images. */
   checkedLength = 0;
 
-  constructor(registrationId: number, wishes: SubscriberWishes) {
+  constructor(registrationId: number, wishes: SubscriberOptions) {
     this.registrationId = registrationId;
     this.wishes = wishes;
   }
@@ -62,7 +62,7 @@ export class Subscriber {
   }
 
   /** Polls with a random method. @returns fragments or bytes. */
-  poll(way: PollWay, limit: number): number {
+  poll(way: PollMethod, limit: number): number {
     const { subscription } = this;
     if (subscription === undefined) {
       return 0;
@@ -114,14 +114,24 @@ export class Subscriber {
 }
 
 /** `hesitant` aborts some fragments, to get them again. */
-export type PollWay = 'poll' | 'controlled' | 'hesitant' | 'block' | 'raw' | 'bounded';
+export type PollMethod = 'poll' | 'controlled' | 'hesitant' | 'block' | 'raw' | 'bounded';
 
-export const POLL_WAYS: readonly PollWay[] = ['poll', 'poll', 'controlled', 'hesitant', 'block', 'raw', 'bounded'];
+export const POLL_METHODS: readonly PollMethod[] = [
+  'poll',
+  'poll',
+  'controlled',
+  'hesitant',
+  'block',
+  'raw',
+  'bounded',
+];
 
 const { ABORT, BREAK, COMMIT, CONTINUE } = ControlledAction;
 const BLOCK_LENGTH_PER_FRAGMENT = 512;
 
-const WAYS: Readonly<Record<PollWay, (subscriber: Subscriber, subscription: Subscription, limit: number) => number>> = {
+const WAYS: Readonly<
+  Record<PollMethod, (subscriber: Subscriber, subscription: Subscription, limit: number) => number>
+> = {
   poll: ({ onFragment }, subscription, limit) => subscription.poll(onFragment, limit),
   controlled: ({ onFragment }, subscription, limit) =>
     subscription.controlledPoll((buffer, offset, length, header) => {

@@ -36,7 +36,10 @@ export function replicatedConstants(root: string): string[] {
     .filter((path) => path.endsWith('.ts') && REPLICATED.some((each) => each.test(path)) && !LOCAL.test(path));
   const calls = Object.entries<CallRow>(BUILT_IN_CALLS)
     .filter(([, { kind }]) => kind !== 'query')
-    .map(([name, { fields, right, work, grows }]) => `${name}(${Object.keys(fields)}) ${right} ${work} [${grows}]`);
+    .map(
+      ([name, { fields, permission: right, work, grows }]) =>
+        `${name}(${Object.keys(fields)}) ${right} ${work} [${grows}]`,
+    );
   const resources = Object.entries(RESOURCES).flatMap(([name, { limit }]) =>
     typeof limit === 'number' ? `RESOURCES.${name} = ${limit}` : [],
   );

@@ -7,7 +7,7 @@ import type { Cluster } from '@aeron/cluster/service/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { Definition } from '@aeron/thin-client';
 import { bankV1, bankV2, pay } from '../typed/bank.ts';
-import { connect, runService, tool } from './stage.ts';
+import { connect, runService, tool } from './fixture.ts';
 
 const OLD: SupportedLevels = { build: 'old', oldestLevel: 1, newestLevel: 1 };
 const NEW: SupportedLevels = { build: 'new', oldestLevel: 1, newestLevel: 2 };

@@ -10,9 +10,15 @@ import { CheckpointFile } from '@aeron/archive/client/following/checkpoint';
 import { COMMANDS } from '@aeron/archive/tools/archive-tool';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
-import { FORMAT_HEADER_LENGTH, FORMATS, type Format, formatHeadersOf, REPLICATED_FORMATS } from '@aeron/core/internal';
+import {
+  encodeFormatHeaders,
+  FORMAT_HEADER_LENGTH,
+  FORMATS,
+  type Format,
+  REPLICATED_FORMATS,
+} from '@aeron/core/internal';
+import { connect, runService, tool } from './fixture.ts';
 import { filesOf } from './recording.ts';
-import { connect, runService, tool } from './stage.ts';
 import { shop, useEverything } from './workload.ts';
 
 const HOST = 'node0';
@@ -50,7 +56,7 @@ async function withNewer(cluster: SimulatedCluster, [format, path, offset]: Row,
   const { files } = cluster.world.platform(HOST);
   const old = files.kind(path) === 'file' ? Uint8Array.from(files.read(path)) : undefined;
   const newer = old?.slice() ?? new Uint8Array(FORMAT_HEADER_LENGTH);
-  newer.set(formatHeadersOf({ ...format, version: format.version + 1 }), offset);
+  newer.set(encodeFormatHeaders({ ...format, version: format.version + 1 }), offset);
   files.write(path, newer);
   const before = filesOf(cluster, HOST, '/data');
   await attempt(`format=${format.magic} version=${format.version + 1} supportedVersion=${format.version} path=${path}`);
@@ -92,7 +98,7 @@ it('each file has a format header, and a newer one stops members and tools befor
 
     const hasFormatHeader = (path: string): boolean => {
       const format = ALL.find(({ fileName }) => fileName?.test(basename(path)));
-      return format !== undefined && Buffer.from(platform.files.read(path)).indexOf(formatHeadersOf(format)) === 0;
+      return format !== undefined && Buffer.from(platform.files.read(path)).indexOf(encodeFormatHeaders(format)) === 0;
     };
     const own = node.disk.files().filter((path) => !OF_JAVA.test(basename(path)) && !COVERED.test(path));
     expect(own).toEqual(expect.arrayContaining(['/data/archive/0.commit', `${BACKUP}/points/00000001.point`]));
@@ -107,8 +113,8 @@ it('each file has a format header, and a newer one stops members and tools befor
           await expect(tool(cluster, HOST, '/data/cluster', ...words)).rejects.toThrow(text);
         }
         const confirm = async () => true;
-        const answers = { confirm, askForMore: confirm, isForced: false };
-        const call = { platform, directory: '/data/archive', print: () => undefined, ...answers };
+        const responses = { confirm, promptToContinue: confirm, isForced: false };
+        const call = { platform, directory: '/data/archive', print: () => undefined, ...responses };
         for (const name of row[1].startsWith(call.directory) ? ['verify', 'compact', 'migrate'] : []) {
           await expect(async () => COMMANDS[name]?.run(call as never, [], {} as never)).rejects.toThrow(text);
         }

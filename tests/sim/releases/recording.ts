@@ -13,7 +13,7 @@ import { FORMATS, MAX_FORMAT_HEADERS_LENGTH } from '@aeron/core/internal';
 import type { TypedServiceOptions } from '@aeron/typed/service/typed-service';
 import type { ServiceState } from '@aeron/typed/state/service-state';
 import { ADVICE } from './constants.ts';
-import { connect, runService, tool } from './stage.ts';
+import { connect, runService, tool } from './fixture.ts';
 import { loseMessage, shop, shopV1, useEverything, viewOf } from './workload.ts';
 
 const HOST = 'node0';
@@ -60,7 +60,7 @@ export function filesOf({ world }: SimulatedCluster, host: string, directory: st
 function plant({ world }: SimulatedCluster, files: Files): void {
   for (const [path, [length, bytes]] of Object.entries(files)) {
     world.platform(HOST).files.createDirectories(dirname(path));
-    world.host(HOST).disk.plantFile(path, Buffer.from(bytes, 'base64'), length);
+    world.host(HOST).disk.putDurableFile(path, Buffer.from(bytes, 'base64'), length);
   }
 }
 

@@ -13,7 +13,7 @@ import { CALL_NAMES } from '@aeron/typed/service/fixtures/valid-inputs';
 import { Requests } from '@aeron/typed/service/requests';
 import { build } from 'esbuild';
 import { reworded } from '../../support/reword.ts';
-import { range } from '../topics/stage.ts';
+import { range } from '../topics/fixture.ts';
 import { ADVICE, constantsOf, replicatedConstants } from './constants.ts';
 import { replay, SOURCES } from './recording.ts';
 

@@ -9,8 +9,8 @@ import { transportOf } from '@aeron/typed/client/open-client';
 import { CALL_NAMES, emptyLossOf, valid } from '@aeron/typed/service/fixtures/valid-inputs';
 import type { ServiceState } from '@aeron/typed/state/service-state';
 import * as v from 'valibot';
-import { follow, range } from '../topics/stage.ts';
-import { BATCH_LENGTH, connect } from './stage.ts';
+import { follow, range } from '../topics/fixture.ts';
+import { BATCH_LENGTH, connect } from './fixture.ts';
 
 export const shopV1 = defineService({
   version: 1,
@@ -115,7 +115,7 @@ async function useWorkers(cluster: SimulatedCluster, client: Client, name: strin
     return worker;
   };
   let worker = await startWorker();
-  await jobs.redeliver('mailer');
+  await jobs.redrive('mailer');
   await cluster.advance(2000);
   await client.admin.retryNow(jobs.name, 'mailer', { offset });
   while ((await jobs.deadLetters('mailer').last())?.headers['aeron-reason'] !== 'lost') {

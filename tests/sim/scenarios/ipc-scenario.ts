@@ -2,8 +2,8 @@
 /** A driver and several clients on one machine, which communicate over IPC. */
 import { DRIVER_COUNTERS } from '@aeron/codecs';
 import type { SimulatedWorld } from '@aeron/core/internal-testing';
-import { counterActions, REFUSAL_WORDS } from '../actions/counter-actions.ts';
-import { connect, driverStarts, lifeActions } from '../actions/life-actions.ts';
+import { counterActions, REJECTION_WORDS } from '../actions/counter-actions.ts';
+import { connect, driverStarts, lifecycleActions } from '../actions/lifecycle-actions.ts';
 import { addPublication, publicationActions } from '../actions/publication-actions.ts';
 import { addSubscription, subscriptionActions } from '../actions/subscription-actions.ts';
 import { describeCounter } from '../model/counter-text.ts';
@@ -56,7 +56,7 @@ export function ipcPlan({ random }: SimulatedWorld): Plan {
           /^image rejected:/,
           /^Unable to resolve image/,
           /^insufficient usable storage/,
-          ...REFUSAL_WORDS,
+          ...REJECTION_WORDS,
         ],
         settings: {
           dirDeleteOnShutdown: true,
@@ -85,7 +85,7 @@ export function ipcPlan({ random }: SimulatedWorld): Plan {
     })),
     streams,
     medium,
-    actions: [...lifeActions, ...publicationActions, ...subscriptionActions, ...counterActions],
+    actions: [...lifecycleActions, ...publicationActions, ...subscriptionActions, ...counterActions],
     opening: [
       driverStarts,
       ...Array.from({ length: clientCount }, () => connect),

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a running archive promises about power cuts. archive-under-cuts.ts explains the states. */
+/** What a running archive promises about power cuts. power-loss-archive.ts explains the states. */
 import type { ArchiveOptions } from '@aeron/archive';
 import { protectRecordings } from '@aeron/archive/client/recording/integrity';
-import { ARCHIVE_DIRECTORY } from '@aeron/archive/testing/archive-stage';
-import { ArchiveUnderCuts, FRAME_LENGTH, SEGMENT_LENGTH } from './archive-under-cuts.ts';
+import { ARCHIVE_DIRECTORY } from '@aeron/archive/testing/archive-fixture';
 import type { PowerCuts, Script } from './power-cuts.ts';
+import { FRAME_LENGTH, PowerLossArchive, SEGMENT_LENGTH } from './power-loss-archive.ts';
 
 const FIRST_SEGMENT = `${ARCHIVE_DIRECTORY}/0-0.rec`;
 const SECOND_SEGMENT = `${ARCHIVE_DIRECTORY}/0-${SEGMENT_LENGTH}.rec`;
@@ -21,17 +21,17 @@ type Mode = keyof typeof MODES;
 function inModes(
   title: string,
   needs: Partial<Record<Mode, readonly string[]>>,
-  run: (archive: ArchiveUnderCuts, cuts: PowerCuts, mode: Mode) => Promise<void>,
+  run: (archive: PowerLossArchive, cuts: PowerCuts, mode: Mode) => Promise<void>,
 ): Script[] {
   return (Object.keys(needs) as Mode[]).map((mode) => ({
     title: `${title} (${mode})`,
     needs: needs[mode] ?? [],
-    run: async (cuts) => run(await ArchiveUnderCuts.open(cuts, MODES[mode]), cuts, mode),
+    run: async (cuts) => run(await PowerLossArchive.open(cuts, MODES[mode]), cuts, mode),
   }));
 }
 
 /** Sends while earlier syncs are running, and goes on into the second segment. */
-async function recordAcrossSegments(archive: ArchiveUnderCuts, cuts: PowerCuts, mode: Mode): Promise<void> {
+async function recordAcrossSegments(archive: PowerLossArchive, cuts: PowerCuts, mode: Mode): Promise<void> {
   cuts.confirm('a*( unused)?');
   await archive.begin();
   const confirmations: Promise<void>[] = [];
@@ -45,13 +45,13 @@ async function recordAcrossSegments(archive: ArchiveUnderCuts, cuts: PowerCuts, 
 }
 
 /** Zeroes the first segment from a message on, as if the disk had never written that part. */
-function eraseFrom(archive: ArchiveUnderCuts, index: number): void {
-  archive.damage = (disk) => {
+function eraseFrom(archive: PowerLossArchive, index: number): void {
+  archive.corruption = (disk) => {
     const kept = disk
       .file('read', FIRST_SEGMENT)
       .readData()
       .subarray(0, index * FRAME_LENGTH);
-    disk.plantFile(FIRST_SEGMENT, kept, SEGMENT_LENGTH);
+    disk.putDurableFile(FIRST_SEGMENT, kept, SEGMENT_LENGTH);
   };
 }
 
@@ -61,8 +61,8 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
     {
       level0: [
         'catalog-file.ts pollDurable startSync',
-        'catalog-file.ts constructor syncNamesAbove',
-        'durable-files.ts syncNamesAbove syncEachNameAbove',
+        'catalog-file.ts constructor syncParentDirectories',
+        'durable-files.ts syncParentDirectories syncEachParentDirectory',
       ],
       level1: [
         'recording-sync.ts #startSync startSync',
@@ -115,7 +115,7 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
       await archive.rest();
       await cuts.change('a{7}bb', () => archive.stage.stopArchive());
       if (mode === 'protected') {
-        archive.damage = (disk) => [CATALOG, SECOND_SEGMENT].map((path) => disk.loseFile(path));
+        archive.corruption = (disk) => [CATALOG, SECOND_SEGMENT].map((path) => disk.loseFile(path));
         cuts.confirm('a{7}b damaged');
       }
     },
@@ -172,7 +172,7 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
 
   inModes(
     'a confirmation whose sync has failed does not look like damage',
-    { protected: ['recording-sync.ts retractConfirmation syncData'] },
+    { protected: ['recording-sync.ts resetSyncMarker syncData'] },
     async (archive, cuts) => {
       await archive.begin();
       cuts.confirm('a?');
@@ -398,7 +398,7 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
   inModes('the commit file alone knows a truncation', { protected: [] }, async (archive, cuts) => {
     await archive.add('aa');
     await archive.ask((client) => client.truncateRecording(0, FRAME_LENGTH));
-    archive.damage = (disk) => disk.loseFile(CATALOG);
+    archive.corruption = (disk) => disk.loseFile(CATALOG);
     cuts.confirm('a');
   }),
 

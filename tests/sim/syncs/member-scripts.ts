@@ -2,19 +2,19 @@
 /** What the files in a member's directory promise about power cuts. */
 import { ArchiveError } from '@aeron/archive';
 import type { MemberPolicy } from '@aeron/cluster/config/member-policy';
-import { keepAccessGuards } from '@aeron/cluster/files/access-guards';
+import { requireAccessChecks } from '@aeron/cluster/files/access-checks';
 import { FILE_BLOCK_HEADER_BYTES, hashOfName, NO_PREFIX, writeHeader } from '@aeron/cluster/files/file-blocks';
 import { MemberFiles } from '@aeron/cluster/files/member-files';
 import { COPY_NAMES } from '@aeron/cluster/files/member-record';
-import { forgetRemoval, isRemoved, markRemoved } from '@aeron/cluster/files/removal-marker';
+import { clearRemovalMarker, isRemoved, markRemoved } from '@aeron/cluster/files/removal-marker';
 import {
   filePath,
   findIncompleteFiles,
   inspectFile,
-  neededStretches,
+  neededBlockRanges,
   serviceFilesDirectory,
 } from '@aeron/cluster/files/service-file-list';
-import { RepairRoom } from '@aeron/cluster/module/recovery/make-room';
+import { RepairSpace } from '@aeron/cluster/module/recovery/repair-space';
 import { FileCopier } from '@aeron/cluster/recordings/copy-files';
 import { SourcePool } from '@aeron/cluster/recordings/fetch-file';
 import type { FileSource } from '@aeron/cluster/recordings/file-sources';
@@ -64,7 +64,7 @@ function watchServiceFile(cuts: PowerCuts, directory: string) {
   const [header, payload] = [new Uint8Array(FILE_BLOCK_HEADER_BYTES), Buffer.alloc(4000, 'a')];
   const checksum = writeHeader(new DataView(header.buffer), hashOfName('a'), NO_PREFIX, [payload]);
   const bytes = Buffer.concat([header, payload]);
-  const file = { name: 'a', length: bytes.length, checksum, givenUp: [] };
+  const file = { name: 'a', length: bytes.length, checksum, abandoned: [] };
   const source: FileSource = {
     label: 'peer',
     poll: () => true,
@@ -78,7 +78,7 @@ function watchServiceFile(cuts: PowerCuts, directory: string) {
     if (finish(findIncompleteFiles(files, directory, [file])).length > 0) {
       return 'known to be incomplete';
     }
-    return finish(inspectFile(files, directory, file)).damaged.length > 0 ? 'damaged unnoticed' : 'whole';
+    return finish(inspectFile(files, directory, file)).corrupt.length > 0 ? 'damaged unnoticed' : 'whole';
   });
   return { ...machine, file, bytes, source };
 }
@@ -89,8 +89,8 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
     needs: [
       'member-files.ts #write syncData',
       'member-files.ts #putFile replaceFile',
-      'member-files.ts #rewrite syncEachNameAbove',
-      'durable-files.ts syncEachNameAbove syncDirectory',
+      'member-files.ts #rewrite syncEachParentDirectory',
+      'durable-files.ts syncEachParentDirectory syncDirectory',
     ],
     async run(cuts) {
       const { host, platform } = newMachine();
@@ -170,10 +170,10 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
     needs: ['member-files.ts #rewrite replaceFile'],
     async run(cuts) {
       const { host, platform } = watchMember(cuts);
-      host.disk.plantFile(`${MEMBER}/recording.log`, Buffer.alloc(64, 'x'), 64);
+      host.disk.putDurableFile(`${MEMBER}/recording.log`, Buffer.alloc(64, 'x'), 64);
       cuts.confirm('needs a repair');
       openMember(platform);
-      cuts.watch(host, (started) => textOf(started, `${MEMBER}/recording.log.damaged`));
+      cuts.watch(host, (started) => textOf(started, `${MEMBER}/recording.log.corrupt`));
       cuts.confirm('x{64}');
     },
   },
@@ -196,7 +196,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       );
       const codes: string[] = [];
       const reporting = { logger: { log: (code: string) => codes.push(code) }, membership: { memberId: 0 } };
-      const room = new RepairRoom({ platform, config, memberFiles, recordingLog, archive, ...reporting } as never);
+      const room = new RepairSpace({ platform, config, memberFiles, recordingLog, archive, ...reporting } as never);
       room.spareRecordingIds = [SNAPSHOT.recordingId];
       const task = room.onFailedCopy(new ArchiveError('STORAGE_SPACE', 'the disk is full'));
       await cuts.change('vote=-1', () => expect(() => finish(task, world)).toThrow('the first use of the archive'));
@@ -221,11 +221,11 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'a member remembers that it had an authenticator',
-    needs: ['access-guards.ts keepAccessGuards syncDirectory'],
+    needs: ['access-checks.ts requireAccessChecks syncDirectory'],
     async run(cuts) {
       const { host, platform } = newMachine();
       const start = ({ files }: Platform, authenticator: number): string => {
-        keepAccessGuards(files, DIRECTORY, { authenticator } as MemberPolicy);
+        requireAccessChecks(files, DIRECTORY, { authenticator } as MemberPolicy);
         return 'started';
       };
       cuts.watch(host, (started) => start(started, 0), 'started');
@@ -234,12 +234,12 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'the mark of a removed member survives, and does not come back',
-    needs: ['removal-marker.ts markRemoved replaceFile', 'removal-marker.ts forgetRemoval syncDirectory'],
+    needs: ['removal-marker.ts markRemoved replaceFile', 'removal-marker.ts clearRemovalMarker syncDirectory'],
     async run(cuts) {
       const { host, files } = newMachine();
       cuts.watch(host, (started) => `${isRemoved(started.files, DIRECTORY)}`, 'false');
       await cuts.change('true', () => markRemoved(files, DIRECTORY, 'removed'));
-      await cuts.change('false', () => forgetRemoval(files, DIRECTORY));
+      await cuts.change('false', () => clearRemovalMarker(files, DIRECTORY));
     },
   },
   {
@@ -248,7 +248,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
     async run(cuts) {
       const { world, platform, files, file, source } = watchServiceFile(cuts, DIRECTORY);
       const target = { files, directory: DIRECTORY, serviceId: 0, file };
-      finish(repairBlocks(new SourcePool(platform.clock, [source]), target, neededStretches(file)), world);
+      finish(repairBlocks(new SourcePool(platform.clock, [source]), target, neededBlockRanges(file)), world);
       cuts.confirm('whole');
     },
   },
@@ -259,7 +259,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       const directory = serviceFilesDirectory(DIRECTORY, 0);
       const { world, host, file, source } = watchServiceFile(cuts, directory);
       host.disk.createDirectories(directory);
-      host.disk.plantFile(filePath(directory, 'a'), new Uint8Array(), 0);
+      host.disk.putDurableFile(filePath(directory, 'a'), new Uint8Array(), 0);
       host.losePower('kept');
       cuts.confirm('known to be incomplete');
       await cuts.change('whole', () =>

@@ -4,14 +4,14 @@ import { crc32 } from 'node:zlib';
 import { AeronArchive } from '@aeron/archive/low-level';
 import { storedRecordings } from '@aeron/archive/storage/stored-recordings';
 import { Aeron } from '@aeron/client';
-import { plausibleEntries, readNewestCopy } from '@aeron/cluster/files/member-record';
+import { readNewestCopy, validEntries } from '@aeron/cluster/files/member-record';
 import { BackupDirectory } from '@aeron/cluster/points/backup-directory';
 import { partsOf } from '@aeron/cluster/points/manifest';
 import { MessageWriter } from '@aeron/cluster/protocol/message-writer';
 import type { Platform } from '@aeron/core/internal';
-import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
-import { inVault, type Vault } from '../cluster-nodes/backup/vault.ts';
-import { pathOf } from '../cluster-nodes/file-site.ts';
+import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
+import { type BackupHost, onBackupHost } from '../cluster-nodes/backup/backup-host.ts';
+import { pathOf } from '../cluster-nodes/file-fixture.ts';
 import { describeMember, openMember } from './member-scripts.ts';
 import type { PowerCuts, Script } from './power-cuts.ts';
 
@@ -22,14 +22,14 @@ const NO_SNAPSHOT = 'vote=\\S+( term:\\S+)+';
 
 const readMember = (platform: Platform): string => describeMember(openMember(platform, CLUSTER));
 
-async function runTool({ stage }: Vault, command: string): Promise<void> {
+async function runTool({ stage }: BackupHost, command: string): Promise<void> {
   expect(await stage.tool('node0', CLUSTER, [command])).toMatch(/^0 /);
 }
 
 /** Runs a script on a single node that has a service's file and a snapshot. The node's record is watched. */
-function afterSnapshot(run: (vault: Vault, cuts: PowerCuts) => Promise<void>, properties = {}): Script['run'] {
+function afterSnapshot(run: (vault: BackupHost, cuts: PowerCuts) => Promise<void>, properties = {}): Script['run'] {
   return (cuts) =>
-    inVault({ seed: 1, properties }, async (vault, site) => {
+    onBackupHost({ seed: 1, properties }, async (vault, site) => {
       await site.append('a', 1000);
       await site.cluster.snapshot();
       cuts.watch(site.leader.host, readMember);
@@ -39,17 +39,17 @@ function afterSnapshot(run: (vault: Vault, cuts: PowerCuts) => Promise<void>, pr
 
 /** Lists the ids of the restore points. @throws if a part is missing or damaged. */
 function readPoints({ files }: Platform): string {
-  const { points, parts, damagedIds } = new BackupDirectory(files, BACKUP).load();
+  const { points, parts, corruptIds } = new BackupDirectory(files, BACKUP).load();
   for (const part of points.flatMap(partsOf)) {
     parts.read(part);
   }
-  return [...points.map(({ id }) => id), ...damagedIds.map((id) => `${id} damaged`)].join();
+  return [...points.map(({ id }) => id), ...corruptIds.map((id) => `${id} damaged`)].join();
 }
 
 /** Counts the sets of snapshots that the record lists. @throws if their recordings or the log before them are lost. */
 function readSnapshots(platform: Platform): string {
   const content = readNewestCopy(platform.files, CLUSTER)?.recordingLog ?? new Uint8Array();
-  const snapshots = plausibleEntries(content)?.filter(({ type, isValid }) => type === 'SNAPSHOT' && isValid) ?? [];
+  const snapshots = validEntries(content)?.filter(({ type, isValid }) => type === 'SNAPSHOT' && isValid) ?? [];
   const recordings = storedRecordings(platform.files, ARCHIVE);
   const endOf = (recordingId: number): number => {
     const { startPosition = 0, messages } = recordings?.get(recordingId) ?? {};
@@ -68,7 +68,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
       title: `a listed snapshot has waited for the sync of ${slowPath}, even at sync level 0`,
       needs: [],
       run: (cuts) =>
-        inVault({ seed: 1, properties: { 'aeron.archive.file.sync.level': '0' } }, async ({ stage }, site) => {
+        onBackupHost({ seed: 1, properties: { 'aeron.archive.file.sync.level': '0' } }, async ({ stage }, site) => {
           const { cluster, leader } = site;
           leader.host.disk.faults.extraSyncMs = (path) => (path === slowPath ? 2000 : 0);
           await site.append('a', 1000);
@@ -85,9 +85,9 @@ export const NODE_SCRIPTS: readonly Script[] = [
   {
     title: "the service's files of a snapshot survive",
     needs: [
-      'file-keeper.ts #startSync startSync',
-      'file-keeper.ts makeDurable #syncNames',
-      'file-keeper.ts #syncNames startDirectorySync',
+      'file-maintenance.ts #startSync startSync',
+      'file-maintenance.ts makeDurable #syncDirectories',
+      'file-maintenance.ts #syncDirectories startDirectorySync',
     ],
     run: afterSnapshot(async ({ site }, cuts) => {
       cuts.watch(site.leader.host, ({ files }) => `${files.length(pathOf('a'))}`);
@@ -99,9 +99,9 @@ export const NODE_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'the commit position of a running member survives after a while',
-    needs: ['recovery-watch.ts #check syncCommit'],
+    needs: ['recovery-monitor.ts #check syncCommit'],
     run: (cuts) =>
-      inVault({ seed: 1 }, async (_, site) => {
+      onBackupHost({ seed: 1 }, async (_, site) => {
         await site.append('a', 1000);
         const position = site.leader.counter('COMMIT_POSITION')?.get();
         cuts.watch(site.leader.host, (platform) => `${openMember(platform, CLUSTER).record.commitPosition}`);
@@ -131,7 +131,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
     title: 'a log that was given up without a snapshot does not come back',
     needs: ['recording-log-commands.ts seedRecordingLog syncDirectory'],
     run: (cuts) =>
-      inVault({ seed: 1 }, async (vault, { leader }) => {
+      onBackupHost({ seed: 1 }, async (vault, { leader }) => {
         await leader.stop();
         cuts.watch(leader.host, readMember);
         await cuts.change('vote=\\S+', () => runTool(vault, 'seed-recording-log-from-snapshot'));
@@ -228,12 +228,12 @@ export const NODE_SCRIPTS: readonly Script[] = [
   {
     title: 'a restore point is whole from the moment that it is listed',
     needs: [
-      'backup-directory.ts lockToWrite syncNamesAbove',
-      'backup-directory.ts add syncNames',
+      'backup-directory.ts lockToWrite syncParentDirectories',
+      'backup-directory.ts add syncDirectories',
       'backup-directory.ts add replaceFile',
       'part-store.ts add startSync',
-      'part-store.ts syncNames syncDirectory',
-      'part-store.ts syncNames syncDirectory 2',
+      'part-store.ts syncDirectories syncDirectory',
+      'part-store.ts syncDirectories syncDirectory 2',
     ],
     run: afterSnapshot((vault, cuts) => {
       vault.host.disk.faults.extraSyncMs = (path) => (path.includes('.part') ? 1000 : 0);

@@ -35,7 +35,7 @@ export class PowerCuts {
   /** Whether the code that is running works on a copy of the disk. */
   isChecking = false;
   #watched: { readonly host: SimulatedHost; readonly read: ReadState } | undefined;
-  #cutCount = 0;
+  #truncationCount = 0;
 
   /** From now on, cuts the power before each change of the disk. */
   watch(host: SimulatedHost, read: ReadState, allowed?: string): void {
@@ -73,7 +73,7 @@ export class PowerCuts {
     const { host, read } = this.#watched;
     this.isChecking = true;
     for (const [name, crash] of crashesOf(host)) {
-      const world = new SimulatedWorld(++this.#cutCount);
+      const world = new SimulatedWorld(++this.#truncationCount);
       const copy = world.host(host.name);
       while (copy.bootCount < host.bootCount) {
         copy.losePower();

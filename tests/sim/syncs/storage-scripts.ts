@@ -5,7 +5,7 @@ import { MARK_FILE_LAYOUT } from '@aeron/archive/server/base/archive-mark-file';
 import { Catalog } from '@aeron/archive/storage/catalog';
 import { readCommitFile } from '@aeron/archive/storage/commit-file';
 import { importRecordings } from '@aeron/archive/storage/import-recordings';
-import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { oldCatalog } from '@aeron/archive/testing/old-catalog';
 import { migrate } from '@aeron/archive/tools/migrate';
 import { composeVersion, majorVersion } from '@aeron/codecs/internal';
@@ -97,8 +97,8 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
     ],
     async run(cuts) {
       const { host, files } = newMachine();
-      host.disk.plantFile(FILE, Buffer.from('a'), 8192);
-      host.disk.file('write', FILE).spoil(4096);
+      host.disk.putDurableFile(FILE, Buffer.from('a'), 8192);
+      host.disk.file('write', FILE).markBadSector(4096);
       cuts.watch(host, (platform) => textOf(platform, FILE).charAt(0));
       await cuts.change('a', () => replaceIfUnreadable(files, FILE));
     },
@@ -153,12 +153,12 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
     title: 'a catalog at sync level 0 survives after a change of state, a rewrite, a restore and a close',
     needs: [
       'catalog-file.ts makeDurable #syncContent',
-      'catalog-file.ts makeDurable syncName',
-      'catalog-file.ts syncName syncDirectory',
+      'catalog-file.ts makeDurable syncDirectory',
+      'catalog-file.ts syncDirectory syncDirectory',
       'catalog-file.ts replace writeReplacement',
-      'catalog-file.ts restore syncName',
+      'catalog-file.ts restore syncDirectory',
       'catalog-file.ts close #syncContent',
-      'catalog.ts #rewrite syncName',
+      'catalog.ts #rewrite syncDirectory',
     ],
     async run(cuts) {
       const { host, catalog } = watchCatalog(cuts);
@@ -185,7 +185,7 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
       const { host, files, record, records } = watchCommitFile(cuts);
       const path = `${DIRECTORY}/0.commit`;
       await cuts.change('1', () => records.store(record));
-      host.disk.plantFile(path, files.read(path), 257 * 1024);
+      host.disk.putDurableFile(path, files.read(path), 257 * 1024);
       await cuts.change('2', () => records.store({ ...record, generation: 2 }));
     },
   },
@@ -209,21 +209,21 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
   },
   {
     title: "a consumer's checkpoint survives in a new directory",
-    needs: ['checkpoint.ts save replaceFileInBackground', 'checkpoint.ts #createDirectory syncNamesAbove'],
+    needs: ['checkpoint.ts save replaceFileInBackground', 'checkpoint.ts #createDirectory syncParentDirectories'],
     async run(cuts) {
       const { world, host, platform } = newMachine();
       const open = (started: Platform) => new CheckpointFile(started, `${DIRECTORY}/consumers`, 'a');
       const checkpoint = { ...RECORDING, recordingId: 0, position: 64, fingerprint: { sessionId: 1, spans: [] } };
       cuts.watch(host, (started) => JSON.stringify(open(started).load() ?? null), 'null');
       open(platform).lock(() => undefined);
-      await cuts.change('.*"position":64.*', () => new ArchiveStage(world).settle(open(platform).save(checkpoint)));
+      await cuts.change('.*"position":64.*', () => new ArchiveFixture(world).settle(open(platform).save(checkpoint)));
     },
   },
   {
     title: 'the version in the mark file survives, so that no tool takes the archive for an old one',
     needs: ['mark-file.ts signalReady sync'],
     async run(cuts) {
-      const stage = await ArchiveStage.open({ archiveDirectoryName: DIRECTORY, catalogCapacity: 1024 });
+      const stage = await ArchiveFixture.open({ archiveDirectoryName: DIRECTORY, catalogCapacity: 1024 });
       cuts.watch(
         stage.host,
         ({ files }) => `${majorVersion(new AtomicBuffer(files.read(MARK_FILE)).getInt32(MARK_FILE_LAYOUT.version))}`,
@@ -252,9 +252,9 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
         [MARK_FILE, new Uint8Array(16_384)],
       ] as const) {
         new AtomicBuffer(content).putInt32(0, composeVersion(1, 0, 0));
-        host.disk.plantFile(path, content, content.length);
+        host.disk.putDurableFile(path, content, content.length);
       }
-      host.disk.plantFile(`${DIRECTORY}/0-0.rec`, Buffer.from('a'), 1);
+      host.disk.putDurableFile(`${DIRECTORY}/0-0.rec`, Buffer.from('a'), 1);
       cuts.watch(
         host,
         describeMigration,
@@ -266,7 +266,7 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
         directory: DIRECTORY,
         print: () => undefined,
         confirm,
-        askForMore: confirm,
+        promptToContinue: confirm,
         isForced: false,
       });
       cuts.confirm('mark=3 catalog=3 renamed=true journal=whole');

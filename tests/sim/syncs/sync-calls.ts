@@ -11,7 +11,7 @@ const PACKAGES = join(__dirname, '../../../packages');
 const HELPERS = ['platform/durable-files.ts', 'platform/unreadable-files.ts', 'mark-file/mark-file.ts'];
 /** The syncs of the platform, the helpers of core that sync, and the methods that do nothing else. */
 const SYNC_CALL =
-  /(?:\.(sync|syncData|startSync|syncDirectory|startDirectorySync|#?syncNames?|#syncContent|syncCommit)|\b(syncFile|startFileSync|syncNamesAbove|syncEachNameAbove|replaceFile|replaceFileInBackground|writeReplacement))\(/;
+  /(?:\.(sync|syncData|startSync|syncDirectory|startDirectorySync|#?syncDirectories?|#syncContent|syncCommit)|\b(syncFile|startFileSync|syncParentDirectories|syncEachParentDirectory|replaceFile|replaceFileInBackground|writeReplacement))\(/;
 const REASON = 'No power cut needs this sync';
 const STACK_DEPTH = 24;
 

@@ -6,12 +6,12 @@ const at = (timeMs: number) => ({ step: timeMs, timeMs });
 
 function publish(timeMs: number, id: string, outcome: Publish['outcome'], offset?: number): Publish {
   const message = { topic: 'small', key: undefined, id, length: 100, checksum: 0, delayMs: undefined };
-  const answer = offset !== undefined && { offset, ended: at(timeMs) };
-  return { ...message, program: timeMs, began: at(timeMs), outcome, ...answer };
+  const response = offset !== undefined && { offset, ended: at(timeMs) };
+  return { ...message, program: timeMs, began: at(timeMs), outcome, ...response };
 }
 
 /** Offset 0 has the id `old` before a restore. After it, the id `new` is called a duplicate of offset 0. */
-function findingsOf({ backupMs, unansweredId }: { backupMs: number; unansweredId: string }): string[] {
+function findingsOf({ backupMs, outstandingId }: { backupMs: number; outstandingId: string }): string[] {
   const messages = [{ call: 3, offset: 1, timeMs: 60, checksum: 0 }];
   const noWork = { deadLetters: [], deletedLetterCount: 0, expiredCount: 0, outputs: [] };
   return checkHistory({
@@ -19,7 +19,7 @@ function findingsOf({ backupMs, unansweredId }: { backupMs: number; unansweredId
     deadlineMs: 1000,
     publishes: [
       publish(20, 'old', 'stored', 0),
-      publish(40, unansweredId, 'unknown'),
+      publish(40, outstandingId, 'unknown'),
       publish(50, 'new', 'duplicate', 0),
       publish(60, 'last', 'stored', 1),
     ],
@@ -33,14 +33,14 @@ function findingsOf({ backupMs, unansweredId }: { backupMs: number; unansweredId
 
 describe('a duplicate whose offset had another message before a restore', () => {
   it('is right if an unanswered call can have filled that offset again', () => {
-    expect(findingsOf({ backupMs: 10, unansweredId: 'new' })).toEqual([]);
+    expect(findingsOf({ backupMs: 10, outstandingId: 'new' })).toEqual([]);
   });
 
   it('is a loss without such a call', () => {
-    expect(findingsOf({ backupMs: 10, unansweredId: 'other' })).toEqual([expect.stringContaining('was dropped')]);
+    expect(findingsOf({ backupMs: 10, outstandingId: 'other' })).toEqual([expect.stringContaining('was dropped')]);
   });
 
   it('is a loss if the backup had to contain the other message', () => {
-    expect(findingsOf({ backupMs: 25, unansweredId: 'new' })).toEqual([expect.stringContaining('the backup lacks')]);
+    expect(findingsOf({ backupMs: 25, outstandingId: 'new' })).toEqual([expect.stringContaining('the backup lacks')]);
   });
 });

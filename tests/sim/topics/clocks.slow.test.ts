@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A topic server whose wall clock is ahead for a while. See docs/internals/typed-services.md#wrong-clocks. */
-import { range, run, type Stage, texts } from './stage.ts';
+import { range, run, type TopicsFixture, texts } from './fixture.ts';
 
 const DAY_MS = 86_400_000;
 
-async function restartWith({ cluster }: Stage, stepMs: number, hasSnapshot = false): Promise<void> {
+async function restartWith({ cluster }: TopicsFixture, stepMs: number, hasSnapshot = false): Promise<void> {
   await (hasSnapshot ? cluster.snapshot() : undefined);
   for (const node of cluster.nodes) {
     node.kill();

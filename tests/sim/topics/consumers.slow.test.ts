@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Named consumers: one active instance, and shared work. */
-import { as, authenticator, follow, range, run, texts } from './stage.ts';
+import { as, authenticator, follow, range, run, texts } from './fixture.ts';
 
 describe('a single consumer', () => {
   it('has one active instance, and the next goes on behind the last message that was done @weekly', () =>
@@ -157,7 +157,7 @@ describe('shared work', () => {
       expect(await topic.consumers()).toMatchObject([{ kind: 'shared', deadLetterCount: 1 }]);
 
       isRepaired = true;
-      expect([await topic.redeliver('billing'), await topic.redeliver('billing')]).toEqual([1, 0]);
+      expect([await topic.redrive('billing'), await topic.redrive('billing')]).toEqual([1, 0]);
       await cluster.until(() => seen.length === 7);
       expect(seen.at(-1)).toBe('poison@0#1');
       await cluster.snapshot();
@@ -227,7 +227,7 @@ describe('shared work', () => {
       await topic.configure({ maxAge: '1s' });
       await topic.publish('missed');
       await cluster.poll(async () => (await topic.info()).bytes === 0);
-      await expect(topic.work('w', () => undefined)).rejects.toMatchObject({ code: 'MESSAGES_GONE' });
+      await expect(topic.work('w', () => undefined)).rejects.toMatchObject({ code: 'MESSAGES_DELETED' });
       expect(await topic.resetConsumer('w', 'start')).toMatchObject({ offset: 501, hasLostMessages: false });
     }));
 });
@@ -254,7 +254,7 @@ it('each topic says who may publish, read, consume and manage it', () => {
         written.work('w', () => undefined),
         written.resetConsumer('w', 'now'),
         written.dropConsumer('w'),
-        written.redeliver('w'),
+        written.redrive('w'),
         written.deadLetters('w').last(),
         (own.deadLetters('w') as unknown as typeof own).publish('forged'),
       ];
@@ -309,13 +309,15 @@ it('logs each change of rights and each deleted topic, and nothing that is refus
       await own.delete();
       await client.admin.revoke('ann', ['read'], 'pay');
       await client.admin.removeCaller('ann');
-      expect(lines.flatMap((line) => / (by=.* \[(?:RIGHTS_CHANGED|TOPIC_DELETED)\])/.exec(line)?.[1] ?? [])).toEqual([
-        'by=member caller=ann rights=create,read topics=pay [RIGHTS_CHANGED]',
-        'by=ann topic=pay access={"read":["bob"]} [RIGHTS_CHANGED]',
-        'by=ann topic=pay access={"read":[]} [RIGHTS_CHANGED]',
+      expect(
+        lines.flatMap((line) => / (by=.* \[(?:PERMISSIONS_CHANGED|TOPIC_DELETED)\])/.exec(line)?.[1] ?? []),
+      ).toEqual([
+        'by=member caller=ann rights=create,read topics=pay [PERMISSIONS_CHANGED]',
+        'by=ann topic=pay access={"read":["bob"]} [PERMISSIONS_CHANGED]',
+        'by=ann topic=pay access={"read":[]} [PERMISSIONS_CHANGED]',
         'by=ann topic=pay [TOPIC_DELETED]',
-        'by=member caller=ann rights=read topics=pay [RIGHTS_CHANGED]',
-        'by=member caller=ann heir=null grantCount=1 topicCount=0 [RIGHTS_CHANGED]',
+        'by=member caller=ann rights=read topics=pay [PERMISSIONS_CHANGED]',
+        'by=member caller=ann heir=null grantCount=1 topicCount=0 [PERMISSIONS_CHANGED]',
       ]);
     },
     { ...as('member'), nodes: 1, module: () => ({ authenticator: authenticator() }), log: (line) => lines.push(line) },

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { copyTopic } from '@aeron/topics/tool/copy-topic';
 import * as v from 'valibot';
-import { range, run } from './stage.ts';
+import { range, run } from './fixture.ts';
 
 it('a copy has the keys, headers and values, and goes on after an interruption among the messages of others', () =>
   run(

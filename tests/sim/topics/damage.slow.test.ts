@@ -4,9 +4,9 @@
  */
 import { FileWindow, hashOfName, NO_PREFIX, writeHeader } from '@aeron/cluster/files/file-blocks';
 import type { Topic } from '@aeron/typed';
-import { follow, range, run, type Stage } from './stage.ts';
+import { follow, range, run, type TopicsFixture } from './fixture.ts';
 
-type Node = Stage['cluster']['nodes'][number];
+type Node = TopicsFixture['cluster']['nodes'][number];
 
 const COUNT = 60;
 const VALUE_LENGTH = 5000;
@@ -15,8 +15,8 @@ const SINGLE = { nodes: 1, stepMs: 8, properties: PURGING };
 
 const without = (...lost: number[]): number[] => range(COUNT).filter((offset) => !lost.includes(offset));
 const filesOf = ({ disk }: Node): string[] => disk.files().filter((path) => /topic-2-\d+\.seg\.dat$/.test(path));
-const damaged = (firstOffset: number, nextOffset: number) => ({
-  code: 'MESSAGES_DAMAGED',
+const corrupt = (firstOffset: number, nextOffset: number) => ({
+  code: 'MESSAGES_CORRUPT',
   message: expect.stringContaining(`topic=clicks offsets=${firstOffset}..${nextOffset - 1}`),
   data: { topic: 'clicks', firstOffset, nextOffset },
 });
@@ -24,7 +24,7 @@ const damaged = (firstOffset: number, nextOffset: number) => ({
 /**
  * Makes three segments, with a batch for each message. Afterwards no member has the log that could write them again.
  */
-async function fill({ client, cluster }: Stage): Promise<Topic> {
+async function fill({ client, cluster }: TopicsFixture): Promise<Topic> {
   const clicks = await client.topic('clicks', { maxBytes: '1m' });
   for (const offset of range(COUNT)) {
     await clicks.publish(Buffer.alloc(VALUE_LENGTH, offset), { key: `${offset % 3}` });
@@ -36,7 +36,7 @@ async function fill({ client, cluster }: Stage): Promise<Topic> {
 
 /** @param offset of a message in the first segment. */
 function hit(node: Node, offset: number): void {
-  node.disk.flip(filesOf(node)[0] as string, (offset + 0.5) * VALUE_LENGTH);
+  node.disk.flipBit(filesOf(node)[0] as string, (offset + 0.5) * VALUE_LENGTH);
 }
 
 async function readAll(topic: Topic, offset = 0) {
@@ -47,7 +47,7 @@ async function readAll(topic: Topic, offset = 0) {
 }
 
 /** Works until the consumer has no lag, or the worker fails. */
-async function workOff({ cluster }: Stage, topic: Topic, handle: (offset: number) => void = () => undefined) {
+async function workOff({ cluster }: TopicsFixture, topic: Topic, handle: (offset: number) => void = () => undefined) {
   const abort = new AbortController();
   const offsets: number[] = [];
   const options = { signal: abort.signal, maxDeliveries: 1, onError: () => undefined };
@@ -74,14 +74,14 @@ it('a single server names the damaged message, serves all others, and passes ove
     const [node] = cluster.nodes as [Node];
     const clicks = await fill(stage);
     hit(node, 10);
-    expect(await readAll(clicks)).toMatchObject({ offsets: range(10), error: damaged(10, 11) });
-    expect(await workOff(stage, clicks)).toMatchObject({ offsets: range(10), error: damaged(10, 11) });
+    expect(await readAll(clicks)).toMatchObject({ offsets: range(10), error: corrupt(10, 11) });
+    expect(await workOff(stage, clicks)).toMatchObject({ offsets: range(10), error: corrupt(10, 11) });
     node.kill();
     await cluster.recover();
     expect(await readAll(clicks, 11)).toEqual({ offsets: range(COUNT - 11, 11) });
     expect(await (await client.topic('orders')).publish('one')).toMatchObject({ offset: 0 });
-    expect(await client.admin.verify('clicks')).toMatchObject([damaged(10, 11).data]);
-    expect(await client.admin.acceptLoss('clicks')).toMatchObject([damaged(10, 11).data]);
+    expect(await client.admin.verify('clicks')).toMatchObject([corrupt(10, 11).data]);
+    expect(await client.admin.acceptLoss('clicks')).toMatchObject([corrupt(10, 11).data]);
     await cluster.snapshot();
     node.kill();
     hit(node, 10); // the bytes are intact again, but the log has decided
@@ -103,8 +103,8 @@ it('a replay gives the same results, dead letters too, after a file that the wor
     await cluster.recover();
     expect(await clicks.consumers()).toEqual(consumers);
     expect((await clicks.deadLetters('statistics').last())?.value).toEqual(Buffer.alloc(VALUE_LENGTH, 5));
-    expect(await readAll(clicks)).toMatchObject({ offsets: [], error: damaged(0, 26) });
-    expect(await client.admin.acceptLoss('clicks')).toMatchObject([damaged(0, 26).data]);
+    expect(await readAll(clicks)).toMatchObject({ offsets: [], error: corrupt(0, 26) });
+    expect(await client.admin.acceptLoss('clicks')).toMatchObject([corrupt(0, 26).data]);
     expect(await readAll(clicks)).toEqual({ offsets: without(...range(26)) });
   }, SINGLE));
 
@@ -115,7 +115,7 @@ it('a worker that was given a damaged message gives it back, and that counts as 
     const clicks = await fill(stage);
     hit(node, 20);
     const first = await workOff(stage, clicks);
-    expect(first.error).toMatchObject(damaged(20, 21));
+    expect(first.error).toMatchObject(corrupt(20, 21));
     hit(node, 20);
     const second = await workOff(stage, clicks);
     expect([...first.offsets, ...second.offsets].sort((a, b) => a - b)).toEqual(range(COUNT));
@@ -129,7 +129,7 @@ it('verify has the members asked again, so it finds no damage just after a repai
       for (const node of cluster.nodes) {
         hit(node, 10);
       }
-      expect(await client.admin.verify('clicks')).toMatchObject([damaged(10, 11).data]);
+      expect(await client.admin.verify('clicks')).toMatchObject([corrupt(10, 11).data]);
       hit(cluster.nodes.find((node) => node !== cluster.leader) as Node, 10); // the bytes are intact again
       expect(await client.admin.verify('clicks')).toEqual([]);
     },
@@ -165,7 +165,7 @@ it('a loss is not accepted while the member with the last copy is down, and hold
       await expect(client.admin.acceptLoss('clicks')).rejects.toMatchObject({ code: 'NOT_READY' });
       await cluster.recover();
       await cluster.poll(async () => (await client.admin.verify('clicks')).every(({ mayHaveCopy }) => !mayHaveCopy));
-      expect(await client.admin.acceptLoss('clicks')).toMatchObject([damaged(20, 21).data]);
+      expect(await client.admin.acceptLoss('clicks')).toMatchObject([corrupt(20, 21).data]);
       await cluster.leader?.stop();
       expect(await readAll(clicks)).toEqual({ offsets: without(20) });
     },
@@ -201,9 +201,9 @@ it('new damage beside a message without any copy is repaired, and not given up w
       const { client, cluster } = stage;
       const clicks = await fill(stage);
       cluster.nodes.forEach((node) => void hit(node, 5));
-      expect(await client.admin.verify('clicks')).toMatchObject([damaged(5, 6).data]);
+      expect(await client.admin.verify('clicks')).toMatchObject([corrupt(5, 6).data]);
       hit(cluster.leader as Node, 6);
-      expect(await client.admin.acceptLoss('clicks')).toMatchObject([damaged(5, 6).data]);
+      expect(await client.admin.acceptLoss('clicks')).toMatchObject([corrupt(5, 6).data]);
       expect(await readAll(clicks)).toEqual({ offsets: without(5) });
     },
     { ...SINGLE, nodes: 3 },

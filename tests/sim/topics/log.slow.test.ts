@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Publishing, reading and retention. */
 import * as v from 'valibot';
-import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
 import { type Cluster, MemberMachine, runTool } from '../cluster-nodes/operator/machine.ts';
-import { follow, range, run, texts } from './stage.ts';
+import { follow, range, run, texts } from './fixture.ts';
 
 const RESERVE_LENGTH = 64 * 1024 ** 2;
 const Trip = v.object({ vehicle: v.string(), km: v.number() });

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Restores, resets and wake-ups that meet a loop or a worker at the worst moment. */
-import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
-import { follow, range, run } from './stage.ts';
+import { BACKUP, BackupFixture, VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
+import { follow, range, run } from './fixture.ts';
 
 it('a live read does not skip in silence after a restore', () =>
   run(
     async ({ client, cluster, connect }) => {
-      const stage = new BackupStage(cluster as never);
+      const stage = new BackupFixture(cluster as never);
       const topic = await client.topic('t');
       await topic.publish('old0');
       await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
@@ -36,7 +36,7 @@ it('a live read does not skip in silence after a restore', () =>
 it('the first publish after a restore survives a crash, although the backup does not know its client', () =>
   run(
     async ({ client, cluster, connect }) => {
-      const stage = new BackupStage(cluster as never);
+      const stage = new BackupFixture(cluster as never);
       await client.topic('t');
       await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
       const late = await connect();
@@ -227,7 +227,7 @@ it('dead letters that were sent back are not dropped in silence', () =>
       abort.abort();
       await failing;
       await topic.deadLetters('w').configure({ maxAge: '10s', keepUnread: false });
-      expect(await topic.redeliver('w')).toBe(1);
+      expect(await topic.redrive('w')).toBe(1);
       await cluster.advance(12_000);
       const [info] = await topic.consumers();
       const outcomes: string[] = [];
@@ -242,10 +242,10 @@ it('publishes are confirmed in the order of the calls, also if the first one was
   run(
     async ({ client }) => {
       const topic = await client.topic('t');
-      const { turns } = client.cluster.aeron.waits;
+      const { yielder: turns } = client.cluster.aeron.waitSchedule;
       const confirmed: number[] = [];
       const publish = () => topic.publish('m').then(({ offset }) => confirmed.push(offset));
-      const due = jest.spyOn(turns, 'due').mockReturnValue(Promise.resolve());
+      const due = jest.spyOn(turns, 'yieldIfDue').mockReturnValue(Promise.resolve());
       const first = publish();
       due.mockRestore();
       await Promise.all([first, publish(), publish()]);

@@ -4,12 +4,12 @@
  * docs/internals/recovery.md#salvage.
  */
 import type { ClusterToolOptions } from '@aeron/cluster';
-import { REMEDIES } from '@aeron/cluster/consensus/refusals';
+import { FIXES } from '@aeron/cluster/consensus/start-rejections';
 import { variants } from '../../support/variants.ts';
 import { type Cluster, runTool } from '../cluster-nodes/operator/machine.ts';
-import { range, run, type Stage, texts } from './stage.ts';
+import { range, run, type TopicsFixture, texts } from './fixture.ts';
 
-type Node = Stage['cluster']['nodes'][number];
+type Node = TopicsFixture['cluster']['nodes'][number];
 
 const SINGLE = {
   nodes: 1,
@@ -25,7 +25,7 @@ const recordingsOf = ({ disk }: Node, pattern: RegExp): string[] =>
   disk.files().filter((path) => pattern.test(path.replace('/data/archive/', '')));
 
 /** Snapshots follow the messages 59 and 69, and the start of the log is purged. */
-async function fillAndKill({ client, cluster }: Stage): Promise<Node> {
+async function fillAndKill({ client, cluster }: TopicsFixture): Promise<Node> {
   const [node] = cluster.nodes as [Node];
   const orders = await client.topic('orders');
   for (const offset of range(COUNT)) {
@@ -47,18 +47,18 @@ function placeOf(node: Node, offset: number): [path: string, position: number] {
   return places.find(([, position]) => position >= 0) as [string, number];
 }
 
-async function expectRefusal({ cluster }: Stage, node: Node): Promise<void> {
+async function expectRejection({ cluster }: TopicsFixture, node: Node): Promise<void> {
   node.start();
   await cluster.until(() => node.failure !== undefined || node.isReady);
   expect(node.failure?.message).toContain('cluster-tool /data/cluster salvage');
   await node.stop();
 }
 
-function salvage({ cluster }: Stage, node: Node, options: ClusterToolOptions = {}, killAfterMs?: number) {
+function salvage({ cluster }: TopicsFixture, node: Node, options: ClusterToolOptions = {}, killAfterMs?: number) {
   return runTool(cluster as Cluster, node.host.name, ['/data/cluster', 'salvage'], killAfterMs, undefined, options);
 }
 
-async function expectService({ cluster, connect }: Stage, node: Node, count: number): Promise<void> {
+async function expectService({ cluster, connect }: TopicsFixture, node: Node, count: number): Promise<void> {
   node.start();
   const orders = await (await connect()).topic('orders');
   await orders.publish('new');
@@ -68,8 +68,8 @@ async function expectService({ cluster, connect }: Stage, node: Node, count: num
   expect(await texts(orders.read({ end: 'now' }))).toEqual([...range(count).map(textOf), 'new']);
 }
 
-const HARMS: [string, number, (node: Node) => unknown][] = [
-  ['one wrong bit in the log', COUNT, (node) => node.disk.flip(...placeOf(node, 75))],
+const CORRUPTIONS: [string, number, (node: Node) => unknown][] = [
+  ['one wrong bit in the log', COUNT, (node) => node.disk.flipBit(...placeOf(node, 75))],
   ['garbage in the log', 75, (node) => node.disk.overwrite(...placeOf(node, 75), GARBAGE)],
   [
     'garbage in the log, and a snapshot without any file',
@@ -79,7 +79,7 @@ const HARMS: [string, number, (node: Node) => unknown][] = [
       recordingsOf(node, /^3[-.]/).map((path) => node.disk.delete(path)),
     ],
   ],
-  ['a log that is cut off', 75, (node) => node.disk.cut(...placeOf(node, 75))],
+  ['a log that is cut off', 75, (node) => node.disk.truncate(...placeOf(node, 75))],
   ['no log', 70, (node) => recordingsOf(node, /^0-.*rec$/).map((path) => node.disk.delete(path))],
   [
     'garbage in the log, and no commit file',
@@ -89,7 +89,7 @@ const HARMS: [string, number, (node: Node) => unknown][] = [
   [
     'one wrong bit in each snapshot',
     COUNT,
-    (node) => recordingsOf(node, /^[1-4]-0.rec$/).map((path) => node.disk.flip(path, 50)),
+    (node) => recordingsOf(node, /^[1-4]-0.rec$/).map((path) => node.disk.flipBit(path, 50)),
   ],
   [
     'garbage in the newest snapshot, and in the log before it',
@@ -100,13 +100,13 @@ const HARMS: [string, number, (node: Node) => unknown][] = [
     ],
   ],
 ];
-const harms = variants(HARMS, ([name]) => /one wrong bit|cut off/.test(name));
+const corruptions = variants(CORRUPTIONS, ([name]) => /one wrong bit|cut off/.test(name));
 
-it.each(harms)('with %s, salvage keeps %i messages', (_, count, harm) =>
+it.each(corruptions)('with %s, salvage keeps %i messages', (_, count, harm) =>
   run(async (stage) => {
     const node = await fillAndKill(stage);
     harm(node);
-    await expectRefusal(stage, node);
+    await expectRejection(stage, node);
     const { text } = await salvage(stage, node);
     expect(text).toMatch(count === COUNT ? /given up: nothing/ : /given up: lostBytes=\d+/);
     await expectService(stage, node, count);
@@ -118,7 +118,7 @@ it('a dry run changes nothing, and an interrupted salvage can be repeated', () =
     const node = await fillAndKill(stage);
     node.disk.overwrite(...placeOf(node, 75), GARBAGE);
     expect((await salvage(stage, node, { isDryRun: true })).text).toMatch(/given up: lostBytes=\d+/);
-    await expectRefusal(stage, node);
+    await expectRejection(stage, node);
     await stage.cluster.advance('11s'); // a power cut can bring back the last heartbeat in the mark file
     let killAfterMs = 1;
     for (; !(await salvage(stage, node, {}, killAfterMs)).isDone && killAfterMs < 200; killAfterMs += 4) {
@@ -134,7 +134,7 @@ it('without any intact start, salvage changes nothing, and names the other ways 
     const node = await fillAndKill(stage);
     recordingsOf(node, /^[1-4]-0.rec$/).forEach((path) => void node.disk.delete(path));
     const { isDone, text } = await salvage(stage, node);
-    expect([isDone, text]).toEqual([false, expect.stringContaining(`${REMEDIES.RESTORE}. ${REMEDIES.BOOTSTRAP}`)]);
+    expect([isDone, text]).toEqual([false, expect.stringContaining(`${FIXES.RESTORE}. ${FIXES.BOOTSTRAP}`)]);
     node.wipeDisk();
     node.start();
     expect(await (await stage.connect()).topics()).toEqual([]);

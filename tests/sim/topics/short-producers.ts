@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Jobs that each connect, publish once and close. */
-import { range, run, texts } from './stage.ts';
+import { range, run, texts } from './fixture.ts';
 
 export function testShortProducers(count: number): void {
   it(

@@ -9,8 +9,8 @@ import { type Definition, defineService, table } from '@aeron/typed';
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { SEED } from '../../support/seed.ts';
-import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
-import { as, authenticator, range } from './stage.ts';
+import { BACKUP, BackupFixture, VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
+import { as, authenticator, range } from './fixture.ts';
 
 const Order = v.object({ n: v.number(), at: v.optional(v.date(), () => new Date(1)) });
 const shop = defineService({
@@ -111,7 +111,7 @@ it('a spare takes over from a sink that stops, and from one that has lost its se
 it('a sink goes on after a restore, which takes back its position with its effects', () =>
   run(1, async (simulation) => {
     const { cluster } = simulation;
-    const stage = new BackupStage(cluster as never);
+    const stage = new BackupFixture(cluster as never);
     const { client, orders, reports, publish, isDone } = await program(simulation);
     const stop = new AbortController();
     const early = orders.sink('intake', client.place, { signal: stop.signal });
@@ -137,9 +137,9 @@ it('a refused message is done, and one that the command cannot take stops the si
   run(1, async (simulation) => {
     const { client, orders, publish, effects, isDone } = await program(simulation);
     const loose = await client.topic('orders', { schema: v.any() });
-    const refused: string[] = [];
+    const rejected: string[] = [];
     const sink = () =>
-      loose.sink('intake', client.place, { onRefused: ({ code }, { offset }) => refused.push(`${code} ${offset}`) });
+      loose.sink('intake', client.place, { onRejected: ({ code }, { offset }) => rejected.push(`${code} ${offset}`) });
     await publish([0, -1, 1, 2]);
     await Promise.all([loose.publish('nonsense'), publish([3, 4])]);
     const stopped = {
@@ -149,7 +149,7 @@ it('a refused message is done, and one that the command cannot take stops the si
     };
     await expect(sink()).rejects.toMatchObject(stopped);
     await expect(sink()).rejects.toMatchObject(stopped);
-    expect([refused, await client.placed()]).toEqual([['NEGATIVE 1'], range(3)]);
+    expect([rejected, await client.placed()]).toEqual([['NEGATIVE 1'], range(3)]);
     const [stuck] = (await client.admin.inspect(orders.name, 'intake')).messages;
     expect(stuck).toMatchObject({ offset: 4, state: 'stopped', lastError: expect.stringContaining('the sink stops') });
     await orders.resetConsumer('intake', { offset: 5 });
@@ -161,17 +161,17 @@ it('a refused message is done, and one that the command cannot take stops the si
     await expect(orders.sink('other', (order) => client.place(order))).rejects.toThrow('without a function around it');
   }));
 
-it('each call of onRefused begins in the async context in which sink was called', () =>
+it('each call of onRejected begins in the async context in which sink was called', () =>
   run(1, async (simulation) => {
     const { client, orders, publish, isDone } = await program(simulation);
     const storage = new AsyncLocalStorage<string>();
     const seen: unknown[] = [];
-    const onRefused = (): void => {
+    const onRejected = (): void => {
       seen.push(storage.getStore());
       storage.enterWith('an earlier message');
     };
     await publish([-1, -2]);
-    void storage.run('own', () => orders.sink('intake', client.place, { onRefused })).catch(() => undefined);
+    void storage.run('own', () => orders.sink('intake', client.place, { onRejected })).catch(() => undefined);
     await simulation.cluster.poll(isDone);
     storage.disable();
     expect(seen).toEqual(['own', 'own']);

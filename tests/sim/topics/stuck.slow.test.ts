@@ -5,7 +5,7 @@
  */
 import * as v from 'valibot';
 import { variants } from '../../support/variants.ts';
-import { follow, run, tool } from './stage.ts';
+import { follow, run, tool } from './fixture.ts';
 
 const HOUR_MS = 3_600_000;
 const NEVER = new Promise<never>(() => undefined);
@@ -33,7 +33,7 @@ it('shows a waiting retry with its key, attempt, error and time, and as no overd
     expect(sender).toMatchObject({ instanceCount: 1, lagMessages: 3, retryingCount: 1, delayedCount: 1, overdueMs: 0 });
     const found = await client.admin.inspect('hooks', 'sender');
     expect(found).toMatchObject({
-      instances: [{ host: expect.stringMatching(/./), pid: expect.any(Number), heldCount: 0 }],
+      instances: [{ host: expect.stringMatching(/./), pid: expect.any(Number), inFlightCount: 0 }],
       messages: [
         { offset: 0, key: 'b', state: 'delayed', deliveryCount: 0 },
         { offset: 1, key: 'a', state: 'retry', deliveryCount: 1, lastError: expect.stringContaining('503') },
@@ -104,7 +104,7 @@ it('evicts a worker that hangs, whose message goes to another at once', () =>
     const { instances, messages } = await client.admin.inspect('hooks', 'sender');
     const id = instances[0]?.id ?? 0;
     expect([instances, messages]).toMatchObject([
-      [{ heldCount: 1 }, { heldCount: 0 }],
+      [{ inFlightCount: 1 }, { inFlightCount: 0 }],
       [{ state: 'held', instance: id }],
     ]);
     await client.admin.evict('hooks', 'sender', id);

@@ -8,7 +8,7 @@ import type { TopicOptions } from '@aeron/topics';
 import { defineService, type Schema } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
-import { run, texts, tool } from './stage.ts';
+import { run, texts, tool } from './fixture.ts';
 
 const ALONE = { nodes: 1 };
 const DAY_MS = 86_400_000;

@@ -8,7 +8,7 @@ import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import type { Topic, TopicClient, WorkMessage } from '@aeron/topics';
 import * as v from 'valibot';
 import { variants } from '../../support/variants.ts';
-import { follow, range, run, type Stage, texts } from './stage.ts';
+import { follow, range, run, type TopicsFixture, texts } from './fixture.ts';
 
 const ONE = { nodes: 1, stepMs: 8 };
 /** The media driver of the simulation is in another process than its clients. That of `connect` is not. */
@@ -18,11 +18,11 @@ const NEVER = new Promise<never>(() => undefined);
 
 const platformOf = ({ cluster }: TopicClient) => cluster.config.platform as SimulatedPlatform;
 const infoOf = async (topic: Pick<Topic, 'consumers'>) => (await topic.consumers())[0];
-const drained = ({ cluster }: Stage, topic: Pick<Topic, 'consumers'>) =>
+const drained = ({ cluster }: TopicsFixture, topic: Pick<Topic, 'consumers'>) =>
   cluster.poll(async () => (await infoOf(topic))?.lagMessages === 0, 120_000);
 
 /** Stands for synchronous work. The computations of one program follow each other, and its event loop never turns. */
-function computerOf({ cluster }: Stage, client: TopicClient): (durationMs: number) => Promise<void> {
+function computerOf({ cluster }: TopicsFixture, client: TopicClient): (durationMs: number) => Promise<void> {
   let last = Promise.resolve();
   let count = 0;
   let goOn = (): void => undefined;
@@ -85,11 +85,15 @@ describe('finished work counts', () => {
       const [topic, output] = [await client.topic('t'), await client.topic('out')];
       const seen: string[] = [];
       await Promise.all(['slow', 'next'].map((text) => topic.publish(text, { key: 'k' })));
-      void topic.work('w', { deadline: '1s', backoff: 0 }, async ({ value, deliveryCount, repeatReason, publish }) => {
-        seen.push(`${value} ${deliveryCount} ${repeatReason}`);
-        await cluster.advance(`${value}` === 'slow' ? 1500 : 1);
-        publish(output, `${value} ${deliveryCount}`);
-      });
+      void topic.work(
+        'w',
+        { deadline: '1s', backoff: 0 },
+        async ({ value, deliveryCount, redeliveryReason, publish }) => {
+          seen.push(`${value} ${deliveryCount} ${redeliveryReason}`);
+          await cluster.advance(`${value}` === 'slow' ? 1500 : 1);
+          publish(output, `${value} ${deliveryCount}`);
+        },
+      );
       await drained(stage, topic);
       await cluster.advance(1000);
       expect(seen).toEqual(['slow 1 undefined', 'slow 2 deadline', 'next 1 undefined']);
@@ -165,11 +169,11 @@ describe('finished work counts', () => {
     (kind, durationMs, grace, expected) =>
       run(async ({ client, cluster, connect, reports }) => {
         const effects: string[] = [];
-        let hasBegun = false;
+        let hasStarted = false;
         const begin = async (own: TopicClient, handlerMs: number): Promise<unknown> => {
           const topic = await own.topic('t');
           const handle = async ({ value }: { value: Buffer }): Promise<void> => {
-            hasBegun = true;
+            hasStarted = true;
             await cluster.advance(handlerMs);
             effects.push(`${value}`);
           };
@@ -178,7 +182,7 @@ describe('finished work counts', () => {
         const [old, topic] = [await connect(), await client.topic('t')];
         await Promise.all(['ordered', 'paid', 'shipped'].map((text) => topic.publish(text, { key: 'k' })));
         const ended = begin(old, durationMs);
-        await cluster.until(() => hasBegun);
+        await cluster.until(() => hasStarted);
         void begin(client, 10);
         await old.close({ grace });
         await ended;
@@ -284,7 +288,8 @@ describe('a bad message harms only its key', () => {
       const { client, cluster, reports } = stage;
       const topic = await client.topic('t', { maxAge: '2s' });
       const stop = new AbortController();
-      const handle = ({ repeatReason, fail, retry }: WorkMessage<Buffer>) => (repeatReason ? retry('3s') : fail(1));
+      const handle = ({ redeliveryReason, fail, retry }: WorkMessage<Buffer>) =>
+        redeliveryReason ? retry('3s') : fail(1);
       const working = topic.work('w', { ...QUIET, signal: stop.signal }, handle);
       await topic.publish('bad');
       await cluster.poll(async () => (await infoOf(topic))?.deadLetterCount === 1);
@@ -292,7 +297,7 @@ describe('a bad message harms only its key', () => {
         stop.abort();
         await working;
       }
-      await topic.redeliver('w');
+      await topic.redrive('w');
       await cluster.advance(3000);
       void topic.work('w', QUIET, handle);
       await cluster.advance(500);
@@ -319,11 +324,11 @@ describe('a bad message harms only its key', () => {
         await publish(18_000);
         await cluster.until(() => reports.length > 0);
         expect([reports, (await infoOf(topic))?.isAtLimit]).toEqual([
-          [expect.stringContaining('heldMemoryBytes')],
+          [expect.stringContaining('inFlightMemoryBytes')],
           true,
         ]);
         await cluster.until(
-          () => cluster.leader?.errors.some(({ message }) => message.includes('heldMemoryBytes')) === true,
+          () => cluster.leader?.errors.some(({ message }) => message.includes('inFlightMemoryBytes')) === true,
         );
         await topic.resetConsumer('w', 'now');
         await topic.publish('healthy');
@@ -442,8 +447,8 @@ describe('a stage', () => {
       const seen: string[] = [];
       await second.delete();
       await Promise.all(['both', 'one', 'none', 'throws'].map((text) => input.publish(text)));
-      void input.work('stage', { maxDeliveries: 1 }, ({ value, publish, repeatReason }) => {
-        seen.push(`${value} ${repeatReason}`);
+      void input.work('stage', { maxDeliveries: 1 }, ({ value, publish, redeliveryReason }) => {
+        seen.push(`${value} ${redeliveryReason}`);
         const targets = { both: [first, second], none: [] }[`${value}`] ?? [first];
         targets.forEach((target) => void publish(target, value));
         return `${value}` === 'throws' && Promise.reject(new Error('no'));

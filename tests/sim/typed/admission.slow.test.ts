@@ -17,7 +17,7 @@ import {
   heavyMachine,
   revokeHeavy,
   STAGE,
-} from '../cluster-nodes/admission-stage.ts';
+} from '../cluster-nodes/admission-fixture.ts';
 
 const shop = defineService({
   version: 1,

@@ -54,8 +54,8 @@ it('queries pass the log, also after a failover, and an upgrade begins', () =>
 it('nobody else can ask a query in the name of a session', () =>
   simulateService({ service: bankV1, module: secured, nodes: 1, ...as('ann') }, async ({ cluster, connect }) => {
     const { cluster: victim } = await connect();
-    const answers: unknown[] = [];
-    victim.on('message', (message) => answers.push(message));
+    const responses: unknown[] = [];
+    victim.on('message', (message) => responses.push(message));
     const header = newSessionHeader();
     header.set({ ...victim.session, timestamp: QUERY_MARK } as never);
     const query = encode([QUERY, 99, 'balance', 'a']).slice();
@@ -64,7 +64,7 @@ it('nobody else can ask a query in the name of a session', () =>
     channel.put('endpoint', endpoints?.get(0) as string);
     const forger = await victim.aeron.addExclusivePublication(String(channel), victim.config.settings.ingressStreamId);
     await forger.offerAsync([header.buffer, query]);
-    await cluster.throughout(500, () => expect(answers).toHaveLength(0));
+    await cluster.throughout(500, () => expect(responses).toHaveLength(0));
     victim.offerQuery(query);
-    await cluster.until(() => answers.length === 1);
+    await cluster.until(() => responses.length === 1);
   }));

@@ -15,7 +15,7 @@ const notApplied = (code: string) => ({ code, outcome: 'not-applied' });
 /** Lets the next command commit while no answer reaches a client. */
 function muteCluster(cluster: SimulatedCluster): void {
   for (const node of cluster.nodes) {
-    cluster.cut(node, 'clients');
+    cluster.partitionOneWay(node, 'clients');
   }
 }
 
@@ -28,7 +28,7 @@ async function untilApplied(cluster: SimulatedCluster, count: number): Promise<v
 
 describe('a command', () => {
   it('of a batch whose answers are larger than their memory is answered, because the batch confirms them as it goes', () => {
-    const service = defineService({ version: 1, limits: { answerMemoryBytes: 1024 ** 2 } }).command(
+    const service = defineService({ version: 1, limits: { responseMemoryBytes: 1024 ** 2 } }).command(
       'echo',
       v.string(),
       (_, text) => text,
@@ -37,7 +37,7 @@ describe('a command', () => {
       const client = await connect();
       const texts = Array.from({ length: 2000 }, (_, index) => String(index).padEnd(1500));
       expect(await Promise.all(texts.map((text) => client.echo(text)))).toEqual(texts);
-      expect(cluster.leader?.errors.join()).not.toMatch(/answerMemoryBytes/);
+      expect(cluster.leader?.errors.join()).not.toMatch(/responseMemoryBytes/);
     });
   });
 
@@ -156,13 +156,13 @@ describe('a command', () => {
   });
 
   it('of a forgotten client is sent again only if no earlier copy can have run', async () => {
-    await simulateService({ service: bankWith({ answerMemoryBytes: 6000 }) }, async ({ cluster, connect }) => {
+    await simulateService({ service: bankWith({ responseMemoryBytes: 6000 }) }, async ({ cluster, connect }) => {
       const client = await connect();
       const other = await connect();
       await client.transfer(pay(1));
       await other.transfer(pay(2));
       muteCluster(cluster);
-      const unanswered = other.transfer(pay(3));
+      const outstanding = other.transfer(pay(3));
       // Two clients have no order, and this command must run before its client is forgotten.
       await untilApplied(cluster, 1);
       void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
@@ -171,7 +171,7 @@ describe('a command', () => {
       cluster.leader?.kill();
       cluster.heal();
       expect(registration).toBeGreaterThan(0);
-      await expect(unanswered).rejects.toMatchObject({ code: 'CLIENT_FORGOTTEN', outcome: 'unknown' });
+      await expect(outstanding).rejects.toMatchObject({ code: 'CLIENT_EXPIRED', outcome: 'unknown' });
       expect(await Promise.all([1, 2, 3].map((id) => client.applied(id)))).toEqual([1, 1, 1]);
     });
   });
@@ -348,7 +348,7 @@ describe('events', () => {
       const slow = client.events.consume('slow');
       await slow.next();
       await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id + 1))));
-      await expect(slow.next()).rejects.toThrow(/consumer=slow offset=1 firstOffset=\d+.*MESSAGES_GONE/);
+      await expect(slow.next()).rejects.toThrow(/consumer=slow offset=1 firstOffset=\d+.*MESSAGES_DELETED/);
       const { offset } = await client.events.resetConsumer('slow', 'start');
       expect(await offsets(client.events.consume('slow'), 1)).toEqual([offset]);
     });

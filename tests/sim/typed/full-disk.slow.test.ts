@@ -51,8 +51,8 @@ it('refuses commands without logging them, also beside an allowed one, and delet
       await fill(RESERVE_LENGTH / 2, 'refuses commands that need space');
       const late = await connect();
       const { entryCount } = cluster;
-      const refused = await Promise.all(Array.from({ length: 50 }, (_, index) => codeOf(client.add(`x${index}`))));
-      expect(new Set(refused)).toEqual(new Set(['DISK_FULL not-applied']));
+      const rejected = await Promise.all(Array.from({ length: 50 }, (_, index) => codeOf(client.add(`x${index}`))));
+      expect(new Set(rejected)).toEqual(new Set(['DISK_FULL not-applied']));
       expect(cluster.entryCount).toBe(entryCount);
       const drop = topic.dropConsumer.bind(topic);
       const mixed = [client.add('d'), drop('a'), client.add('e'), drop('a'), topic.publish(''), client.add('f')];

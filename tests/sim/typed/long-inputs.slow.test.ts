@@ -12,7 +12,7 @@ import * as v from 'valibot';
 import { decode, encode } from '../../../packages/thin-client/src/wire/encoding.ts';
 import { isList } from '../../../packages/thin-client/src/wire/envelope.ts';
 import { SEED } from '../../support/seed.ts';
-import { commitPositionOf } from '../cluster-nodes/admission-stage.ts';
+import { commitPositionOf } from '../cluster-nodes/admission-fixture.ts';
 
 const LENGTH = 20_000;
 const SECRET = 7;
@@ -40,22 +40,22 @@ const OPTIONS = {
 it('refuses a slow long input before the log, in each form, and keeps the order of the others', () =>
   simulateService(OPTIONS, async ({ cluster, connect }) => {
     const [honest, raw] = [await connect(), await cluster.connect()];
-    const answers = new Map<unknown, unknown[]>();
+    const responses = new Map<unknown, unknown[]>();
     raw.on('message', ({ data }) => {
       const message = decode(data);
       for (const [id, ...outcome] of (isList(message) ? message : [message]) as unknown[][]) {
-        answers.set(id, outcome);
+        responses.set(id, outcome);
       }
     });
     const send = (message: unknown) => raw.offerAsync(encode(message).slice());
-    const answerTo = async (id: number | null) => {
-      await cluster.until(() => answers.has(id));
-      const answer = answers.get(id) as unknown[];
-      answers.delete(id);
-      return answer;
+    const responseTo = async (id: number | null) => {
+      await cluster.until(() => responses.has(id));
+      const response = responses.get(id) as unknown[];
+      responses.delete(id);
+      return response;
     };
     await send([0, 0, 1, SECRET]);
-    const [, clientId] = await answerTo(0);
+    const [, clientId] = await responseTo(0);
     const command = (id: number, name: unknown, ...input: unknown[]) => [
       1,
       id,
@@ -69,18 +69,18 @@ it('refuses a slow long input before the log, in each form, and keeps the order 
 
     // An early validation refuses nothing, because it may not see the command that gives the permission.
     await Promise.all([send(command(1, 'open')), send(command(2, 'guarded', HONEST)), send(command(3, 'put', HONEST))]);
-    expect([await answerTo(2), await answerTo(3)]).toEqual(Array(2).fill([null, LENGTH]));
+    expect([await responseTo(2), await responseTo(3)]).toEqual(Array(2).fill([null, LENGTH]));
 
     const startPosition = commitPositionOf(cluster);
     const tooSlow = ['INVALID_INPUT', expect.stringContaining('too much time'), 'not-logged'];
     await send(command(4, 'put', HOSTILE));
-    expect(await answerTo(4)).toEqual(tooSlow);
+    expect(await responseTo(4)).toEqual(tooSlow);
     await send([command(5, 'put', HOSTILE)]);
-    expect(await answerTo(5)).toEqual(tooSlow);
+    expect(await responseTo(5)).toEqual(tooSlow);
     await send([command(6, 'aeron.publish'), command(7, 'put', HOSTILE)]);
-    expect((await answerTo(null))[0]).toBe('INVALID_MESSAGE');
+    expect((await responseTo(null))[0]).toBe('INVALID_MESSAGE');
     await send([2, 8, 'get', HOSTILE]);
-    expect((await answerTo(8)).slice(0, 2)).toEqual(tooSlow.slice(0, 2));
+    expect((await responseTo(8)).slice(0, 2)).toEqual(tooSlow.slice(0, 2));
     expect(await honest.ping()).toBe('pong');
     expect(commitPositionOf(cluster) - startPosition).toBeLessThan(LENGTH);
     expect(await honest.put(HONEST)).toBe(LENGTH);
@@ -89,10 +89,10 @@ it('refuses a slow long input before the log, in each form, and keeps the order 
 it('appends the long command that it has validated, although the client tries to overwrite it in the image', () =>
   simulateService(OPTIONS, async ({ cluster }) => {
     const [leader, raw] = [await cluster.awaitLeader(), await cluster.connect()];
-    const answers: unknown[][] = [];
-    raw.on('message', ({ data }) => answers.push(decode(data) as unknown[]));
+    const responses: unknown[][] = [];
+    raw.on('message', ({ data }) => responses.push(decode(data) as unknown[]));
     await raw.offerAsync(encode([0, 0, 1, SECRET]).slice());
-    await cluster.until(() => answers.length === 1);
+    await cluster.until(() => responses.length === 1);
 
     const tap = new Wiretap(cluster.world);
     // The attack makes this name invalid. With a longer one, it would hang the members.
@@ -100,7 +100,7 @@ it('appends the long command that it has validated, although the client tries to
     const { entryCount } = cluster;
     leader.pause('service');
     const input = { zeros: new Uint8Array(LENGTH), name };
-    await raw.offerAsync(encode([1, 1, answers[0]?.[2], SECRET, 0, null, 'echo', input]).slice());
+    await raw.offerAsync(encode([1, 1, responses[0]?.[2], SECRET, 0, null, 'echo', input]).slice());
     await cluster.advance(100);
 
     // This packet begins in the middle of another frame, where the term has zeros.
@@ -116,9 +116,9 @@ it('appends the long command that it has validated, although the client tries to
     await cluster.advance(100);
     leader.resume();
 
-    await cluster.until(() => answers.length === 2);
+    await cluster.until(() => responses.length === 2);
     await cluster.advance(100);
-    expect(answers[1]).toContain(name);
+    expect(responses[1]).toContain(name);
     expect(cluster.entryCount).toBe(entryCount + 1);
   }));
 

@@ -129,11 +129,11 @@ it('a client comes back to a single member without asking for a name that only t
     const node = await cluster.awaitLeader();
     node.kill();
     cluster.world.names.remove(node.host.name);
-    const answer = client.one(undefined, { timeoutMs: 60_000 });
+    const response = client.one(undefined, { timeoutMs: 60_000 });
     await cluster.advance(8000);
     cluster.world.names.set(node.host.name, node.host.addresses);
     node.start();
-    expect(await answer).toBe(1);
+    expect(await response).toBe(1);
     expect(complaints.filter((text) => text.includes(node.host.name))).toEqual([]);
   }));
 

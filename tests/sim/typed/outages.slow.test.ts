@@ -45,10 +45,10 @@ it('an outage lasts as long as a call has waited, although the client notices it
     });
     const startMs = cluster.nowMs;
     cluster.nodes[0]?.kill();
-    const answer = client.status({ timeoutMs: 100_000 });
+    const response = client.status({ timeoutMs: 100_000 });
     await cluster.until(() => outageMs < 0);
     cluster.nodes[0]?.start();
-    await answer;
+    await response;
     expect(Math.abs(cluster.nowMs - startMs - outageMs)).toBeLessThan(1000);
   }));
 

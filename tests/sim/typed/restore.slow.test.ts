@@ -4,7 +4,7 @@
 import { defineService, table } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
-import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+import { BACKUP, BackupFixture, VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
 
 const service = defineService({ version: 1, state: { rows: table<true, number>() } }).command(
   'add',
@@ -17,7 +17,7 @@ const service = defineService({ version: 1, state: { rows: table<true, number>()
 
 it('runs commands in the order of their calls, while their client registers anew', () =>
   simulateService({ service, nodes: 1, stepMs: 4 }, async ({ cluster, connect }) => {
-    const stage = new BackupStage(cluster as never);
+    const stage = new BackupFixture(cluster as never);
     const client = await connect({ errorHandler: () => undefined });
     const { incarnationId } = client.cluster;
     await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
@@ -34,12 +34,12 @@ it('runs commands in the order of their calls, while their client registers anew
 
 it('restore advises the commands of typed services, with and without a snapshot', () =>
   simulateService({ service, nodes: 1, stepMs: 4 }, async ({ cluster, connect }) => {
-    const stage = new BackupStage(cluster as never);
+    const stage = new BackupFixture(cluster as never);
     await (await connect()).add();
-    for (const folder of ['/from-log', '/from-snapshot']) {
+    for (const directory of ['/from-log', '/from-snapshot']) {
       await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
-      const output = await stage.tool(VAULT, BACKUP, ['restore', `${folder}/cluster`, `${folder}/archive`]);
-      expect([folder, output]).toEqual([folder, expect.stringContaining('set-limit')]);
+      const output = await stage.tool(VAULT, BACKUP, ['restore', `${directory}/cluster`, `${directory}/archive`]);
+      expect([directory, output]).toEqual([directory, expect.stringContaining('set-limit')]);
       await stage.tool('node0', '/data/cluster', ['snapshot']);
     }
   }));

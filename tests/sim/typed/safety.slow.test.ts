@@ -71,10 +71,10 @@ it('a query is sent to the next leader only if the last one has ended soon after
     expect(await waiting).toBe(0);
     const blocked = cluster.leader as SimulatedNode;
     Object.assign(blocked.service, { onQuery() {} });
-    const answer = client.total().catch((error) => error);
+    const response = client.total().catch((error) => error);
     await cluster.advance(10_000);
     blocked.kill();
-    expect(await answer).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining('not sent to the next') });
+    expect(await response).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining('not sent to the next') });
   }));
 
 it('a query that a client puts into the log runs only on the leader', () => {
@@ -102,7 +102,7 @@ it('random numbers of different entries have no values in common', () => {
 });
 
 describe('events for a consumer that is away', () => {
-  const serviceWith = (whenEventsFull: 'drop' | 'refuse', eventDiskBytes: number) =>
+  const serviceWith = (whenEventsFull: 'drop' | 'reject', eventDiskBytes: number) =>
     defineService({
       version: 1,
       events: { even: v.number(), odd: v.number() },
@@ -146,7 +146,7 @@ describe('events for a consumer that is away', () => {
     }));
 
   it('can refuse commands at their limit, after a warning @weekly', () =>
-    simulateService({ service: serviceWith('refuse', 20_000), nodes: 1 }, async ({ cluster, connect }) => {
+    simulateService({ service: serviceWith('reject', 20_000), nodes: 1 }, async ({ cluster, connect }) => {
       const client = await connect();
       await Promise.all([take(client.events.consume('journal'), 1), cluster.advance(200).then(() => client.count(0))]);
       let count = 100;

@@ -112,7 +112,7 @@ it('answers without an entry in the log, tells a growing age without a leader, a
       const { value, ageMs } = await each.count();
       expect([value, ageMs >= 15_000 && ageMs < 16_000]).toEqual([1, true]);
     }
-    await expect(reader.count(undefined, { maxAgeMs: 10_000 })).rejects.toMatchObject({ code: 'TOO_OLD' });
+    await expect(reader.count(undefined, { maxAgeMs: 10_000 })).rejects.toMatchObject({ code: 'TOO_STALE' });
     await cluster.recover();
     await cluster.poll(async () => (await reader.status()).ageMs <= IDLE_AGE_MS / 2);
     await reader.status({ maxAgeMs: IDLE_AGE_MS });
@@ -158,14 +158,14 @@ it('has the checkpoints of the leader, waits for one that is ahead, and refuses 
     await client.add();
     const { checkpoint } = await client.status();
     const ahead = take(reader.events.read({ from: checkpoint }), 1);
-    const refusals = ['1-0', '3-0', '99-0'].map((from) =>
+    const rejections = ['1-0', '3-0', '99-0'].map((from) =>
       take(reader.events.read({ from }), 1).catch(({ code }) => code),
     );
-    expect(await refusals[0]).toBe('INCARNATION_CHANGED');
+    expect(await rejections[0]).toBe('INCARNATION_CHANGED');
     await client.add();
     await cluster.advance(8000);
     cluster.heal();
-    expect([dataOf(await ahead), await Promise.all(refusals)]).toEqual([[4], Array(3).fill('INCARNATION_CHANGED')]);
+    expect([dataOf(await ahead), await Promise.all(rejections)]).toEqual([[4], Array(3).fill('INCARNATION_CHANGED')]);
 
     // The standby never hears that a loop has ended. Such reads must not push out one that still waits.
     const next = take(reader.events.read({ from: 'now' }), 1);
@@ -191,11 +191,11 @@ it('goes on after a restart with no older state, and tells its readers of its pr
     cluster.partition(standby);
     standby.losePower();
     standby.start();
-    const answer = reader.count(undefined, { timeoutMs: 60_000 });
+    const response = reader.count(undefined, { timeoutMs: 60_000 });
     await client.add();
     await cluster.advance(15_000);
     cluster.heal();
-    expect([(await answer).value, dataOf(await events)]).toEqual([3, [1, 2, 3]]);
+    expect([(await response).value, dataOf(await events)]).toEqual([3, [1, 2, 3]]);
 
     const loop = take(reader.events.read({ from: 'now' }), 1).catch(({ code }) => code);
     await cluster.advance(500);
@@ -222,20 +222,20 @@ it('never tells too low an age, and loses no event, under random faults', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const { random } = cluster;
     /** By count. A command is committed before its answer arrives. */
-    const answeredAtMs = [0];
+    const respondedAtMs = [0];
     const timeoutMs = 200_000;
     const seen: number[] = [];
     const ages: number[] = [];
     let isOver = false;
     const write = async (): Promise<void> => {
       for (; !isOver; await cluster.advance(1 + random.nextInt(150))) {
-        answeredAtMs[await client.add(undefined, { timeoutMs })] = cluster.nowMs;
+        respondedAtMs[await client.add(undefined, { timeoutMs })] = cluster.nowMs;
       }
     };
     const read = async (): Promise<void> => {
       for (let last = 0; !isOver; await cluster.advance(1 + random.nextInt(30))) {
         const { value, ageMs } = await reader.count(undefined, { timeoutMs });
-        expect(answeredAtMs[value + 1] ?? cluster.nowMs).toBeGreaterThanOrEqual(cluster.nowMs - ageMs);
+        expect(respondedAtMs[value + 1] ?? cluster.nowMs).toBeGreaterThanOrEqual(cluster.nowMs - ageMs);
         expect(value).toBeGreaterThanOrEqual(last);
         last = value;
         ages.push(ageMs);
@@ -252,11 +252,11 @@ it('never tells too low an age, and loses no event, under random faults', () =>
       () => standby.pause('service'),
       () => standby.pause('module'),
       () => standby.losePower(),
-      () => cluster.distance(standby, 300),
+      () => cluster.delayMember(standby, 300),
       () => cluster.leader?.kill(),
       () => cluster.leader && cluster.partition(cluster.leader, standby),
       () => cluster.leader && cluster.breakLogPath(cluster.leader),
-      () => cluster.disturb(0.1),
+      () => cluster.degradeNetwork(0.1),
     ];
     const disturb = async (): Promise<void> => {
       while (faults.length > 0) {
@@ -270,7 +270,7 @@ it('never tells too low an age, and loses no event, under random faults', () =>
     };
     const consumed = consume();
     await Promise.race([consumed, Promise.all([write(), read(), disturb()])]);
-    await cluster.until(() => seen.length === answeredAtMs.length - 1);
+    await cluster.until(() => seen.length === respondedAtMs.length - 1);
     expect(seen).toEqual(seen.map((_, index) => index + 1));
     expect([Math.min(...ages) < IDLE_AGE_MS, Math.max(...ages) > 1000]).toEqual([true, true]);
     await reader.close();
@@ -339,8 +339,8 @@ describe('security', () => {
 
   it('lets nobody else use a session', () =>
     run({ nodes: 1 }, async ({ cluster, reader: { cluster: victim } }) => {
-      const answers: unknown[] = [];
-      victim.on('message', (message) => answers.push(message));
+      const responses: unknown[] = [];
+      victim.on('message', (message) => responses.push(message));
       const header = newSessionHeader().set({ ...victim.session, timestamp: QUERY_MARK } as never);
       const query = encode([QUERY, 99, 'count']).slice();
       const { ingress, endpoints } = victim.config.channels;
@@ -348,9 +348,9 @@ describe('security', () => {
       channel.put('endpoint', endpoints?.get(0) as string);
       const forger = await victim.aeron.addExclusivePublication(`${channel}`, victim.config.settings.ingressStreamId);
       await forger.offerAsync([header.buffer, query]);
-      await cluster.throughout(500, () => expect(answers).toHaveLength(0));
+      await cluster.throughout(500, () => expect(responses).toHaveLength(0));
       victim.offerQuery(query);
-      await cluster.until(() => answers.length === 1);
+      await cluster.until(() => responses.length === 1);
     }));
 
   it('closes the session of a reader that sends a command, takes no answer, or is silent', () =>

@@ -13,7 +13,7 @@ import { runRandomBank } from './random-bank.ts';
 
 const upgrade = { service: bankV2, upgradeFrom: bankV1, allowsNodeFailures: true };
 
-async function refusalOf(cluster: SimulatedCluster, node: SimulatedNode): Promise<string | undefined> {
+async function rejectionOf(cluster: SimulatedCluster, node: SimulatedNode): Promise<string | undefined> {
   await cluster.until(() => !node.isRunning);
   return node.failure?.message;
 }
@@ -43,7 +43,9 @@ describe('an upgrade', () => {
       await cluster.until(() => cluster.nodes.every((node) => node.counter('SNAPSHOT_COUNT')?.get() === 1));
       expect((await client.transfer(pay(3))).fee).toBe(1n);
       deploy(a, bankV1);
-      expect(await refusalOf(cluster, a)).toMatch(/lacks the rules.*version=2 knownVersions=1 .*Deploy the newer code/);
+      expect(await rejectionOf(cluster, a)).toMatch(
+        /lacks the rules.*version=2 knownVersions=1 .*Deploy the newer code/,
+      );
 
       cluster.nodes.forEach((node) => void deploy(node, bankV2Alone));
       await cluster.settle();
@@ -59,7 +61,7 @@ describe('an upgrade', () => {
       await cluster.until(() => cluster.nodes.every((node) => node.counter('SNAPSHOT_COUNT')?.get() === 1));
       const node = cluster.nodes.find((each) => each !== cluster.leader) as SimulatedNode;
       await node.stop();
-      node.disk.flip('/data/archive/1-0.rec', 56);
+      node.disk.flipBit('/data/archive/1-0.rec', 56);
       deploy(node, bankV2Alone);
       await cluster.until(() => node.isReady || !node.isRunning);
       expect([node.failure, node.isReady]).toEqual([undefined, true]);
@@ -72,7 +74,7 @@ describe('an upgrade', () => {
       const node = cluster.leader as SimulatedNode;
       await (await connect()).transfer(pay(1));
       deploy(node, bankV2Alone);
-      expect(await refusalOf(cluster, node)).toMatch(/version=1 knownVersions=2 .*code that still has this version/);
+      expect(await rejectionOf(cluster, node)).toMatch(/version=1 knownVersions=2 .*code that still has this version/);
       deploy(node, bankV2);
       expect(await (await connect()).balance('b')).toBeGreaterThan(1000n);
     });
@@ -221,7 +223,7 @@ describe('what a snapshot stores under a name', () => {
         await cluster.snapshot();
         for (const kind of Object.keys(NAMES)) {
           deploy(node, shop({ ...NAMES, [kind]: 'renamed' }));
-          expect(await refusalOf(cluster, node)).toMatch(
+          expect(await rejectionOf(cluster, node)).toMatch(
             kind === 'table'
               ? /does not declare: tables=holders .*Restore these tables/
               : /renamed.*Restore the earlier definitions/,
@@ -289,7 +291,7 @@ describe('changed code under an unchanged version', () => {
           node,
           original.command('two', v.void(), () => 2),
         );
-        expect(await refusalOf(cluster, node)).toMatch(/other commands.*make the change in a new version/);
+        expect(await rejectionOf(cluster, node)).toMatch(/other commands.*make the change in a new version/);
         deploy(node, rewritten);
         expect(await client.one()).toBe(1);
       },
@@ -305,12 +307,12 @@ describe('changed code under an unchanged version', () => {
         await client.transfer(pay(1, 1000n));
         for (let start = 0; start < 2; start++) {
           deploy(node, bankWith({}, { fee: 1n }));
-          expect(await refusalOf(cluster, node)).toMatch(/other results than this member had before/);
+          expect(await rejectionOf(cluster, node)).toMatch(/other results than this member had before/);
         }
         deploy(node, bankV1);
         expect(await client.balance('b')).toBe(2000n);
         deploy(node, bankWith({}, { fee: 1n }));
-        node.disk.delete(/new results, delete (\S+)/.exec(String(await refusalOf(cluster, node)))?.[1] ?? '');
+        node.disk.delete(/new results, delete (\S+)/.exec(String(await rejectionOf(cluster, node)))?.[1] ?? '');
         deploy(node, bankWith({}, { fee: 1n }));
         expect(await client.balance('b')).toBeUndefined(); // with the fee, the transfer was refused
       },

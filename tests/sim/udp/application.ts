@@ -13,7 +13,7 @@ import type { StreamInfo, StreamModel } from '../model/stream-model.ts';
 import type { DriverNode } from '../nodes/driver-node.ts';
 import { Publisher } from '../nodes/publisher.ts';
 import { Subscriber } from '../nodes/subscriber.ts';
-import { DRIVER_TIMEOUT_MS, PASSING_PROBLEMS } from './driver-options.ts';
+import { DRIVER_TIMEOUT_MS, TRANSIENT_PROBLEMS } from './driver-options.ts';
 import { PublicationEnd, type SubscriptionEnd } from './ends.ts';
 
 const NS_PER_MS = 1e6;
@@ -21,9 +21,9 @@ const KEEP_ALIVE_INTERVAL_NS = 200 * NS_PER_MS;
 const RETRY_NS = 300 * NS_PER_MS;
 const HEADER_LENGTH = 32;
 /** Refusals of valid requests that arrive at the wrong moment. */
-const PASSING_REFUSALS = [
+const TRANSIENT_REJECTIONS = [
   /image.*not found/, // the image for the response has ended meanwhile
-  ...PASSING_PROBLEMS,
+  ...TRANSIENT_PROBLEMS,
 ];
 /** Errors that a client may get in this scenario. */
 const TOLERATED_ERRORS = [/^failed to map log buffer: .*ENOENT/];
@@ -109,10 +109,10 @@ export class Application {
     if (this.isServed) {
       this.#closeUnwanted();
       for (const end of this.publications) {
-        this.#tendPublication(end);
+        this.#maintainPublication(end);
       }
       for (const end of this.subscriptions) {
-        this.#tendSubscription(end);
+        this.#maintainSubscription(end);
       }
     }
     return workCount;
@@ -194,7 +194,7 @@ export class Application {
     }
   }
 
-  #tendPublication(end: PublicationEnd): void {
+  #maintainPublication(end: PublicationEnd): void {
     const { wish } = end;
     if (end.publisher !== undefined && wish.channel() !== end.channel) {
       this.closePublication(end); // it depends on a stream that was replaced
@@ -239,19 +239,19 @@ export class Application {
     }
   }
 
-  #tendSubscription(end: SubscriptionEnd): void {
+  #maintainSubscription(end: SubscriptionEnd): void {
     const { wish } = end;
     const { subscriber } = end;
     if (subscriber?.subscription !== undefined) {
       this.#addDestinations(end, subscriber.subscription);
-      this.#renewForlorn(end, subscriber.subscription);
+      this.#renewDisconnected(end, subscriber.subscription);
     } else if (subscriber !== undefined) {
       this.#settled(end, () => {
         subscriber.subscription = this.aeron.getSubscription(subscriber.registrationId) ?? undefined;
       });
     } else if (end.isWanted && this.#dependencies.world.nowNs >= end.retryNs) {
       end.registrationId = this.aeron.asyncAddSubscription(wish.channel, wish.streamId);
-      end.lastHeardNs = this.#dependencies.world.nowNs;
+      end.lastContactNs = this.#dependencies.world.nowNs;
       end.subscriber = new Subscriber(end.registrationId, { ...wish, isRejoin: true });
       this.#dependencies.note(
         `${this.name}: add subscription ${wish.channel} ${wish.streamId} id=${end.registrationId}`,
@@ -259,10 +259,10 @@ export class Application {
     }
   }
 
-  #renewForlorn(end: SubscriptionEnd, { hasNoImages }: Subscription): void {
+  #renewDisconnected(end: SubscriptionEnd, { hasNoImages }: Subscription): void {
     const { nowNs } = this.#dependencies.world;
-    end.lastHeardNs = hasNoImages ? end.lastHeardNs : nowNs;
-    if (end.wish.renewAfterNs > 0 && nowNs - end.lastHeardNs > end.wish.renewAfterNs) {
+    end.lastContactNs = hasNoImages ? end.lastContactNs : nowNs;
+    if (end.wish.renewAfterNs > 0 && nowNs - end.lastContactNs > end.wish.renewAfterNs) {
       this.closeSubscription(end);
     }
   }
@@ -292,10 +292,10 @@ export class Application {
     try {
       take();
     } catch (error) {
-      const isPassing =
-        isAeronError(error, 'REGISTRATION') && PASSING_REFUSALS.some((words) => words.test(error.message));
+      const isTransient =
+        isAeronError(error, 'REGISTRATION') && TRANSIENT_REJECTIONS.some((words) => words.test(error.message));
       const isGone = isAeronError(error, 'FILE_ACCESS') && !this.isServed;
-      if (error instanceof InvariantViolation || !(isPassing || isGone)) {
+      if (error instanceof InvariantViolation || !(isTransient || isGone)) {
         throw error;
       }
       this.#dependencies.note(`${this.name}: refused ${error.message}`);
@@ -316,7 +316,7 @@ export class Application {
   #giveUpSubscription(end: SubscriptionEnd): void {
     const { subscriber } = end;
     end.forget();
-    this.#endAnswers(end, () => true);
+    this.#endResponses(end, () => true);
     if (subscriber === undefined) {
       return;
     }
@@ -345,7 +345,7 @@ export class Application {
     this.publications.splice(
       0,
       Number.POSITIVE_INFINITY,
-      ...this.publications.filter(({ answers }) => answers === undefined),
+      ...this.publications.filter(({ responses }) => responses === undefined),
     );
     this.state = 'absent';
     this.#aeron = undefined;
@@ -391,9 +391,9 @@ export class Application {
     end.subscriber.onAvailable(image, model);
     this.imageCount++;
     this.#dependencies.note(`${this.name}: image ${image}`);
-    const answer = end.route.respond?.(end, correlationId);
-    if (answer !== undefined) {
-      this.publications.push(new PublicationEnd(end.route, answer, { subscription: end, correlationId, sessionId }));
+    const response = end.route.respond?.(end, correlationId);
+    if (response !== undefined) {
+      this.publications.push(new PublicationEnd(end.route, response, { subscription: end, correlationId, sessionId }));
     }
   }
 
@@ -404,7 +404,7 @@ export class Application {
     }
     const follower = end.subscriber.onUnavailable(image);
     this.#dependencies.note(`${this.name}: gone ${image}`);
-    this.#endAnswers(end, ({ correlationId }) => correlationId === image.correlationId);
+    this.#endResponses(end, ({ correlationId }) => correlationId === image.correlationId);
     if (this.aeron.isClosed) {
       return; // its position counter may belong to another stream now
     }
@@ -416,10 +416,10 @@ export class Application {
   }
 
   /** Closes responses to ended images in the next turn, because callbacks must not close them. */
-  #endAnswers(end: SubscriptionEnd, isMeant: (answers: { readonly correlationId: number }) => boolean): void {
+  #endResponses(end: SubscriptionEnd, isMeant: (responses: { readonly correlationId: number }) => boolean): void {
     for (const publication of this.publications) {
-      const { answers } = publication;
-      if (answers?.subscription === end && isMeant(answers)) {
+      const { responses } = publication;
+      if (responses?.subscription === end && isMeant(responses)) {
         publication.isWanted = false;
       }
     }

@@ -13,7 +13,7 @@ const MESSAGES = 300;
  * By default the fastest receiver sets the pace. These terms hold a whole transfer, so that a receiver that lags can
  * still get it.
  */
-const LONG_TERMS = '|term-length=2m';
+const LARGE_TERMS = '|term-length=2m';
 const CHANNEL_TO_B = `aeron:udp?endpoint=${B}:40123`;
 
 /** Moves the messages of one producer to all consumers. */
@@ -138,7 +138,7 @@ describe('a multicast channel', () => {
     const [world, a, b, c] = (await nodes(10, 'a', 'b', 'c')) as [UdpWorld, UdpNode, UdpNode, UdpNode];
     const channel = 'aeron:udp?endpoint=224.20.30.39:40456|interface=10.0.0.0/16';
     const subscriptions = [b, c].map((node) => world.addSubscription(node, channel));
-    const publication = world.addPublication(a, channel + LONG_TERMS);
+    const publication = world.addPublication(a, channel + LARGE_TERMS);
     connect(world, publication, ...subscriptions);
     transfer(
       world,
@@ -156,7 +156,7 @@ describe('multi-destination cast', () => {
     const subscriptions = [b, c].map((node, index) =>
       world.addSubscription(node, `aeron:udp?endpoint=10.0.0.${index + 2}:0|${control}|control-mode=dynamic`),
     );
-    const publication = world.addPublication(a, `aeron:udp?${control}|control-mode=dynamic${LONG_TERMS}`);
+    const publication = world.addPublication(a, `aeron:udp?${control}|control-mode=dynamic${LARGE_TERMS}`);
     connect(world, publication, ...subscriptions);
     const consumers = subscriptions.map((subscription) => new Consumer(subscription));
     transfer(world, new Producer(publication), consumers);

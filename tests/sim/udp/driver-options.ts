@@ -12,10 +12,10 @@ const TIMER_INTERVAL_MS = 50;
 export const REJECTION = 'not like this';
 
 /** Temporary refusals, which end when an old resource is released. */
-export const PASSING_PROBLEMS: readonly RegExp[] = [/EADDRINUSE/, /found in CLOSING state/, /clashing sessionId/];
+export const TRANSIENT_PROBLEMS: readonly RegExp[] = [/EADDRINUSE/, /found in CLOSING state/, /clashing sessionId/];
 /** Errors that drivers may report on this network. */
 const TOLERATED_ERRORS: readonly RegExp[] = [
-  ...PASSING_PROBLEMS,
+  ...TRANSIENT_PROBLEMS,
   new RegExp(`errorMessage=${REJECTION}`), // reported to the publication and to the error log
   /Unable to resolve image for correlationId/, // it ended before it was rejected
 ];

@@ -6,7 +6,7 @@
 
 import type { Publisher } from '../nodes/publisher.ts';
 import type { Subscriber } from '../nodes/subscriber.ts';
-import type { PublicationWish, Route, SubscriptionWish } from './route.ts';
+import type { PublicationSpec, Route, SubscriptionSpec } from './route.ts';
 
 /** Common properties of publications and subscriptions. */
 abstract class End {
@@ -26,19 +26,19 @@ abstract class End {
 }
 
 export class PublicationEnd extends End {
-  readonly wish: PublicationWish;
+  readonly wish: PublicationSpec;
   publisher: Publisher | undefined = undefined;
   /** Parameters of the request. */
   channel: string | undefined = undefined;
   /** For a response publication: the image and session that it responds to. */
-  readonly answers:
+  readonly responses:
     | { readonly subscription: SubscriptionEnd; readonly correlationId: number; readonly sessionId: number }
     | undefined;
 
-  constructor(route: Route, wish: PublicationWish, answers?: PublicationEnd['answers']) {
+  constructor(route: Route, wish: PublicationSpec, responses?: PublicationEnd['responses']) {
     super(route);
     this.wish = wish;
-    this.answers = answers;
+    this.responses = responses;
   }
 
   /** Marks it as closed, because it was closed or its client or driver has ended. */
@@ -51,14 +51,14 @@ export class PublicationEnd extends End {
 }
 
 export class SubscriptionEnd extends End {
-  readonly wish: SubscriptionWish;
+  readonly wish: SubscriptionSpec;
   subscriber: Subscriber | undefined = undefined;
   /** Virtual time until which it does not poll. */
   asleepUntilNs = 0;
   /** Virtual time of its request, or of the last check that found an image. */
-  lastHeardNs = 0;
+  lastContactNs = 0;
 
-  constructor(route: Route, wish: SubscriptionWish) {
+  constructor(route: Route, wish: SubscriptionSpec) {
     super(route);
     this.wish = wish;
   }

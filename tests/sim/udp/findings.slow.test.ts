@@ -6,7 +6,7 @@
 import { BACK_PRESSURED } from '@aeron/client';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { DriverObserver } from '@aeron/driver/observe/driver-observer';
-import { LASTING_MS } from '@aeron/driver/observe/driver-state';
+import { MIN_DURATION_MS } from '@aeron/driver/observe/driver-state';
 import { explain } from '@aeron/driver/observe/explain';
 import { DIRECTORY, UdpWorld } from './udp-world.ts';
 
@@ -22,13 +22,13 @@ const PUBLISHERS = ['floods', 'trickles'] as const;
 interface Truth {
   readonly reader: (typeof READERS)[number];
   readonly wasBackPressured: boolean;
-  /** Within the last `LASTING_MS`, which is the time that a finding speaks about. */
+  /** Within the last `MIN_DURATION_MS`, which is the time that a finding speaks about. */
   readonly hasPublished: boolean;
 }
 
 /** When each finding is true. Any other finding is false in these runs. */
 const CONDITIONS: Readonly<Record<string, (truth: Truth) => boolean>> = {
-  SUBSCRIBER_BLOCKS: ({ reader, hasPublished }) => reader === 'stopped' && !hasPublished,
+  SUBSCRIBER_BLOCKING: ({ reader, hasPublished }) => reader === 'stopped' && !hasPublished,
   SUBSCRIBER_STALLED: ({ reader }) => reader === 'stopped',
   SUBSCRIBER_SLOW: ({ reader, wasBackPressured }) => reader === 'slow' && wasBackPressured,
   RECEIVER_WINDOW_FULL: ({ reader }) => reader !== 'quick',
@@ -80,7 +80,7 @@ it.each(Array.from({ length: SEED_COUNT }, (_, index) => index + 1))('tells the 
   const truth = {
     reader,
     wasBackPressured,
-    hasPublished: publication.position !== positions.at(-LASTING_MS / SAMPLE_INTERVAL_MS),
+    hasPublished: publication.position !== positions.at(-MIN_DURATION_MS / SAMPLE_INTERVAL_MS),
   };
   const views = { publisher: drivers.slice(0, 1), subscriber: drivers.slice(-1), both: drivers };
   for (const [view, seen] of Object.entries(views)) {

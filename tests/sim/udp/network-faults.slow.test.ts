@@ -104,7 +104,7 @@ describe('a path that drops long datagrams', () => {
     world.until('the warnings', () => publication.offer(new Uint8Array(7000)) < 0 && named(a) && named(b), 15_000);
     for (const node of [a, b]) {
       expect(findingsOf(world, node)).toMatchObject([
-        { code: 'LONG_DATAGRAMS_DROPPED', advice: expect.stringContaining(`mtu=${advised} `) },
+        { code: 'LARGE_DATAGRAMS_DROPPED', advice: expect.stringContaining(`mtu=${advised} `) },
       ]);
     }
     const producer = new Producer(world.addExclusivePublication(a, `${channel}|mtu=${advised}`));

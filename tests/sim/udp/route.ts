@@ -3,7 +3,7 @@
 import type { PublicationEnd, SubscriptionEnd } from './ends.ts';
 
 /** A publication that an application keeps open. */
-export interface PublicationWish {
+export interface PublicationSpec {
   readonly hostIndex: number;
   readonly streamId: number;
   /** Undefined while something that it depends on is missing. */
@@ -14,7 +14,7 @@ export interface PublicationWish {
 }
 
 /** A subscription that an application keeps open. */
-export interface SubscriptionWish {
+export interface SubscriptionSpec {
   readonly hostIndex: number;
   readonly streamId: number;
   readonly channel: string;
@@ -33,12 +33,12 @@ export interface SubscriptionWish {
 export interface Route {
   /** For the trace and the statistics. */
   readonly kind: string;
-  readonly publications: readonly PublicationWish[];
-  readonly subscriptions: readonly SubscriptionWish[];
+  readonly publications: readonly PublicationSpec[];
+  readonly subscriptions: readonly SubscriptionSpec[];
   /** Whether the subscription must receive the publication when there are no faults. */
-  hears(subscription: SubscriptionEnd, publication: PublicationEnd): boolean;
+  receives(subscription: SubscriptionEnd, publication: PublicationEnd): boolean;
   /** Told of the ends that were made from the wishes. */
   readonly onEnds?: (publications: readonly PublicationEnd[], subscriptions: readonly SubscriptionEnd[]) => void;
   /** The wish for a publication that answers one image of a subscription of this route. */
-  readonly respond?: (subscription: SubscriptionEnd, correlationId: number) => PublicationWish | undefined;
+  readonly respond?: (subscription: SubscriptionEnd, correlationId: number) => PublicationSpec | undefined;
 }

@@ -2,10 +2,10 @@
 /** All kinds of channels, each as a route between simulated hosts with random parameters. */
 import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { PublicationEnd, SubscriptionEnd } from './ends.ts';
-import type { PublicationWish, Route, SubscriptionWish } from './route.ts';
+import type { PublicationSpec, Route, SubscriptionSpec } from './route.ts';
 
 /** The input for a new route. */
-export interface RouteGround {
+export interface RouteContext {
   readonly random: SeededRandom;
   /** Numeric address and name of each host. */
   readonly hosts: readonly { readonly name: string; readonly address: string }[];
@@ -23,7 +23,7 @@ interface Reception {
   readonly mayLose: boolean;
 }
 
-function reception({ random }: RouteGround, more: readonly string[] = []): Reception {
+function reception({ random }: RouteContext, more: readonly string[] = []): Reception {
   const mayLose = random.chance(0.2);
   const parameters =
     (mayLose ? '|reliable=false' : '') +
@@ -34,7 +34,7 @@ function reception({ random }: RouteGround, more: readonly string[] = []): Recep
   return { parameters, mayLose };
 }
 
-function sending({ random }: RouteGround): string {
+function sending({ random }: RouteContext): string {
   return `|term-length=${random.pick(['64k', '128k'])}|linger=200ms${random.pick(['', '|mtu=1344', '|mtu=4096', '|mtu=8k'])}`;
 }
 
@@ -50,17 +50,17 @@ function groupFlowControl(random: SeededRandom, receiverCount: number): string {
   ]);
 }
 
-function publication(hostIndex: number, streamId: number, channel: string, more: Partial<PublicationWish> = {}) {
+function publication(hostIndex: number, streamId: number, channel: string, more: Partial<PublicationSpec> = {}) {
   return { hostIndex, streamId, channel: () => channel, isExclusive: false, destinations: [], ...more };
 }
 
 function subscription(
-  { random, streamId }: RouteGround,
+  { random, streamId }: RouteContext,
   hostIndex: number,
   channel: string,
   { parameters, mayLose }: Reception,
-  more: Partial<SubscriptionWish> = {},
-): SubscriptionWish {
+  more: Partial<SubscriptionSpec> = {},
+): SubscriptionSpec {
   const isTether = random.chance(0.8);
   return {
     hostIndex,
@@ -79,17 +79,17 @@ function subscription(
 const all = (): boolean => true;
 
 /** Two hosts, sometimes the same one twice. */
-function pair({ random, hosts }: RouteGround): [number, number] {
+function pair({ random, hosts }: RouteContext): [number, number] {
   const from = random.nextInt(hosts.length);
   return [from, random.chance(0.1) ? from : (from + random.nextBetween(1, hosts.length - 1)) % hosts.length];
 }
 
-function addressOf({ random, hosts }: RouteGround, index: number): string {
+function addressOf({ random, hosts }: RouteContext, index: number): string {
   const host = hosts[index];
   return random.chance(0.3) ? (host?.name ?? '') : (host?.address ?? '');
 }
 
-function unicast(ground: RouteGround): Route {
+function unicast(ground: RouteContext): Route {
   const { random, port, streamId } = ground;
   const [from, to] = pair(ground);
   const endpoint = `aeron:udp?endpoint=${addressOf(ground, to)}:${port}`;
@@ -101,11 +101,11 @@ function unicast(ground: RouteGround): Route {
     kind: how.mayLose ? 'unicast, unreliable' : 'unicast',
     publications: Array.from({ length: count }, () => publication(from, streamId, channel, { isExclusive })),
     subscriptions: Array.from({ length: random.nextBetween(1, 2) }, () => subscription(ground, to, endpoint, how)),
-    hears: all,
+    receives: all,
   };
 }
 
-function sessionSpecific(ground: RouteGround): Route {
+function sessionSpecific(ground: RouteContext): Route {
   const { random, port, streamId } = ground;
   const [from, to] = pair(ground);
   const endpoint = `aeron:udp?endpoint=${addressOf(ground, to)}:${port}`;
@@ -120,11 +120,11 @@ function sessionSpecific(ground: RouteGround): Route {
     subscriptions: sessions
       .slice(0, random.nextBetween(1, 2))
       .map((sessionId) => subscription(ground, to, `${endpoint}|session-id=${sessionId}`, how, { sessionId })),
-    hears: ({ wish }, { publisher }) => publisher?.publication.sessionId === wish.sessionId,
+    receives: ({ wish }, { publisher }) => publisher?.publication.sessionId === wish.sessionId,
   };
 }
 
-function multicast(ground: RouteGround): Route {
+function multicast(ground: RouteContext): Route {
   const { random, port, streamId, hosts } = ground;
   const from = random.nextInt(hosts.length);
   const group = `aeron:udp?endpoint=224.20.30.${2 * random.nextInt(100) + 1}:${port}|interface=10.0.0.0/16`;
@@ -136,11 +136,11 @@ function multicast(ground: RouteGround): Route {
     kind: `multicast${flowControl.split(/[,/]/)[0]}`,
     publications: [publication(from, streamId, `${group}${sending(ground)}${flowControl}`)],
     subscriptions: receivers.map((index) => subscription(ground, index, group + tag, how)),
-    hears: all,
+    receives: all,
   };
 }
 
-function dynamicCast(ground: RouteGround): Route {
+function dynamicCast(ground: RouteContext): Route {
   const { random, port, streamId, hosts } = ground;
   const from = random.nextInt(hosts.length);
   const control = `control=${addressOf(ground, from)}:${port}|control-mode=dynamic`;
@@ -154,11 +154,11 @@ function dynamicCast(ground: RouteGround): Route {
     kind: `dynamic multi-destination cast${flowControl.split(/[,/]/)[0]}`,
     publications: [publication(from, streamId, `aeron:udp?${control}${sending(ground)}${flowControl}`)],
     subscriptions: receivers.map((index) => subscription(ground, index, endpoint(index) + tag, how)),
-    hears: all,
+    receives: all,
   };
 }
 
-function manualCast(ground: RouteGround): Route {
+function manualCast(ground: RouteContext): Route {
   const { random, port, streamId, hosts } = ground;
   const from = random.nextInt(hosts.length);
   const how = reception(ground);
@@ -174,12 +174,12 @@ function manualCast(ground: RouteGround): Route {
       }),
     ],
     subscriptions: receivers.map((index, i) => subscription(ground, index, endpoints[i] ?? '', how)),
-    hears: all,
+    receives: all,
   };
 }
 
 /** One subscription with two transports. One publication uses both, another only the second. */
-function multiDestinationSubscription(ground: RouteGround): Route {
+function multiDestinationSubscription(ground: RouteContext): Route {
   const { random, port, streamId, hosts } = ground;
   const to = random.nextInt(hosts.length);
   const from = hosts.map((_, index) => index).filter((index) => index !== to);
@@ -195,11 +195,11 @@ function multiDestinationSubscription(ground: RouteGround): Route {
       publication(from.at(-1) ?? 0, streamId, `${endpoints[1]}${sending(ground)}`),
     ],
     subscriptions: [subscription(ground, to, 'aeron:udp?control-mode=manual', how, { destinations: endpoints })],
-    hears: all,
+    receives: all,
   };
 }
 
-function spies(ground: RouteGround): Route {
+function spies(ground: RouteContext): Route {
   const { random, port, streamId } = ground;
   const [from, to] = pair(ground);
   const endpoint = `aeron:udp?endpoint=${addressOf(ground, to)}:${port}`;
@@ -216,25 +216,25 @@ function spies(ground: RouteGround): Route {
         subscription(ground, from, `aeron-spy:${endpoint}`, spy, { isSpy: true }),
       ),
     ],
-    hears: all,
+    receives: all,
   };
 }
 
 /** Clients send requests on one channel. A server responds to each on a separate stream. */
-function responses(ground: RouteGround): Route {
+function responses(ground: RouteContext): Route {
   const { random, port, streamId, hosts } = ground;
   const server = random.nextInt(hosts.length);
   const clients = hosts.map((_, index) => index).filter((index) => index !== server);
   const address = hosts[server]?.address;
   const requests = `aeron:udp?endpoint=${address}:${port}`;
-  const answers = `aeron:udp?control-mode=response|control=${address}:${port + 2}`;
+  const responses = `aeron:udp?control-mode=response|control=${address}:${port + 2}`;
   const reliable = { parameters: '', mayLose: false };
   /** Channel for the responses to a client's publication. */
-  const own = new Map<PublicationWish, SubscriptionEnd>();
+  const own = new Map<PublicationSpec, SubscriptionEnd>();
   const asking: PublicationEnd[] = [];
   const asked = sending(ground);
-  const publications = clients.map((hostIndex): PublicationWish => {
-    const wish: PublicationWish = publication(hostIndex, streamId, '', {
+  const publications = clients.map((hostIndex): PublicationSpec => {
+    const wish: PublicationSpec = publication(hostIndex, streamId, '', {
       isExclusive: random.chance(0.5),
       channel: () => {
         const { subscriber } = own.get(wish) ?? {};
@@ -243,14 +243,14 @@ function responses(ground: RouteGround): Route {
     });
     return wish;
   });
-  const answered = sending(ground);
+  const completed = sending(ground);
   return {
     kind: 'responses',
     publications,
     subscriptions: [
       subscription(ground, server, requests, reliable),
       ...clients.map((hostIndex) =>
-        subscription(ground, hostIndex, answers, reliable, { streamId: streamId + 1, renewAfterNs: RENEW_AFTER_NS }),
+        subscription(ground, hostIndex, responses, reliable, { streamId: streamId + 1, renewAfterNs: RENEW_AFTER_NS }),
       ),
     ],
     onEnds: (publicationEnds, subscriptionEnds) => {
@@ -266,25 +266,25 @@ function responses(ground: RouteGround): Route {
     },
     respond: (end, correlationId) =>
       end.wish.streamId === streamId
-        ? publication(server, streamId + 1, `${answers}${answered}|response-correlation-id=${correlationId}`, {
+        ? publication(server, streamId + 1, `${responses}${completed}|response-correlation-id=${correlationId}`, {
             isExclusive: true,
           })
         : undefined,
     // A response goes to the client of the request's session.
-    hears: (subscriptionEnd, { wish, answers: answering }) => {
-      if (subscriptionEnd.wish.streamId !== wish.streamId || answering === undefined) {
+    receives: (subscriptionEnd, { wish, responses: responding }) => {
+      if (subscriptionEnd.wish.streamId !== wish.streamId || responding === undefined) {
         return subscriptionEnd.wish.streamId === wish.streamId;
       }
       return asking.some(
         ({ publisher, wish: question }) =>
-          publisher?.publication.sessionId === answering.sessionId && own.get(question) === subscriptionEnd,
+          publisher?.publication.sessionId === responding.sessionId && own.get(question) === subscriptionEnd,
       );
     },
   };
 }
 
 /** All kinds, with their relative frequencies. */
-const MAKERS: readonly ((ground: RouteGround) => Route)[] = [
+const MAKERS: readonly ((ground: RouteContext) => Route)[] = [
   unicast,
   unicast,
   sessionSpecific,
@@ -297,6 +297,6 @@ const MAKERS: readonly ((ground: RouteGround) => Route)[] = [
   responses,
 ];
 
-export function randomRoute(ground: RouteGround, allowsMulticast = true): Route {
+export function randomRoute(ground: RouteContext, allowsMulticast = true): Route {
   return ground.random.pick(MAKERS.filter((maker) => allowsMulticast || maker !== multicast))(ground);
 }

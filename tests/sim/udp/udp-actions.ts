@@ -8,7 +8,7 @@ import { expectThat } from '../model/expect.ts';
 import { fillPattern } from '../model/message-pattern.ts';
 import { alignedFrameLength } from '../model/stream-model.ts';
 import type { Publisher } from '../nodes/publisher.ts';
-import { POLL_WAYS } from '../nodes/subscriber.ts';
+import { POLL_METHODS } from '../nodes/subscriber.ts';
 import type { Application } from './application.ts';
 import { CLIENT_LIVENESS_TIMEOUT_MS, DRIVER_TIMEOUT_MS, REJECTION } from './driver-options.ts';
 import type { PublicationEnd, SubscriptionEnd } from './ends.ts';
@@ -127,7 +127,7 @@ const traffic: UdpAction = {
       }
       for (const { application, end } of openSubscriptions(simulation)) {
         if (random.chance(0.6)) {
-          polled += application.poll(end, random.pick(POLL_WAYS), random.nextBetween(1, 20));
+          polled += application.poll(end, random.pick(POLL_METHODS), random.nextBetween(1, 20));
         }
       }
       simulation.throwProblem();
@@ -217,7 +217,7 @@ const reject = actionOn('reject image', 0.3, openSubscriptions, ({ application, 
   return `${application.name} ${image}`;
 });
 
-const fallAsleep = actionOn('slow receiver', 1, openSubscriptions, ({ application, end }, { world }) => {
+const prepareSleep = actionOn('slow receiver', 1, openSubscriptions, ({ application, end }, { world }) => {
   const durationMs = world.random.nextBetween(50, 1500);
   end.asleepUntilNs = world.nowNs + durationMs * NS_PER_MS;
   return `${application.name} ${end.wish.channel} ms=${durationMs}`;
@@ -415,7 +415,7 @@ const pauseDriver = actionOn('driver pauses', 0.4, liveDrivers, (driver, { world
 
 export const UDP_ACTIONS: readonly UdpAction[] = [
   ...[traffic, time, claim, finishClaim, padding],
-  ...[closePublication, revoke, closeSubscription, reject, fallAsleep, dropDestination, dropReceiveDestination],
+  ...[closePublication, revoke, closeSubscription, reject, prepareSleep, dropDestination, dropReceiveDestination],
   ...[weather, partition, heal],
   ...[closeApplication, killApplication, pauseApplication, startApplication],
   ...[startDriver, stopDriver, killDriver, pauseDriver],

@@ -23,7 +23,7 @@ import { PublicationEnd, SubscriptionEnd } from './ends.ts';
 import type { Route } from './route.ts';
 import { randomRoute } from './routes.ts';
 import { UDP_ACTIONS, type UdpAction } from './udp-actions.ts';
-import { comeToRest, endAll } from './udp-calm.ts';
+import { endAll, quiesce } from './udp-quiesce.ts';
 
 const TRACE_LENGTH = Number(process.env.TRACE ?? 60);
 const NS_PER_MS = 1e6;
@@ -105,7 +105,7 @@ export class UdpSimulation {
     for (const route of this.routes) {
       this.#addEnds(route);
     }
-    this.world.network.runLimit = random.pick(RUN_LIMITS);
+    this.world.network.maxBatchSize = random.pick(RUN_LIMITS);
     this.#phases = random.nextBetween(1, 2);
     this.#stepsPerPhase = random.nextBetween(200, 500);
   }
@@ -119,10 +119,10 @@ export class UdpSimulation {
       this.#count(`route ${kind}`);
     }
     this.#count(this.#hasRingQueues ? 'queues between threads' : 'queues within a thread');
-    this.#count(`sends up to ${this.world.network.runLimit} at once`);
+    this.#count(`sends up to ${this.world.network.maxBatchSize} at once`);
     for (let phase = 0; phase < this.#phases; phase++) {
       await this.#actAtRandom();
-      await comeToRest(this);
+      await quiesce(this);
       this.throwProblem();
     }
     await endAll(this);

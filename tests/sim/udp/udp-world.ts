@@ -12,7 +12,7 @@ import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 
 const MS = 1_000_000;
 const STEP_NS = 100_000;
-const ANSWER_LIMIT_NS = 5000 * MS;
+const RESPONSE_TIMEOUT_NS = 5000 * MS;
 export const DIRECTORY = '/dev/shm/aeron-sim';
 
 /** One host: a driver, and a client of it. */
@@ -115,17 +115,17 @@ export class UdpWorld {
 
   addPublication(node: UdpNode, channel: string, streamId = 1001): Publication {
     const id = node.aeron.asyncAddPublication(channel, streamId);
-    return this.#answer(channel, () => node.aeron.getPublication(id));
+    return this.#respond(channel, () => node.aeron.getPublication(id));
   }
 
   addExclusivePublication(node: UdpNode, channel: string, streamId = 1001): ExclusivePublication {
     const id = node.aeron.asyncAddExclusivePublication(channel, streamId);
-    return this.#answer(channel, () => node.aeron.getExclusivePublication(id));
+    return this.#respond(channel, () => node.aeron.getExclusivePublication(id));
   }
 
   addSubscription(node: UdpNode, channel: string, streamId = 1001): Subscription {
     const id = node.aeron.asyncAddSubscription(channel, streamId);
-    return this.#answer(channel, () => node.aeron.getSubscription(id));
+    return this.#respond(channel, () => node.aeron.getSubscription(id));
   }
 
   /** Advances time and runs all hosts, and calls `each` after each step. */
@@ -160,13 +160,13 @@ export class UdpWorld {
       isSettled = true;
     };
     promise.then(settled, settled);
-    for (const endNs = this.world.nowNs + ANSWER_LIMIT_NS; !isSettled && this.world.nowNs < endNs; this.pass()) {
+    for (const endNs = this.world.nowNs + RESPONSE_TIMEOUT_NS; !isSettled && this.world.nowNs < endNs; this.pass()) {
       await new Promise<void>((resolve) => setImmediate(resolve));
     }
     return isSettled ? promise : Promise.reject(new Error(`never settled: ${what}`));
   }
 
-  #answer<T>(what: string, poll: () => T | null): T {
+  #respond<T>(what: string, poll: () => T | null): T {
     let found: T | null = null;
     this.until(`answer for ${what}`, () => {
       found = poll();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveClient } from '@aeron/archive';
 import { AeronArchive } from '@aeron/archive/low-level';
-import { AT_ONCE_MS, SleepyWorld } from './sleepy-world.ts';
+import { AT_ONCE_MS, WakeupWorld } from './wakeup-world.ts';
 
 /** Data and catalog are synced one after the other. A simulated sync takes a millisecond. */
 const SYNCED_MS = 4;
@@ -10,7 +10,7 @@ const FEW_CALLBACKS = 35;
 const QUIET_MS = 800;
 
 async function recordedStream(properties: Record<string, string> = {}) {
-  const world = new SleepyWorld(1, properties);
+  const world = new WakeupWorld(1, properties);
   await world.driver('a');
   await world.archive('a');
   const client = await world.within(50, ArchiveClient.connect(world.process('a')));
@@ -65,7 +65,7 @@ describe('an archive client', () => {
   });
 
   it.each([ArchiveClient, AeronArchive])('sleeps until there is an archive: %p', async (Client) => {
-    const world = new SleepyWorld(1);
+    const world = new WakeupWorld(1);
     await world.driver('a');
     const connected = Client.connect(world.process('a'));
     await world.pass(50);

@@ -8,7 +8,7 @@ import {
   ConsensusModule,
 } from '@aeron/cluster';
 import type { AeronCluster } from '@aeron/cluster/low-level';
-import { AT_ONCE_MS, SleepyWorld } from './sleepy-world.ts';
+import { AT_ONCE_MS, WakeupWorld } from './wakeup-world.ts';
 
 /** A simulated sync takes a millisecond. A member that is not woken parks for 50 ms. */
 const SYNCED_MS = 5;
@@ -40,7 +40,7 @@ function echoService(onApplied: () => void): ClusteredService {
 
 async function dormantCluster(hosts: readonly string[], syncLevel: number, properties = {}) {
   const members = hosts.map((host, id) => [id, ...[9002, 9003, 9004, 9005, 9001].map((port) => `${host}:${port}`)]);
-  const world = new SleepyWorld(1, {
+  const world = new WakeupWorld(1, {
     'aeron.cluster.members': members.join('|'),
     'aeron.archive.file.sync.level': String(syncLevel),
     ...properties,

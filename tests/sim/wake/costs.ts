@@ -9,8 +9,8 @@ export interface CostTables extends Record<'alone' | 'mebibyte' | 'crowded' | 's
   readonly errors: readonly string[];
 }
 
-export function totalOf({ byFolder }: Costs, measure: Measure): number {
-  return Object.values(byFolder).reduce((sum, row) => sum + row[measure], 0);
+export function totalOf({ byDirectory }: Costs, measure: Measure): number {
+  return Object.values(byDirectory).reduce((sum, row) => sum + row[measure], 0);
 }
 
 /** The program is bundled, because jest and tsx add calls of their own. @param root of the repository. */

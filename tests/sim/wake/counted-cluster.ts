@@ -13,7 +13,7 @@ import * as v from 'valibot';
 import { NodeAgent } from '../../../packages/cluster/src/launcher/cluster-node.ts';
 import { serviceOfRules } from '../../../packages/typed/src/service/typed-service.ts';
 import { type Costs, startMeters } from './meters.ts';
-import { SleepyWorld } from './sleepy-world.ts';
+import { WakeupWorld } from './wakeup-world.ts';
 
 const HOSTS = ['a', 'b', 'c'];
 /** They take more than a second, so a count has the keep-alives of idle clients whenever it begins. */
@@ -47,7 +47,7 @@ const members = HOSTS.map((host, id) => [id, ...[9002, 9003, 9004, 9005, 9001].m
 const ingressEndpoints = HOSTS.map((host, id) => `${id}=${host}:9002`).join();
 const properties = {
   'aeron.cluster.members': members.join('|'),
-  // `SleepyWorld` turns syncs off. This restores the level that a cluster is shipped with.
+  // `WakeupWorld` turns syncs off. This restores the level that a cluster is shipped with.
   'aeron.archive.file.sync.level': '1',
   'aeron.archive.protect.recordings': 'true',
   'aeron.archive.max.concurrent.recordings': '100',
@@ -60,9 +60,9 @@ const properties = {
   'aeron.rcv.initial.window.length': '1m',
   'aeron.receiver.io.vector.capacity': '16',
 };
-const world = new SleepyWorld(1, properties, true);
+const world = new WakeupWorld(1, properties, true);
 const meters = startMeters(import.meta.url, world.world);
-world.world.network.runLimit = 64;
+world.world.network.maxBatchSize = 64;
 
 for (const host of HOSTS) {
   world.world.host(host); // so that their names resolve from the start
@@ -111,7 +111,7 @@ async function startNode(host: string, clusterMemberId: number): Promise<void> {
   const platform = threadPlatform(server.platform);
   const node = new NodeAgent(platform);
   const idleStrategy = createIdleStrategy('wake');
-  runAgent({ agent: node, idleStrategy, errorHandler: server.errorHandler }, platform, 'guest');
+  runAgent({ agent: node, idleStrategy, errorHandler: server.errorHandler }, platform, 'cooperative');
   const common = { ...server, platform };
   const invoked = { ...common, threadingMode: 'INVOKER' } as const;
   node.add('driver', (await world.within(100, MediaDriver.launch(invoked))).invoker);

@@ -3,24 +3,24 @@ import { Archive } from '@aeron/archive';
 import { ClusteredServiceContainer, ConsensusModule } from '@aeron/cluster';
 import { createIdleStrategy, NS_PER_MS, runAgent, threadPlatform } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
-import { alignTimers, IN_ONE_THREAD, NodeAgent } from '../../../packages/cluster/src/launcher/cluster-node.ts';
+import { alignTimers, NodeAgent, SINGLE_THREAD_DEFAULTS } from '../../../packages/cluster/src/launcher/cluster-node.ts';
 import { KEY_PROPERTIES, testKey, writeKeys } from '../../../packages/driver/src/testing/security-harness.ts';
-import { SleepyWorld } from './sleepy-world.ts';
+import { WakeupWorld } from './wakeup-world.ts';
 
 const HOSTS = ['a', 'b', 'c'];
 const COUNTED_S = 5;
 /** Passes within this time count as one wake-up, because simulated passes take no time and timers have whole ms. */
 const AWAKE_NS = 2 * NS_PER_MS;
 const PROPERTIES = {
-  ...IN_ONE_THREAD,
+  ...SINGLE_THREAD_DEFAULTS,
   'aeron.cluster.members': HOSTS.map((host, id) => [id, ...[2, 3, 4, 5, 1].map((at) => `${host}:900${at}`)]).join('|'),
-  // `SleepyWorld` lengthens these two. This restores their defaults.
+  // `WakeupWorld` lengthens these two. This restores their defaults.
   'aeron.timer.interval': '1s',
   'aeron.rcv.status.message.timeout': '200ms',
 };
 
 /** @returns the wake-ups of the member's two threads, which keep counting. */
-async function startMember(world: SleepyWorld, host: string) {
+async function startMember(world: WakeupWorld, host: string) {
   const counts = { node: 0, service: 0 };
   const serverOf = (thread: keyof typeof counts) => {
     const server = world.server(host);
@@ -40,7 +40,11 @@ async function startMember(world: SleepyWorld, host: string) {
   const platform = threadPlatform(server.platform);
   alignTimers(platform, world.world.nowNs / NS_PER_MS);
   const agent = new NodeAgent(platform);
-  runAgent({ agent, idleStrategy: createIdleStrategy('wake'), errorHandler: server.errorHandler }, platform, 'guest');
+  runAgent(
+    { agent, idleStrategy: createIdleStrategy('wake'), errorHandler: server.errorHandler },
+    platform,
+    'cooperative',
+  );
   const common = { ...server, platform };
   agent.add('driver', (await world.within(100, MediaDriver.launch(common))).invoker);
   const controlChannel = `aeron:udp?endpoint=${host}:9001`;
@@ -56,7 +60,7 @@ it.each([
   ['without keys', {}],
   ['with keys', KEY_PROPERTIES],
 ])('an idle member %s wakes about ten times a second, and its service four times', async (_, properties) => {
-  const world = new SleepyWorld(1, { ...PROPERTIES, ...properties }, true);
+  const world = new WakeupWorld(1, { ...PROPERTIES, ...properties }, true);
   const keys = HOSTS.map((host) => testKey(world.world.platform(host).cryptography, host));
   const members = [];
   for (const key of keys) {

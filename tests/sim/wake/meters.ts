@@ -18,7 +18,7 @@ export type Measure = keyof typeof NO_COST;
 /** The sums over three members and their client, for one command or one MiB. */
 export interface Costs {
   /** By the folder that has caused them, such as `driver/sender`. */
-  readonly byFolder: Record<string, Record<Measure, number>>;
+  readonly byDirectory: Record<string, Record<Measure, number>>;
   /** Only for comparing two runs of the same code. */
   readonly functionCalls: number;
 }
@@ -38,14 +38,14 @@ type Untyped = any;
 export function startMeters(url: string, world: SimulatedWorld): { begin(): void; end(divisor: number): Costs } {
   const takeCalls = countFunctionCalls((each) => each === url);
   const files = new BundledFiles(url);
-  let byFolder: Costs['byFolder'] | undefined;
+  let byDirectory: Costs['byDirectory'] | undefined;
   let isWrapped = false;
 
-  const count = (folder: string | undefined, cost: Cost): void => {
-    if (byFolder !== undefined && folder !== undefined) {
-      byFolder[folder] ??= { ...NO_COST };
+  const count = (directory: string | undefined, cost: Cost): void => {
+    if (byDirectory !== undefined && directory !== undefined) {
+      byDirectory[directory] ??= { ...NO_COST };
       for (const [measure, amount] of Object.entries(cost)) {
-        byFolder[folder][measure as Measure] += amount;
+        byDirectory[directory][measure as Measure] += amount;
       }
     }
   };
@@ -63,8 +63,8 @@ export function startMeters(url: string, world: SimulatedWorld): { begin(): void
       try {
         const result = original.apply(this, args);
         const amounts = cost(args, result, this);
-        if (isOutermost && byFolder !== undefined) {
-          count(files.callingFolder(), amounts);
+        if (isOutermost && byDirectory !== undefined) {
+          count(files.callingDirectory(), amounts);
         }
         return result;
       } finally {
@@ -77,10 +77,10 @@ export function startMeters(url: string, world: SimulatedWorld): { begin(): void
 
   // The handlers of a poll are our code, so only the simulation's own copies are hidden.
   const { poll } = SimulatedSocket.prototype;
-  SimulatedSocket.prototype.poll = function (handler, context, limit, onRun) {
-    const length = poll.call(this, handler, context, limit, onRun);
-    if (byFolder !== undefined) {
-      count(files.callingFolder(), { systemCalls: 1, bytes: length });
+  SimulatedSocket.prototype.poll = function (handler, context, limit, onBatch) {
+    const length = poll.call(this, handler, context, limit, onBatch);
+    if (byDirectory !== undefined) {
+      count(files.callingDirectory(), { systemCalls: 1, bytes: length });
     }
     return length;
   };
@@ -88,11 +88,11 @@ export function startMeters(url: string, world: SimulatedWorld): { begin(): void
   const lastVisitsNs = new Map<unknown, number>();
   const { add } = Schedule.prototype;
   Schedule.prototype.add = function (work, options) {
-    const folder = files.callingFolder() ?? 'other';
+    const directory = files.callingDirectory() ?? 'other';
     const doWork: JobWork['doWork'] = (now) => {
-      if (byFolder !== undefined) {
+      if (byDirectory !== undefined) {
         const hasSlept = world.nowNs - (lastVisitsNs.get(this.watches) ?? 0) > SLEEP_NS;
-        count(folder, { visits: 1, wakeUps: hasSlept ? 1 : 0 });
+        count(directory, { visits: 1, wakeUps: hasSlept ? 1 : 0 });
         lastVisitsNs.set(this.watches, world.nowNs);
       }
       return work.doWork(now);
@@ -103,16 +103,16 @@ export function startMeters(url: string, world: SimulatedWorld): { begin(): void
   return {
     begin() {
       takeCalls();
-      byFolder = {};
+      byDirectory = {};
     },
     end(divisor) {
-      const counted = byFolder ?? {};
-      byFolder = undefined;
+      const counted = byDirectory ?? {};
+      byDirectory = undefined;
       const functionCalls = Object.entries(takeCalls())
-        .filter(([key]) => files.folderAt(Number(key.split(':').at(-1))) !== undefined)
+        .filter(([key]) => files.directoryAt(Number(key.split(':').at(-1))) !== undefined)
         .reduce((sum, [, callCount]) => sum + callCount, 0);
       return {
-        byFolder: mapValues(counted, (row) => mapValues(row, (value) => value / divisor)),
+        byDirectory: mapValues(counted, (row) => mapValues(row, (value) => value / divisor)),
         functionCalls: functionCalls / divisor,
       };
     },
@@ -157,7 +157,7 @@ function wrapPlatform(wrap: Wrap): void {
     wrap(SimulatedFiles.prototype, name, () => fileCall);
   }
   wrap(SimulatedSocket.prototype, 'send', (_, bytes) => ({ systemCalls: 1, bytes }));
-  wrap(SimulatedSocket.prototype, 'sendRun', ([, , lengths], count) => ({
+  wrap(SimulatedSocket.prototype, 'sendBatch', ([, , lengths], count) => ({
     systemCalls: 1,
     bytes: lengths.subarray(0, count).reduce((sum: number, length: number) => sum + length, 0),
   }));
@@ -172,33 +172,33 @@ function wrapPlatform(wrap: Wrap): void {
 /** The bundler puts the path of each file before its code. */
 class BundledFiles {
   readonly #url: string;
-  readonly #starts: { readonly offset: number; readonly folder: string | undefined }[];
+  readonly #starts: { readonly offset: number; readonly directory: string | undefined }[];
 
   constructor(url: string) {
     this.#url = url;
     this.#starts = Array.from(readFileSync(new URL(url), 'utf8').matchAll(/^\/\/ (\S+\.ts)$/gm), (match) => {
       const path = match[1] as string;
-      const [, name, , folder] = path.split('/');
-      return { offset: match.index, folder: OUR_CODE.test(path) ? `${name}/${folder}` : undefined };
+      const [, name, , directory] = path.split('/');
+      return { offset: match.index, directory: OUR_CODE.test(path) ? `${name}/${directory}` : undefined };
     });
   }
 
   /** @returns undefined for the code of tests and of the simulation. */
-  folderAt(offset: number): string | undefined {
-    return this.#starts.findLast((start) => start.offset <= offset)?.folder;
+  directoryAt(offset: number): string | undefined {
+    return this.#starts.findLast((start) => start.offset <= offset)?.directory;
   }
 
   /** The nearest folder on the stack that is not shared code. @returns undefined if the simulation has called. */
-  callingFolder(): string | undefined {
+  callingDirectory(): string | undefined {
     const { prepareStackTrace, stackTraceLimit } = Error;
     Object.assign(Error, { prepareStackTrace: (_: unknown, sites: unknown) => sites, stackTraceLimit: 16 });
     const sites = new Error().stack as unknown as NodeJS.CallSite[];
     Object.assign(Error, { prepareStackTrace, stackTraceLimit });
     // The first two are this function and its wrapper.
     for (const site of sites.slice(2).filter((each) => each.getFileName() === this.#url)) {
-      const folder = this.folderAt(site.getPosition());
-      if (folder === undefined || !SHARED_CODE.test(folder)) {
-        return folder;
+      const directory = this.directoryAt(site.getPosition());
+      if (directory === undefined || !SHARED_CODE.test(directory)) {
+        return directory;
       }
     }
     return 'other';

@@ -29,8 +29,8 @@ function print(title: string, costs: Costs, unit: { readonly name: string; reado
       .map((value) => value.toLocaleString('en', { maximumFractionDigits: value < 20 ? 1 : 0 }));
   line([title, ...Object.values({ ...MEASURES, bytes: unit.name })]);
   line(['---', ...measures.map(() => '---:')]);
-  for (const [folder, row] of Object.entries(costs.byFolder).sort(([a], [b]) => a.localeCompare(b))) {
-    line([folder, ...figures((measure) => row[measure])]);
+  for (const [directory, row] of Object.entries(costs.byDirectory).sort(([a], [b]) => a.localeCompare(b))) {
+    line([directory, ...figures((measure) => row[measure])]);
   }
   line(['**all**', ...figures((measure) => totalOf(costs, measure))]);
   console.log();

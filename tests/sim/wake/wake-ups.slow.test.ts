@@ -2,13 +2,13 @@
 import { ArchiveClient } from '@aeron/archive';
 import { Aeron, BufferClaim, type ExclusivePublication } from '@aeron/client';
 import { AtomicBuffer } from '@aeron/core';
-import { AT_ONCE_MS, SleepyWorld } from './sleepy-world.ts';
+import { AT_ONCE_MS, WakeupWorld } from './wakeup-world.ts';
 
 const IPC = 'aeron:ipc';
 const UDP = 'aeron:udp?endpoint=b:20000';
 
 async function stream(channel: string, seed = 1) {
-  const world = new SleepyWorld(seed);
+  const world = new WakeupWorld(seed);
   const far = channel === IPC ? 'a' : 'b';
   for (const host of new Set(['a', far])) {
     await world.driver(host);
@@ -168,7 +168,7 @@ describe('wake-ups and polls', () => {
     const publication = await world.within(5, Aeron.connectNow(producer).addPublication(IPC, 2));
     const next = subscription.messages().next();
     await world.pass(10);
-    producer.platform.wakePipes.losesRings = true;
+    producer.platform.wakePipes.dropsWakeUps = true;
     publication.offer('late');
     await expect(world.within(50, next)).rejects.toThrow('a wake-up was lost');
     await world.within(1000, next);
@@ -192,7 +192,7 @@ describe('awaited calls between sleeping processes', () => {
   });
 
   it('of the archive need no timer', async () => {
-    const world = new SleepyWorld(1);
+    const world = new WakeupWorld(1);
     await world.driver('a');
     await world.archive('a');
     const client = await world.afterPause(20, () => ArchiveClient.connect(world.process('a')));

@@ -9,15 +9,15 @@ import { bundleSuitePrograms } from './bundles.ts';
 
 /** Plans the nodes, and writes their program into their folder. */
 export async function planSuiteMembers(count: number): Promise<ClusterNodes> {
-  const nodes = await ClusterNodes.plan({ count, parentFolder: tmpdir() });
-  bundleSuitePrograms(nodes.folder);
+  const nodes = await ClusterNodes.plan({ count, parentDirectory: tmpdir() });
+  bundleSuitePrograms(nodes.rootDirectory);
   // The program finds the packages through this link.
-  symlinkSync(join(__dirname, '../../../node_modules'), join(nodes.folder, 'node_modules'), 'junction');
+  symlinkSync(join(__dirname, '../../../node_modules'), join(nodes.rootDirectory, 'node_modules'), 'junction');
   return nodes;
 }
 
 /** @returns the URL of the member's gateway. */
 export function startSuiteMember(nodes: ClusterNodes, id: number, options: Partial<ServeOptions>): Promise<string> {
-  const child = nodes.serve(id, join(nodes.folder, 'suite-member.mjs'), options);
+  const child = nodes.serve(id, join(nodes.rootDirectory, 'suite-member.mjs'), options);
   return nodes.until(() => /^url=(.+)\n/m.exec(child.stdout)?.[1], `the gateway of member ${id}`);
 }

@@ -8,16 +8,16 @@
  */
 import {
   type Consumer,
+  FAILING_KEYS,
   type History,
   type Loop,
   type Moment,
   type Publish,
   type Remains,
   type Seen,
-  SICK_KEYS,
   type TopicPlan,
 } from './history.ts';
-import { isUpset, stepOf, WorkCheck, type WorkFindingKind } from './work-checker.ts';
+import { isDisrupted, stepOf, WorkCheck, type WorkFindingKind } from './work-checker.ts';
 
 export type FindingKind =
   | 'lost'
@@ -42,12 +42,12 @@ const SURELY_KEPT_FRACTION = 0.5;
 /** The clocks of a run agree this well. */
 const CLOCK_TOLERANCE_MS = 100;
 
-interface Place {
+interface LogLocation {
   readonly era: number;
   readonly offset: number;
 }
 
-interface Entry extends Place {
+interface Entry extends LogLocation {
   readonly call: number;
   /** Undefined if nobody has read it. */
   timeMs: number | undefined;
@@ -69,7 +69,7 @@ export function requireCorrect(history: History): void {
 }
 
 /** The loops and consumers that have not reached the end of their topic. */
-export function laggardsOf(history: History, topic: string, lastCall: number): string[] {
+export function laggingConsumers(history: History, topic: string, lastCall: number): string[] {
   const isLast = (message: Seen | undefined): boolean => message?.call === lastCall;
   return [
     ...history.loops
@@ -87,7 +87,7 @@ class TopicCheck {
   readonly #plan: TopicPlan;
   readonly #remains: Remains;
   readonly #findings: Finding[] = [];
-  readonly #byPlace = new Map<string, Entry>();
+  readonly #byLocation = new Map<string, Entry>();
   readonly #byCall = new Map<number, Entry>();
   /** For each era, the lowest offset that was filled in it. */
   readonly #firstOffsets: number[];
@@ -123,7 +123,7 @@ class TopicCheck {
       const checks = { journal: this.#checkJournal, plain: this.#checkPlain, shared: this.#checkShared };
       checks[consumer.name].call(this, consumer);
     }
-    for (const laggard of laggardsOf(this.#history, name, this.#remains.messages.at(-1)?.call ?? -1)) {
+    for (const laggard of laggingConsumers(this.#history, name, this.#remains.messages.at(-1)?.call ?? -1)) {
       this.#report('stalled', `it has not reached the end: ${laggard} nextOffset=${this.#remains.nextOffset}`);
     }
     return this.#findings;
@@ -157,12 +157,12 @@ class TopicCheck {
    * judge whether the backup was allowed to end there.
    */
   #collectUnseen(): void {
-    const unanswered = new Set<string>();
+    const outstanding = new Set<string>();
     for (const [, { outcome, id, offset = -1, began, ended }] of this.#publishes) {
       const era = this.#eraAt((ended ?? began).timeMs);
       if (outcome === 'unknown') {
-        unanswered.add(`${era} ${id}`);
-      } else if (outcome === 'duplicate' && unanswered.has(`${era} ${id}`)) {
+        outstanding.add(`${era} ${id}`);
+      } else if (outcome === 'duplicate' && outstanding.has(`${era} ${id}`)) {
         const known = this.#at(era, offset);
         if (known !== undefined && known.era < era && this.#idOf(known) !== id) {
           this.#firstOffsets[era] = offset;
@@ -173,7 +173,7 @@ class TopicCheck {
 
   #add(entry: Entry): void {
     const { call, era, offset, timeMs } = entry;
-    const there = this.#byPlace.get(`${era} ${offset}`) ?? entry;
+    const there = this.#byLocation.get(`${era} ${offset}`) ?? entry;
     const same = this.#byCall.get(call) ?? entry;
     if (there.call !== call) {
       this.#report('lost', `two messages have one offset: offset=${offset} calls=${there.call},${call}`);
@@ -183,7 +183,7 @@ class TopicCheck {
       this.#report('changed', `one message has two times: offset=${offset} timesMs=${there.timeMs},${timeMs}`);
     }
     there.timeMs ??= timeMs;
-    this.#byPlace.set(`${era} ${offset}`, there);
+    this.#byLocation.set(`${era} ${offset}`, there);
     this.#byCall.set(call, same === entry && there.call === call ? there : same);
     this.#firstOffsets[era] = Math.min(this.#firstOffsets[era] as number, offset);
   }
@@ -267,7 +267,7 @@ class TopicCheck {
       const isStart = code === 'DISK_FULL' && /^aeron\.(join|acquire):/.test(text);
       if (
         !isStart &&
-        !(code === 'MESSAGES_GONE' ? mayBeGone : isRestored && (code === 'INCARNATION_CHANGED' || isBeyond))
+        !(code === 'MESSAGES_DELETED' ? mayBeGone : isRestored && (code === 'INCARNATION_CHANGED' || isBeyond))
       ) {
         this.#report('false error', `a loop has ended: consumer=${consumer} code=${code} timeMs=${at.timeMs}: ${text}`);
       }
@@ -327,7 +327,7 @@ class TopicCheck {
     this.#checkNothingSkipped(consumer, []);
     for (const { epoch = 0, began, message, program } of handlings) {
       const later = grants.find((grant) => grant.epoch > epoch && grant.at.step < began.step);
-      if (later !== undefined && !isUpset(this.#history, consumer, later.at, later.at)) {
+      if (later !== undefined && !isDisrupted(this.#history, consumer, later.at, later.at)) {
         const details = `program=${program} offset=${message.offset} timeMs=${began.timeMs} replacedMs=${later.at.timeMs}`;
         this.#report('two instances', `an instance has begun a message after it was replaced: ${details}`);
       }
@@ -364,7 +364,7 @@ class TopicCheck {
     let expiredCount = (lettersExpire ? deletedLetterCount : 0) + (name === 'shared' ? countedCount : 0);
     for (const { call, offset } of entries) {
       const { key } = this.#history.publishes[call] as Publish;
-      if (offset < startOffset || calls.has(call) || (name === 'shared' && SICK_KEYS.includes(key))) {
+      if (offset < startOffset || calls.has(call) || (name === 'shared' && FAILING_KEYS.includes(key))) {
         continue;
       }
       if (offset < firstOffset && expiredCount > 0) {
@@ -383,22 +383,22 @@ class TopicCheck {
     return this.#history.restores.filter(({ at }) => at.timeMs < timeMs).length;
   }
 
-  #placeOf({ offset, timeMs }: Seen): Place {
+  #placeOf({ offset, timeMs }: Seen): LogLocation {
     return { era: this.#eraAt(timeMs), offset };
   }
 
   /** Whether the log of an era has this place. */
-  #isIn({ era, offset }: Place, laterEra: number): boolean {
+  #isIn({ era, offset }: LogLocation, laterEra: number): boolean {
     return era <= laterEra && this.#firstOffsets.slice(era + 1, laterEra + 1).every((first) => offset < first);
   }
 
   #at(era: number, offset: number): Entry | undefined {
     const filledIn = this.#firstOffsets.findLastIndex((first, index) => index <= era && first <= offset);
-    return this.#byPlace.get(`${filledIn} ${offset}`);
+    return this.#byLocation.get(`${filledIn} ${offset}`);
   }
 
   #entriesOf(era: number): Entry[] {
-    return [...this.#byPlace.values()].filter((entry) => this.#isIn(entry, era));
+    return [...this.#byLocation.values()].filter((entry) => this.#isIn(entry, era));
   }
 
   #idOf({ call }: Entry): string | undefined {

@@ -19,7 +19,7 @@ export interface TopicPlan {
 }
 
 /** At the end of a run, the messages with these keys wait for an hour or hang. No other key may notice that. */
-export const SICK_KEYS: readonly (string | undefined)[] = ['waits', 'hangs-1', 'hangs-2'];
+export const FAILING_KEYS: readonly (string | undefined)[] = ['waits', 'hangs-1', 'hangs-2'];
 
 /** The workers of a topic that deletes nothing publish the number of each call to another topic. */
 export function isStreamProcessor({ maxAge, maxBytes }: TopicPlan): boolean {
@@ -74,7 +74,7 @@ export interface Handling {
   /** When the function succeeded. For a consumer with a checkpoint, that is its transaction. */
   done?: Moment;
   /** The rest is only for a worker. This is what its message said. */
-  readonly repeatReason?: string | undefined;
+  readonly redeliveryReason?: string | undefined;
   /** When the function threw, or asked for another attempt. */
   failed?: Moment;
   /** The wait that the function has chosen. */
@@ -102,7 +102,7 @@ export interface Consumer {
   /** Each follows an error that has told of a gap. The stored checkpoint is deleted at its beginning. */
   readonly resets: Reset[];
   /** When the workers were told that the publishes of a function were not stored. */
-  readonly refusals: Moment[];
+  readonly rejections: Moment[];
 }
 
 /** An error that has ended a loop or a worker. */

@@ -5,9 +5,10 @@
 import { setMaxListeners } from 'node:events';
 import { crc32 } from 'node:zlib';
 import type { SeededRandom } from '@aeron/core/internal-testing';
-import type { CallError, Message, Topic, TopicClient, TopicPlace, WorkMessage, WorkOptions } from '@aeron/topics';
+import type { CallError, Message, Topic, TopicClient, TopicPosition, WorkMessage, WorkOptions } from '@aeron/topics';
 import {
   type Consumer,
+  FAILING_KEYS,
   type Handling,
   type History,
   type Loop,
@@ -15,7 +16,6 @@ import {
   type Publish,
   type Reset,
   type Seen,
-  SICK_KEYS,
   type TopicPlan,
 } from './history.ts';
 
@@ -44,7 +44,7 @@ export interface Store {
 }
 
 /** What the programs of a run share. */
-export interface Scene {
+export interface WorkloadContext {
   readonly history: History;
   readonly random: SeededRandom;
   readonly stores: ReadonlyMap<Consumer, Store>;
@@ -74,7 +74,7 @@ export function seenOf(message: Contents & Pick<Message, 'offset' | 'timeMs'>): 
 
 /** Publishes one message, and notes its outcome. */
 export async function publish(
-  scene: Pick<Scene, 'history' | 'now'>,
+  scene: Pick<WorkloadContext, 'history' | 'now'>,
   topic: Topic,
   { program, key, id, length, delayMs }: Pick<Publish, 'program' | 'key' | 'id' | 'length' | 'delayMs'>,
   isAlive = (): boolean => true,
@@ -98,7 +98,7 @@ export async function publish(
 export class Program {
   readonly id: number;
   readonly client: WorkloadClient;
-  readonly #scene: Scene;
+  readonly #scene: WorkloadContext;
   readonly #random: SeededRandom;
   readonly #abort = new AbortController();
   readonly #holdings = new Set<Handling>();
@@ -109,7 +109,7 @@ export class Program {
   #blocked: Promise<void> | undefined;
 
   /** @param crash must call `end` at once. */
-  constructor(scene: Scene, id: number, client: WorkloadClient, crash: () => void) {
+  constructor(scene: WorkloadContext, id: number, client: WorkloadClient, crash: () => void) {
     this.#crash = crash;
     this.#scene = scene;
     this.#random = scene.random.fork();
@@ -196,7 +196,7 @@ export class Program {
     }
   }
 
-  #chooseStart(last: Message | undefined): readonly [Loop['from'], TopicPlace] {
+  #chooseStart(last: Message | undefined): readonly [Loop['from'], TopicPosition] {
     const random = this.#random;
     if (last === undefined || !this.#scene.isLoaded) {
       const from = this.#scene.isLoaded && random.chance(0.7) ? 'now' : 'start';
@@ -204,7 +204,7 @@ export class Program {
     }
     const offset = Math.max(0, last.offset - random.nextInt(30));
     const timeMs = last.timeMs - random.pick([0, 1, random.nextInt(2000)]);
-    return random.pick<readonly [Loop['from'], TopicPlace]>([
+    return random.pick<readonly [Loop['from'], TopicPosition]>([
       [{ after: seenOf(last) }, last.checkpoint],
       [{ after: seenOf(last) }, last.checkpoint],
       [{ offset }, { offset }],
@@ -252,15 +252,15 @@ export class Program {
       ...WORK_OPTIONS,
       deadline: history.deadlineMs,
       signal: this.#abort.signal,
-      onError: (_, { reason }) => reason === 'refused' && consumer.refusals.push(now()),
+      onError: (_, { reason }) => reason === 'rejected' && consumer.rejections.push(now()),
     };
     while (this.#isRunning) {
       const working = topic.work(consumer.name, options, async (message) => {
         if (this.#hasCrashed) {
           return NEVER;
         }
-        const { repeatReason, signal } = message;
-        const handling: Handling = { message: seenOf(message), program: this.id, began: now(), repeatReason };
+        const { redeliveryReason, signal } = message;
+        const handling: Handling = { message: seenOf(message), program: this.id, began: now(), redeliveryReason };
         const release = (): void => {
           handling.released ??= now();
           handling.isOverdue ??= signal.aborted;
@@ -288,11 +288,11 @@ export class Program {
     const { history, isLoaded, now } = this.#scene;
     const random = this.#random;
     const { call } = handling.message;
-    const isSick = SICK_KEYS.includes(message.key);
+    const isSick = FAILING_KEYS.includes(message.key);
     if (isLoaded && this.#isRunning && call % CRASH_PERIOD === CRASH_PERIOD - 1) {
       this.#crash();
     }
-    if (isSick ? message.key !== SICK_KEYS[0] : isLoaded && call % HANG_PERIOD === HANG_PERIOD - 1) {
+    if (isSick ? message.key !== FAILING_KEYS[0] : isLoaded && call % HANG_PERIOD === HANG_PERIOD - 1) {
       await NEVER;
     }
     if (random.chance(0.01)) {
@@ -349,8 +349,8 @@ export class Program {
     }
     const { code, message: text } = error as CallError;
     scene.history.errors.push({ topic, consumer: consumer?.name, code, text, at: scene.now() });
-    const isRefused = code === 'INCARNATION_CHANGED' && text.includes('delete your checkpoint');
-    if (consumer !== undefined && (code === 'MESSAGES_GONE' || isRefused)) {
+    const isRejected = code === 'INCARNATION_CHANGED' && text.includes('delete your checkpoint');
+    if (consumer !== undefined && (code === 'MESSAGES_DELETED' || isRejected)) {
       const store = scene.stores.get(consumer);
       const reset = { began: scene.now() };
       consumer.resets.push(reset);

@@ -2,13 +2,13 @@
 /** Judges what the workers of one topic have done, by "Work" and "Repeats" in docs/reference/TOPICS.md. */
 import {
   type Consumer,
+  FAILING_KEYS,
   type Handling,
   type History,
   isStreamProcessor,
   type Moment,
   type Publish,
   type Remains,
-  SICK_KEYS,
   type TopicPlan,
 } from './history.ts';
 
@@ -21,14 +21,19 @@ const REPORT_MS = 500;
 /** A lease outlasts the deadline by this much. */
 const LEASE_SLACK_MS = 1000;
 /** After these, a worker can get again the messages of a key that another has handled in a row. */
-const RUN_REASONS: readonly (string | undefined)[] = ['lost', 'refused', 'order'];
+const RUN_REASONS: readonly (string | undefined)[] = ['lost', 'rejected', 'order'];
 
 export function stepOf(moment: Moment | undefined): number {
   return moment?.step ?? Number.POSITIVE_INFINITY;
 }
 
 /** A reset and a restore take names and messages from their holders at once, who may go on until their deadline. */
-export function isUpset({ deadlineMs, restores }: History, { resets }: Consumer, from: Moment, to: Moment): boolean {
+export function isDisrupted(
+  { deadlineMs, restores }: History,
+  { resets }: Consumer,
+  from: Moment,
+  to: Moment,
+): boolean {
   return [...resets, ...restores.map(({ at }) => ({ began: at, ended: at }))].some(
     ({ began, ended }) => began.step < to.step && (ended?.timeMs ?? to.timeMs) + deadlineMs >= from.timeMs,
   );
@@ -80,7 +85,7 @@ export class WorkCheck {
   }
 
   #checkHolders(before: Handling | undefined, handling: Handling): void {
-    if (before === undefined || stepOf(before.released) < handling.began.step || this.#isUpset(before, handling)) {
+    if (before === undefined || stepOf(before.released) < handling.began.step || this.#isDisrupted(before, handling)) {
       return;
     }
     // The signal of a blocked program can't fire. Its function has begun with at least half of a deadline left.
@@ -90,34 +95,35 @@ export class WorkCheck {
   }
 
   #checkOrder(before: Handling | undefined, handling: Handling, earlier: readonly Handling[]): void {
-    if (before === undefined || this.#isUpset(before, handling)) {
+    if (before === undefined || this.#isDisrupted(before, handling)) {
       return;
     }
-    const isRunRepeated = RUN_REASONS.includes(handling.repeatReason) && earlier.some(({ done }) => done !== undefined);
+    const isRunRepeated =
+      RUN_REASONS.includes(handling.redeliveryReason) && earlier.some(({ done }) => done !== undefined);
     if (handling.message.offset < before.message.offset && !isRunRepeated) {
       this.#report('reordered', `a worker has got an earlier message of a key: ${infoOf(before, handling)}`);
     }
-    if (handling.message.offset > before.message.offset && this.#callOf(before).key === SICK_KEYS[0]) {
+    if (handling.message.offset > before.message.offset && this.#callOf(before).key === FAILING_KEYS[0]) {
       this.#report('reordered', `a message has passed one that waits: ${infoOf(before, handling)}`);
     }
   }
 
   #checkRepeat(handling: Handling, all: readonly Handling[]): void {
-    const { repeatReason: reason, began } = handling;
-    const earlier = all.filter((each) => !this.#isUpset(each, handling));
+    const { redeliveryReason: reason, began } = handling;
+    const earlier = all.filter((each) => !this.#isDisrupted(each, handling));
     const last = earlier.at(-1);
     if (last === undefined) {
       return;
     }
-    const hasRefusal = this.#consumer.refusals.some(({ step }) => step < began.step);
+    const hasRejection = this.#consumer.rejections.some(({ step }) => step < began.step);
     const isTrue: Record<string, boolean> = {
       failed: all.some(({ failed }) => stepOf(failed) < began.step),
       deadline: all.some(({ isOverdue, released }) => isOverdue === true && stepOf(released) < began.step),
       // Whether the cluster has heard of a worker is known only if a later call was answered. See below.
       lost: true,
       // The first answer about a refusal can come after the repeat at another worker.
-      order: this.#consumer.refusals.length > 0 || this.#mayHaveFailedBehindLost(last, handling),
-      refused: hasRefusal,
+      order: this.#consumer.rejections.length > 0 || this.#mayHaveFailedBehindLost(last, handling),
+      rejected: hasRejection,
       // Only a full disk keeps a letter from being written in these runs, after a last failure.
       kept: all.length > 1 && all.some(isUnclean),
       reset: this.#consumer.resets.length > 0,
@@ -127,7 +133,7 @@ export class WorkCheck {
     }
     const latestMs = began.timeMs - this.#history.deadlineMs - LEASE_SLACK_MS;
     const reported =
-      hasRefusal || reason === 'reset' ? undefined : earlier.find((each) => this.#isReported(each, latestMs));
+      hasRejection || reason === 'reset' ? undefined : earlier.find((each) => this.#isReported(each, latestMs));
     if (reported !== undefined) {
       this.#report('false repeat', `finished work has not counted: ${infoOf(reported, handling)}`);
     }
@@ -166,13 +172,15 @@ export class WorkCheck {
   }
 
   #checkTime(handling: Handling, last: Handling | undefined, delayMs = 0): void {
-    const { message, began, repeatReason } = handling;
+    const { message, began, redeliveryReason } = handling;
     if (began.timeMs + CLOCK_TOLERANCE_MS < message.timeMs + delayMs) {
       this.#report('early', `a message has come before its time: offset=${message.offset} delayMs=${delayMs}`);
     }
     // After its deadline, a function no longer decides.
-    const isChosen = last?.retryMs !== undefined && !last.isOverdue && !last.wasBlocked && repeatReason === 'failed';
-    const dueMs = isChosen && !this.#isUpset(last, handling) ? (last.failed as Moment).timeMs + (last.retryMs ?? 0) : 0;
+    const isChosen =
+      last?.retryMs !== undefined && !last.isOverdue && !last.wasBlocked && redeliveryReason === 'failed';
+    const dueMs =
+      isChosen && !this.#isDisrupted(last, handling) ? (last.failed as Moment).timeMs + (last.retryMs ?? 0) : 0;
     if (began.timeMs + CLOCK_TOLERANCE_MS < dueMs) {
       this.#report('early', `a retry has come before its time: ${infoOf(last as Handling, handling)}`);
     }
@@ -180,7 +188,7 @@ export class WorkCheck {
 
   #checkLetters({ deadLetters }: Remains): void {
     for (const { call, offset } of deadLetters) {
-      if (!this.#byCall.get(call)?.some(isUnclean) && !SICK_KEYS.includes(this.#history.publishes[call]?.key)) {
+      if (!this.#byCall.get(call)?.some(isUnclean) && !FAILING_KEYS.includes(this.#history.publishes[call]?.key)) {
         this.#report('innocent', `a message is a dead letter without a failure of its own: offset=${offset}`);
       }
     }
@@ -198,7 +206,7 @@ export class WorkCheck {
     }
     // The last message may be done, while its report is on its way.
     for (const { call, offset } of messages.slice(0, -1)) {
-      if (!SICK_KEYS.includes(this.#history.publishes[call]?.key) && calls.has(call) === dead.has(call)) {
+      if (!FAILING_KEYS.includes(this.#history.publishes[call]?.key) && calls.has(call) === dead.has(call)) {
         const kind = calls.has(call) ? 'doubled' : 'lost';
         this.#report(
           kind,
@@ -218,8 +226,8 @@ export class WorkCheck {
     }
   }
 
-  #isUpset(before: Handling, handling: Handling): boolean {
-    return isUpset(this.#history, this.#consumer, before.began, handling.began);
+  #isDisrupted(before: Handling, handling: Handling): boolean {
+    return isDisrupted(this.#history, this.#consumer, before.began, handling.began);
   }
 
   #callOf({ message }: Handling): Publish {
@@ -237,6 +245,6 @@ function infoOf(first: Handling, second: Handling): string {
     `offsets=${both(({ message }) => message.offset)}`,
     `programs=${both(({ program }) => program)}`,
     `timesMs=${both(({ began }) => began.timeMs)}`,
-    `reason=${second.repeatReason}`,
+    `reason=${second.redeliveryReason}`,
   ].join(' ');
 }

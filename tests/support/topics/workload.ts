@@ -5,19 +5,27 @@
  */
 import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { CallError, StandbyTopicClient, Topic } from '@aeron/topics';
-import { laggardsOf } from './checker.ts';
+import { laggingConsumers } from './checker.ts';
 import {
   type Consumer,
+  FAILING_KEYS,
   type History,
   isStreamProcessor,
   type Moment,
   type Publish,
   type Reset,
   type Seen,
-  SICK_KEYS,
   type TopicPlan,
 } from './history.ts';
-import { Program, publish, type Scene, type Store, seenOf, WORK_OPTIONS, type WorkloadClient } from './program.ts';
+import {
+  Program,
+  publish,
+  type Store,
+  seenOf,
+  WORK_OPTIONS,
+  type WorkloadClient,
+  type WorkloadContext,
+} from './program.ts';
 
 const POLL_MS = 200;
 const WITHOUT_END = { timeoutMs: Number.POSITIVE_INFINITY };
@@ -36,7 +44,7 @@ export interface WorkloadDependencies {
   connectStandby?: (() => Promise<StandbyTopicClient>) | undefined;
   /** Ends a client without a word to the cluster about its loops. */
   crash(client: WorkloadClient): void;
-  readonly block?: Scene['block'];
+  readonly block?: WorkloadContext['block'];
 }
 
 export interface WorkloadPlan {
@@ -49,13 +57,13 @@ export interface WorkloadPlan {
   readonly deadlineMs: number;
 }
 
-export class TopicWorkload implements Scene {
+export class TopicWorkload implements WorkloadContext {
   readonly history: History;
   readonly random: SeededRandom;
   readonly stores = new Map<Consumer, Store>();
   readonly unsent = new Map<string, Publish[]>();
   readonly maxPauseMs: number;
-  readonly block: Scene['block'];
+  readonly block: WorkloadContext['block'];
   isLoaded = true;
   /** Rejects if a program meets an error that is not one of a call. */
   readonly failed: Promise<never>;
@@ -76,7 +84,7 @@ export class TopicWorkload implements Scene {
         handlings: [],
         grants: [],
         resets: [],
-        refusals: [],
+        rejections: [],
       })),
     );
     this.history = { topics, deadlineMs, publishes: [], loops: [], consumers, errors: [], restores: [], remains: {} };
@@ -134,7 +142,7 @@ export class TopicWorkload implements Scene {
     const handle = this.#topics.get(topic) as Topic;
     this.#world.note(`a consumer is reset: topic=${topic} consumer=${name}`);
     reset.offset = (
-      await this.#insist(() => handle.resetConsumer(name, 'start', { ...WITHOUT_END, force: true }))
+      await this.#retryUntilSuccess(() => handle.resetConsumer(name, 'start', { ...WITHOUT_END, force: true }))
     ).offset;
     reset.ended = this.now();
   }
@@ -157,13 +165,13 @@ export class TopicWorkload implements Scene {
       Promise.all(Array.from(this.#topics.values(), async (topic) => (await topic.info()).nextOffset));
     // The calls of crashed programs never end, so the topics themselves must show that nothing is on its way.
     await waitFor(async () => {
-      const before = await this.#insist(lengths);
+      const before = await this.#retryUntilSuccess(lengths);
       await this.sleep(1000);
-      return `${before}` === `${await this.#insist(lengths)}`;
+      return `${before}` === `${await this.#retryUntilSuccess(lengths)}`;
     });
     for (const [name, topic] of this.#topics) {
       // From here on nothing is deleted, so each loop must get the last message.
-      await this.#insist(() => topic.configure({ maxAge: null, maxBytes: null }));
+      await this.#retryUntilSuccess(() => topic.configure({ maxAge: null, maxBytes: null }));
       const send = (key: string | undefined) =>
         publish(this, topic, { program: ADMIN, key, id: undefined, length: 16, delayMs: undefined });
       await send(undefined);
@@ -175,14 +183,14 @@ export class TopicWorkload implements Scene {
         return lag === 0;
       });
       // Healthy keys must go on beside the sick ones. The same workers have lived through all earlier hangs.
-      await Promise.all([...SICK_KEYS, SICK_KEYS[0], 'healthy'].map(send));
+      await Promise.all([...FAILING_KEYS, FAILING_KEYS[0], 'healthy'].map(send));
       const lastCall = history.publishes.length - 1;
       const { handlings = [] } = history.consumers.find((each) => each.topic === name && each.name === 'shared') ?? {};
       await waitFor(async () => {
         const isHandled =
           handlings.some(({ message, done }) => message.call === lastCall && done !== undefined) ||
           (await topic.deadLetters('shared').last())?.key === 'healthy';
-        return isHandled && laggardsOf(history, name, lastCall).length === 0;
+        return isHandled && laggingConsumers(history, name, lastCall).length === 0;
       });
       await this.#readRemains(topic);
     }
@@ -223,8 +231,8 @@ export class TopicWorkload implements Scene {
     const random = this.random.fork();
     const connect = (isAtStandby ? world.connectStandby : world.connect) as WorkloadDependencies['connect'];
     for (;;) {
-      const client = await this.#insist(connect);
-      const open = (name: string) => this.#insist(() => client.topic(name, { create: false }));
+      const client = await this.#retryUntilSuccess(connect);
+      const open = (name: string) => this.#retryUntilSuccess(() => client.topic(name, { create: false }));
       const output = await open(OUTPUT_TOPIC);
       const opened = await Promise.all(this.#plan.topics.map(async (plan) => ({ plan, topic: await open(plan.name) })));
       let hasCrashed = false;
@@ -279,7 +287,7 @@ export class TopicWorkload implements Scene {
   }
 
   /** Repeats a call that faults can defeat. */
-  async #insist<Result>(call: () => Promise<Result>): Promise<Result> {
+  async #retryUntilSuccess<Result>(call: () => Promise<Result>): Promise<Result> {
     for (; ; await this.sleep(POLL_MS)) {
       try {
         return await call();

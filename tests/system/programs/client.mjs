@@ -17,7 +17,7 @@ const POLL_LIMIT = 64;
 const MESSAGES_PER_TURN = 16;
 const HEADER_LENGTH = 32;
 const WAIT_LIMIT_MS = 60_000;
-const LONGEST_PAUSE_MS = 10;
+const MAX_PAUSE_MS = 10;
 
 const errors = [];
 /** Error frames that publications were told of. */
@@ -324,14 +324,14 @@ async function when(condition, describe) {
 
 /** A long wait leaves the processor to the other processes of the test. */
 function pause(sinceMs) {
-  return new Promise((resolve) => setTimeout(resolve, Math.min(LONGEST_PAUSE_MS, (Date.now() - sinceMs) / 10)));
+  return new Promise((resolve) => setTimeout(resolve, Math.min(MAX_PAUSE_MS, (Date.now() - sinceMs) / 10)));
 }
 
 function turn() {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-async function answer(line) {
+async function respond(line) {
   const { id, operation, ...parameters } = JSON.parse(line);
   try {
     const result = await operations[operation](parameters);
@@ -342,5 +342,5 @@ async function answer(line) {
 }
 
 const input = createInterface({ input: process.stdin });
-input.on('line', (line) => void answer(line));
+input.on('line', (line) => void respond(line));
 input.on('close', () => process.exit(0));

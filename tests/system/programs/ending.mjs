@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
 import { STARTS } from './starts.mjs';
 
-const [start, ending, folder, port, blockMs] = process.argv.slice(2);
+const [start, ending, directory, port, blockMs] = process.argv.slice(2);
 const print = (value) => writeSync(1, `${JSON.stringify(value)}\n`);
 const block = (durationMs) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);
 const SLOW_EXIT_MS = 1000;
@@ -42,7 +42,7 @@ if (ending === 'terminate' && isMainThread) {
   socket.close();
 } else {
   const alive = setInterval(() => undefined, 1000);
-  const { work, unref } = await STARTS[start](folder, Number(port));
+  const { work, unref } = await STARTS[start](directory, Number(port));
   await work();
   isMainThread ? print(held()) : parentPort.postMessage('ready');
   if (process.env.ENDING === 'kill') {

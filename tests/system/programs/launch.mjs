@@ -33,7 +33,7 @@ const launchers = {
     delete process.env.AERON_CLUSTER_EGRESS_CHANNEL;
     const member = await serve(service, { self, directory, properties: { 'aeron.dir': `${directory}/driver` } });
     Object.assign(process.env, { AERON_CLUSTER_EGRESS_CHANNEL });
-    const client = await connect(service, { peers: [self], connectTimeoutMs: Number.POSITIVE_INFINITY });
+    const client = await connect(service, { members: [self], connectTimeoutMs: Number.POSITIVE_INFINITY });
     console.log(`aeron.cluster.egress.channel=${client.cluster.config.settings.egressChannel}`);
     return { parts: [client, member], leftover: client.cluster.aeron.aeronDirectory };
   },

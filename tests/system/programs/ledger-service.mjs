@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A replicated service that remembers every message with its session, so that a test can compare the members. It
 // answers a number with `number@position in the ledger`. For `check NAME` each member writes its ledger into a file of
-// the folder LEDGER_FOLDER, and the text comes back.
+// the folder LEDGER_DIRECTORY, and the text comes back.
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -20,7 +20,7 @@ export function createService() {
     onSessionMessage(session, _timestamp, buffer, offset, length) {
       const text = buffer.getAscii(offset, length);
       if (text.startsWith('check ')) {
-        const path = join(process.env.LEDGER_FOLDER, `${text.slice('check '.length)}-${cluster.memberId}.json`);
+        const path = join(process.env.LEDGER_DIRECTORY, `${text.slice('check '.length)}-${cluster.memberId}.json`);
         writeFileSync(`${path}.new`, JSON.stringify(ledger));
         renameSync(`${path}.new`, path);
         session.send(text);

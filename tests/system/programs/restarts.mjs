@@ -7,8 +7,8 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
-const [folder, port, count] = process.argv.slice(2);
-const script = join(folder, 'main.mjs');
+const [directory, port, count] = process.argv.slice(2);
+const script = join(directory, 'main.mjs');
 const text = `
   import { STARTS } from '${new URL('starts.mjs', import.meta.url)}';
   await (await STARTS['MediaDriver.launchEmbedded']('', ${port})).work();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The public calls that start threads, sockets or shared memory. Each starts in `folder`, binds `port`, and does one
+// The public calls that start threads, sockets or shared memory. Each starts in `directory`, binds `port`, and does one
 // piece of work. It returns the next piece of work, and a function that lets the process exit if there is one.
 import { join } from 'node:path';
 
@@ -20,10 +20,10 @@ async function withDriver(launch, port) {
   return { work: await useDriver(driver.aeronDirectoryName, port), unref: () => driver.unref() };
 }
 
-async function withArchive(method, driver, folder, port) {
+async function withArchive(method, driver, directory, port) {
   const { ArchiveClient, ArchivingMediaDriver } = await import('@aeron/archive');
   const archive = {
-    archiveDirectoryName: join(folder, 'archive'),
+    archiveDirectoryName: join(directory, 'archive'),
     controlChannel: `aeron:udp?endpoint=127.0.0.1:${port}`,
   };
   const { aeronDirectoryName } = await ArchivingMediaDriver[method]({ driver, archive, properties });
@@ -32,24 +32,24 @@ async function withArchive(method, driver, folder, port) {
   return { work: async () => client.awaitRecorded(recording.recordingId, await publication.offerAsync('hello')) };
 }
 
-async function withMember(folder, port, connectTo) {
+async function withMember(directory, port, connectTo) {
   const typed = await import('@aeron/typed');
   const anything = { '~standard': { version: 1, vendor: 'none', validate: (value) => ({ value }) } };
   const service = typed.defineService({ version: 1, state: {} }).command('echo', anything, (_, value) => value);
   const self = `127.0.0.1:${port - 1}`; // a member uses the ports above its address
-  const member = await typed.serve(service, { self, directory: folder, properties });
-  const client = await connectTo(member, () => typed.connect(service, { peers: [self], properties }));
+  const member = await typed.serve(service, { self, directory: directory, properties });
+  const client = await connectTo(member, () => typed.connect(service, { members: [self], properties }));
   return { work: () => client.echo(1) };
 }
 
-const named = (folder) => ({ aeronDirectoryName: join(folder, 'driver'), dirDeleteOnShutdown: true });
+const named = (directory) => ({ aeronDirectoryName: join(directory, 'driver'), dirDeleteOnShutdown: true });
 
 export const STARTS = {
-  'MediaDriver.launch': (folder, port) =>
-    withDriver((type) => type.launch({ ...named(folder), threadingMode: 'DEDICATED', properties }), port),
+  'MediaDriver.launch': (directory, port) =>
+    withDriver((type) => type.launch({ ...named(directory), threadingMode: 'DEDICATED', properties }), port),
   'MediaDriver.launchEmbedded': (_, port) => withDriver((type) => type.launchEmbedded({ properties }), port),
-  'ArchivingMediaDriver.launch': (folder, port) => withArchive('launch', named(folder), folder, port),
-  'ArchivingMediaDriver.launchEmbedded': (folder, port) => withArchive('launchEmbedded', {}, folder, port),
-  serve: (folder, port) => withMember(folder, port, (member) => member.connect()),
-  'serve and connect': (folder, port) => withMember(folder, port, (_, connect) => connect()),
+  'ArchivingMediaDriver.launch': (directory, port) => withArchive('launch', named(directory), directory, port),
+  'ArchivingMediaDriver.launchEmbedded': (directory, port) => withArchive('launchEmbedded', {}, directory, port),
+  serve: (directory, port) => withMember(directory, port, (member) => member.connect()),
+  'serve and connect': (directory, port) => withMember(directory, port, (_, connect) => connect()),
 };

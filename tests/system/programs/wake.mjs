@@ -8,7 +8,7 @@ import { Aeron } from '@aeron/client';
 import { nodePlatform } from '@aeron/core/internal';
 
 /** Longer than a spin, so that messages meet the other side before, while and after it falls asleep. */
-const LONGEST_PAUSE_MS = 0.15;
+const MAX_PAUSE_MS = 0.15;
 /** Enough to fill the window, and to make the publisher drop its fence. */
 const LONG_BURST = 700;
 const [MORE, LAST] = [Uint8Array.of(0), Uint8Array.of(1)];
@@ -18,7 +18,7 @@ const platform = nodePlatform();
 platform.wakePipes.fallbackIntervalMs = Number.POSITIVE_INFINITY;
 
 function pause() {
-  const endMs = performance.now() + Math.random() * LONGEST_PAUSE_MS;
+  const endMs = performance.now() + Math.random() * MAX_PAUSE_MS;
   while (performance.now() < endMs) {
     // a timer would be too coarse
   }
@@ -28,13 +28,13 @@ async function open(sentStreamId, receivedStreamId) {
   const aeron = await Aeron.connect({ aeronDirectoryName, platform });
   const subscription = await aeron.addSubscription('aeron:ipc', receivedStreamId);
   const publication = await aeron.addExclusivePublication('aeron:ipc', sentStreamId);
-  console.log(`ready canBeWoken=${aeron.waits.canBeWoken}`);
+  console.log(`ready canBeWoken=${aeron.waitSchedule.canBeWoken}`);
   return { aeron, publication, messages: subscription.messages() };
 }
 
 if (role === 'hog') {
-  const folder = `${aeronDirectoryName}/wake`;
-  const wakePipes = readdirSync(folder).map((name) => platform.wakePipes.claim(`${folder}/${name}`));
+  const directory = `${aeronDirectoryName}/wake`;
+  const wakePipes = readdirSync(directory).map((name) => platform.wakePipes.claim(`${directory}/${name}`));
   console.log('ready');
   process.stdin.on('data', () => wakePipes.length);
 } else if (role === 'echo') {

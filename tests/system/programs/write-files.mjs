@@ -5,15 +5,15 @@
  */
 import { defineService, serve } from '@aeron/typed';
 
-const [folder, self] = process.argv.slice(2);
+const [directory, self] = process.argv.slice(2);
 process.umask(0o022);
 const anything = { '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) } };
 const service = defineService({ version: 1, state: {} }).command('echo', anything, (_, input) => input);
 const member = await serve(service, {
   self,
-  directory: `${folder}/data`,
+  directory: `${directory}/data`,
   properties: {
-    'aeron.dir': `${folder}/driver`,
+    'aeron.dir': `${directory}/driver`,
     'aeron.dir.delete.on.start': 'true',
     'aeron.archive.segment.file.length': '1m',
     'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',

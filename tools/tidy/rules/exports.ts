@@ -11,7 +11,9 @@ import { type Finding, lineOf, type Rule, type SourceFile } from '../source-file
 
 const PACKAGES = readPackages(fileURLToPath(new URL('../../..', import.meta.url)));
 const PUBLIC_ENTRY_POINTS = new Set(
-  PACKAGES.flatMap(({ folder, publicEntryPoints }) => publicEntryPoints.map((name) => `${folder}/src/${name}.ts`)),
+  PACKAGES.flatMap(({ directory, publicEntryPoints }) =>
+    publicEntryPoints.map((name) => `${directory}/src/${name}.ts`),
+  ),
 );
 
 /** Exports that may lack users, by path. */

@@ -10,7 +10,9 @@ const PACKAGES = readPackages(fileURLToPath(new URL('../../..', import.meta.url)
 const ALLOWED = new Map(PACKAGES.map(({ name, imports }) => [name, imports]));
 /** The entry points of all packages. */
 const ENTRY_POINTS = new Set(
-  PACKAGES.flatMap(({ folder, entryPoints }) => entryPoints.map((entryPoint) => `${folder}/src/${entryPoint}.ts`)),
+  PACKAGES.flatMap(({ directory, entryPoints }) =>
+    entryPoints.map((entryPoint) => `${directory}/src/${entryPoint}.ts`),
+  ),
 );
 
 /** Our additions to Aeron. All other packages are Aeron itself, and must work without them. */
@@ -28,7 +30,7 @@ const OBSERVING_ENTRY_POINTS = new Set(['internal-observe', 'internal-findings']
 const TEST_SUPPORT = /\/testing\//;
 
 /** Part of the language as Node users know it, not of the operating system. */
-const HARMLESS_MODULES = new Set(['node:events']);
+const PURE_MODULES = new Set(['node:events']);
 
 /** Folders and files that may reach the operating system directly. */
 const MAY_TOUCH_SYSTEM = [
@@ -125,7 +127,7 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
       ? `import the file itself, not the entry point ${specifier}`
       : undefined;
   }
-  if (HARMLESS_MODULES.has(specifier) || file.isTest || MAY_TOUCH_SYSTEM.some((allowed) => allowed.test(file.path))) {
+  if (PURE_MODULES.has(specifier) || file.isTest || MAY_TOUCH_SYSTEM.some((allowed) => allowed.test(file.path))) {
     return undefined;
   }
   return `only core/src/platform reaches the operating system or a foreign package: ${specifier}`;

@@ -18,13 +18,13 @@ interface Package {
   readonly source: string;
   readonly entryPoints: readonly string[];
   /** From the bottom up. */
-  readonly folders: readonly string[];
+  readonly directories: readonly string[];
 }
 
-const PACKAGES: readonly Package[] = readPackages(ROOT).map(({ name, folder, entryPoints }) => ({
-  source: `${folder}/src`,
-  entryPoints: entryPoints.map((entryPoint) => `${folder}/src/${entryPoint}.ts`),
-  folders: [...listedFolders(name), TOP],
+const PACKAGES: readonly Package[] = readPackages(ROOT).map(({ name, directory, entryPoints }) => ({
+  source: `${directory}/src`,
+  entryPoints: entryPoints.map((entryPoint) => `${directory}/src/${entryPoint}.ts`),
+  directories: [...listedDirectories(name), TOP],
 }));
 
 export const layers: Rule = (files) =>
@@ -35,26 +35,26 @@ export const layers: Rule = (files) =>
   });
 
 /** The folders in the list below the heading "### Folders of `name`". */
-function listedFolders(name: string): string[] {
+function listedDirectories(name: string): string[] {
   const sections = readFileSync(`${ROOT}/${ARCHITECTURE}`, 'utf8').split(/^#+ /m);
   const section = sections.find((each) => each.startsWith(`Folders of \`${name}\``)) ?? '';
-  return [...section.matchAll(/^- `([^`]+)`/gm)].map(([, folder = '']) => folder);
+  return [...section.matchAll(/^- `([^`]+)`/gm)].map(([, directory = '']) => directory);
 }
 
 /** Generated code and the fixtures of tests belong to the folder that contains them. */
-function folderOf({ source }: Package, path: string): string {
+function directoryOf({ source }: Package, path: string): string {
   return posix.dirname(posix.relative(source, path)).replace(/\/(generated|fixtures)$/, '');
 }
 
 function upwardImports(owner: Package, file: SourceFile): Finding[] {
-  const folder = folderOf(owner, file.path);
-  const level = owner.folders.indexOf(folder);
+  const directory = directoryOf(owner, file.path);
+  const level = owner.directories.indexOf(directory);
   return importsOf(file).flatMap(({ specifier, node }) => {
-    const target = folderOf(owner, posix.join(posix.dirname(file.path), specifier));
-    if (!specifier.startsWith('.') || level < 0 || owner.folders.indexOf(target) <= level) {
+    const target = directoryOf(owner, posix.join(posix.dirname(file.path), specifier));
+    if (!specifier.startsWith('.') || level < 0 || owner.directories.indexOf(target) <= level) {
       return [];
     }
-    const message = `the folder ${folder} imports from ${target}, which ${ARCHITECTURE} lists above it: ${specifier}`;
+    const message = `the folder ${directory} imports from ${target}, which ${ARCHITECTURE} lists above it: ${specifier}`;
     return [{ path: file.path, line: lineOf(file, node), rule: 'layers', message }];
   });
 }
@@ -62,16 +62,16 @@ function upwardImports(owner: Package, file: SourceFile): Finding[] {
 /** The list and the package must have the same folders, and only entry points lie outside of them. */
 function misplaced(owner: Package, files: readonly SourceFile[]): Finding[] {
   const finding = (path: string, message: string): Finding => ({ path, line: 1, rule: 'layers', message });
-  const found = new Set(files.map(({ path }) => folderOf(owner, path)));
+  const found = new Set(files.map(({ path }) => directoryOf(owner, path)));
   return [
     ...[...found]
-      .filter((folder) => !owner.folders.includes(folder))
-      .map((folder) => finding(`${owner.source}/${folder}`, `${ARCHITECTURE} does not list this folder`)),
-    ...owner.folders
-      .filter((folder) => !found.has(folder))
-      .map((folder) => finding(ARCHITECTURE, `a listed folder does not exist: ${owner.source}/${folder}`)),
+      .filter((directory) => !owner.directories.includes(directory))
+      .map((directory) => finding(`${owner.source}/${directory}`, `${ARCHITECTURE} does not list this folder`)),
+    ...owner.directories
+      .filter((directory) => !found.has(directory))
+      .map((directory) => finding(ARCHITECTURE, `a listed folder does not exist: ${owner.source}/${directory}`)),
     ...files
-      .filter(({ path }) => folderOf(owner, path) === TOP && !owner.entryPoints.includes(path))
+      .filter(({ path }) => directoryOf(owner, path) === TOP && !owner.entryPoints.includes(path))
       .map(({ path }) => finding(path, 'only entry points lie outside of the folders')),
   ];
 }

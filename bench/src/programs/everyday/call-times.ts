@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Times awaited calls. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Call } from './site.ts';
+import type { Call } from './job-environment.ts';
 
 export interface CallTimes {
   readonly p50Us: number;

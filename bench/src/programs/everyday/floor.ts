@@ -9,7 +9,7 @@ import { fdatasync, openSync, writevSync } from 'node:fs';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { freePort } from '../../../../tests/support/ports.ts';
 import { integer, text } from '../arguments.ts';
-import { type Call, type JobSite, onceStarted } from './site.ts';
+import { type Call, type JobEnvironment, onceStarted } from './job-environment.ts';
 
 const HOST = '127.0.0.1';
 const MEMBER_IDS = [0, 1, 2];
@@ -24,15 +24,15 @@ export const KINDS = { echo: 0, publish: 1, read: 2, take: 3 } as const;
 export type Request = (kind: number, body: Buffer) => Promise<Buffer>;
 
 /** Starts the members. @returns a function that connects a client. */
-export async function startFloor(site: JobSite): Promise<() => Promise<Request>> {
+export async function startFloor(environment: JobEnvironment): Promise<() => Promise<Request>> {
   const ports = await Promise.all(MEMBER_IDS.map(() => freePort()));
   for (const id of MEMBER_IDS) {
-    site.startResponder({ system: 'floor', id, log: `${site.disk}/log${id}`, ports: ports.join() });
+    environment.startResponder({ system: 'floor', id, log: `${environment.disk}/log${id}`, ports: ports.join() });
   }
   return async () => {
     const socket = await onceStarted(() => connectTo(ports[0] as number));
-    site.own({ close: async () => void socket.destroy() });
-    const waiting: ((answer: Buffer) => void)[] = [];
+    environment.own({ close: async () => void socket.destroy() });
+    const waiting: ((response: Buffer) => void)[] = [];
     onFrames(socket, (frames) => {
       for (const [index, resolve] of waiting.splice(0, frames.length).entries()) {
         resolve((frames[index] as Buffer).subarray(HEADER_LENGTH));
@@ -46,8 +46,8 @@ export async function startFloor(site: JobSite): Promise<() => Promise<Request>>
   };
 }
 
-export async function floorJob(site: JobSite): Promise<Call> {
-  const request = await (await startFloor(site))();
+export async function floorJob(environment: JobEnvironment): Promise<Call> {
+  const request = await (await startFloor(environment))();
   return (message) => request(KINDS.echo, message);
 }
 
@@ -90,32 +90,32 @@ async function lead(followerPorts: readonly number[]): Promise<(client: Socket) 
     onFrames(follower, (frames) => onSynced(index + 1, (frames.at(-1) as Buffer).readUInt32LE(HEADER_LENGTH)));
   }
 
-  const apply = (frame: Buffer, answer: (frame: Buffer) => void): void => {
+  const apply = (frame: Buffer, respond: (frame: Buffer) => void): void => {
     const kind = frame[HEADER_LENGTH - 1];
     if (kind === KINDS.echo) {
-      answer(frame);
+      respond(frame);
     } else if (kind === KINDS.publish) {
-      answer(frameOf(0, Buffer.from(Uint32Array.of(batches.push(frame)).buffer)));
+      respond(frameOf(0, Buffer.from(Uint32Array.of(batches.push(frame)).buffer)));
       waitingReads.shift()?.();
     } else {
       const batch = batches[frame.readUInt32LE(HEADER_LENGTH)];
       if (batch === undefined && kind === KINDS.read) {
-        waitingReads.push(() => apply(frame, answer));
+        waitingReads.push(() => apply(frame, respond));
       } else {
-        answer(batch ?? frameOf(0, NOTHING));
+        respond(batch ?? frameOf(0, NOTHING));
       }
     }
   };
   return (client) => {
-    const answer = senderOf(client);
+    const response = senderOf(client);
     onFrames(client, (frames) => {
       for (const frame of frames) {
         if (frame[HEADER_LENGTH - 1] === KINDS.read) {
-          apply(frame, answer);
+          apply(frame, response);
         } else {
           sendToFollowers.forEach((send) => void send(frame));
           store([frame]);
-          uncommitted.push(() => apply(frame, answer));
+          uncommitted.push(() => apply(frame, response));
         }
       }
     });

@@ -6,7 +6,7 @@ import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { freePort } from '../../../../tests/support/ports.ts';
 import type { Command } from '../../contenders/program.ts';
 import { text } from '../arguments.ts';
-import { type Call, type JobSite, onceStarted } from './site.ts';
+import { type Call, type JobEnvironment, onceStarted } from './job-environment.ts';
 
 const SUBJECT = 's';
 const TIMEOUT = { timeout: 20_000 };
@@ -14,9 +14,9 @@ const TIMEOUT = { timeout: 20_000 };
 export const NATS_JOBS = {
   ipc: requests,
   udp: requests,
-  archive: (site: JobSite) => stored(site, 1),
-  cluster: (site: JobSite) => stored(site, 3),
-  typed: (site: JobSite) => stored(site, 3),
+  archive: (environment: JobEnvironment) => stored(environment, 1),
+  cluster: (environment: JobEnvironment) => stored(environment, 3),
+  typed: (environment: JobEnvironment) => stored(environment, 3),
 };
 
 export async function respondByNats(): Promise<void> {
@@ -24,28 +24,31 @@ export async function respondByNats(): Promise<void> {
   connection.subscribe(SUBJECT, { callback: (_error, message) => void message.respond(message.data) });
 }
 
-async function requests(site: JobSite): Promise<Call> {
-  const connection = await startServers(site, 1);
-  site.startResponder({ system: 'nats', server: connection.getServer() });
+async function requests(environment: JobEnvironment): Promise<Call> {
+  const connection = await startServers(environment, 1);
+  environment.startResponder({ system: 'nats', server: connection.getServer() });
   return (message) => connection.request(SUBJECT, message, TIMEOUT);
 }
 
-async function stored(site: JobSite, replicaCount: number): Promise<Call> {
-  const connection = await startServers(site, replicaCount);
+async function stored(environment: JobEnvironment, replicaCount: number): Promise<Call> {
+  const connection = await startServers(environment, replicaCount);
   const stream = { name: SUBJECT, subjects: [SUBJECT], num_replicas: replicaCount };
   await onceStarted(async () => (await jetstreamManager(connection, { timeout: 1500 })).streams.add(stream));
   const client = jetstream(connection, TIMEOUT);
   return (message) => client.publish(SUBJECT, message);
 }
 
-export async function startServers(site: JobSite, count: number): Promise<NatsConnection> {
-  const { commands, listens } = await planServers(site, count);
-  commands.forEach((command) => void site.start(command));
-  return site.own(await onceStarted(() => connect({ servers: listens.slice(0, 1) })));
+export async function startServers(environment: JobEnvironment, count: number): Promise<NatsConnection> {
+  const { commands, listens } = await planServers(environment, count);
+  commands.forEach((command) => void environment.start(command));
+  return environment.own(await onceStarted(() => connect({ servers: listens.slice(0, 1) })));
 }
 
 /** Writes the settings of the servers, whose names are `n0`, `n1` and so on. */
-export async function planServers(site: JobSite, count: number): Promise<{ commands: Command[]; listens: string[] }> {
+export async function planServers(
+  environment: JobEnvironment,
+  count: number,
+): Promise<{ commands: Command[]; listens: string[] }> {
   const addresses = (): Promise<string[]> =>
     Promise.all(Array.from({ length: count }, async () => `127.0.0.1:${await freePort()}`));
   const [listens, routes] = [await addresses(), await addresses()];
@@ -53,13 +56,13 @@ export async function planServers(site: JobSite, count: number): Promise<{ comma
     const config = {
       server_name: `n${id}`,
       listen,
-      jetstream: { store_dir: `${site.disk}/${id}`, ...(count > 1 && { sync_interval: 'always' }) },
+      jetstream: { store_dir: `${environment.disk}/${id}`, ...(count > 1 && { sync_interval: 'always' }) },
       ...(count > 1 && {
         cluster: { name: 'c', listen: routes[id], routes: routes.map((route) => `nats://${route}`) },
       }),
     };
-    writeFileSync(`${site.disk}/${id}.conf`, JSON.stringify(config, undefined, 1));
-    return { command: 'nats-server', args: ['-c', `${site.disk}/${id}.conf`], endsBySignal: true };
+    writeFileSync(`${environment.disk}/${id}.conf`, JSON.stringify(config, undefined, 1));
+    return { command: 'nats-server', args: ['-c', `${environment.disk}/${id}.conf`], endsBySignal: true };
   });
   return { commands, listens };
 }

@@ -8,7 +8,7 @@ import * as v from 'valibot';
 import { freePort } from '../../../../tests/support/ports.ts';
 import { aeronArchive, type Contender, type DriverProperties, ours } from '../../contenders/contender.ts';
 import { connect, text } from '../arguments.ts';
-import { type Call, type JobSite, onceStarted } from './site.ts';
+import { type Call, type JobEnvironment, onceStarted } from './job-environment.ts';
 
 const STREAMS = { requestStreamId: 1, responseStreamId: 2 };
 const ENDPOINTS_PER_MEMBER = 5;
@@ -23,8 +23,8 @@ const echo = typedCluster
   });
 
 export const OUR_JOBS = {
-  ipc: (site: JobSite) => requests(site, false),
-  udp: (site: JobSite) => requests(site, true),
+  ipc: (environment: JobEnvironment) => requests(environment, false),
+  udp: (environment: JobEnvironment) => requests(environment, true),
   archive,
   cluster,
   typed,
@@ -35,47 +35,53 @@ export async function respond(): Promise<void> {
 }
 
 export async function serveEcho(): Promise<void> {
-  const member = await typedCluster.serve(echo, { self: text('self'), peers: TYPED_PEERS, directory: text('data') });
+  const member = await typedCluster.serve(echo, { self: text('self'), members: TYPED_PEERS, directory: text('data') });
   process.once('SIGTERM', member.close);
 }
 
-async function requests(site: JobSite, isUdp: boolean): Promise<Call> {
+async function requests(environment: JobEnvironment, isUdp: boolean): Promise<Call> {
   const udp = isUdp && {
     requestChannel: `aeron:udp?endpoint=${await freeEndpoint()}`,
     responseChannel: `aeron:udp?control=${await freeEndpoint()}`,
   };
   const channels = { requestChannel: 'aeron:ipc', ...udp, ...STREAMS };
-  const near = site.startDriver('near');
-  site.startResponder({
+  const near = environment.startDriver('near');
+  environment.startResponder({
     system: 'ours',
-    directory: isUdp ? site.startDriver('far') : near,
+    directory: isUdp ? environment.startDriver('far') : near,
     channels: JSON.stringify(channels),
   });
-  const requester = await site.own(await Aeron.connect({ aeronDirectoryName: near })).addRequester(channels);
+  const requester = await environment.own(await Aeron.connect({ aeronDirectoryName: near })).addRequester(channels);
   return (message) => requester.request(message);
 }
 
-async function archive(site: JobSite): Promise<Call> {
-  const aeronDirectoryName = `${site.memory}/driver`;
-  site.start(aeronArchive({ 'aeron.dir': aeronDirectoryName, 'aeron.archive.dir': `${site.disk}/archive` }));
-  const client = site.own(await ArchiveClient.connect({ aeronDirectoryName }));
+async function archive(environment: JobEnvironment): Promise<Call> {
+  const aeronDirectoryName = `${environment.memory}/driver`;
+  environment.start(
+    aeronArchive({ 'aeron.dir': aeronDirectoryName, 'aeron.archive.dir': `${environment.disk}/archive` }),
+  );
+  const client = environment.own(await ArchiveClient.connect({ aeronDirectoryName }));
   const { publication, recording } = await client.addRecordedPublication('aeron:ipc', 1001);
   return async (message) => client.awaitRecorded(recording.recordingId, await publication.offerAsync(message));
 }
 
 /** @returns their ingress endpoints. */
-export async function startMembers(site: JobSite, contender: Contender, properties: DriverProperties): Promise<string> {
+export async function startMembers(
+  environment: JobEnvironment,
+  contender: Contender,
+  properties: DriverProperties,
+): Promise<string> {
   const members = await Promise.all(
     [0, 1, 2].map(() => Promise.all(Array.from({ length: ENDPOINTS_PER_MEMBER }, freeEndpoint))),
   );
   for (const [id, own] of members.entries()) {
-    site.start(
+    environment.start(
       contender.clusterNode({
         ...properties,
-        'aeron.dir': `${site.memory}/driver${id}`,
-        'aeron.archive.dir': `${site.disk}/archive${id}`,
+        'aeron.dir': `${environment.memory}/driver${id}`,
+        'aeron.archive.dir': `${environment.disk}/archive${id}`,
         'aeron.archive.control.channel': `aeron:udp?endpoint=${own.at(-1)}`,
-        'aeron.cluster.dir': `${site.disk}/cluster${id}`,
+        'aeron.cluster.dir': `${environment.disk}/cluster${id}`,
         'aeron.cluster.members': members.map((endpoints, memberId) => [memberId, ...endpoints].join()).join('|'),
         'aeron.cluster.member.id': id,
       }),
@@ -84,22 +90,22 @@ export async function startMembers(site: JobSite, contender: Contender, properti
   return members.map(([ingress], id) => `${id}=${ingress}`).join();
 }
 
-async function cluster(site: JobSite): Promise<Call> {
+async function cluster(environment: JobEnvironment): Promise<Call> {
   const client = await ClusterClient.connect({
-    ingressEndpoints: await startMembers(site, ours, {}),
-    aeronDirectoryName: site.startDriver('client'),
+    ingressEndpoints: await startMembers(environment, ours, {}),
+    aeronDirectoryName: environment.startDriver('client'),
     messageTimeoutNs: '30s',
-    keyOf: ({ data }) => data.readUInt32LE(),
+    correlationIdOf: ({ data }) => data.readUInt32LE(),
   });
-  site.own(client);
+  environment.own(client);
   return (message) => client.request(message, message.readUInt32LE());
 }
 
-async function typed(site: JobSite): Promise<Call> {
+async function typed(environment: JobEnvironment): Promise<Call> {
   for (const [id, self] of TYPED_PEERS.entries()) {
-    site.startResponder({ system: 'typed', self, data: `${site.disk}/member${id}` });
+    environment.startResponder({ system: 'typed', self, data: `${environment.disk}/member${id}` });
   }
-  const client = site.own(await onceStarted(() => typedCluster.connect(echo, { peers: TYPED_PEERS })));
+  const client = environment.own(await onceStarted(() => typedCluster.connect(echo, { members: TYPED_PEERS })));
   return (message) => client.echo(new Uint8Array(message));
 }
 

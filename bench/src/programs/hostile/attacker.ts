@@ -3,7 +3,6 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely, createSecureContext } from 'node:tls';
 import {
-  ANSWER_FRAME,
   COMMAND,
   decode,
   decodeControlFrame,
@@ -14,6 +13,7 @@ import {
   MESSAGE_FRAME,
   QUERY,
   QUERY_FRAME,
+  RESPONSE_FRAME,
 } from '@aeron/thin-client/internal';
 import { type Target, tokenOf } from './victim.ts';
 
@@ -36,7 +36,7 @@ export function frame(payload: Uint8Array, firstByte = BINARY): Buffer {
 }
 
 /** Resolves when the socket gets data, or is closed. */
-export function answered(socket: Socket): Promise<unknown> {
+export function completed(socket: Socket): Promise<unknown> {
   return new Promise((resolve) =>
     socket.destroyed ? resolve(0) : socket.once('data', resolve).once('close', resolve),
   );
@@ -94,7 +94,7 @@ export class Attacker {
   async awaitReady(): Promise<void> {
     const socket = await this.connect();
     socket.write('GET /ready HTTP/1.1\r\nhost: a\r\n\r\n');
-    await answered(socket);
+    await completed(socket);
   }
 
   /** Ends all its connections. */
@@ -115,7 +115,7 @@ export class Attacker {
   /** Opens a session. Its calls take encoded inputs, and resolve with undefined after the connection has ended. */
   async session(name: string) {
     const socket = this.write(await this.connect(), UPGRADE);
-    await answered(socket);
+    await completed(socket);
     const waiting = new Map<unknown, (result?: unknown) => void>();
     const send = (id: unknown, payload: Uint8Array) =>
       new Promise((resolve) =>
@@ -127,7 +127,7 @@ export class Attacker {
       if (control?.type === 'ready') {
         this.write(socket, frame(encodeControlFrame({ type: 'begin', round: control.round })));
         endWaits();
-      } else if (payload[0] === ANSWER_FRAME) {
+      } else if (payload[0] === RESPONSE_FRAME) {
         const [id, , result] = decode(payload.subarray(1)) as unknown[];
         waiting.get(id)?.(result);
         waiting.delete(id);

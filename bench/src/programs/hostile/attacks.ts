@@ -2,7 +2,7 @@
 /** The attacks on a gateway. The benchmark runs the first choice of each parameter, and the search tries the others. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { encode, encodeControlFrame, encodeRecord } from '@aeron/thin-client/internal';
-import { type Attacker, answered, frame, UPGRADE } from './attacker.ts';
+import { type Attacker, completed, frame, UPGRADE } from './attacker.ts';
 import { ROOM_COUNT, times } from './victim.ts';
 
 export type Choices = Readonly<Record<string, unknown>>;
@@ -83,7 +83,7 @@ export const ATTACKS = {
       const send = async (): Promise<unknown> => {
         if (way === 'http') {
           const socket = attacker.write(attacker.write(await attacker.connect(), head), input);
-          return answered(socket).then(() => socket.destroy());
+          return completed(socket).then(() => socket.destroy());
         }
         const { query, command, socket } = await attacker.session(name);
         return (call === 'quote' ? query : command)(call, input).then(() => socket.destroy());
@@ -103,7 +103,7 @@ export const ATTACKS = {
       return async () => {
         const sockets = await times(socketCount, () => attacker.connect(kind === 'halfHandshake' ? false : undefined));
         await sleep(300);
-        await times(socketCount, (index) => answered(attacker.write(sockets[index] as (typeof sockets)[0], bytes)));
+        await times(socketCount, (index) => completed(attacker.write(sockets[index] as (typeof sockets)[0], bytes)));
         sockets.forEach((socket) => void socket.destroy());
       };
     },
@@ -135,7 +135,7 @@ export const ATTACKS = {
           `page${index}`,
           'accept: text/event-stream\r\n',
         );
-        await answered(attacker.write(await attacker.connect(), head));
+        await completed(attacker.write(await attacker.connect(), head));
       });
       const value = inputOf(shape, count, false);
       const records = encodeRecord({ key: undefined, id: undefined, headers: {}, value, isPacked: true });
@@ -156,7 +156,7 @@ export const ATTACKS = {
       const isKept = async (name: string, length: number): Promise<boolean> => {
         const head = attacker.post('/topics/none/messages', name, length + 1);
         const socket = attacker.write(attacker.write(await attacker.connect(), head), spaces.subarray(0, length));
-        return Promise.race([answered(socket).then(() => !socket.destroy()), sleep(60, true)]);
+        return Promise.race([completed(socket).then(() => !socket.destroy()), sleep(60, true)]);
       };
       return async () => {
         for (let user = 0; user < nameCount; user++) {

@@ -8,14 +8,14 @@ import { processFootprint } from '../../../../tests/support/proc.ts';
 import {
   HONEST_UNIT,
   HOSTILE_UNITS,
-  readOrRefuse,
+  readOrReject,
   TEXT_READERS,
   type TextReader,
   textOf,
 } from '../../../../tests/support/text-readers.ts';
-import { JobSite } from '../everyday/site.ts';
+import { JobEnvironment } from '../everyday/job-environment.ts';
 import { Attacker } from './attacker.ts';
-import { ENTRANCES, type Entrance } from './entrances.ts';
+import { INPUT_PATHS, type InputPath } from './input-paths.ts';
 import { HonestCaller } from './round.ts';
 import { GATEWAY_MEMORY, planMembers, RoleProcess, type Target } from './victim.ts';
 
@@ -41,14 +41,14 @@ const TEXT_COUNT = 50;
 /** What one input costs. */
 interface Cost {
   readonly length: number;
-  readonly processorNs: number;
+  readonly cpuNs: number;
   /** Undefined if the input does not wait. */
   readonly keptBytes?: number | undefined;
   /** For all inputs of a measurement together. */
   readonly lineCount: number;
 }
 
-interface Scene {
+interface AttackFixture {
   readonly member: RoleProcess;
   readonly target: Target;
   readonly alice: HonestCaller;
@@ -62,14 +62,14 @@ export async function compareCosts(): Promise<boolean> {
     return report(
       name,
       honest,
-      hostile.reduce((most, each) => (each.processorNs > most.processorNs ? each : most)),
+      hostile.reduce((most, each) => (each.cpuNs > most.cpuNs ? each : most)),
     );
   });
-  const entrances = Object.entries(ENTRANCES);
+  const inputPaths = Object.entries(INPUT_PATHS);
   const results: boolean[] = [];
-  while (results.length < entrances.length) {
-    const site = new JobSite();
-    results.push(...(await site.closeAfter(attackMember(site, entrances.slice(results.length)))));
+  while (results.length < inputPaths.length) {
+    const environment = new JobEnvironment();
+    results.push(...(await environment.closeAfter(attackMember(environment, inputPaths.slice(results.length)))));
   }
   return [...textResults, ...results].every(Boolean);
 }
@@ -78,30 +78,38 @@ function readingCostOf(reader: TextReader, text: string): Cost {
   const measure = (): number => {
     const start = process.cpuUsage();
     for (let i = 0; i < TEXT_COUNT; i++) {
-      readOrRefuse(reader, text);
+      readOrReject(reader, text);
     }
     const { user, system } = process.cpuUsage(start);
     return (1000 * (user + system)) / TEXT_COUNT;
   };
-  return { length: text.length, processorNs: Math.min(measure(), measure()), lineCount: 0 };
+  return { length: text.length, cpuNs: Math.min(measure(), measure()), lineCount: 0 };
 }
 
 /** Tries entrances on a new member, until one of them stops it. @returns for each whether it has no fault. */
-async function attackMember(site: JobSite, entrances: readonly [string, Entrance][]): Promise<boolean[]> {
-  const [{ options, target }] = planMembers(site, 1, false) as [ReturnType<typeof planMembers>[0]];
-  const member = site.own(new RoleProcess('member', options));
+async function attackMember(
+  environment: JobEnvironment,
+  inputPaths: readonly [string, InputPath][],
+): Promise<boolean[]> {
+  const [{ options, target }] = planMembers(environment, 1, false) as [ReturnType<typeof planMembers>[0]];
+  const member = environment.own(new RoleProcess('member', options));
   await member.ask(1);
   const scene = { member, target, alice: new HonestCaller(target) };
   await scene.alice.follow();
   const results: boolean[] = [];
-  for (const [name, entrance] of entrances) {
+  for (const [name, inputPath] of inputPaths) {
     try {
       // The first round only compiles the code.
       for (const isHostile of [false, true]) {
-        await costOf(scene, { ...entrance, count: Math.ceil(entrance.count / 3) }, isHostile);
+        await costOf(scene, { ...inputPath, count: Math.ceil(inputPath.count / 3) }, isHostile);
       }
       results.push(
-        report(name, await costOf(scene, entrance, false), await costOf(scene, entrance, true), entrance.schemaLimitMs),
+        report(
+          name,
+          await costOf(scene, inputPath, false),
+          await costOf(scene, inputPath, true),
+          inputPath.schemaLimitMs,
+        ),
       );
     } catch (error) {
       console.log(`${name}:\n  FAULT: ${(error as Error).message}`);
@@ -112,28 +120,32 @@ async function attackMember(site: JobSite, entrances: readonly [string, Entrance
 }
 
 /** @throws Error if the member does not serve the honest caller, or does not get through the inputs. */
-async function costOf({ member, target, alice }: Scene, entrance: Entrance, isHostile: boolean): Promise<Cost> {
+async function costOf(
+  { member, target, alice }: AttackFixture,
+  inputPath: InputPath,
+  isHostile: boolean,
+): Promise<Cost> {
   const attacker = new Attacker(target);
-  const keptBytes = async () => (entrance.waits ? Number(await member.ask(GATEWAY_MEMORY)) : 0);
+  const keptBytes = async () => (inputPath.waits ? Number(await member.ask(GATEWAY_MEMORY)) : 0);
   const lineCount = (): number => member.stderr.split('\n').length;
   const measure = async (): Promise<Cost> => {
-    const send = await entrance.prepare(attacker, isHostile);
+    const send = await inputPath.prepare(attacker, isHostile);
     const start = { keptBytes: await keptBytes(), lineCount: lineCount(), sentBytes: attacker.sentBytes };
     const startMs = processFootprint(member.pid).cpuMs;
     let during: Promise<unknown> | undefined;
-    for (let i = 0; i < entrance.count; i++) {
+    for (let i = 0; i < inputPath.count; i++) {
       const sent = send();
-      during ??= i >= entrance.count >> 1 ? alice.call() : undefined;
+      during ??= i >= inputPath.count >> 1 ? alice.call() : undefined;
       await sent;
     }
     await during;
     // New connections are served in their order, so the gateway has now read all that wait.
     await attacker.awaitReady();
-    const processorMs = processFootprint(member.pid).cpuMs - startMs;
+    const cpuTimeMs = processFootprint(member.pid).cpuMs - startMs;
     const cost = {
-      length: (attacker.sentBytes - start.sentBytes) / entrance.count,
-      processorNs: (1e6 * processorMs) / entrance.count,
-      keptBytes: entrance.waits ? ((await keptBytes()) - start.keptBytes) / entrance.count : undefined,
+      length: (attacker.sentBytes - start.sentBytes) / inputPath.count,
+      cpuNs: (1e6 * cpuTimeMs) / inputPath.count,
+      keptBytes: inputPath.waits ? ((await keptBytes()) - start.keptBytes) / inputPath.count : undefined,
     };
     attacker.close();
     await alice.call();
@@ -153,8 +165,8 @@ async function costOf({ member, target, alice }: Scene, entrance: Entrance, isHo
 
 /** @returns whether the hostile cost is within the limits. */
 function report(name: string, honest: Cost, hostile: Cost, schemaLimitMs = 0): boolean {
-  const timeRatio = hostile.processorNs / honest.processorNs;
-  const nsPerByte = hostile.processorNs / hostile.length;
+  const timeRatio = hostile.cpuNs / honest.cpuNs;
+  const nsPerByte = hostile.cpuNs / hostile.length;
   // A request that is refused at once keeps nothing, so the honest one counts with at least its length.
   const memoryRatio = Math.max(0, hostile.keptBytes ?? 0) / Math.max(honest.keptBytes ?? 0, honest.length);
   const maxNsPerByte = Math.ceil(

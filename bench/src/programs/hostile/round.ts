@@ -7,7 +7,7 @@ import { constants, setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processFootprint } from '../../../../tests/support/proc.ts';
-import { JobSite, onceStarted } from '../everyday/site.ts';
+import { JobEnvironment, onceStarted } from '../everyday/job-environment.ts';
 import { Attacker } from './attacker.ts';
 import { ATTACKS, type AttackName, type Choices } from './attacks.ts';
 import { planMembers, ROOM_COUNT, RoleProcess, type Target, tokenOf } from './victim.ts';
@@ -27,7 +27,7 @@ export interface RoundPlan {
   readonly hasFailover?: boolean;
 }
 
-/** Runs in the process of the attacker. It answers `strike` when it sends its first byte. */
+/** Runs in the process of the attacker. It answers `launchAttack` when it sends its first byte. */
 export async function runAttacker({
   attack,
   choices,
@@ -41,7 +41,7 @@ export async function runAttacker({
   const first = Object.fromEntries(Object.entries(parameters).map(([name, [choice]]) => [name, choice]));
   const prepared = prepare(attacker, { ...first, ...choices });
   process.on('message', async (message) => {
-    const strike = await prepared;
+    const launchAttack = await prepared;
     const reply = (): unknown => process.send?.(attacker.sentBytes);
     if (message !== 'strike') {
       reply();
@@ -49,7 +49,7 @@ export async function runAttacker({
     }
     attacker.onNextWrite = reply;
     do {
-      await strike();
+      await launchAttack();
     } while (isRepeated);
   });
 }
@@ -115,29 +115,32 @@ export class HonestCaller {
     const headers = { authorization: `Bearer ${this.#token}`, ...type };
     const options = { host: '127.0.0.1', port, path, headers, method: body ? 'POST' : 'GET', agent: this.#agent };
     const request = (hasTls ? https : http).request(options).on('error', () => undefined); // the answer reports it
-    const [answer] = await once(request.end(body), 'response');
-    if (answer.statusCode !== 200) {
-      throw new Error(`status=${answer.statusCode} ${(await answer.toArray()).join('')}`);
+    const [response] = await once(request.end(body), 'response');
+    if (response.statusCode !== 200) {
+      throw new Error(`status=${response.statusCode} ${(await response.toArray()).join('')}`);
     }
-    return answer;
+    return response;
   }
 }
 
 export function runRound(plan: RoundPlan, windowMs: number) {
-  const site = new JobSite();
-  return site.closeAfter(measure(site, plan, windowMs));
+  const environment = new JobEnvironment();
+  return environment.closeAfter(measure(environment, plan, windowMs));
 }
 
-async function measure(site: JobSite, plan: RoundPlan, windowMs: number) {
-  const planned = planMembers(site, plan.hasFailover ? 3 : 1, plan.hasTls ?? false);
-  const start = (each: (typeof planned)[0]) => ({ ...each, child: site.own(new RoleProcess('member', each.options)) });
+async function measure(environment: JobEnvironment, plan: RoundPlan, windowMs: number) {
+  const planned = planMembers(environment, plan.hasFailover ? 3 : 1, plan.hasTls ?? false);
+  const start = (each: (typeof planned)[0]) => ({
+    ...each,
+    child: environment.own(new RoleProcess('member', each.options)),
+  });
   const members = planned.map(start);
   const at = (id: number) => members[id % members.length] as (typeof members)[0];
   const leaderId = Number(await at(0).child.ask(plan.attack === 'reads' ? ROOM_COUNT : 1));
   const { target, child } = at(leaderId + 1);
   const alice = new HonestCaller(target);
   await alice.follow();
-  const attacker = site.own(new RoleProcess('attacker', { ...plan, target }));
+  const attacker = environment.own(new RoleProcess('attacker', { ...plan, target }));
   await attacker.ask('prepare');
   for (const endMs = performance.now() + WARM_UP_MS; performance.now() < endMs; ) {
     await alice.call();

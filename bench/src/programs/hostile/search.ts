@@ -22,7 +22,7 @@ const KNOWN_PLANS: readonly RoundPlan[] = [
 ];
 
 /** Runs one round, and prints it. */
-export async function judge(plan: RoundPlan) {
+export async function evaluate(plan: RoundPlan) {
   const { figures, faults } = await runRound({ isRepeated: true, ...plan }, WINDOW_MS);
   const { growthMiB, p99Ms, quietP99Ms, sentBytes } = figures;
   if (growthMiB > MAX_GROWTH_MIB || p99Ms > MAX_P99_MS) {
@@ -32,21 +32,21 @@ export async function judge(plan: RoundPlan) {
   console.log(
     [`--plan '${JSON.stringify(plan)}'`, details.join(' '), ...faults.map((text) => `FAULT: ${text}`)].join('\n  '),
   );
-  const harm = growthMiB / MAX_GROWTH_MIB + Math.max(0, p99Ms - quietP99Ms) / MAX_P99_MS;
+  const impact = growthMiB / MAX_GROWTH_MIB + Math.max(0, p99Ms - quietP99Ms) / MAX_P99_MS;
   // One MiB is added to the bytes sent. Otherwise noise would give the highest score to an attack that sends nothing.
-  return { plan, isFault: faults.length > 0, harmPerMiB: harm / (1 + sentBytes / 1024 ** 2) };
+  return { plan, isFault: faults.length > 0, impactPerMiB: impact / (1 + sentBytes / 1024 ** 2) };
 }
 
 /** @returns whether no attack has done harm. */
 export async function search(seed: number, minutes: number): Promise<boolean> {
   console.log(`seed=${seed}`);
   const seeds = new SeededRandom(seed);
-  const results: Awaited<ReturnType<typeof judge>>[] = [];
+  const results: Awaited<ReturnType<typeof evaluate>>[] = [];
   for (const endMs = performance.now() + 60_000 * minutes; performance.now() < endMs; ) {
     const random = seeds.fork();
     const parent = random.chance(0.5) ? results[random.nextInt(4)]?.plan : undefined;
-    results.push(await judge(KNOWN_PLANS[results.length] ?? draw(random, parent)));
-    results.sort((a, b) => b.harmPerMiB - a.harmPerMiB);
+    results.push(await evaluate(KNOWN_PLANS[results.length] ?? draw(random, parent)));
+    results.sort((a, b) => b.impactPerMiB - a.impactPerMiB);
   }
   const faultCount = results.filter(({ isFault }) => isFault).length;
   console.log(

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { defineService, type Schema, type ServeOptions, serve } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../../../../tests/support/child.ts';
-import type { JobSite } from '../everyday/site.ts';
+import type { JobEnvironment } from '../everyday/job-environment.ts';
 
 const FIRST_PORT = 19_600;
 const ISSUER = 'https://login.example.com/';
@@ -90,12 +90,12 @@ async function gatewayBytes(): Promise<number> {
     await session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
     const sessionId = await attached;
     const ask = async (method: string, params = {}) => {
-      const answered = once(session, 'NodeWorker.receivedMessageFromWorker');
+      const completed = once(session, 'NodeWorker.receivedMessageFromWorker');
       await session.post('NodeWorker.sendMessageToWorker', {
         sessionId,
         message: JSON.stringify({ id: 1, method, params }),
       });
-      return JSON.parse((await answered)[0].params.message).result;
+      return JSON.parse((await completed)[0].params.message).result;
     };
     await ask('HeapProfiler.collectGarbage');
     const expression = 'process.memoryUsage().heapUsed + process.memoryUsage().arrayBuffers';
@@ -129,7 +129,7 @@ export class RoleProcess extends Child {
 }
 
 /** Writes the files of a cluster. @returns for each member, its options and its gateway. */
-export function planMembers({ disk, memory }: JobSite, count: number, hasTls: boolean) {
+export function planMembers({ disk, memory }: JobEnvironment, count: number, hasTls: boolean) {
   const write = (name: string, text: string): string => {
     writeFileSync(join(disk, name), text, { mode: 0o600 });
     return join(disk, name);
@@ -153,7 +153,16 @@ export function planMembers({ disk, memory }: JobSite, count: number, hasTls: bo
     const [directory, properties] = [join(disk, `member${id}`), { 'aeron.dir': join(memory, `member${id}`) }];
     const healthPort = port + 1;
     const health = `127.0.0.1:${healthPort}`;
-    const options = { self, peers, directory, health, gateway, securityKeyFile, securityPeersFile, properties };
+    const options = {
+      self,
+      members: peers,
+      directory,
+      health,
+      gateway,
+      securityKeyFile,
+      securityPeersFile,
+      properties,
+    };
     return { options, target: { port, healthPort, hasTls, providerKey } };
   });
 }

@@ -5,7 +5,7 @@ import type { Link, LinkKind, LinkOptions } from './link.ts';
 
 const HOST = '127.0.0.1';
 /** After this number the sender returns to the event loop, because datagrams are sent only there. */
-const SENDS_PER_TURN = 64;
+const SENDS_PER_YIELD = 64;
 const BUFFER_LENGTH = 4 * 1024 * 1024;
 
 async function open({ role, address, onMessage }: LinkOptions): Promise<Link> {
@@ -24,7 +24,7 @@ async function open({ role, address, onMessage }: LinkOptions): Promise<Link> {
   return {
     send: (bytes) => {
       socket.send(bytes, remotePort, HOST);
-      return ++sent % SENDS_PER_TURN === 0 ? new Promise((resolve) => setImmediate(resolve)) : undefined;
+      return ++sent % SENDS_PER_YIELD === 0 ? new Promise((resolve) => setImmediate(resolve)) : undefined;
     },
     close: () => socket.close(),
   };

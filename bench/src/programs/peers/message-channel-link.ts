@@ -18,10 +18,10 @@ async function open({ role, onMessage }: LinkOptions): Promise<Link> {
   const port = (role === 'main' ? worker : parentPort) as MessagePort | Worker;
   let sent = 0;
   let received = 0;
-  let goOn: () => void = () => undefined;
+  let continueHandler: () => void = () => undefined;
   port.on('message', (message: Uint8Array | typeof CREDIT) => {
     if (message === CREDIT) {
-      goOn();
+      continueHandler();
       return;
     }
     onMessage(message);
@@ -32,7 +32,9 @@ async function open({ role, onMessage }: LinkOptions): Promise<Link> {
   return {
     send: (bytes) => {
       port.postMessage(bytes);
-      return ++sent % MESSAGES_PER_CREDIT === 0 ? new Promise<void>((resolve) => (goOn = resolve)) : undefined;
+      return ++sent % MESSAGES_PER_CREDIT === 0
+        ? new Promise<void>((resolve) => (continueHandler = resolve))
+        : undefined;
     },
     close: () => ('terminate' in port ? void port.terminate() : port.close()),
   };

@@ -3,8 +3,8 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Contender } from '../../contenders/contender.ts';
+import type { JobEnvironment } from '../everyday/job-environment.ts';
 import { startMembers } from '../everyday/our-jobs.ts';
-import type { JobSite } from '../everyday/site.ts';
 import { CALL_LENGTH } from './offered-rates.ts';
 
 const POLL_MS = 50;
@@ -12,17 +12,17 @@ const POLL_MS = 50;
 const SYNCED = { 'aeron.archive.file.sync.level': 1, 'aeron.archive.catalog.file.sync.level': 1 };
 
 /** @returns a function that calls at a rate, and gives the time of each call in ms. */
-export async function startJavaCalls(site: JobSite, java: Contender) {
-  const directory = site.startDriver('near', java);
-  const timesFile = `${site.memory}/times`;
-  const ingress = await startMembers(site, java, SYNCED);
-  const program = site.start(java.program('tail', { directory, timesFile, ingress, length: CALL_LENGTH }, {}));
+export async function startJavaCalls(environment: JobEnvironment, java: Contender) {
+  const directory = environment.startDriver('near', java);
+  const timesFile = `${environment.memory}/times`;
+  const ingress = await startMembers(environment, java, SYNCED);
+  const program = environment.start(java.program('tail', { directory, timesFile, ingress, length: CALL_LENGTH }, {}));
   return async (perSecond: number, durationMs: number): Promise<Float64Array> => {
     rmSync(timesFile, { force: true });
     program.writeLine(`${perSecond} ${Math.round(durationMs)}`);
     while (!existsSync(timesFile)) {
       if (program.hasEnded) {
-        throw new Error(program.complaint());
+        throw new Error(program.errorOutput());
       }
       await sleep(POLL_MS);
     }

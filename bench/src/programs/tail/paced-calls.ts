@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nextMessage } from '../everyday/call-times.ts';
-import type { Call } from '../everyday/site.ts';
+import type { Call } from '../everyday/job-environment.ts';
 
 interface Pace {
   readonly perSecond: number;

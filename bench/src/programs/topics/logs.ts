@@ -9,8 +9,8 @@ import { AckPolicy, DeliverPolicy, jetstream, jetstreamManager } from '@nats-io/
 import { connect } from '@nats-io/transport-node';
 import { ours } from '../../contenders/contender.ts';
 import { KINDS, type Request, startFloor } from '../everyday/floor.ts';
+import { type JobEnvironment, onceStarted } from '../everyday/job-environment.ts';
 import { startServers } from '../everyday/nats-jobs.ts';
-import { type JobSite, onceStarted } from '../everyday/site.ts';
 
 /** `serve` also uses the ports after its own, so these can't be chosen by the system. */
 export const PEERS = ['localhost:19370', 'localhost:19380', 'localhost:19390'];
@@ -37,14 +37,14 @@ export type OpenLog = (name: string) => Promise<Log>;
 const each = <Item>(count: number, open: () => Promise<Item>): Promise<Item[]> =>
   Promise.all(Array.from({ length: count }, open));
 
-function startTopicServer(site: JobSite, id: number) {
-  const args = { role: 'member', self: PEERS[id] as string, data: `${site.disk}/member${id}` };
-  return site.start({ ...ours.program('topics', args, {}), endsBySignal: true });
+function startTopicServer(environment: JobEnvironment, id: number) {
+  const args = { role: 'member', self: PEERS[id] as string, data: `${environment.disk}/member${id}` };
+  return environment.start({ ...ours.program('topics', args, {}), endsBySignal: true });
 }
 
-export async function startOurs(site: JobSite): Promise<OpenLog> {
-  PEERS.forEach((_, id) => void startTopicServer(site, id));
-  const clients = await each(2 + WORKER_COUNT, async () => site.own(await topics.connect({ peers: PEERS })));
+export async function startOurs(environment: JobEnvironment): Promise<OpenLog> {
+  PEERS.forEach((_, id) => void startTopicServer(environment, id));
+  const clients = await each(2 + WORKER_COUNT, async () => environment.own(await topics.connect({ members: PEERS })));
   return async (name) => {
     const [producer, reader, ...workers] = (await Promise.all(clients.map((client) => client.topic(name)))) as [
       topics.Topic,
@@ -74,12 +74,13 @@ export async function startOurs(site: JobSite): Promise<OpenLog> {
   };
 }
 
-export async function startJetStream(site: JobSite): Promise<OpenLog> {
-  const first = await startServers(site, 3);
+export async function startJetStream(environment: JobEnvironment): Promise<OpenLog> {
+  const first = await startServers(environment, 3);
   // Servers without a leader may not answer. A long timeout would count towards the time of their start.
   const starter = await onceStarted(() => jetstreamManager(first, { timeout: 250 }));
   const manager = await jetstreamManager(first, { timeout: 20_000, checkAPI: false });
-  const open = async () => jetstream(site.own(await connect({ servers: first.getServer() })), { timeout: 20_000 });
+  const open = async () =>
+    jetstream(environment.own(await connect({ servers: first.getServer() })), { timeout: 20_000 });
   const [producer, reader, workers] = [await open(), await open(), await each(WORKER_COUNT, open)];
   return async (name) => {
     await onceStarted(() => starter.streams.add({ name, subjects: [name], num_replicas: 3 }));
@@ -114,8 +115,8 @@ export async function startJetStream(site: JobSite): Promise<OpenLog> {
 /**
  * The floor has one log, so only the first that is opened can be read from its start. It keeps no order for each key.
  */
-export async function startBareLog(site: JobSite): Promise<OpenLog> {
-  const connectClient = await startFloor(site);
+export async function startBareLog(environment: JobEnvironment): Promise<OpenLog> {
+  const connectClient = await startFloor(environment);
   const [producer, workers] = [await connectClient(), await each(WORKER_COUNT, connectClient)];
   let batchCount = 0;
   return async () => {

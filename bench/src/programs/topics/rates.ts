@@ -20,11 +20,11 @@ export async function rateOf(durationMs: number, job: () => Promise<number>): Pr
 export async function publishWhile(
   log: Pick<Log, 'publish'>,
   inFlight: number,
-  goesOn: () => boolean,
+  shouldContinue: () => boolean,
 ): Promise<number> {
   let count = 0;
   const loop = async (): Promise<void> => {
-    for (; goesOn(); count++) {
+    for (; shouldContinue(); count++) {
       await log.publish(message);
     }
   };

@@ -5,7 +5,7 @@ import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { durationInMs, findCommand, nodePlatform, settingsTable, text } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/internal-program';
 import { callControl } from '../control/control-client.ts';
-import { CONTROL_ACTIONS, type ControlAction, type ControlAnswer } from '../control/control-messages.ts';
+import { CONTROL_ACTIONS, type ControlAction, type ControlResponse } from '../control/control-messages.ts';
 
 const settings = settingsTable({
   aeronDirectoryName: text({
@@ -57,13 +57,13 @@ void runProgram({
     const platform = nodePlatform();
     const aeronDirectory = platform.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(platform.host));
     const request = { action: action as ControlAction, component, events };
-    const answer = await callControl({ platform, aeronDirectory, timeoutMs }, request);
-    call.print(statusText(answer), answer);
+    const response = await callControl({ platform, aeronDirectory, timeoutMs }, request);
+    call.print(statusText(response), response);
     return undefined;
   },
 });
 
-function statusText({ pid, components, droppedCount, failedCount, malformedCount, output }: ControlAnswer): string {
+function statusText({ pid, components, droppedCount, failedCount, malformedCount, output }: ControlResponse): string {
   const lines = components
     .filter(({ events }) => events.length > 0)
     .map(({ component, events }) => `${component}: ${events.join(' ')}`);

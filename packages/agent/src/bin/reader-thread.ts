@@ -3,19 +3,19 @@
 import { writeSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { nodePlatform } from '@aeron/core/internal';
-import type { ReaderAnswer, ReaderConfig, ReaderRequest } from '../reader/reader-config.ts';
+import type { ReaderConfig, ReaderRequest, ReaderResponse } from '../reader/reader-config.ts';
 import { ReaderThread } from '../reader/reader-thread.ts';
 import { loadModule } from './load-module.ts';
 
 const STANDARD_OUTPUT = 1;
 const RETRY_MS = 1;
-const word = new Int32Array(new SharedArrayBuffer(4));
+const sleepWord = new Int32Array(new SharedArrayBuffer(4));
 
 const port = parentPort;
 if (port === null) {
   throw new Error('reader-thread is started by @aeron/agent');
 }
-const post = (answer: ReaderAnswer): void => port.postMessage(answer);
+const post = (response: ReaderResponse): void => port.postMessage(response);
 const dependencies = { platform: nodePlatform(), print, post, load: loadModule };
 const thread = new ReaderThread(workerData as ReaderConfig, dependencies);
 port.on('message', (request: ReaderRequest) => thread.onRequest(request));
@@ -38,7 +38,7 @@ function print(bytes: Uint8Array): void {
       if (code !== 'EAGAIN') {
         throw error;
       }
-      Atomics.wait(word, 0, 0, RETRY_MS);
+      Atomics.wait(sleepWord, 0, 0, RETRY_MS);
     }
   }
 }

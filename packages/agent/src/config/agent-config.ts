@@ -72,13 +72,13 @@ export function memoryFlags(config: AgentConfig): number {
 const isPowerOfTwo = (value: number): string | undefined =>
   Number.isInteger(Math.log2(value)) ? undefined : 'expected a power of two';
 
-const events = (property: string, whose: string) =>
+const events = (property: string, component: string) =>
   text({
     property,
-    doc: `Events of ${whose} to log: \`all\`, names and ids, separated by commas; for the driver also \`admin\` (all but frames). Case matters. Unknown events are reported and ignored.`,
+    doc: `Events of ${component} to log: \`all\`, names and ids, separated by commas; for the driver also \`admin\` (all but frames). Case matters. Unknown events are reported and ignored.`,
   });
-const disabled = (property: string, whose: string) =>
-  text({ property, doc: `Events of ${whose} to leave out of that selection, in the same format.` });
+const disabled = (property: string, component: string) =>
+  text({ property, doc: `Events of ${component} to leave out of that selection, in the same format.` });
 
 const selectionSettings = settingsTable(
   {
@@ -102,7 +102,7 @@ const READERS = {
 } as const;
 
 /** Resolves the setting `eventLogReader` to the name of a built-in reader, or to the module of a user's reader. */
-export function readerOf(name: string): string {
+export function resolveReader(name: string): string {
   return (READERS as Readonly<Record<string, string>>)[name] ?? name;
 }
 
@@ -143,7 +143,7 @@ const outputSettings = settingsTable(
   'Output',
 );
 
-const ownSettings = settingsTable(
+const extensionSettings = settingsTable(
   {
     eventLogStyle: choice(['1.53', '1.52', 'json'], {
       property: 'aeron.event.log.style',
@@ -160,7 +160,7 @@ const ownSettings = settingsTable(
   'Our extensions',
 );
 
-export const agentSettings = joinSettings(selectionSettings, outputSettings, ownSettings);
+export const agentSettings = joinSettings(selectionSettings, outputSettings, extensionSettings);
 
 /** The settings of the event log, resolved. */
 export type AgentConfig = SettingsConfig<typeof agentSettings>;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { archiveEvents, driverEvents, type EventTable } from '@aeron/codecs/internal';
-import { enabledEvents, fileMaxLength, memoryFlags, readerOf, resolveAgentConfig } from './agent-config.ts';
+import { enabledEvents, fileMaxLength, memoryFlags, resolveAgentConfig, resolveReader } from './agent-config.ts';
 import { selectedMask, selectedNames } from './event-selection.ts';
 
 function select(enabled: string | undefined, disabled?: string, table: EventTable = driverEvents) {
@@ -92,8 +92,8 @@ describe('settings of event logging', () => {
   });
 
   it("accept the class names of Java Aeron's readers", () => {
-    expect(readerOf('io.aeron.agent.EventLogReaderAgent')).toBe('default');
-    expect(readerOf('io.aeron.logging.CollectingEventLogReaderAgent')).toBe('collecting');
-    expect(readerOf('./mine.mjs')).toBe('./mine.mjs');
+    expect(resolveReader('io.aeron.agent.EventLogReaderAgent')).toBe('default');
+    expect(resolveReader('io.aeron.logging.CollectingEventLogReaderAgent')).toBe('collecting');
+    expect(resolveReader('./mine.mjs')).toBe('./mine.mjs');
   });
 });

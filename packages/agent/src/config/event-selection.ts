@@ -24,7 +24,7 @@ const MASK_ALL = 0xffff;
 /** @param onUnknown called with each unknown token. */
 export function selectEvents(table: EventTable, text: string, onUnknown: (token: string) => void): EventMask {
   const ids = text.split(',').flatMap((token) => {
-    const found = idsOf(table, token);
+    const found = resolveEventIds(table, token);
     if (found === undefined) {
       onUnknown(token);
     }
@@ -45,12 +45,12 @@ export function selectedMask(
   return withoutEvents(on, off);
 }
 
-export function withEvents(mask: EventMask, more: EventMask): EventMask {
-  return mask.map((bits, word) => bits | (more[word] ?? 0));
+export function withEvents(mask: EventMask, added: EventMask): EventMask {
+  return mask.map((bits, word) => bits | (added[word] ?? 0));
 }
 
-export function withoutEvents(mask: EventMask, less: EventMask): EventMask {
-  return mask.map((bits, word) => bits & ~(less[word] ?? 0));
+export function withoutEvents(mask: EventMask, removed: EventMask): EventMask {
+  return mask.map((bits, word) => bits & ~(removed[word] ?? 0));
 }
 
 export function isAnyEvent(mask: EventMask): boolean {
@@ -65,7 +65,7 @@ export function selectedNames(table: EventTable, mask: EventMask): string[] {
     .map(([name]) => name);
 }
 
-function idsOf(table: EventTable, token: string): number[] | undefined {
+function resolveEventIds(table: EventTable, token: string): number[] | undefined {
   if (token === '' || token.toLowerCase() === NONE) {
     return [];
   }

@@ -2,7 +2,7 @@
 /** Sends a request to the process that logs events of an Aeron directory, and waits for the reply. */
 import { AeronError, isAeronError, type Platform, withFields } from '@aeron/core/internal';
 import { ControlFile } from './control-file.ts';
-import { type ControlAnswer, type ControlRequest, parseAnswer } from './control-messages.ts';
+import { type ControlRequest, type ControlResponse, parseResponse } from './control-messages.ts';
 
 const POLL_INTERVAL_MS = 10;
 /** If a request stays half-written for this long, the client that was writing it is assumed to have died. */
@@ -21,15 +21,15 @@ export interface ControlCall {
  * reply; CONFIGURATION when the process has an incompatible version; INVALID_ARGUMENT, with the message of the process,
  * when it rejects the request.
  */
-export async function callControl(call: ControlCall, request: ControlRequest): Promise<ControlAnswer> {
+export async function callControl(call: ControlCall, request: ControlRequest): Promise<ControlResponse> {
   const file = openFile(call);
   try {
     const generation = await send(call, file, JSON.stringify(request));
-    const answer = await answerTo(call, file, generation);
-    if (answer.problem !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', answer.problem);
+    const response = await awaitResponse(call, file, generation);
+    if (response.problem !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', response.problem);
     }
-    return answer;
+    return response;
   } finally {
     file.close();
   }
@@ -75,32 +75,32 @@ async function send(call: ControlCall, file: ControlFile, text: string): Promise
       seenMs = nowMs;
     }
     const isWritten = (generation & 1) !== 0;
-    const isAnswered = generation === file.answerGeneration;
+    const hasResponse = generation === file.responseGeneration;
     const isAbandoned = nowMs - seenMs >= ABANDONED_MS;
-    if ((!isWritten && isAnswered) || isAbandoned) {
+    if ((!isWritten && hasResponse) || isAbandoned) {
       const claimed = (generation + (isWritten ? 2 : 1)) | 0;
-      if (file.moveRequest(generation, claimed)) {
+      if (file.casRequestGeneration(generation, claimed)) {
         file.putRequest(text);
-        file.moveRequest(claimed, (claimed + 1) | 0);
+        file.casRequestGeneration(claimed, (claimed + 1) | 0);
         return (claimed + 1) | 0;
       }
     }
-    await pause(call, deadlineMs);
+    await sleep(call, deadlineMs);
   }
 }
 
-async function answerTo(call: ControlCall, file: ControlFile, generation: number): Promise<ControlAnswer> {
+async function awaitResponse(call: ControlCall, file: ControlFile, generation: number): Promise<ControlResponse> {
   const deadlineMs = call.platform.clock.epochMs() + call.timeoutMs;
-  while (file.answerGeneration !== generation) {
+  while (file.responseGeneration !== generation) {
     if (file.requestGeneration !== generation) {
       throw new AeronError('AERON', 'interrupted by another command, try again');
     }
-    await pause(call, deadlineMs);
+    await sleep(call, deadlineMs);
   }
-  return parseAnswer(file.answer());
+  return parseResponse(file.respond());
 }
 
-async function pause({ platform, aeronDirectory, timeoutMs }: ControlCall, deadlineMs: number): Promise<void> {
+async function sleep({ platform, aeronDirectory, timeoutMs }: ControlCall, deadlineMs: number): Promise<void> {
   if (platform.clock.epochMs() >= deadlineMs) {
     throw new AeronError('TIMEOUT', withFields`no reply in time: aeron.dir=${aeronDirectory} timeoutMs=${timeoutMs}`);
   }

@@ -15,7 +15,7 @@ import {
   AtomicBuffer,
   FORMATS,
   type MappedFile,
-  newerVersion,
+  newerVersionError,
   type Platform,
   withFields,
 } from '@aeron/core/internal';
@@ -23,7 +23,7 @@ import {
 const CONTROL_FILE_NAME = 'events.dat';
 const CONTROL_FILE_LENGTH = 64 * 1024;
 const MAX_REQUEST_LENGTH = 16 * 1024;
-const MAX_ANSWER_LENGTH = 32 * 1024;
+const MAX_RESPONSE_LENGTH = 32 * 1024;
 
 const MAGIC = 0x43564541; // AEVC
 const VERSION = FORMATS.eventControl.version;
@@ -32,11 +32,11 @@ const VERSION_OFFSET = 4;
 const PID_OFFSET = 8;
 const HEARTBEAT_OFFSET = 16;
 const REQUEST_GENERATION_OFFSET = 24;
-const ANSWER_GENERATION_OFFSET = 28;
+const RESPONSE_GENERATION_OFFSET = 28;
 const REQUEST_LENGTH_OFFSET = 32;
-const ANSWER_LENGTH_OFFSET = 36;
+const RESPONSE_LENGTH_OFFSET = 36;
 const REQUEST_OFFSET = 64;
-const ANSWER_OFFSET = REQUEST_OFFSET + MAX_REQUEST_LENGTH;
+const RESPONSE_OFFSET = REQUEST_OFFSET + MAX_REQUEST_LENGTH;
 
 export function controlFilePath(aeronDirectory: string): string {
   return `${aeronDirectory}/${CONTROL_FILE_NAME}`;
@@ -77,9 +77,9 @@ export class ControlFile {
   static open({ mapper }: Pick<Platform, 'mapper'>, aeronDirectory: string): ControlFile {
     const file = mapper.map(controlFilePath(aeronDirectory), { access: 'read-write' });
     const head = new DataView(file.memory, file.memoryOffset, file.length);
-    const isOurs = file.length >= VERSION_OFFSET + 4 && head.getInt32(MAGIC_OFFSET, true) === MAGIC;
+    const hasMagic = file.length >= VERSION_OFFSET + 4 && head.getInt32(MAGIC_OFFSET, true) === MAGIC;
     const newer =
-      isOurs && newerVersion(FORMATS.eventControl, head.getInt32(VERSION_OFFSET, true), `path=${file.path}`);
+      hasMagic && newerVersionError(FORMATS.eventControl, head.getInt32(VERSION_OFFSET, true), `path=${file.path}`);
     if (newer) {
       file.unmap();
       throw newer;
@@ -122,8 +122,8 @@ export class ControlFile {
     return this.#buffer.getInt32Volatile(REQUEST_GENERATION_OFFSET);
   }
 
-  get answerGeneration(): number {
-    return this.#buffer.getInt32Volatile(ANSWER_GENERATION_OFFSET);
+  get responseGeneration(): number {
+    return this.#buffer.getInt32Volatile(RESPONSE_GENERATION_OFFSET);
   }
 
   /**
@@ -131,7 +131,7 @@ export class ControlFile {
    *
    * @returns false when another process has changed the generation first.
    */
-  moveRequest(from: number, to: number): boolean {
+  casRequestGeneration(from: number, to: number): boolean {
     return this.#buffer.compareAndSetInt32(REQUEST_GENERATION_OFFSET, from, to);
   }
 
@@ -146,14 +146,14 @@ export class ControlFile {
   }
 
   /** @throws AeronError INVALID_ARGUMENT when the text is too long. */
-  putAnswer(text: string, generation: number): void {
-    this.#put(ANSWER_LENGTH_OFFSET, ANSWER_OFFSET, MAX_ANSWER_LENGTH, text);
-    this.#buffer.putInt32Release(ANSWER_GENERATION_OFFSET, generation);
+  putResponse(text: string, generation: number): void {
+    this.#put(RESPONSE_LENGTH_OFFSET, RESPONSE_OFFSET, MAX_RESPONSE_LENGTH, text);
+    this.#buffer.putInt32Release(RESPONSE_GENERATION_OFFSET, generation);
   }
 
   /** @throws AeronError INVALID_ARGUMENT when the file has an invalid length. */
-  answer(): string {
-    return this.#get(ANSWER_LENGTH_OFFSET, ANSWER_OFFSET, MAX_ANSWER_LENGTH);
+  respond(): string {
+    return this.#get(RESPONSE_LENGTH_OFFSET, RESPONSE_OFFSET, MAX_RESPONSE_LENGTH);
   }
 
   close(): void {

@@ -19,7 +19,7 @@ export interface ComponentStatus {
   readonly events: readonly string[];
 }
 
-export interface ControlAnswer {
+export interface ControlResponse {
   /** Why the request was rejected. */
   readonly problem?: string;
   readonly pid: number;
@@ -41,11 +41,11 @@ export function parseRequest(text: string): ControlRequest {
   if (action === undefined) {
     throw new AeronError('INVALID_ARGUMENT', withFields`unknown action: action=${String(found['action'])}`);
   }
-  return { action, component: textOf(found, 'component'), events: textOf(found, 'events') };
+  return { action, component: requireString(found, 'component'), events: requireString(found, 'events') };
 }
 
 /** @throws AeronError INVALID_ARGUMENT naming the invalid field. */
-export function parseAnswer(text: string): ControlAnswer {
+export function parseResponse(text: string): ControlResponse {
   const found = parseObject(text);
   const { components, problem } = found;
   if (!Array.isArray(components)) {
@@ -53,19 +53,19 @@ export function parseAnswer(text: string): ControlAnswer {
   }
   return {
     ...(typeof problem === 'string' && { problem }),
-    pid: numberOf(found, 'pid'),
+    pid: requireNumber(found, 'pid'),
     components: components.map((each: unknown) => {
       const component = asObject(each);
       const events: unknown = component['events'];
       return {
-        component: textOf(component, 'component'),
+        component: requireString(component, 'component'),
         events: Array.isArray(events) ? events.map(String) : [],
       };
     }),
-    droppedCount: numberOf(found, 'droppedCount'),
-    failedCount: numberOf(found, 'failedCount'),
-    malformedCount: numberOf(found, 'malformedCount'),
-    output: textOf(found, 'output'),
+    droppedCount: requireNumber(found, 'droppedCount'),
+    failedCount: requireNumber(found, 'failedCount'),
+    malformedCount: requireNumber(found, 'malformedCount'),
+    output: requireString(found, 'output'),
   };
 }
 
@@ -88,7 +88,7 @@ function asObject(value: unknown): Fields {
   return value as Fields;
 }
 
-function textOf(fields: Fields, name: string): string {
+function requireString(fields: Fields, name: string): string {
   const value = fields[name];
   if (typeof value !== 'string') {
     throw new AeronError('INVALID_ARGUMENT', `expected a text: ${name}=${String(value)}`);
@@ -96,7 +96,7 @@ function textOf(fields: Fields, name: string): string {
   return value;
 }
 
-function numberOf(fields: Fields, name: string): number {
+function requireNumber(fields: Fields, name: string): number {
   const value = fields[name];
   if (typeof value !== 'number' || !Number.isSafeInteger(value)) {
     throw new AeronError('INVALID_ARGUMENT', `expected an integer: ${name}=${String(value)}`);

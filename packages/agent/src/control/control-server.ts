@@ -7,7 +7,7 @@ import { type EventCatalogue, type EventMemory, EventSource, type EventTable } f
 import { type Clock, type ErrorHandler, type Platform, toError, VERSION } from '@aeron/core/internal';
 import { isAnyEvent, selectEvents, selectedNames, withEvents, withoutEvents } from '../config/event-selection.ts';
 import { ControlFile } from './control-file.ts';
-import { type ControlAnswer, type ControlRequest, parseRequest } from './control-messages.ts';
+import { type ControlRequest, type ControlResponse, parseRequest } from './control-messages.ts';
 
 export interface ControlServerOptions {
   readonly memory: EventMemory;
@@ -16,7 +16,7 @@ export interface ControlServerOptions {
   readonly onError: ErrorHandler;
 }
 
-interface ServedDirectory {
+interface ControlledDirectory {
   readonly file: ControlFile | undefined;
   /** Generation of the last request that was handled. */
   seenGeneration: number;
@@ -24,7 +24,7 @@ interface ServedDirectory {
 
 export class ControlServer {
   readonly #options: ControlServerOptions;
-  readonly #served = new Map<number, ServedDirectory>();
+  readonly #served = new Map<number, ControlledDirectory>();
 
   constructor(options: ControlServerOptions) {
     this.#options = options;
@@ -32,27 +32,27 @@ export class ControlServer {
 
   /** @returns number of requests answered. */
   doWork(): number {
-    this.#followDirectories();
+    this.#syncDirectories();
     const nowMs = this.#options.platform.clock.epochMs();
     let count = 0;
     for (const directory of this.#served.values()) {
       directory.file?.touch(nowMs);
-      count += this.#answer(directory);
+      count += this.#respond(directory);
     }
     return count;
   }
 
   close(): void {
     for (const id of [...this.#served.keys()]) {
-      this.#leave(id);
+      this.#removeDirectory(id);
     }
   }
 
-  #followDirectories(): void {
+  #syncDirectories(): void {
     const now = this.#options.memory.directories();
     for (const id of [...this.#served.keys()]) {
       if (!now.some((directory) => directory.id === id)) {
-        this.#leave(id);
+        this.#removeDirectory(id);
       }
     }
     for (const { id, path } of now) {
@@ -72,14 +72,14 @@ export class ControlServer {
   }
 
   /** Stops serving the directory of a driver that has ended. Deleting the directory is left to the driver. */
-  #leave(id: number): void {
+  #removeDirectory(id: number): void {
     const file = this.#served.get(id)?.file;
     this.#served.delete(id);
     file?.touch(0);
     file?.close();
   }
 
-  #answer(directory: ServedDirectory): number {
+  #respond(directory: ControlledDirectory): number {
     const { file } = directory;
     if (file === undefined) {
       return 0;
@@ -89,11 +89,11 @@ export class ControlServer {
       return 0;
     }
     directory.seenGeneration = generation;
-    file.putAnswer(JSON.stringify(this.#execute(file)), generation);
+    file.putResponse(JSON.stringify(this.#execute(file)), generation);
     return 1;
   }
 
-  #execute(file: ControlFile): ControlAnswer {
+  #execute(file: ControlFile): ControlResponse {
     const { actions } = this.#options;
     try {
       return actions.execute(parseRequest(file.request()));
@@ -121,13 +121,13 @@ export class ControlActions {
     this.#options = options;
   }
 
-  execute(request: ControlRequest): ControlAnswer {
+  execute(request: ControlRequest): ControlResponse {
     const problem = request.action === 'status' ? undefined : this.#change(request);
     return { ...(problem !== undefined && { problem }), ...this.#status() };
   }
 
   /** Reply to an invalid request. */
-  reject(problem: string): ControlAnswer {
+  reject(problem: string): ControlResponse {
     return { problem, ...this.#status() };
   }
 
@@ -166,7 +166,7 @@ export class ControlActions {
     }
   }
 
-  #status(): Omit<ControlAnswer, 'problem'> {
+  #status(): Omit<ControlResponse, 'problem'> {
     const { memory, catalogue, pid, output, malformedCount } = this.#options;
     return {
       pid,

@@ -40,20 +40,20 @@ type Scene = ReturnType<typeof newScene>;
 async function call(scene: Scene, request: Partial<ControlRequest>, platform: SimulatedPlatform = scene.tool) {
   const asked = { action: 'status', component: 'driver', events: 'all', ...request } as const;
   let settled = false;
-  const answer = callControl({ platform, aeronDirectory: DIRECTORY, timeoutMs: 3000 }, asked).finally(() => {
+  const response = callControl({ platform, aeronDirectory: DIRECTORY, timeoutMs: 3000 }, asked).finally(() => {
     settled = true;
   });
-  answer.catch(() => undefined);
+  response.catch(() => undefined);
   for (let i = 0; i < 2000 && !settled; i++) {
     scene.server.doWork();
     scene.world.step(10_000_000);
     await new Promise(setImmediate);
   }
-  return answer;
+  return response;
 }
 
-const driverNames = (answer: { components: readonly { component: string; events: readonly string[] }[] }) =>
-  answer.components.find(({ component }) => component === 'DRIVER')?.events;
+const driverNames = (response: { components: readonly { component: string; events: readonly string[] }[] }) =>
+  response.components.find(({ component }) => component === 'DRIVER')?.events;
 
 describe('control of event logging', () => {
   it('adds, replaces and removes events, and reports the selection', async () => {
@@ -98,7 +98,7 @@ describe('control of event logging', () => {
   it('times out when the process does not reply', async () => {
     const scene = newScene();
     const { world, tool } = scene;
-    const answer = callControl(
+    const response = callControl(
       { platform: tool, aeronDirectory: DIRECTORY, timeoutMs: 100 },
       {
         action: 'status',
@@ -106,26 +106,26 @@ describe('control of event logging', () => {
         events: '',
       },
     );
-    answer.catch(() => undefined);
+    response.catch(() => undefined);
     for (let i = 0; i < 50; i++) {
       world.step(10_000_000);
       await new Promise(setImmediate);
     }
-    await expect(answer).rejects.toThrow('no reply in time: aeron.dir=/dev/shm/aeron-test timeoutMs=100');
+    await expect(response).rejects.toThrow('no reply in time: aeron.dir=/dev/shm/aeron-test timeoutMs=100');
   });
 
   it('survives half-written requests and garbage', async () => {
     const scene = newScene();
     const file = ControlFile.open(scene.tool, DIRECTORY);
-    file.moveRequest(0, 1); // its writer was killed here
+    file.casRequestGeneration(0, 1); // its writer was killed here
     expect(driverNames(await call(scene, { action: 'on', events: 'RESEND' }))).toEqual(['RESEND']);
     for (const garbage of ['', 'no json', '[]', '{"action":"explode"}', '{"action":"on","component":5}']) {
       const { requestGeneration } = file;
       file.putRequest(garbage);
-      file.moveRequest(requestGeneration, requestGeneration + 2);
+      file.casRequestGeneration(requestGeneration, requestGeneration + 2);
       scene.server.doWork();
-      expect(file.answerGeneration).toBe(requestGeneration + 2);
-      expect(JSON.parse(file.answer()).problem).toMatch(/./);
+      expect(file.responseGeneration).toBe(requestGeneration + 2);
+      expect(JSON.parse(file.respond()).problem).toMatch(/./);
     }
     expect(driverNames(await call(scene, {}))).toEqual(['RESEND']);
     expect(() => file.putRequest('x'.repeat(20_000))).toThrow('too long for the control file: length=20000 max=16384');

@@ -188,7 +188,7 @@ describe('a record', () => {
     memory.ring.read((_, buffer, offset, length) => {
       good = Uint8Array.from(buffer.subarray(offset, length));
     }, 1);
-    let refused = 0;
+    let rejected = 0;
     for (let round = 0; round < 5000; round++) {
       const bytes = round % 2 === 0 ? good.slice(0, random.nextInt(good.length + 1)) : good.slice();
       for (let i = 0; i < 1 + (round % 3) && bytes.length > 0; i++) {
@@ -203,10 +203,10 @@ describe('a record', () => {
           bytes.length,
         );
       } catch (error) {
-        refused++;
+        rejected++;
         expect((error as Error).name).toBe('MalformedRecordError');
       }
     }
-    expect(refused).toBeGreaterThan(2500);
+    expect(rejected).toBeGreaterThan(2500);
   });
 });

@@ -21,7 +21,7 @@ const ENTRIES = 5;
 /** A record with more fields than this is corrupt, because no event has that many. */
 const MAX_FIELDS = 256;
 const NO_TAG = 0;
-const NULL_ADDRESS_EXCESS = 2;
+const NULL_ADDRESS_EXTRA_BYTES = 2;
 
 /**
  * Decodes a record of the ring buffer.
@@ -89,7 +89,7 @@ class CborInput {
    */
   expectEnd(): void {
     const rest = this.#buffer.subarray(this.#at, this.#remaining);
-    if (rest.length > NULL_ADDRESS_EXCESS || rest.some((byte) => byte !== 0)) {
+    if (rest.length > NULL_ADDRESS_EXTRA_BYTES || rest.some((byte) => byte !== 0)) {
       throw new MalformedRecordError(`unexpected bytes at the end of the record: length=${rest.length}`);
     }
   }
@@ -140,7 +140,7 @@ class CborInput {
       case MajorType.TEXT:
         return { kind: tag === CborTag.ENUM ? 'enum' : 'text', value: this.#ascii(this.#length(MajorType.TEXT)) };
       case MajorType.BYTES:
-        return bytesOf(tag, this.#bytes(this.#length(MajorType.BYTES)));
+        return decodeTaggedBytes(tag, this.#bytes(this.#length(MajorType.BYTES)));
       case MajorType.SIMPLE:
         return this.#simple(kind);
       default:
@@ -237,7 +237,7 @@ class CborInput {
   }
 }
 
-function bytesOf(tag: number, value: Uint8Array): LogValue {
+function decodeTaggedBytes(tag: number, value: Uint8Array): LogValue {
   switch (tag) {
     case CborTag.IPV4:
     case CborTag.IPV6:

@@ -2,7 +2,7 @@
 /** Creates the writer selected by the settings. Runs in the reader thread. */
 import { type EventCatalogue, type EventMemory, hasEvent } from '@aeron/codecs/internal';
 import { COMMIT, ConfigurationError, type ErrorHandler, type Platform, VERSION } from '@aeron/core/internal';
-import { type AgentConfig, fileMaxLength, readerOf } from '../config/agent-config.ts';
+import { type AgentConfig, fileMaxLength, resolveReader } from '../config/agent-config.ts';
 import { ClassicText } from '../text/classic-text.ts';
 import { JsonLines } from '../text/json-lines.ts';
 import type { LineFormat } from '../text/line-format.ts';
@@ -13,7 +13,7 @@ import { type LineOutput, StreamOutput } from '../writers/line-output.ts';
 import { LineWriter } from '../writers/line-writer.ts';
 import { CollectingWriter, CountingWriter } from '../writers/memory-writers.ts';
 import { RollingFile } from '../writers/rolling-file.ts';
-import { exportOf, type LoadModule } from './load-extensions.ts';
+import { findExport, type LoadModule } from './load-extensions.ts';
 
 /** Passed to `createEventWriter` of a user's module. */
 export interface EventWriterDependencies {
@@ -55,7 +55,7 @@ export function newLineFormat(
  */
 export function createWriter(config: AgentConfig, dependencies: WriterDependencies): EventWriter {
   const format = newLineFormat(config, dependencies);
-  switch (readerOf(config.eventLogReader)) {
+  switch (resolveReader(config.eventLogReader)) {
     case 'default':
       return new LineWriter(format, newOutput(config, format, dependencies), dependencies.platform.clock);
     case 'collecting':
@@ -91,7 +91,7 @@ function loggersText({ catalogue, memory }: WriterDependencies): string {
 function loadWriter(dependencies: EventWriterDependencies, load: LoadModule): EventWriter {
   const property = 'aeron.event.log.reader.classname';
   const { eventLogReader: specifier } = dependencies.config;
-  const create = exportOf(load, property, specifier, 'createEventWriter');
+  const create = findExport(load, property, specifier, 'createEventWriter');
   if (typeof create !== 'function') {
     throw new ConfigurationError(`module does not export the function createEventWriter: ${property}=${specifier}`);
   }

@@ -12,7 +12,7 @@ import { decodeRecord } from '../decode/decode-record.ts';
 import type { EventWriter } from '../writers/event-writer.ts';
 
 /** Maximum events per pass. Writers flush after each pass. */
-const PASS_LIMIT = 256;
+const MAX_EVENTS_PER_PASS = 256;
 /** If a record is incomplete for this long, its producer has died. */
 const UNBLOCK_TIMEOUT_NS = 2_000_000_000;
 
@@ -46,7 +46,7 @@ export class EventLogReader implements Agent {
     const count = this.#read();
     const hasDropped = this.#reportDropped();
     if (count > 0 || hasDropped) {
-      this.#tell((writer) => writer.flush?.());
+      this.#notifyWriters((writer) => writer.flush?.());
     } else {
       this.#unblockIfStuck();
     }
@@ -55,7 +55,7 @@ export class EventLogReader implements Agent {
 
   onClose(): void {
     this.drain();
-    this.#tell((writer) => writer.close?.());
+    this.#notifyWriters((writer) => writer.close?.());
   }
 
   /** Reads all events that are in the ring buffer at the time of the call. */
@@ -74,7 +74,7 @@ export class EventLogReader implements Agent {
     const { catalogue } = this.#options;
     try {
       const event = decodeRecord(catalogue, typeId, buffer, offset, length);
-      this.#tell((writer) => writer.onEvent(event));
+      this.#notifyWriters((writer) => writer.onEvent(event));
     } catch (error) {
       this.#malformedCount++;
       this.#options.onError(toError(error));
@@ -83,7 +83,7 @@ export class EventLogReader implements Agent {
 
   #read(): number {
     try {
-      return this.#options.memory.ring.read(this.#onRecord, PASS_LIMIT);
+      return this.#options.memory.ring.read(this.#onRecord, MAX_EVENTS_PER_PASS);
     } catch (error) {
       this.#malformedCount++;
       this.#options.onError(toError(error)); // the ring buffer was corrupt and has skipped the invalid part
@@ -98,7 +98,7 @@ export class EventLogReader implements Agent {
       return false;
     }
     this.#droppedCount = total;
-    this.#tell((writer) => writer.onDropped?.(count, total));
+    this.#notifyWriters((writer) => writer.onDropped?.(count, total));
     return true;
   }
 
@@ -115,7 +115,7 @@ export class EventLogReader implements Agent {
     }
   }
 
-  #tell(action: (writer: EventWriter) => void): void {
+  #notifyWriters(action: (writer: EventWriter) => void): void {
     for (const writer of this.#options.writers) {
       try {
         action(writer);

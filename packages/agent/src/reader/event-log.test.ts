@@ -17,7 +17,7 @@ describe('an event log', () => {
       post: () => undefined,
       onMessage: () => undefined,
       onError: () => undefined,
-      holdProcess: () => undefined,
+      setKeepAlive: () => undefined,
       terminate: async () => undefined,
     };
     const memory = EventMemory.create(64 * 1024);

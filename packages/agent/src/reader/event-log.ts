@@ -3,11 +3,11 @@
 import { type EventMemory, type EventRows, EventSource, type EventTable } from '@aeron/codecs/internal';
 import { AeronError, type Platform, type ThreadHandle, withFields } from '@aeron/core/internal';
 import { selectEvents } from '../config/event-selection.ts';
-import type { ReaderAnswer, ReaderRequest } from './reader-config.ts';
+import type { ReaderRequest, ReaderResponse } from './reader-config.ts';
 
-const ANSWER_TIMEOUT_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 
-type Unnumbered<R> = R extends unknown ? Omit<R, 'id'> : never;
+type RequestWithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;
 
 /** What an event log needs. */
 export interface EventLogDependencies {
@@ -22,7 +22,7 @@ export class EventLog {
   readonly memory: EventMemory;
   readonly #platform: Platform;
   readonly #thread: ThreadHandle;
-  readonly #waiting = new Map<number, (answer: Extract<ReaderAnswer, { kind: 'answer' }>) => void>();
+  readonly #waiting = new Map<number, (response: Extract<ReaderResponse, { kind: 'response' }>) => void>();
   readonly #warn: (text: string) => void;
   #isReaderRunning = true;
   #lastId = 0;
@@ -36,7 +36,7 @@ export class EventLog {
     thread.exited.then(() => {
       this.#isReaderRunning = false;
     });
-    thread.onMessage((message) => this.#onMessage(message as ReaderAnswer));
+    thread.onMessage((message) => this.#onMessage(message as ReaderResponse));
   }
 
   /** Events lost because the ring buffer was full. */
@@ -82,7 +82,7 @@ export class EventLog {
    * @throws AeronError AERON if the event reader is of another kind; TIMEOUT.
    */
   async startCollecting(title: string): Promise<void> {
-    await this.#ask({ kind: 'start-collecting', title });
+    await this.#sendRequest({ kind: 'start-collecting', title });
   }
 
   /**
@@ -92,7 +92,7 @@ export class EventLog {
    * @throws as `startCollecting`.
    */
   async setCollecting(isCollecting: boolean): Promise<void> {
-    await this.#ask({ kind: 'set-collecting', isCollecting });
+    await this.#sendRequest({ kind: 'set-collecting', isCollecting });
   }
 
   /**
@@ -101,17 +101,17 @@ export class EventLog {
    * @throws as `startCollecting`.
    */
   async reset(): Promise<void> {
-    await this.#ask({ kind: 'reset' });
+    await this.#sendRequest({ kind: 'reset' });
   }
 
   /** The title, followed by the collected events, one per line. @throws as `startCollecting`. */
   async collectedLines(): Promise<readonly string[]> {
-    return (await this.#ask({ kind: 'lines' })) as readonly string[];
+    return (await this.#sendRequest({ kind: 'lines' })) as readonly string[];
   }
 
   /** Writes `collectedLines` to a file. @throws as `startCollecting`, also if the file can't be written. */
   async writeToFile(path: string): Promise<void> {
-    await this.#ask({ kind: 'write-to-file', path });
+    await this.#sendRequest({ kind: 'write-to-file', path });
   }
 
   /**
@@ -121,7 +121,7 @@ export class EventLog {
    * @throws as `startCollecting`.
    */
   async counts(): Promise<Readonly<Record<string, number>>> {
-    return (await this.#ask({ kind: 'counts' })) as Readonly<Record<string, number>>;
+    return (await this.#sendRequest({ kind: 'counts' })) as Readonly<Record<string, number>>;
   }
 
   /**
@@ -133,17 +133,17 @@ export class EventLog {
     return this.#isReaderRunning && this.memory.stopReader(timeoutMs);
   }
 
-  #ask(request: Unnumbered<ReaderRequest>): Promise<unknown> {
+  #sendRequest(request: RequestWithoutId<ReaderRequest>): Promise<unknown> {
     const id = ++this.#lastId;
     const { scheduler } = this.#platform;
     return new Promise((resolve, reject) => {
       // This timer also keeps the process alive while a caller waits for the reply. The reader thread would not keep it
       // alive.
       const timer = scheduler.after(
-        ANSWER_TIMEOUT_MS,
+        RESPONSE_TIMEOUT_MS,
         () => {
           this.#waiting.delete(id);
-          reject(new AeronError('TIMEOUT', withFields`event reader did not reply: timeoutMs=${ANSWER_TIMEOUT_MS}`));
+          reject(new AeronError('TIMEOUT', withFields`event reader did not reply: timeoutMs=${RESPONSE_TIMEOUT_MS}`));
         },
         true,
       );
@@ -160,8 +160,8 @@ export class EventLog {
     });
   }
 
-  #onMessage(message: ReaderAnswer): void {
-    if (message.kind === 'answer') {
+  #onMessage(message: ReaderResponse): void {
+    if (message.kind === 'response') {
       const settle = this.#waiting.get(message.id);
       this.#waiting.delete(message.id);
       settle?.(message);

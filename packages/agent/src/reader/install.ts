@@ -28,13 +28,13 @@ export function install(sources: AgentSources, { platform, warn, readerModule, l
   for (const table of tables) {
     memory.setEnabled(table.typeCode, enabledEvents(table, sources, warn));
   }
-  platform.host.offerSharedMemory(EVENT_MEMORY_NAME, memory.shared);
+  platform.host.publishSharedMemory(EVENT_MEMORY_NAME, memory.shared);
   const data: ReaderConfig = { memory: memory.shared, config };
   const thread = platform.threads.spawn('event-log-reader', readerModule, data);
   thread.onError((error) => warn(`event reader failed: ${error.message}`));
   const log = new EventLog(memory, { platform, thread, warn });
   // Let the process end even while the reader thread runs. Adding a listener would undo this call, so it comes after
   // the listeners are added.
-  thread.holdProcess(false);
+  thread.setKeepAlive(false);
   return log;
 }

@@ -14,7 +14,7 @@ export type LoadModule = (specifier: string) => unknown;
 /** @throws ConfigurationError for a module that can't be loaded or exports no `eventTables`. */
 export function loadEventTables(specifiers: readonly string[], load: LoadModule): readonly EventTable[] {
   return specifiers.flatMap((specifier) => {
-    const tables = exportOf(load, 'aeron.event.log.extensions', specifier, 'eventTables');
+    const tables = findExport(load, 'aeron.event.log.extensions', specifier, 'eventTables');
     if (!Array.isArray(tables)) {
       throw new ConfigurationError(
         withFields`module exports no array eventTables: aeron.event.log.extensions=${specifier}`,
@@ -28,7 +28,7 @@ export function loadEventTables(specifiers: readonly string[], load: LoadModule)
  * @returns undefined when the module has no such export.
  * @throws ConfigurationError for a module that can't be loaded.
  */
-export function exportOf(load: LoadModule, property: string, specifier: string, name: string): unknown {
+export function findExport(load: LoadModule, property: string, specifier: string, name: string): unknown {
   let loaded: Readonly<Record<string, unknown>>;
   try {
     loaded = load(specifier) as typeof loaded;

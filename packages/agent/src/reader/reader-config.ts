@@ -19,7 +19,7 @@ export type ReaderRequest =
   | { readonly id: number; readonly kind: 'counts' };
 
 /** Messages from the reader thread. */
-export type ReaderAnswer =
-  | { readonly kind: 'answer'; readonly id: number; readonly value?: unknown; readonly problem?: string }
+export type ReaderResponse =
+  | { readonly kind: 'response'; readonly id: number; readonly value?: unknown; readonly problem?: string }
   | { readonly kind: 'ready' }
   | { readonly kind: 'warning'; readonly text: string };

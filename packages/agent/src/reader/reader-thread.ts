@@ -5,25 +5,25 @@
  */
 import { EVENT_TABLES, EventCatalogue, EventMemory } from '@aeron/codecs/internal';
 import { type Platform, toError } from '@aeron/core/internal';
-import { type AgentConfig, readerOf } from '../config/agent-config.ts';
+import { type AgentConfig, resolveReader } from '../config/agent-config.ts';
 import { ControlActions, ControlServer } from '../control/control-server.ts';
 import type { EventWriter } from '../writers/event-writer.ts';
 import { CollectingWriter, CountingWriter } from '../writers/memory-writers.ts';
 import { createWriter, newLineFormat } from './create-writer.ts';
 import { EventLogReader } from './event-log-reader.ts';
 import { type LoadModule, loadEventTables } from './load-extensions.ts';
-import type { ReaderAnswer, ReaderConfig, ReaderRequest } from './reader-config.ts';
+import type { ReaderConfig, ReaderRequest, ReaderResponse } from './reader-config.ts';
 
 /** Sleep time while events are enabled, as in Java Aeron. */
-const REST_MS = 1;
+const IDLE_SLEEP_MS = 1;
 /** Sleep time while no event is enabled. It limits how long a control request waits. */
-const LONG_REST_MS = 100;
+const DISABLED_SLEEP_MS = 100;
 const CONTROL_INTERVAL_NS = 50_000_000;
 
 export interface ReaderThreadDependencies {
   readonly platform: Platform;
   readonly print: (bytes: Uint8Array) => void;
-  readonly post: (answer: ReaderAnswer) => void;
+  readonly post: (response: ReaderResponse) => void;
   readonly load: LoadModule;
 }
 
@@ -53,7 +53,7 @@ export class ReaderThread {
     this.#catalogue = catalogue;
     this.#writer = writer;
     this.#reader = new EventLogReader({ memory, catalogue, writers: [writer], clock, onError });
-    const reader = readerOf(config.eventLogReader);
+    const reader = resolveReader(config.eventLogReader);
     const output = reader === 'default' ? (config.eventLogFilename ?? 'standard output') : reader;
     const malformedCount = (): number => this.#reader.malformedCount;
     const actions = new ControlActions({ memory, catalogue, pid: host.pid, output, malformedCount, clock });
@@ -69,8 +69,8 @@ export class ReaderThread {
       return;
     }
     const wakeCount = this.#memory.wakeCount;
-    if (this.#turn() === 0) {
-      this.#memory.waitForWake(wakeCount, this.#isAnythingOn() ? REST_MS : LONG_REST_MS);
+    if (this.#runPass() === 0) {
+      this.#memory.waitForWake(wakeCount, this.#isAnyEventEnabled() ? IDLE_SLEEP_MS : DISABLED_SLEEP_MS);
     }
     this.#dependencies.platform.scheduler.soon(() => this.run(onEnd), true);
   }
@@ -79,13 +79,13 @@ export class ReaderThread {
     const { id } = request;
     try {
       this.#reader.drain();
-      this.#dependencies.post({ kind: 'answer', id, value: this.#execute(request) });
+      this.#dependencies.post({ kind: 'response', id, value: this.#execute(request) });
     } catch (error) {
-      this.#dependencies.post({ kind: 'answer', id, problem: toError(error).message });
+      this.#dependencies.post({ kind: 'response', id, problem: toError(error).message });
     }
   }
 
-  #turn(): number {
+  #runPass(): number {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     let workCount = this.#reader.doWork();
     if (nowNs >= this.#controlDeadlineNs || workCount === 0) {
@@ -104,7 +104,7 @@ export class ReaderThread {
     }
   }
 
-  #isAnythingOn(): boolean {
+  #isAnyEventEnabled(): boolean {
     return this.#catalogue.tables.some(({ typeCode }) => this.#memory.enabled(typeCode).some((bits) => bits !== 0));
   }
 
@@ -137,18 +137,18 @@ export class ReaderThread {
   }
 
   #collecting(): CollectingWriter {
-    return this.#writer instanceof CollectingWriter ? this.#writer : this.#notThis('collecting');
+    return this.#writer instanceof CollectingWriter ? this.#writer : this.#throwWrongWriter('collecting');
   }
 
   #counting(): CountingWriter {
-    return this.#writer instanceof CountingWriter ? this.#writer : this.#notThis('counting');
+    return this.#writer instanceof CountingWriter ? this.#writer : this.#throwWrongWriter('counting');
   }
 
   #resettable(): CollectingWriter | CountingWriter {
     return this.#writer instanceof CountingWriter ? this.#writer : this.#collecting();
   }
 
-  #notThis(expected: string): never {
+  #throwWrongWriter(expected: string): never {
     throw new Error(`request needs another event reader: reader=${this.#config.eventLogReader} expected=${expected}`);
   }
 }

@@ -51,9 +51,9 @@ export function readValues(event: LogEvent): Record<string, unknown> {
 
 /** Converts a value for comparison: numbers by value, addresses and messages by their bytes. */
 export function comparable(value: unknown): unknown {
-  return typeof value === 'bigint' ? String(value) : typeof value === 'number' ? String(value) : bytesOrSame(value);
+  return typeof value === 'bigint' ? String(value) : typeof value === 'number' ? String(value) : normalizeBytes(value);
 }
 
-function bytesOrSame(value: unknown): unknown {
+function normalizeBytes(value: unknown): unknown {
   return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
 }

@@ -15,7 +15,7 @@ import { fieldOf, type LogEvent, type LogValue } from '../decode/log-event.ts';
 import { commandText } from './command-text.ts';
 import { frameText } from './frame-text.ts';
 import type { LineFormat } from './line-format.ts';
-import { bits, classicAddress, quoted, timestamp } from './plain-text.ts';
+import { classicAddress, formatBits, quoteString, timestamp } from './plain-text.ts';
 import { sbeText } from './sbe-text.ts';
 
 const INT32_BITS = 32n;
@@ -75,19 +75,19 @@ export class ClassicText implements LineFormat {
   #fromTemplate(event: LogEvent, row: LogEventRow): string {
     const words = row.classic.text.split(' ').map((word) => {
       const value = /^\w+$/.test(word) ? fieldOf(event, word) : undefined;
-      return value === undefined ? this.#filled(word, event) : `${word}=${this.#valueText(event, value, '')}`;
+      return value === undefined ? this.#fillTemplate(word, event) : `${word}=${this.#valueText(event, value, '')}`;
     });
     return words.join(' ');
   }
 
   /** Replaces each placeholder in braces by the value of its field. */
-  #filled(word: string, event: LogEvent): string {
+  #fillTemplate(word: string, event: LogEvent): string {
     return word.replace(/("?)\{(\w+)(?::(\w+))?\}"?/g, (_, quote: string, name: string, form: string | undefined) => {
       const value = fieldOf(event, name);
       if (value === undefined) {
         return '...'; // missing in a truncated record
       }
-      return quote === '' ? this.#valueText(event, value, form ?? '') : quoted(String(value.value ?? ''));
+      return quote === '' ? this.#valueText(event, value, form ?? '') : quoteString(String(value.value ?? ''));
     });
   }
 
@@ -104,17 +104,17 @@ export class ClassicText implements LineFormat {
       case 'bytes':
         return this.#isContentShown ? `\n${hexDump(value.value)}` : `${value.value.length} bytes`;
       case 'number':
-        return numberText(value.value, form);
+        return formatNumberField(value.value, form);
       default:
         return printable(String(value.value));
     }
   }
 }
 
-function numberText(value: number | bigint, form: string): string {
+function formatNumberField(value: number | bigint, form: string): string {
   switch (form) {
     case 'bits':
-      return bits(Number(value));
+      return formatBits(Number(value));
     case 'version':
       return formatVersion(Number(value));
     case 'high':
@@ -138,19 +138,19 @@ function classicLengths(event: LogEvent, row: LogEventRow): readonly [number, nu
       const states = `${fieldOf(event, part.from)?.value} -> ${fieldOf(event, part.to)?.value}`;
       length += 4 + states.length;
     } else if (part.form === 'socket') {
-      length += 8 + (bytesOf(fieldOf(event, part.address))?.length ?? 0);
+      length += 8 + (payloadBytes(fieldOf(event, part.address))?.length ?? 0);
     } else {
-      length += lengthOf(part.kind, fieldOf(event, part.field));
+      length += classicFieldLength(part.kind, fieldOf(event, part.field));
     }
   }
   return [Math.min(length, MAX_CLASSIC_CAPTURE_LENGTH), Math.max(length, event.isTruncated ? event.recordBytes : 0)];
 }
 
-function lengthOf(kind: FieldKind, value: LogValue | undefined): number {
-  const content = kind === 'text' || kind === 'enum' ? String(value?.value ?? null) : bytesOf(value);
+function classicFieldLength(kind: FieldKind, value: LogValue | undefined): number {
+  const content = kind === 'text' || kind === 'enum' ? String(value?.value ?? null) : payloadBytes(value);
   return CLASSIC_WIDTHS[kind] + (content?.length ?? 0);
 }
 
-function bytesOf(value: LogValue | undefined): Uint8Array | undefined {
+function payloadBytes(value: LogValue | undefined): Uint8Array | undefined {
   return value?.value instanceof Uint8Array ? value.value : undefined;
 }

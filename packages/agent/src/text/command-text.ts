@@ -14,7 +14,7 @@ import {
   TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, hexDump, printable } from '@aeron/core/internal';
-import { CUT } from './plain-text.ts';
+import { TRUNCATION_MARK } from './plain-text.ts';
 
 const REVOKE_LENGTH = REMOVE_PUBLICATION_FLAGS_OFFSET + 8;
 const CLIENT = 'clientId correlationId';
@@ -62,7 +62,7 @@ export function commandText(event: string, bytes: Uint8Array, isContentShown: bo
   }
   const fields = commandFields(event, bytes);
   if (fields === undefined) {
-    return CUT;
+    return TRUNCATION_MARK;
   }
   const text = line.split(' ').map((key) => {
     const [label = key, field = label] = key.split('=');
@@ -93,7 +93,7 @@ export function commandFields(event: string, bytes: Uint8Array): DissectedFields
       return { ...known, tokenBufferLength: buffer.getInt32(TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET) };
     }
     case 'CMD_IN_ADD_COUNTER':
-      return { ...fields, ...counterPlaces(buffer) };
+      return { ...fields, ...counterOffsets(buffer) };
     case 'CMD_OUT_ERROR':
       return { ...fields, errorCode: errorCodeName(Number(fields['errorCode'])) };
     default:
@@ -101,7 +101,7 @@ export function commandFields(event: string, bytes: Uint8Array): DissectedFields
   }
 }
 
-function counterPlaces(buffer: AtomicBuffer) {
+function counterOffsets(buffer: AtomicBuffer) {
   const counter = new CounterMessageFlyweight().wrap(buffer, 0);
   return {
     keyBufferOffset: counter.keyOffset,

@@ -15,7 +15,7 @@ import {
   resolutionEntryFlyweight,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, hexDump, printable } from '@aeron/core/internal';
-import { bits, CUT, modernAddress, quoted } from './plain-text.ts';
+import { formatBits, modernAddress, quoteString, TRUNCATION_MARK } from './plain-text.ts';
 
 const DATA_HEADER_LENGTH = 32;
 
@@ -40,7 +40,7 @@ const LINES: Readonly<Record<number, readonly [type: string, keys: string]>> = {
 /** @param isContentShown whether to append a hex dump of the payload. */
 export function frameText(bytes: Uint8Array, isContentShown: boolean): string {
   if (bytes.length < FRAME_HEADER_BLOCK_LENGTH) {
-    return CUT;
+    return TRUNCATION_MARK;
   }
   const buffer = new AtomicBuffer(bytes);
   const type = buffer.getUint16(FRAME_HEADER_TYPE_OFFSET);
@@ -53,18 +53,18 @@ export function frameText(bytes: Uint8Array, isContentShown: boolean): string {
     return `type=UNKNOWN(${type})`;
   }
   if (bytes.length < row.layout.minLength) {
-    return CUT;
+    return TRUNCATION_MARK;
   }
   const [name, keys] = line;
   const fields = row.layout.dissect(buffer, 0, Math.max(bytes.length, row.layout.minLength));
   if ('problem' in fields) {
-    return CUT;
+    return TRUNCATION_MARK;
   }
-  const head = `type=${name} flags=${bits(Number(fields['flags']))} frameLength=${fields['frameLength']}`;
+  const head = `type=${name} flags=${formatBits(Number(fields['flags']))} frameLength=${fields['frameLength']}`;
   const text = [head, ...keys.split(' ').map((key) => keyText(key, fields))].join(' ');
   switch (type) {
     case FrameType.ERR:
-      return `${text} errorMessage=${quoted(String(fields['message']))}`;
+      return `${text} errorMessage=${quoteString(String(fields['message']))}`;
     case FrameType.DATA:
     case FrameType.PAD:
       return isContentShown ? text + payloadText(bytes, Number(fields['frameLength'])) : text;
@@ -99,11 +99,11 @@ function payloadText(bytes: Uint8Array, frameLength: number): string {
     return '';
   }
   const missing = frameLength - DATA_HEADER_LENGTH - payload.length;
-  return ` payload=\n${hexDump(payload)}${missing > 0 ? `${CUT}${missing} bytes truncated` : ''}`;
+  return ` payload=\n${hexDump(payload)}${missing > 0 ? `${TRUNCATION_MARK}${missing} bytes truncated` : ''}`;
 }
 
 function resolutionText(buffer: AtomicBuffer): string {
-  const flags = bits(buffer.getUint8(FRAME_HEADER_FLAGS_OFFSET));
+  const flags = formatBits(buffer.getUint8(FRAME_HEADER_FLAGS_OFFSET));
   const frameLength = buffer.getInt32(0);
   const end = Math.min(frameLength, buffer.capacity);
   let text = `type=RES flags=${flags} frameLength=${frameLength}`;
@@ -111,12 +111,12 @@ function resolutionText(buffer: AtomicBuffer): string {
     const left = end - at;
     const entry = resolutionEntryFlyweight(buffer.getInt8(at));
     if (entry === undefined) {
-      return `${text} ${CUT} invalid resType=${buffer.getInt8(at)}`;
+      return `${text} ${TRUNCATION_MARK} invalid resType=${buffer.getInt8(at)}`;
     }
     if (entry.wrap(buffer, at).validate(left) !== undefined) {
-      return `${text} ${CUT} ${left} bytes left`;
+      return `${text} ${TRUNCATION_MARK} ${left} bytes left`;
     }
-    text += ` [resType=${entry.resolutionType} flags=${bits(entry.flags)} port=${entry.udpPort} ageInMs=${entry.ageInMs} address=${modernAddress(entry.address)} name=${printable(entry.hostName)}]`;
+    text += ` [resType=${entry.resolutionType} flags=${formatBits(entry.flags)} port=${entry.udpPort} ageInMs=${entry.ageInMs} address=${modernAddress(entry.address)} name=${printable(entry.hostName)}]`;
     at += Math.max(entry.encodedLength, 1);
   }
   return text;

@@ -11,7 +11,7 @@ import type { LogEvent, LogValue } from '../decode/log-event.ts';
 import { commandText } from './command-text.ts';
 import { frameText } from './frame-text.ts';
 import type { LineFormat } from './line-format.ts';
-import { modernAddress, quoted, timestamp } from './plain-text.ts';
+import { modernAddress, quoteString, timestamp } from './plain-text.ts';
 import { sbeText } from './sbe-text.ts';
 
 export class ModernText implements LineFormat {
@@ -40,7 +40,7 @@ export class ModernText implements LineFormat {
   #valueText(event: LogEvent, value: LogValue): string {
     switch (value.kind) {
       case 'text':
-        return quoted(String(value.value));
+        return quoteString(String(value.value));
       case 'enum':
         return printable(String(value.value));
       case 'address':

@@ -4,7 +4,7 @@ import { formatFullIpv6, formatIpAddress } from '@aeron/codecs/internal';
 import { NS_PER_SECOND, printable } from '@aeron/core/internal';
 
 /** The text that is printed in place of the missing part of a truncated record. */
-export const CUT = '...';
+export const TRUNCATION_MARK = '...';
 
 /** Formats a time as `[seconds.nnnnnnnnn]`. */
 export function timestamp(timeNs: number): string {
@@ -13,12 +13,12 @@ export function timestamp(timeNs: number): string {
 }
 
 /** Quotes a text, and escapes its quotes, backslashes and control characters. */
-export function quoted(text: string): string {
+export function quoteString(text: string): string {
   return printable(JSON.stringify(text));
 }
 
 /** Formats the low eight bits, most significant first. */
-export function bits(value: number): string {
+export function formatBits(value: number): string {
   return (value & 0xff).toString(2).padStart(8, '0');
 }
 

@@ -8,7 +8,7 @@
 import { ARCHIVE_SCHEMA, ControlResponseCode, RecordingSignal, SourceLocation } from '@aeron/codecs/internal-archive';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AtomicBuffer, printable } from '@aeron/core/internal';
-import { CUT } from './plain-text.ts';
+import { TRUNCATION_MARK } from './plain-text.ts';
 
 const HEADER_LENGTH = 8;
 const REQUEST = 'controlSessionId correlationId';
@@ -16,12 +16,12 @@ const CREDENTIALS = 'encodedCredentials';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-interface MessageKind {
+interface SbeMessageEntry {
   readonly name: string;
   readonly flyweight: SbeFlyweight;
 }
 
-const MESSAGES: ReadonlyMap<number, MessageKind> = new Map(
+const MESSAGES: ReadonlyMap<number, SbeMessageEntry> = new Map(
   Object.entries(ARCHIVE_SCHEMA.messages).map(([name, { templateId, Flyweight }]) => [
     templateId,
     { name, flyweight: new Flyweight() },
@@ -53,10 +53,10 @@ export function sbeText(bytes: Uint8Array): string {
     const keys = KEYS[name]?.split(' ') ?? Object.keys(fields);
     return keys.map((key) => `${key}=${printable(String(fields[key]))}`).join(' ');
   }
-  if (bytes.length < HEADER_LENGTH || headerOf(bytes).schemaId === ARCHIVE_SCHEMA.id) {
-    return CUT;
+  if (bytes.length < HEADER_LENGTH || readHeaderFields(bytes).schemaId === ARCHIVE_SCHEMA.id) {
+    return TRUNCATION_MARK;
   }
-  const { blockLength, templateId, schemaId, version } = headerOf(bytes);
+  const { blockLength, templateId, schemaId, version } = readHeaderFields(bytes);
   return `schemaId=${schemaId} templateId=${templateId} version=${version} blockLength=${blockLength} length=${bytes.length}`;
 }
 
@@ -67,13 +67,13 @@ export function sbeText(bytes: Uint8Array): string {
 export function sbeFields(bytes: Uint8Array): Fields {
   const message = archiveMessage(bytes);
   return message === undefined
-    ? { ...headerOf(bytes), length: bytes.length }
+    ? { ...readHeaderFields(bytes), length: bytes.length }
     : { message: message.name, ...message.fields };
 }
 
 /** @returns undefined for a truncated message, and for one of another schema. */
 function archiveMessage(bytes: Uint8Array): { readonly name: string; readonly fields: Fields } | undefined {
-  const { schemaId, templateId } = headerOf(bytes);
+  const { schemaId, templateId } = readHeaderFields(bytes);
   const kind = schemaId === ARCHIVE_SCHEMA.id ? MESSAGES.get(templateId) : undefined;
   if (kind === undefined) {
     return undefined;
@@ -99,7 +99,7 @@ function nameOrValue(key: string, value: unknown): unknown {
 }
 
 /** Fields of the message header. */
-function headerOf(bytes: Uint8Array) {
+function readHeaderFields(bytes: Uint8Array) {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const at = (offset: number): number => (bytes.length < HEADER_LENGTH ? 0 : view.getUint16(offset, true));
   return { blockLength: at(0), templateId: at(2), schemaId: at(4), version: at(6) };

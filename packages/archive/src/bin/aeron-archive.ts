@@ -7,9 +7,9 @@
  * @source aeron-archive/ArchivingMediaDriver, aeron-archive/Archive
  */
 import { ConfigurationError, joinSettings, preferArenas, resolveSettings, withFields } from '@aeron/core/internal';
-import { type ProgramCall, runProgram } from '@aeron/core/internal-program';
+import { type ProgramContext, runProgram } from '@aeron/core/internal-program';
 import { driverSettings } from '@aeron/driver/internal';
-import { answerDriverProbes, HEALTH_OPTION, healthSettings } from '@aeron/driver/internal-health';
+import { HEALTH_OPTION, healthSettings, serveDriverProbes } from '@aeron/driver/internal-health';
 import { archiveSettings } from '../config/archive-config.ts';
 import { ArchivingMediaDriver, launcherSettings } from '../launcher/archiving-media-driver.ts';
 import { Archive } from '../server/archive.ts';
@@ -49,7 +49,7 @@ void runProgram({
     }
     const { archiveDirectoryName, aeronDirectoryName, controlChannelEnabled, controlChannel } = launched.archive.config;
     const { archiveId } = launched.archive;
-    const health = await answerDriverProbes(call.resolve().health, call.logger, aeronDirectoryName, {
+    const health = await serveDriverProbes(call.resolve().health, call.logger, aeronDirectoryName, {
       archiveId,
       archiveDirectoryName,
     }).catch(async (error) => {
@@ -69,16 +69,16 @@ void runProgram({
 });
 
 /** @returns undefined if a signal has ended the launch. */
-async function launch(call: ProgramCall<typeof settings>): Promise<Launched | undefined> {
+async function launch(call: ProgramContext<typeof settings>): Promise<Launched | undefined> {
   const { existingDriver, threadingMode } = call.resolve();
-  refuseInvoker('aeron.archive.threading.mode', threadingMode);
+  rejectInvoker('aeron.archive.threading.mode', threadingMode);
   const { sources, signal, logger } = call;
   try {
     if (existingDriver) {
       const archive = await Archive.launch({ ...sources, signal, logger });
       return { archive, closed: archive.closed, close: () => archive.close() };
     }
-    refuseInvoker('aeron.threading.mode', resolveSettings(driverSettings, sources).threadingMode);
+    rejectInvoker('aeron.threading.mode', resolveSettings(driverSettings, sources).threadingMode);
     // Run the driver on the main thread, which has nothing else to do. An additional thread would cost another heap.
     return await ArchivingMediaDriver.launch({ ...sources, signal, logger, driver: { callingThread: 'owner' } });
   } catch (error) {
@@ -94,7 +94,7 @@ async function launch(call: ProgramCall<typeof settings>): Promise<Launched | un
  *
  * @throws ConfigurationError for that mode.
  */
-function refuseInvoker(property: string, threadingMode: string): void {
+function rejectInvoker(property: string, threadingMode: string): void {
   if (threadingMode === 'INVOKER') {
     throw new ConfigurationError(`${property}=INVOKER needs an application that calls the invoker: use SHARED`);
   }

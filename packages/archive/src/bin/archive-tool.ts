@@ -19,7 +19,7 @@ import {
 } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/internal-program';
 import { COMMANDS } from '../tools/archive-tool.ts';
-import type { ArchiveToolCall } from '../tools/tool-call.ts';
+import type { ArchiveToolContext } from '../tools/tool-context.ts';
 
 const settings = settingsTable({
   all: boolean({ default: false, doc: 'All segment files, not only the last one of each recording.' }),
@@ -37,7 +37,7 @@ const settings = settingsTable({
  * once, so a separate reader for each question would lose its buffered answers when it is closed.
  */
 let terminal: Interface | undefined;
-let answers: AsyncIterator<string> | undefined;
+let responses: AsyncIterator<string> | undefined;
 
 void runProgram(
   {
@@ -76,9 +76,9 @@ void runProgram(
       }
       // With --json, questions go to standard error, so that standard output holds only the results.
       const ask = (question: string) =>
-        answer(question, call.has('--json') ? process.stderr : process.stdout, call.signal);
+        respond(question, call.has('--json') ? process.stderr : process.stdout, call.signal);
       let isDeclined = false;
-      const toolCall: ArchiveToolCall = {
+      const toolCall: ArchiveToolContext = {
         platform,
         directory: path,
         print: call.print,
@@ -88,10 +88,11 @@ void runProgram(
           isDeclined ||= !isConfirmed;
           return isConfirmed;
         },
-        askForMore: async (question) => options.yes || ['', 'y', 'yes'].includes((await ask(question)).toLowerCase()),
+        promptToContinue: async (question) =>
+          options.yes || ['', 'y', 'yes'].includes((await ask(question)).toLowerCase()),
         isForced: options.force,
       };
-      const isFine = await Promise.resolve(
+      const isSuccess = await Promise.resolve(
         command.run(toolCall, args, {
           isComplete: options.all,
           checksum: options.checksum,
@@ -105,7 +106,7 @@ void runProgram(
       if (isDeclined) {
         throw new AeronError('ARCHIVE', 'a change was not confirmed, and so was not made. Type yes, or pass --yes');
       }
-      return isFine === false ? EXIT_FAILURE : undefined;
+      return isSuccess === false ? EXIT_FAILURE : undefined;
     },
   },
   // Also accept `-checksum`, which is how Java Aeron spells the option.
@@ -113,10 +114,10 @@ void runProgram(
 );
 
 /** Reads one answer from standard input. At the end of the input, and after a signal, the answer is no. */
-async function answer(question: string, output: NodeJS.WriteStream, signal: AbortSignal): Promise<string> {
+async function respond(question: string, output: NodeJS.WriteStream, signal: AbortSignal): Promise<string> {
   output.write(`\n${question}: `);
   terminal ??= createInterface({ input: process.stdin, signal });
-  answers ??= terminal[Symbol.asyncIterator]();
-  const { done, value } = await answers.next();
+  responses ??= terminal[Symbol.asyncIterator]();
+  const { done, value } = await responses.next();
   return done ? 'no' : value;
 }

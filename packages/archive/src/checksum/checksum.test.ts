@@ -2,7 +2,7 @@
 import { crc32 } from 'node:zlib';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { continueCrc32, createChecksum } from './checksum.ts';
+import { createChecksum, updateCrc32 } from './checksum.ts';
 import { computeCrc, createCrcTable } from './crc-table.ts';
 
 const CHECK_INPUT = new AtomicBuffer(Buffer.from('123456789'));
@@ -32,10 +32,7 @@ describe('a checksum', () => {
     const bytes = new SeededRandom(5).fill(new Uint8Array(length + 1)).subarray(1);
     const text = 'é'.repeat(length);
     for (const start of [0, 0xfedcba98]) {
-      expect([continueCrc32(start, bytes), continueCrc32(start, text)]).toEqual([
-        crc32(bytes, start),
-        crc32(text, start),
-      ]);
+      expect([updateCrc32(start, bytes), updateCrc32(start, text)]).toEqual([crc32(bytes, start), crc32(text, start)]);
     }
   });
 

@@ -30,13 +30,13 @@ const NATIVE_NAMES = { 'CRC-32': 'crc32', 'CRC-32C': 'crc32c' } as const satisfi
 
 export function createChecksum(name: ChecksumName): Checksum {
   const table = createCrcTable(POLYNOMIALS[name]);
-  let computeLong: Checksum | undefined; // native code is loaded only if it is needed
+  let computeNative: Checksum | undefined; // native code is loaded only if it is needed
   return (buffer, offset, length) => {
     if (length < NATIVE_MIN_LENGTH) {
       return computeCrc(table, buffer, offset, length);
     }
-    computeLong ??= forLongRanges(name, table);
-    return computeLong(buffer, offset, length);
+    computeNative ??= nativeChecksum(name, table);
+    return computeNative(buffer, offset, length);
   };
 }
 
@@ -85,19 +85,19 @@ export async function loadChecksum(property: string, given: string | Checksum): 
   return (buffer, offset, length) => compute(buffer, offset, length) | 0; // Files hold the signed value.
 }
 
-let longCrc32: NativeCrc | undefined;
+let nativeCrc32: NativeCrc | undefined;
 
 /** Continues an unsigned CRC-32 with these bytes, or with this text in UTF-8. */
-export function continueCrc32(checksum: number, data: Uint8Array | string): number {
+export function updateCrc32(checksum: number, data: Uint8Array | string): number {
   // For a text the native module is no faster, because the conversion takes most of the time.
   if (typeof data === 'string' || data.length < NATIVE_MIN_LENGTH) {
     return data.length === 0 ? checksum : zlibCrc32(data, checksum); // for an empty array zlib may return 0
   }
-  longCrc32 ??= loadNative('CRC-32') ?? zlibCrc32;
-  return longCrc32(data, checksum);
+  nativeCrc32 ??= loadNative('CRC-32') ?? zlibCrc32;
+  return nativeCrc32(data, checksum);
 }
 
-function forLongRanges(name: ChecksumName, table: Int32Array): Checksum {
+function nativeChecksum(name: ChecksumName, table: Int32Array): Checksum {
   const native = loadNative(name);
   return native === undefined
     ? (buffer, offset, length) => computeCrc(table, buffer, offset, length)

@@ -39,7 +39,7 @@ export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: nu
   const salt = Math.imul(epoch, EPOCH_FACTOR);
   for (let offset = 0; offset < length; ) {
     const frameLength = block.view.getInt32(offset, true);
-    block.view.setInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, digestOf(block, offset, frameLength) ^ salt, true);
+    block.view.setInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, frameDigest(block, offset, frameLength) ^ salt, true);
     offset += (frameLength + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
   }
 }
@@ -50,10 +50,10 @@ export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: nu
  */
 export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number): number {
   const checksum = buffer.view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
-  return Math.imul(checksum ^ digestOf(buffer, offset, frameLength), EPOCH_INVERSE);
+  return Math.imul(checksum ^ frameDigest(buffer, offset, frameLength), EPOCH_INVERSE);
 }
 
-function digestOf(buffer: AtomicBuffer, offset: number, frameLength: number): number {
+function frameDigest(buffer: AtomicBuffer, offset: number, frameLength: number): number {
   const isPadding = buffer.view.getUint16(offset + DATA_HEADER_TYPE_OFFSET, true) === PADDING_FRAME_TYPE;
   const storedLength = isPadding ? DATA_HEADER_BLOCK_LENGTH : (frameLength + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
   return (
@@ -90,7 +90,7 @@ export function spanAt(spans: readonly EpochSpan[], position: number): EpochSpan
 }
 
 /** Joins two lists of spans. The result follows `before` up to `position`, and `after` from there on. */
-export function joinSpans(before: readonly EpochSpan[], position: number, after: readonly EpochSpan[]): EpochSpan[] {
+export function mergeSpans(before: readonly EpochSpan[], position: number, after: readonly EpochSpan[]): EpochSpan[] {
   const spans = [
     ...before.filter((span) => span.position < position),
     { ...spanAt(after, position), position },

@@ -21,7 +21,7 @@ import { type EpochSpan, epochOfFrame, NO_EPOCH, spanAt, spanOf } from './frame-
 import { hasValidChecksum } from './payload-checksums.ts';
 
 /** Info about a stream that its frame headers must agree with. */
-export interface StreamInfo {
+export interface FrameStreamInfo {
   readonly termBufferLength: number;
   readonly initialTermId: number;
   readonly streamId: number;
@@ -30,12 +30,12 @@ export interface StreamInfo {
 export class FrameVerifier {
   /** The epoch of the last frame whose frame checksum was valid. */
   lastEpoch = NO_EPOCH;
-  readonly #info: StreamInfo;
+  readonly #info: FrameStreamInfo;
   readonly spans: readonly EpochSpan[];
   #span = spanOf(0, NO_EPOCH);
   #spanEnd = 0;
 
-  constructor(info: StreamInfo, spans: readonly EpochSpan[]) {
+  constructor(info: FrameStreamInfo, spans: readonly EpochSpan[]) {
     this.#info = info;
     this.spans = spans;
   }
@@ -94,11 +94,11 @@ export class FrameVerifier {
     let at = offset;
     while (at + DATA_HEADER_BLOCK_LENGTH <= end && !isPaddingFrame(buffer, at)) {
       const frameLength = at === offset ? firstFrameLength : buffer.getInt32(at);
-      const isGood =
+      const isValid =
         this.headerProblem(buffer, at, frameLength, position + at - offset) === undefined &&
         at + alignFrame(frameLength) <= end &&
         this.isIntact(buffer, at, frameLength, position + at - offset);
-      if (!isGood) {
+      if (!isValid) {
         break;
       }
       at += alignFrame(frameLength);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What Java's documentation and tests expect of a class with this name. */
 import { ArchiveError } from '../common/archive-error.ts';
-import { ArchiveStage } from '../testing/archive-stage.ts';
+import { ArchiveFixture } from '../testing/archive-fixture.ts';
 import { publish, RECORDED_CHANNEL } from '../testing/recorded-streams.ts';
 import { AeronArchive } from './aeron-archive.ts';
 import type { ArchiveClientOptions } from './control/archive-client-options.ts';
@@ -12,7 +12,7 @@ const STREAM_ID = 1001;
 const UNKNOWN_ID = 99;
 
 async function connected(options: ArchiveClientOptions = {}) {
-  const stage = await ArchiveStage.open({ controlChannel: CONTROL_CHANNEL });
+  const stage = await ArchiveFixture.open({ controlChannel: CONTROL_CHANNEL });
   return { stage, archive: await stage.settle(AeronArchive.connect({ aeron: stage.connect(), ...options })) };
 }
 

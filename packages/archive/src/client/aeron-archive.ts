@@ -13,22 +13,22 @@ import {
   checkOptions,
   Expect,
   INT32_MAX,
-  millisecondsOf,
   NS_PER_MS,
+  pickWaitOptions,
   type Task,
+  toMilliseconds,
   WAIT_OPTIONS,
-  waitOptionsOf,
   withFields,
-  within,
+  withTimeout,
 } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { StorageSpace } from '../common/storage-space.ts';
-import { type ArchiveClientOptions, resolveConnecting } from './control/archive-client-options.ts';
+import { type ArchiveClientOptions, resolveArchiveConnect } from './control/archive-client-options.ts';
 import type { ArchiveClientSettings } from './control/archive-client-settings.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './control/archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './control/archive-proxy.ts';
-import type { ArchiveRequest, RequestFollower } from './control/archive-request.ts';
+import type { ArchiveRequest, RequestObserver } from './control/archive-request.ts';
 import type { ArchiveSession } from './control/archive-session.ts';
 import { AsyncConnect } from './control/async-connect.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
@@ -41,7 +41,7 @@ import {
   replayFields,
   replayRequestName,
 } from './control/replay-params.ts';
-import { requestOf } from './control/request-of.ts';
+import { requestAsync } from './control/request-async.ts';
 import { checkReplayChannel } from './following/replay-channel.ts';
 import {
   RECORD_OPTIONS,
@@ -120,7 +120,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * signal.
    */
   static async connect(options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {}): Promise<AeronArchive> {
-    const config = resolveConnecting(options);
+    const config = resolveArchiveConnect(options);
     const { signal } = options;
     const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
     const connecting = new AsyncConnect(aeron, config);
@@ -142,8 +142,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     termBufferLength: number,
     segmentFileLength: number,
   ): number {
-    checkArgument('startPosition', startPosition, Expect.natural);
-    checkArgument('position', position, Expect.natural);
+    checkArgument('startPosition', startPosition, Expect.nonNegativeInteger);
+    checkArgument('position', position, Expect.nonNegativeInteger);
     checkArgument('termBufferLength', termBufferLength, Expect.integer(1, INT32_MAX));
     checkArgument('segmentFileLength', segmentFileLength, Expect.integer(1, INT32_MAX));
     return segmentBasePosition({ startPosition, termBufferLength, segmentFileLength }, position);
@@ -182,12 +182,12 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   override request<Name extends ArchiveRequestName>(
     name: Name,
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
-    options: ArchiveWaitOptions & RequestFollower = {},
+    options: ArchiveWaitOptions & RequestObserver = {},
   ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
-    const request = requestOf(this.#session, name, fields, options);
+    const request = requestAsync(this.#session, name, fields, options);
     this.#runner.wake();
     this.#closeIfDisconnected();
-    return this.aeron.waits.turns.pass(request);
+    return this.aeron.waitSchedule.yielder.settleFairly(request);
   }
 
   /**
@@ -206,7 +206,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   ): Promise<number> {
     const options = recordOptionsOf(sourceLocation, autoStopOrOptions);
     const fields = recordFields(channel, streamId, sourceLocation, options);
-    return (await this.request('StartRecordingRequest2', fields, waitOptionsOf(options))).relevantId;
+    return (await this.request('StartRecordingRequest2', fields, pickWaitOptions(options))).relevantId;
   }
 
   /**
@@ -225,7 +225,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   ): Promise<number> {
     const options = recordOptionsOf(sourceLocation, autoStopOrOptions);
     const fields = { recordingId, ...recordFields(channel, streamId, sourceLocation, options) };
-    return (await this.request('ExtendRecordingRequest2', fields, waitOptionsOf(options))).relevantId;
+    return (await this.request('ExtendRecordingRequest2', fields, pickWaitOptions(options))).relevantId;
   }
 
   /**
@@ -286,7 +286,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     replayStreamId: number,
   ): Promise<bigint>;
   async startReplay(recordingId: number, ...given: ReplayByParams | ReplayByRange): Promise<bigint> {
-    const [replayChannel, replayStreamId, params = {}, options] = byParams(recordingId, given);
+    const [replayChannel, replayStreamId, params = {}, options] = replayArgsFromParams(recordingId, given);
     checkOptions('options', options, WAIT_OPTIONS);
     if (ChannelUri.parse(replayChannel).hasControlModeResponse) {
       return await this.#startResponseReplay({ recordingId, replayChannel, replayStreamId, params }, options);
@@ -339,7 +339,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     replayStreamId: number,
   ): Promise<Replay>;
   async replay(recordingId: number, ...given: ReplayByParams | ReplayByRange): Promise<Replay> {
-    const [replayChannel, replayStreamId, params = {}, options] = byParams(recordingId, given);
+    const [replayChannel, replayStreamId, params = {}, options] = replayArgsFromParams(recordingId, given);
     checkOptions<Pick<ArchiveWaitOptions, 'signal'>>('options', options, { signal: Expect.signal });
     checkReplayChannel(replayChannel, this.#session.config.channels);
     const target = { recordingId, replayChannel, replayStreamId, params };
@@ -376,9 +376,12 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   #startResponseReplay(target: ReplayTarget, { signal, timeoutMs }: ArchiveWaitOptions = {}): Promise<bigint> {
     const { platform, settings } = this.#session.config;
     const timeoutNs =
-      timeoutMs === undefined ? settings.messageTimeoutNs : millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
+      timeoutMs === undefined ? settings.messageTimeoutNs : toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
     const problem = withFields`the replay did not start in time: replayChannel=${target.replayChannel}`;
-    return this.#run(within(platform.clock, timeoutNs, problem, startResponseReplay(this.#session, target)), signal);
+    return this.#run(
+      withTimeout(platform.clock, timeoutNs, problem, startResponseReplay(this.#session, target)),
+      signal,
+    );
   }
 
   async #recorded<P extends ConcurrentPublication | ExclusivePublication>(
@@ -406,8 +409,8 @@ type ReplayByParams = [
 type ReplayByRange = [position: number, length: number, channel: string, streamId: number];
 
 /** Checks the arguments here, because a replay may add a subscription before it makes its request. */
-function byParams(recordingId: number, given: ReplayByParams | ReplayByRange): ReplayByParams {
-  const result = typeof given[0] === 'string' ? (given as ReplayByParams) : fromRange(given as ReplayByRange);
+function replayArgsFromParams(recordingId: number, given: ReplayByParams | ReplayByRange): ReplayByParams {
+  const result = typeof given[0] === 'string' ? (given as ReplayByParams) : replayArgsFromRange(given as ReplayByRange);
   const [replayChannel, replayStreamId, params] = result;
   checkArgument('recordingId', recordingId, Expect.safeInteger);
   checkArgument('replayChannel', replayChannel, Expect.ascii);
@@ -416,7 +419,7 @@ function byParams(recordingId: number, given: ReplayByParams | ReplayByRange): R
   return result;
 }
 
-function fromRange([position, length, channel, streamId]: ReplayByRange): ReplayByParams {
+function replayArgsFromRange([position, length, channel, streamId]: ReplayByRange): ReplayByParams {
   checkRange(position, length);
   return [channel, streamId, { position, length }];
 }

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { AeronError } from '@aeron/core';
 import { variants } from '../../../../tests/support/variants.ts';
-import { ArchiveStage } from '../testing/archive-stage.ts';
+import { ArchiveFixture } from '../testing/archive-fixture.ts';
 import { AeronArchive } from './aeron-archive.ts';
 import { ArchiveClient } from './archive-client.ts';
 
@@ -12,10 +12,10 @@ const CHANNEL = 'aeron:ipc?term-length=64k';
 const STREAM_ID = 1001;
 
 describe('an ArchiveClient', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
 
   beforeEach(async () => {
-    stage = await ArchiveStage.open();
+    stage = await ArchiveFixture.open();
   });
 
   const connect = (): Promise<ArchiveClient> =>

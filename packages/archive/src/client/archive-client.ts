@@ -12,11 +12,11 @@ import {
   checkOptions,
   Expect,
   isAeronError,
-  millisecondsOf,
   NS_PER_MS,
   NULL_COUNTER_ID,
-  rejecting,
-  waitOptionsOf,
+  pickWaitOptions,
+  rejectOnThrow,
+  toMilliseconds,
   withFields,
 } from '@aeron/core/internal';
 import type { ArchiveError } from '../common/archive-error.ts';
@@ -25,16 +25,16 @@ import type { RecordingFilter } from './control/archive-access.ts';
 import {
   type ArchiveClientConfig,
   type ArchiveClientOptions,
-  resolveWithOwnAddress,
+  resolveWithLocalAddress,
 } from './control/archive-client-options.ts';
 import { ArchiveLink } from './control/archive-link.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './control/archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './control/archive-proxy.ts';
-import type { ArchiveRequest, RequestFollower } from './control/archive-request.ts';
+import type { ArchiveRequest, RequestObserver } from './control/archive-request.ts';
 import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import type { RecordingDescriptor, RecordingSignalEvent } from './control/recording-descriptor.ts';
-import { checkAwaitedRequest, requestOf } from './control/request-of.ts';
+import { checkAwaitedRequest, requestAsync } from './control/request-async.ts';
 import { SaveQueue } from './following/checkpoint.ts';
 import { type ConsumeOptions, Consumer } from './following/consumer.ts';
 import {
@@ -44,14 +44,6 @@ import {
 } from './following/recording-messages.ts';
 import { listRecordings, RECORDING_FILTER } from './recording/list-recordings.ts';
 import {
-  checkPositionWait,
-  OwnPublications,
-  type PositionWaitOptions,
-  RESUME_OPTIONS,
-  type ResumeOptions,
-  type WatchedPublication,
-} from './recording/own-publications.ts';
-import {
   addExtendingPublication,
   addRecordedPublication,
   awaitStopped,
@@ -60,9 +52,17 @@ import {
   type RecordedPublication,
   type RecordedPublicationOptions,
 } from './recording/recorded-publication.ts';
+import {
+  AUTO_RECOVER_OPTIONS,
+  type AutoRecoverOptions,
+  checkPositionWait,
+  type PositionWaitOptions,
+  RecordedPublications,
+  type WatchedPublication,
+} from './recording/recorded-publications.ts';
 import { RecordedWaits } from './recording/recorded-waits.ts';
 import { RecordingPos } from './recording/recording-pos.ts';
-import type { ResumingPublication } from './recording/resuming-publication.ts';
+import type { RecoveringPublication } from './recording/recovering-publication.ts';
 import type { RecordOptions, SourceLocationName } from './recording/start-recording.ts';
 import {
   checkStream,
@@ -120,7 +120,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #saves = new SaveQueue();
   readonly #runner: SessionRunner;
   readonly #recorded = new RecordedWaits(this, () => this.#runner.wake());
-  readonly #publications = new OwnPublications(this, this.#recorded);
+  readonly #publications = new RecordedPublications(this, this.#recorded);
   #connectError: Error | undefined;
   #hasConnected = false;
   /** When the connection was lost, if the error handler was told of that. */
@@ -138,8 +138,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
         this.#connectError = error;
         // If the very first attempt fails, `connect` rejects with the error, so the error handler is not told.
         // A later timeout only says that the archive or its driver is still away, and its advice would mislead.
-        const isStillAway = isAeronError(error, 'TIMEOUT') || isAeronError(error, 'DRIVER_TIMEOUT');
-        if (!this.emit('connectError', error) && this.#hasConnected && !isStillAway) {
+        const isStillUnreachable = isAeronError(error, 'TIMEOUT') || isAeronError(error, 'DRIVER_TIMEOUT');
+        if (!this.emit('connectError', error) && this.#hasConnected && !isStillUnreachable) {
           config.errorHandler(error);
         }
       },
@@ -157,7 +157,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   static async connect(
     options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {},
   ): Promise<ArchiveClient> {
-    const config = await resolveWithOwnAddress(options);
+    const config = await resolveWithLocalAddress(options);
     const { signal } = options;
     const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
     const client = new ArchiveClient(config, aeron);
@@ -213,7 +213,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   override async request<Name extends ArchiveRequestName>(
     name: Name,
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
-    options: ArchiveWaitOptions & RequestFollower = {},
+    options: ArchiveWaitOptions & RequestObserver = {},
   ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
     checkAwaitedRequest(name, fields, options);
     const { clock } = this.config.platform;
@@ -225,7 +225,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       }
       try {
         const timeoutMs = Math.max((deadlineNs - clock.nanoTime()) / NS_PER_MS, 0);
-        const request = requestOf(session, name, fields, { ...options, timeoutMs });
+        const request = requestAsync(session, name, fields, { ...options, timeoutMs });
         this.#runner.wake();
         return await request;
       } catch (error) {
@@ -263,36 +263,36 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @param channel the channel to publish to. If the archive uses another media driver, this is a UDP channel with an
    * endpoint on the archive's machine.
-   * @param options with `extend`, the publication continues the stream's newest recording, if there is one.
+   * @param options with `extendLatest`, the publication continues the stream's newest recording, if there is one.
    * @throws ArchiveError MAX_RECORDINGS or STORAGE_SPACE, or ACTIVE_RECORDING if a recording to extend does not stop in
    * time; otherwise as `request` and `Aeron.addPublication`.
    */
   addRecordedPublication(
     channel: string,
     streamId: number,
-    options?: RecordedPublicationOptions & { readonly resume?: false },
+    options?: RecordedPublicationOptions & { readonly autoRecover?: false },
   ): Promise<RecordedPublication>;
   /** Adds a recorded publication that continues its recording after a restart of the archive, and loses nothing. */
   addRecordedPublication(
     channel: string,
     streamId: number,
-    options: RecordedPublicationOptions & ResumeOptions,
-  ): Promise<RecordedPublication<ResumingPublication>>;
+    options: RecordedPublicationOptions & AutoRecoverOptions,
+  ): Promise<RecordedPublication<RecoveringPublication>>;
   async addRecordedPublication(
     channel: string,
     streamId: number,
     options: RecordedPublicationOptions = {},
   ): Promise<RecordedPublication<unknown>> {
     checkStream(channel, streamId);
-    checkOptions('options', options, { ...RESUME_OPTIONS, extend: Expect.boolean });
-    const wait = waitOptionsOf(options);
+    checkOptions('options', options, { ...AUTO_RECOVER_OPTIONS, extendLatest: Expect.boolean });
+    const wait = pickWaitOptions(options);
     const add = async () => {
-      const found = options.extend ? await findRecordingOf(this, channel, streamId, wait) : undefined;
+      const found = options.extendLatest ? await findRecordingOf(this, channel, streamId, wait) : undefined;
       return found === undefined
         ? addRecordedPublication(this, channel, streamId, wait)
         : addExtendingPublication(this, await awaitStopped(this, found, wait), { ...wait, channel });
     };
-    return await this.#publications.add(options as Partial<ResumeOptions>, add);
+    return await this.#publications.add(options as Partial<AutoRecoverOptions>, add);
   }
 
   /**
@@ -303,20 +303,20 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    */
   extendRecording(
     recordingId: number,
-    options?: ExtendOptions & { readonly resume?: false },
+    options?: ExtendOptions & { readonly autoRecover?: false },
   ): Promise<RecordedPublication>;
   /** Extends a recording with a publication that continues it after a restart of the archive, and loses nothing. */
   extendRecording(
     recordingId: number,
-    options: ExtendOptions & ResumeOptions,
-  ): Promise<RecordedPublication<ResumingPublication>>;
+    options: ExtendOptions & AutoRecoverOptions,
+  ): Promise<RecordedPublication<RecoveringPublication>>;
   async extendRecording(recordingId: number, options: ExtendOptions = {}): Promise<RecordedPublication<unknown>> {
     checkArgument('recordingId', recordingId, Expect.safeInteger);
-    checkOptions('options', options, { ...RESUME_OPTIONS, channel: Expect.ascii });
-    const wait = waitOptionsOf(options);
-    const extend = async () =>
+    checkOptions('options', options, { ...AUTO_RECOVER_OPTIONS, channel: Expect.ascii });
+    const wait = pickWaitOptions(options);
+    const extendLatest = async () =>
       addExtendingPublication(this, await awaitStopped(this, recordingId, wait), { ...wait, channel: options.channel });
-    return await this.#publications.add(options as Partial<ResumeOptions>, extend);
+    return await this.#publications.add(options as Partial<AutoRecoverOptions>, extendLatest);
   }
 
   /**
@@ -325,8 +325,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @param options without `timeoutMs`, the call may wait for as long as the recording is active.
    * @returns the recorded position.
    * @throws AeronError ARCHIVE if the recording stops before the position, or another publication has continued the
-   * recording; ARCHIVE_DISCONNECTED if the connection is lost meanwhile. For a `ResumingPublication`, the wait outlasts
-   * an interruption, and fails with NOT_RECORDED if the publication does.
+   * recording; ARCHIVE_DISCONNECTED if the connection is lost meanwhile. For a `RecoveringPublication`, the wait
+   * outlasts an interruption, and fails with NOT_RECORDED if the publication does.
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
     return this.#awaitPosition('recorded', recordingId, position, options);
@@ -385,15 +385,15 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * Before closing, it waits until the archive has written all messages of this client's recorded publications, for at
    * most `closeTimeoutNs` of the Aeron client. The error handler gets NOT_DELIVERED for each publication that is not
-   * completely written by then, or NOT_RECORDED for a `ResumingPublication`. It never rejects.
+   * completely written by then, or NOT_RECORDED for a `RecoveringPublication`. It never rejects.
    */
   async close(): Promise<void> {
     const watched = this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.watched : [];
-    const { resuming } = this.#publications;
-    if (watched.length + resuming.length > 0) {
+    const { recovering } = this.#publications;
+    if (watched.length + recovering.length > 0) {
       this.#closing ??= Promise.all([
         ...watched.map((each) => this.#awaitEnd(each)),
-        ...resuming.map((each) => each.finish()),
+        ...recovering.map((each) => each.finish()),
       ]);
       await this.#closing;
     }
@@ -456,11 +456,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   #awaitPosition(stage: 'recorded' | 'durable', recordingId: number, position: number, options: PositionWaitOptions) {
-    const reached = rejecting(() => {
+    const reached = rejectOnThrow(() => {
       checkPositionWait(recordingId, position, options);
       return this.#publications.wait(stage, recordingId, position, options);
     });
-    return this.aeron.waits.turns.pass(reached);
+    return this.aeron.waitSchedule.yielder.settleFairly(reached);
   }
 
   async #awaitEnd({ recordingId, publication, isSettled }: WatchedPublication): Promise<void> {
@@ -516,7 +516,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     const { platform, settings } = this.config;
     return (
       platform.clock.nanoTime() +
-      (timeoutMs === undefined ? settings.messageTimeoutNs : millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS)
+      (timeoutMs === undefined ? settings.messageTimeoutNs : toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS)
     );
   }
 
@@ -540,10 +540,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  #reportDisconnected({ heardNs }: ArchiveSession): void {
+  #reportDisconnected({ lastContactNs }: ArchiveSession): void {
     // An Aeron client of the application is not replaced, and has already reported why it closed.
     if (this.config.aeron?.isClosed !== true) {
-      this.#lostAtNs = heardNs; // The loss of a silent archive is noticed only seconds after its last message.
+      this.#lostAtNs = lastContactNs; // The loss of a silent archive is noticed only seconds after its last message.
       const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
       const details = withFields`controlRequestChannel=${this.config.settings.controlRequestChannel}`;
       this.config.errorHandler(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Authenticator, CredentialsSupplier, SessionProxy } from '@aeron/client/low-level';
-import { ArchiveStage } from '../testing/archive-stage.ts';
+import { ArchiveFixture } from '../testing/archive-fixture.ts';
 import { ArchiveClient } from './archive-client.ts';
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -8,41 +8,41 @@ const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
 /** Challenges everybody with a question, until the answer is `right`. `silence` keeps it from deciding. */
 function questioner(): Authenticator {
-  const answers = new Map<number, string>();
+  const responses = new Map<number, string>();
   const decide = (session: SessionProxy): void => {
-    const answer = answers.get(session.sessionId);
-    if (answer === 'right') {
+    const response = responses.get(session.sessionId);
+    if (response === 'right') {
       session.authenticate(encode('somebody'));
-    } else if (answer === 'wrong') {
+    } else if (response === 'wrong') {
       session.reject();
-    } else if (answer !== 'silence') {
-      session.challenge(encode(`question after ${answer}`));
-      answers.set(session.sessionId, 'silence');
+    } else if (response !== 'silence') {
+      session.challenge(encode(`question after ${response}`));
+      responses.set(session.sessionId, 'silence');
     }
   };
   return {
-    onConnectRequest: (sessionId, credentials) => answers.set(sessionId, decode(credentials)),
-    onChallengeResponse: (sessionId, credentials) => answers.set(sessionId, decode(credentials)),
+    onConnectRequest: (sessionId, credentials) => responses.set(sessionId, decode(credentials)),
+    onChallengeResponse: (sessionId, credentials) => responses.set(sessionId, decode(credentials)),
     onConnectedSession: decide,
     onChallengedSession: decide,
   };
 }
 
 describe('authentication of an archive client', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
   const questions: string[] = [];
 
   beforeEach(async () => {
     questions.length = 0;
-    stage = await ArchiveStage.open({ authenticator: questioner() });
+    stage = await ArchiveFixture.open({ authenticator: questioner() });
   });
 
-  const connect = (credentials: string, ...answers: string[]): Promise<ArchiveClient> => {
+  const connect = (credentials: string, ...responses: string[]): Promise<ArchiveClient> => {
     const credentialsSupplier: CredentialsSupplier = {
       encodedCredentials: () => encode(credentials),
       onChallenge: (challenge) => {
         questions.push(decode(challenge));
-        return encode(answers.shift() ?? '');
+        return encode(responses.shift() ?? '');
       },
     };
     const options = { aeron: stage.connect(), credentialsSupplier, messageTimeoutNs: '2s' };
@@ -58,8 +58,8 @@ describe('authentication of an archive client', () => {
   it.each([
     ['at once', 'wrong', []],
     ['after a challenge', 'name', ['wrong']],
-  ])('fails with a typed error if it is rejected %s', async (_when, credentials, answers) => {
-    await expect(connect(credentials, ...answers)).rejects.toMatchObject({
+  ])('fails with a typed error if it is rejected %s', async (_when, credentials, responses) => {
+    await expect(connect(credentials, ...responses)).rejects.toMatchObject({
       code: 'ARCHIVE',
       errorCode: 'AUTHENTICATION_REJECTED',
     });

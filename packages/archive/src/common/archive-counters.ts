@@ -32,7 +32,7 @@ export function archiveCounter(
 ): ArchiveCounterDetails {
   const key = AtomicBuffer.allocate(INT64_LENGTH);
   key.putBigInt64(0, archiveId);
-  return { typeId: ARCHIVE_COUNTERS[name].typeId, label: labelOf(label, archiveId), key: key.bytes };
+  return { typeId: ARCHIVE_COUNTERS[name].typeId, label: labelWithArchiveId(label, archiveId), key: key.bytes };
 }
 
 /** A recording while it is active. */
@@ -57,7 +57,7 @@ export function recordingCounter(info: RecordingCounterInfo, archiveId: bigint):
   key.putBigInt64(archiveIdOffset, archiveId);
   const { typeId, label } = ARCHIVE_COUNTERS.RECORDING_POSITION;
   const text = `${label}: ${recordingId} ${sessionId} ${streamId} ${strippedChannel}`;
-  return { typeId, label: labelOf(text, archiveId), key: key.bytes };
+  return { typeId, label: labelWithArchiveId(text, archiveId), key: key.bytes };
 }
 
 /** The counter that shows a connected client. @param clientInfo the client's name and address. */
@@ -70,7 +70,7 @@ export function controlSessionCounter(
   key.putBigInt64(0, archiveId);
   key.putBigInt64(INT64_LENGTH, BigInt(controlSessionId));
   const { typeId, label } = ARCHIVE_COUNTERS.CONTROL_SESSION;
-  return { typeId, label: labelOf(`${label}: ${clientInfo}`, archiveId), key: key.bytes };
+  return { typeId, label: labelWithArchiveId(`${label}: ${clientInfo}`, archiveId), key: key.bytes };
 }
 
 /** Whether a media driver has the counter of a control session. If so, the session's archive uses that driver. */
@@ -86,7 +86,7 @@ export function hasControlSessionCounter(
 }
 
 /** Appends the archive id to a label. If the result would be too long, the text is shortened, but never the id. */
-function labelOf(text: string, archiveId: bigint): string {
+function labelWithArchiveId(text: string, archiveId: bigint): string {
   const suffix = ` - archiveId=${archiveId}`;
   return text.slice(0, MAX_COUNTER_LABEL_LENGTH - suffix.length) + suffix;
 }

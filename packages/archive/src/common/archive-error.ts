@@ -2,7 +2,7 @@
 /**
  * The reasons why an archive refuses or fails a request. The server throws these errors, and its clients get them back.
  */
-import { AeronError, type AeronErrorOptions, type MessageText, widenTexts } from '@aeron/core/internal';
+import { AeronError, type AeronErrorOptions, type MessageText, widenStrings } from '@aeron/core/internal';
 
 interface ArchiveErrorRow {
   /** The number in the responses of the archive. */
@@ -18,7 +18,7 @@ interface ArchiveErrorRow {
  *
  * @source aeron-archive/ArchiveException
  */
-export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenTexts({
+export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenStrings({
   GENERIC: { value: 0, doc: 'Everything that has no code of its own. The message says what.' },
   ACTIVE_LISTING: {
     value: 1,

@@ -3,17 +3,17 @@
 import { registerPrometheusMetrics } from '@aeron/client/metrics';
 import { ARCHIVE_COUNTERS } from '@aeron/codecs/internal';
 import { SourceLocation } from '@aeron/codecs/internal-archive';
-import { driverSubject } from '@aeron/driver/health/driver-health';
+import { driverHealthTarget } from '@aeron/driver/health/driver-health';
 import { HealthReader } from '@aeron/driver/health/health-reader';
 import { Registry } from 'prom-client';
-import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
 import { recordStream, replayMessages } from '../testing/recorded-streams.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 
 it('the counters of an archive are metrics of its media driver', async () => {
-  const stage = await ArchiveStage.open({ archiveId: '7' });
+  const stage = await ArchiveFixture.open({ archiveId: '7' });
   const client = await RawArchiveClient.connect(stage);
   const registry = new Registry();
   registerPrometheusMetrics(registry, client.aeron);
@@ -38,7 +38,7 @@ it('the counters of an archive are metrics of its media driver', async () => {
 });
 
 it('an archive has every counter of the table, and counts the bytes that it writes and reads', async () => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const client = await RawArchiveClient.connect(stage);
   const { recordingId, stopPosition } = await recordStream(stage, client);
   await replayMessages(stage, client, recordingId);
@@ -53,7 +53,7 @@ it('an archive has every counter of the table, and counts the bytes that it writ
 });
 
 it('syncs are a histogram, and requests are counted', async () => {
-  const stage = await ArchiveStage.open({ archiveId: '7', fileSyncLevel: 1, catalogFileSyncLevel: 1 });
+  const stage = await ArchiveFixture.open({ archiveId: '7', fileSyncLevel: 1, catalogFileSyncLevel: 1 });
   const client = await RawArchiveClient.connect(stage);
   const registry = new Registry();
   registerPrometheusMetrics(registry, client.aeron);
@@ -73,8 +73,8 @@ it('syncs are a histogram, and requests are counted', async () => {
 
 describe('the probes of an archive', () => {
   async function open(options = {}) {
-    const stage = await ArchiveStage.open({ archiveId: '7', ...options });
-    const subject = driverSubject({ archiveId: 7n, archiveDirectoryName: ARCHIVE_DIRECTORY });
+    const stage = await ArchiveFixture.open({ archiveId: '7', ...options });
+    const subject = driverHealthTarget({ archiveId: 7n, archiveDirectoryName: ARCHIVE_DIRECTORY });
     const reader = new HealthReader(stage.platform(), AERON_DIRECTORY, subject);
     await stage.throughout(6000, () => expect(reader.read().isReady).toBe(true), 50);
     return { stage, reader };

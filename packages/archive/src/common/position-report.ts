@@ -9,7 +9,7 @@ export interface PositionReport {
   /** -1 while the recording is active. */
   readonly stopPosition: number;
   /** How often the recording has been truncated since the archive started. */
-  readonly cutCount: number;
+  readonly truncationCount: number;
   /** The session id of the publication that was recorded last. */
   readonly sessionId: number;
 }

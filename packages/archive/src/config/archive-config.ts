@@ -59,7 +59,7 @@ interface Derived {
 /** Every setting, resolved and checked. */
 export type ArchiveConfig = Omit<Settings, keyof Derived> & Derived;
 
-const ANY_PORT_OF_THIS_MACHINE = 'aeron:udp?endpoint=localhost:0';
+const ANY_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
 const WILDCARD_HOST = /^(0\.0\.0\.0|\[::\]):/;
 
 const ARCHIVE_RULES: readonly SettingsRule<Settings>[] = [
@@ -83,7 +83,7 @@ export function resolveArchiveConfig(
 ): ArchiveConfig {
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
-  const anyPort = anyPortOf(settings);
+  const anyPort = withAnyPort(settings);
   // Elsewhere than on Linux, only a checksum tells an acknowledged message of zeros from a page that was lost.
   const needsChecksums =
     host.operatingSystem !== 'linux' && (settings.fileSyncLevel ?? 0) > 0 && settings.recordChecksum === undefined;
@@ -106,12 +106,10 @@ export function resolveArchiveConfig(
  * Builds a channel with a free port at which other archives can reach this archive. It uses the host of the control
  * channel if that names a specific host, and otherwise localhost.
  */
-function anyPortOf({ controlChannelEnabled, controlChannel }: Settings): string {
+function withAnyPort({ controlChannelEnabled, controlChannel }: Settings): string {
   const endpoint = controlChannelEnabled ? ChannelUri.parse(controlChannel).get('endpoint') : undefined;
   const anyPort = ChannelUri.replacePortWithWildcard(endpoint);
-  return anyPort === undefined || WILDCARD_HOST.test(anyPort)
-    ? ANY_PORT_OF_THIS_MACHINE
-    : `aeron:udp?endpoint=${anyPort}`;
+  return anyPort === undefined || WILDCARD_HOST.test(anyPort) ? ANY_LOCAL_PORT : `aeron:udp?endpoint=${anyPort}`;
 }
 
 function mediaProblem(channel: string, media: 'udp' | 'ipc'): MessageText | undefined {

@@ -21,10 +21,10 @@ const GRANT = new RegExp(String.raw`^(${NAME}):(read|change):(?:all|owner=(${NAM
 
 /** @returns undefined if the text is no grant. */
 export function parseGrant(text: string): Grant | undefined {
-  const [, keyName, right, owner, stream] = GRANT.exec(text) ?? [];
+  const [, keyName, permission, owner, stream] = GRANT.exec(text) ?? [];
   const streamId = stream === undefined ? undefined : Number(stream);
   const isValid = keyName !== undefined && (streamId === undefined || streamId === (streamId | 0));
-  return isValid ? { keyName, mayChange: right === 'change', owner, streamId } : undefined;
+  return isValid ? { keyName, mayChange: permission === 'change', owner, streamId } : undefined;
 }
 
 export function grantsProblem(texts: readonly string[]): MessageText | undefined {

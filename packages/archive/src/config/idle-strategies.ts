@@ -7,7 +7,7 @@ import {
   type IdleStrategy,
   type SettingsConfig,
   type SettingsRule,
-  type ThreadUse,
+  type ThreadSharing,
 } from '@aeron/core/internal';
 import type { threadSettings } from './thread-settings.ts';
 
@@ -22,10 +22,10 @@ type ThreadConfig = SettingsConfig<typeof threadSettings>;
  * fault of a publisher. The thread would then park too early, and even the shortest park delays the next message by 50
  * µs. 100 yields take about as long as 20 do in Java Aeron.
  */
-const OWN_THREAD_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
+const DEDICATED_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
 
 /** Creates the idle strategy of a thread. Recorder and replayer use the conductor's, unless they have their own. */
-export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, use?: ThreadUse): IdleStrategy {
+export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, use?: ThreadSharing): IdleStrategy {
   const name = thread === 'conductor' ? undefined : config[`${thread}IdleStrategy`];
   const initArgs =
     thread === 'conductor' || name === undefined
@@ -33,7 +33,7 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
       : config[`${thread}IdleStrategyInitArgs`];
   const strategy = createIdleStrategy(name ?? config.idleStrategy, { initArgs });
   const isDefaultBackoff = strategy instanceof BackoffIdleStrategy && initArgs === undefined;
-  return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(OWN_THREAD_BACKOFF, strategy.alias) : strategy;
+  return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(DEDICATED_BACKOFF, strategy.alias) : strategy;
 }
 
 const WOKEN_PARK_NS = 100_000_000;
@@ -41,16 +41,16 @@ const WOKEN_PARK_NS = 100_000_000;
 const UNWOKEN_PARK_NS = 20_000_000;
 
 /** The longest time for which an idle conductor parks. Its timers may be late by that much, but no sync is. */
-export function longestParkNs(isWoken: boolean): number {
+export function maxParkNs(isWoken: boolean): number {
   return isWoken ? WOKEN_PARK_NS : UNWOKEN_PARK_NS;
 }
 
 /** Rules that check that each idle strategy accepts the arguments given for it. */
 export const IDLE_STRATEGY_RULES: readonly SettingsRule<ThreadConfig>[] = (
   ['conductor', 'recorder', 'replayer'] as const
-).map((thread) => [`idle strategy of the ${thread}`, (config) => problemOf(thread, config)]);
+).map((thread) => [`idle strategy of the ${thread}`, (config) => idleStrategyProblem(thread, config)]);
 
-function problemOf(thread: ArchiveThread, config: ThreadConfig): string | undefined {
+function idleStrategyProblem(thread: ArchiveThread, config: ThreadConfig): string | undefined {
   try {
     threadIdleStrategy(thread, config);
     return undefined;

@@ -22,13 +22,13 @@ const STEP_MAX_NS = 150_000;
  * Reserving stops after this many slow steps in a row. A single slow step may only mean that the thread was
  * interrupted.
  */
-const MAX_SLOW_STEPS_IN_A_ROW = 3;
+const MAX_CONSECUTIVE_SLOW_STEPS = 3;
 
 const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'STORAGE_SPACE']);
 
 export class NextSegment {
   /** Whether the disk had no room for the file. */
-  isSpaceShort = false;
+  isDiskNearlyFull = false;
   readonly #files: Files;
   readonly #clock: Pick<Clock, 'nanoTime'>;
   /** Path that the file gets when it becomes a segment. */
@@ -57,7 +57,7 @@ export class NextSegment {
     const end = Math.min(length, segmentFileLength);
     for (let steps = STEPS_PER_CALL; steps > 0 && this.#isReserving && this.#reservedLength < end; steps--) {
       try {
-        if (!this.#hasRoomForStep(segmentFileLength)) {
+        if (!this.#hasSpaceForStep(segmentFileLength)) {
           return;
         }
         const startNs = this.#clock.nanoTime();
@@ -70,11 +70,11 @@ export class NextSegment {
         }
         this.#reservedLength += STEP_LENGTH;
         this.#slowSteps = this.#clock.nanoTime() - startNs < STEP_MAX_NS ? 0 : this.#slowSteps + 1;
-        this.#isReserving = this.#slowSteps < MAX_SLOW_STEPS_IN_A_ROW;
+        this.#isReserving = this.#slowSteps < MAX_CONSECUTIVE_SLOW_STEPS;
       } catch (error) {
         // A failed reservation does not end the recording. If a write fails later, its error says what is wrong.
         this.#isReserving = false;
-        this.isSpaceShort = isOutOfSpace(error);
+        this.isDiskNearlyFull = isOutOfSpace(error);
       }
     }
   }
@@ -106,9 +106,9 @@ export class NextSegment {
    * Whether the disk has room for another step. One segment's worth of space is always left for other recordings, such
    * as the snapshot that lets a cluster delete its log.
    */
-  #hasRoomForStep(segmentFileLength: number): boolean {
+  #hasSpaceForStep(segmentFileLength: number): boolean {
     const usableLength = this.#files.usableSpace(this.#preparedPath);
-    this.isSpaceShort = usableLength < segmentFileLength - this.#reservedLength;
+    this.isDiskNearlyFull = usableLength < segmentFileLength - this.#reservedLength;
     this.#isReserving = usableLength >= Math.min(STEP_LENGTH, segmentFileLength) + segmentFileLength;
     return this.#isReserving;
   }

@@ -8,7 +8,7 @@
 import { type CounterReference, type MessageText, withFields } from '@aeron/core/internal';
 import type { ArchiveErrorCode } from '../common/archive-error.ts';
 import type { RecordingGeometry } from '../common/segment-files.ts';
-import type { Confirmation } from '../storage/commit-file.ts';
+import type { SyncMarker } from '../storage/commit-file.ts';
 
 /** The conductor's knowledge about the durability of a recording. */
 export interface SyncedRecording extends RecordingGeometry {
@@ -25,7 +25,7 @@ export interface SyncPolicy {
    */
   readonly syncLevel: number;
   /** What the recorder writes into each confirmation besides the position. Only a protected recording has it. */
-  readonly protection?: Omit<Confirmation, 'position'> | undefined;
+  readonly protection?: Omit<SyncMarker, 'position'> | undefined;
 }
 
 /** Records an image from its join position on. */

@@ -3,7 +3,7 @@
 import { LogBuffers } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
-import { type StageOptions, StorageStage, type TestRecording } from '../testing/storage-stage.ts';
+import { type StageOptions, StorageFixture, type TestRecording } from '../testing/storage-fixture.ts';
 import { type SentFrame, TEST_TERM_LENGTH, type TestStream } from '../testing/test-stream.ts';
 import type { RecorderReply } from './recorder-commands.ts';
 
@@ -34,16 +34,16 @@ beforeEach(() => {
   platform = world.platform('archive');
 });
 
-function startStage(options: StageOptions = {}): StorageStage {
-  return new StorageStage(platform, DIRECTORY, options);
+function startStage(options: StageOptions = {}): StorageFixture {
+  return new StorageFixture(platform, DIRECTORY, options);
 }
 
-function newStream(stage: StorageStage, sessionId = 101): TestStream {
+function newStream(stage: StorageFixture, sessionId = 101): TestStream {
   return stage.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId });
 }
 
 /** Publishes and records about `length` bytes, or until the recording stops. */
-function publish(stage: StorageStage, stream: TestStream, length: number): SentFrame[] {
+function publish(stage: StorageFixture, stream: TestStream, length: number): SentFrame[] {
   const random = new SeededRandom(1);
   const frames: SentFrame[] = [];
   const end = stream.position + length;
@@ -60,7 +60,7 @@ function publish(stage: StorageStage, stream: TestStream, length: number): SentF
 }
 
 /** Lets time pass while the agents work. */
-function wait(stage: StorageStage, durationMs: number): void {
+function wait(stage: StorageFixture, durationMs: number): void {
   for (let passed = 0; passed < durationMs; passed++) {
     stage.settle();
     world.step(NS_PER_MS);
@@ -68,7 +68,7 @@ function wait(stage: StorageStage, durationMs: number): void {
   stage.settle();
 }
 
-const ofType = (stage: StorageStage, type: RecorderReply['type']) =>
+const ofType = (stage: StorageFixture, type: RecorderReply['type']) =>
   stage.recorderReplies.filter((reply) => reply.type === type);
 
 it('a recording whose image is gone ends only when it has all frames of the log', () => {
@@ -76,7 +76,7 @@ it('a recording whose image is gone ends only when it has all frames of the log'
   const stream = newStream(stage);
   stage.record(stream, RECORDING);
   stream.offerMany(20_000, new SeededRandom(1));
-  stage.tellRecorder({ type: 'drainRecording', recordingId: 3 });
+  stage.sendToRecorder({ type: 'drainRecording', recordingId: 3 });
   wait(stage, 20);
   expect(stream.position).toBeGreaterThan(0);
   expect(ofType(stage, 'recordingStopped')).toEqual([
@@ -119,7 +119,7 @@ describe('background syncs', () => {
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
     publish(stage, stream, 10_000);
-    stage.tellRecorder({ type: 'stopRecording', recordingId: 3 });
+    stage.sendToRecorder({ type: 'stopRecording', recordingId: 3 });
     wait(stage, 5);
     expect(stage.recorderReplies).toEqual([
       { type: 'recordingStopped', recordingId: 3, position: stream.position },
@@ -213,7 +213,7 @@ describe('the next segment', () => {
     expect(platform.files.list(DIRECTORY)).toEqual(['3-0.rec']);
     publish(stage, stream, 0.3 * RECORDING.segmentFileLength);
     expect(platform.files.list(DIRECTORY)).toEqual(['3-0.rec', '3-131072.rec.next']);
-    stage.tellRecorder({ type: 'stopRecording', recordingId: 3 });
+    stage.sendToRecorder({ type: 'stopRecording', recordingId: 3 });
     stage.settle();
     expect(platform.files.list(DIRECTORY)).toEqual(['3-0.rec']);
   });

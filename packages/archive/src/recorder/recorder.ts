@@ -37,7 +37,7 @@ const COMMANDS_PER_CYCLE = 10;
  */
 const WATCH_INTERVAL_NS = 100_000_000;
 /** The interval for checking disk space and segment files while nothing is written. */
-const QUIET_WATCH_INTERVAL_NS = 500_000_000;
+const IDLE_WATCH_INTERVAL_NS = 500_000_000;
 /**
  * While frames keep coming, one duty cycle goes on writing for this long. The other work of a duty cycle takes half as
  * long as a short write. So ending the cycle after every write would noticeably delay the next write.
@@ -56,7 +56,7 @@ export interface RecorderDependencies extends Omit<RecordingDependencies, 'store
     SyncDependencies['config'] &
     Pick<ArchiveConfig, 'lowStorageSpaceThreshold'>;
   /** Whether nothing else in the thread is urgent, so that a duty cycle may wait for further frames. Default: never. */
-  readonly hasThreadToItself?: () => boolean;
+  readonly hasDedicatedThread?: () => boolean;
   /** An empty schedule for the recorder's jobs. By default the recorder creates a schedule that polls. */
   readonly schedule?: Schedule;
 }
@@ -71,7 +71,7 @@ export interface RecorderQueues {
  * The recorder's state for one recording. The state is created when the recording starts or a sync is requested for it,
  * and is kept until the last sync has ended. Each recording has its own job.
  */
-interface Recording {
+interface RecordingEntry {
   readonly sync: RecordingSync;
   readonly job: Job;
   /** Undefined while nothing is recorded. */
@@ -87,7 +87,7 @@ export class Recorder implements Agent {
   readonly #queues: RecorderQueues;
   readonly #onError: ErrorHandler;
   /** By recording id. */
-  readonly #recordings = new Map<number, Recording>();
+  readonly #recordings = new Map<number, RecordingEntry>();
   /** The jobs of the recordings that are waiting for a sync. */
   readonly #syncing: Job[] = [];
   readonly #watchJob: Job;
@@ -100,7 +100,7 @@ export class Recorder implements Agent {
   #nextWatchNs = 0;
   #isSpaceLow = false;
   /** The free space at which a recording lacked room for its next segment; 0 while the disk is not low. */
-  #shortUsableBytes = 0;
+  #lowUsableBytes = 0;
 
   /** @param onError takes errors that concern no client. */
   constructor(dependencies: RecorderDependencies, queues: RecorderQueues, onError: ErrorHandler) {
@@ -118,8 +118,8 @@ export class Recorder implements Agent {
     const commandJob = this.schedule.add({ doWork: () => this.#takeCommands() });
     this.#watchJob = this.schedule.add({ doWork: ({ ns }) => this.#watch(ns) }, { stage: 2 });
     this.#failedEndJob = this.schedule.add({ doWork: () => this.#advanceFailedEnds() });
-    queues.commands.wakes(commandJob);
-    queues.replies.retriesIn(commandJob);
+    queues.commands.registerJob(commandJob);
+    queues.replies.registerRetryJob(commandJob);
     this.#stopListening = dependencies.files.onSyncEnd(() => {
       while (this.#syncing.length > 0) {
         this.#syncing.pop()?.wake();
@@ -195,14 +195,14 @@ export class Recorder implements Agent {
         // Clearing the tail syncs the file, so the error may be a failed sync. Treat it as one.
         this.#failSync(sync, error);
       }
-      const failure = failureOf(error);
+      const failure = toArchiveFailure(error);
       this.#warnIfFull(failure);
       this.#queues.replies.send({ type: 'recordingStopped', recordingId, position: joinPosition, error: failure });
     }
   }
 
   /** Writes new frames, and goes on with the syncs. @returns the work count, which includes the bytes recorded. */
-  #visit(recording: Recording, nowNs: number): number {
+  #pollRecording(recording: RecordingEntry, nowNs: number): number {
     const { session, sync, job } = recording;
     const length = session === undefined ? 0 : this.#recordAll(session, nowNs);
     const syncCount = recording.isOver ? 0 : this.#pollSync(sync, nowNs);
@@ -213,7 +213,7 @@ export class Recorder implements Agent {
         this.#end(recording.session);
         workCount++;
       }
-      this.#forget(recording);
+      this.#removeRecording(recording);
     }
     const { isSyncing, nextDeadlineNs } = sync;
     if (isSyncing && !this.#syncing.includes(job)) {
@@ -222,8 +222,8 @@ export class Recorder implements Agent {
     if (nextDeadlineNs < job.deadlineNs) {
       job.wakeAt(nextDeadlineNs, NS_PER_MS);
     }
-    const isSyncLeft = sync.isStopped || (!isSyncing && sync.durablePosition < sync.writtenPosition);
-    if (session?.hasMore || (syncCount > 0 && (isSyncLeft || session?.isHeldBack))) {
+    const hasPendingSync = sync.isStopped || (!isSyncing && sync.durablePosition < sync.writtenPosition);
+    if (session?.hasMore || (syncCount > 0 && (hasPendingSync || session?.isThrottled))) {
       job.wake();
     }
     if (workCount > 0 && this.#nextWatchNs > this.#lastWatchNs + WATCH_INTERVAL_NS) {
@@ -233,7 +233,7 @@ export class Recorder implements Agent {
     return workCount;
   }
 
-  #forget(recording: Recording): void {
+  #removeRecording(recording: RecordingEntry): void {
     if (!recording.isOver) {
       recording.isOver = true;
       this.#recordings.delete(recording.sync.recording.recordingId);
@@ -246,8 +246,8 @@ export class Recorder implements Agent {
   #recordAll(session: RecordingSession, nowNs: number): number {
     let totalLength = this.#record(session, nowNs);
     if (totalLength > 0) {
-      const mayGoOn = this.#dependencies.hasThreadToItself?.() === true;
-      for (let emptyPolls = 0; mayGoOn && emptyPolls < EMPTY_POLLS_MAX; ) {
+      const canContinue = this.#dependencies.hasDedicatedThread?.() === true;
+      for (let emptyPolls = 0; canContinue && emptyPolls < EMPTY_POLLS_MAX; ) {
         if (session.sync.isStopped || session.writtenNs - nowNs > BUSY_CYCLE_NS) {
           break;
         }
@@ -267,7 +267,7 @@ export class Recorder implements Agent {
       }
       return length;
     } catch (error) {
-      session.failure = failureOf(error);
+      session.failure = toArchiveFailure(error);
       this.#stop(session);
       return 1;
     }
@@ -325,10 +325,10 @@ export class Recorder implements Agent {
    *
    * @param position a lower bound of the written position.
    */
-  #recordingOf(described: SyncedRecording, position: number): Recording {
-    const recording: Recording = this.#recordings.get(described.recordingId) ?? {
+  #recordingOf(described: SyncedRecording, position: number): RecordingEntry {
+    const recording: RecordingEntry = this.#recordings.get(described.recordingId) ?? {
       sync: new RecordingSync(this.#dependencies, described),
-      job: this.schedule.add({ doWork: ({ ns }) => this.#visit(recording, ns) }, { stage: 1, repeats: false }),
+      job: this.schedule.add({ doWork: ({ ns }) => this.#pollRecording(recording, ns) }, { stage: 1, repeats: false }),
       session: undefined,
       isOver: false,
     };
@@ -364,7 +364,7 @@ export class Recorder implements Agent {
    */
   #failSync(sync: RecordingSync, error: unknown): void {
     const { recordingId } = sync.recording;
-    sync.retractConfirmation();
+    sync.resetSyncMarker();
     if (sync.durablePosition > sync.checkpointPosition) {
       this.#reportDurable(sync);
     }
@@ -372,13 +372,13 @@ export class Recorder implements Agent {
     const session = recording?.session;
     if (recording !== undefined) {
       recording.session = undefined;
-      this.#forget(recording);
+      this.#removeRecording(recording);
     }
     this.#queues.replies.send({ type: 'syncFailed', recordingId });
     if (session === undefined) {
       this.#onError(toError(error));
     } else {
-      session.failure ??= failureOf(error);
+      session.failure ??= toArchiveFailure(error);
       this.#end(session);
     }
   }
@@ -386,7 +386,7 @@ export class Recorder implements Agent {
   #watch(nowNs: number): number {
     if (nowNs >= this.#nextWatchNs) {
       this.#lastWatchNs = nowNs;
-      this.#nextWatchNs = nowNs + QUIET_WATCH_INTERVAL_NS;
+      this.#nextWatchNs = nowNs + IDLE_WATCH_INTERVAL_NS;
       this.#checkDisk();
       // No wake-up announces that an image has gone, so wake each recording to let it check.
       for (const { job } of this.#recordings.values()) {
@@ -400,7 +400,7 @@ export class Recorder implements Agent {
   #checkDisk(): void {
     const sessions = this.#sessions();
     this.#dependencies.fileIo?.publish();
-    this.#watchSpace({ isShort: sessions.some((session) => session.writer.isSpaceShort) });
+    this.#watchSpace({ isLowOnSpace: sessions.some((session) => session.writer.isDiskNearlyFull) });
     // Restoring a segment blocks for two syncs, so each check restores at most one.
     let segmentFile: string | undefined;
     for (let index = 0; index < sessions.length && segmentFile === undefined; index++) {
@@ -429,20 +429,20 @@ export class Recorder implements Agent {
   }
 
   /**
-   * Reports when disk space has become low, and again when there is enough space. `isShort` is true if a recording
+   * Reports when disk space has become low, and again when there is enough space. `isLowOnSpace` is true if a recording
    * lacks room for its next segment.
    */
-  #watchSpace({ isShort = false, hasWriteFailed = false }): void {
+  #watchSpace({ isLowOnSpace = false, hasWriteFailed = false }): void {
     const { config, files } = this.#dependencies;
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
       // Remember the free space at which a recording lacked room. The disk counts as low until it has more free space
-      // than that. `isShort` alone is not enough, because it turns false whenever a recording begins a segment, even if
-      // no space was freed.
-      const shortBytes = Math.max(this.#shortUsableBytes, isShort ? usableBytes : 0);
-      const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, shortBytes);
-      this.#shortUsableBytes = isLow ? shortBytes : 0;
+      // than that. `isLowOnSpace` alone is not enough, because it turns false whenever a recording begins a segment,
+      // even if no space was freed.
+      const lowBytes = Math.max(this.#lowUsableBytes, isLowOnSpace ? usableBytes : 0);
+      const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, lowBytes);
+      this.#lowUsableBytes = isLow ? lowBytes : 0;
       if (isLow !== this.#isSpaceLow) {
         this.#isSpaceLow = isLow;
         this.#warn({ kind: 'lowSpace', usableBytes, thresholdBytes, isLow });
@@ -464,6 +464,6 @@ export class Recorder implements Agent {
   }
 }
 
-function failureOf(error: unknown): ArchiveFailure {
+function toArchiveFailure(error: unknown): ArchiveFailure {
   return { code: isOutOfSpace(error) ? 'STORAGE_SPACE' : 'GENERIC', message: toError(error).message };
 }

@@ -23,7 +23,6 @@ import {
 import {
   AeronError,
   type AtomicBuffer,
-  announcedCounterWaitQueue,
   type Clock,
   type CountersReader,
   type FileMapper,
@@ -32,6 +31,7 @@ import {
   type Job,
   NS_PER_MS,
   type OpenFile,
+  signallingCounterWaitQueue,
   type WaitQueue,
   type WakeFile,
   type Watch,
@@ -85,7 +85,7 @@ export class RecordingSession {
   /** Whether the last call of `doWork` may have left frames behind. */
   hasMore = false;
   /** Whether `doWork` has left frames unwritten because the recording is too far ahead of its syncs. */
-  isHeldBack = false;
+  isThrottled = false;
   /** The reason why the recording ends early, if it does. */
   failure: ArchiveFailure | undefined;
   /** The time at which the last block was written. */
@@ -124,7 +124,7 @@ export class RecordingSession {
       this.#log.close();
       throw error;
     }
-    this.#recorded = announcedCounterWaitQueue(wakeFile, counters, command.recordingPosition.counterId);
+    this.#recorded = signallingCounterWaitQueue(wakeFile, counters, command.recordingPosition.counterId);
     this.#consumed = logWaitQueue(wakeFile, metadata, 'consumed');
     this.#stepLength = consumedStepLength(metadata);
     this.#job = job;
@@ -151,8 +151,8 @@ export class RecordingSession {
     const { writer } = this;
     const { position } = writer;
     this.hasMore = false;
-    this.isHeldBack = this.awaitsSync && position - this.sync.durablePosition > MAX_UNSYNCED_LENGTH;
-    if (this.sync.isStopped || this.isHeldBack) {
+    this.isThrottled = this.awaitsSync && position - this.sync.durablePosition > MAX_UNSYNCED_LENGTH;
+    if (this.sync.isStopped || this.isThrottled) {
       return 0;
     }
     const { termLength, terms } = this.#log;
@@ -169,9 +169,9 @@ export class RecordingSession {
     writer.append(termBuffer, offset, length);
     const endNs = clock.nanoTime();
     this.sync.writtenPosition = writer.position;
-    this.sync.fragmentsPosition = hasMessageEnd(termBuffer, offset, length)
+    this.sync.partialMessagePosition = hasMessageEnd(termBuffer, offset, length)
       ? Number.POSITIVE_INFINITY
-      : Math.min(this.sync.fragmentsPosition, position);
+      : Math.min(this.sync.partialMessagePosition, position);
     this.publishPosition(endNs);
     this.isEnded = !this.#subscriberPosition.set(writer.position, endNs);
     if ((offset ^ (offset + length)) >= this.#stepLength) {
@@ -287,8 +287,8 @@ class SegmentWriter implements OpenSegment {
   }
 
   /** Whether the disk has no room for the next segment. */
-  get isSpaceShort(): boolean {
-    return this.#next?.isSpaceShort === true;
+  get isDiskNearlyFull(): boolean {
+    return this.#next?.isDiskNearlyFull === true;
   }
 
   /** Appends a block of whole data frames, or one padding frame. If it throws, `position` has not moved. */

@@ -35,7 +35,7 @@ function start(syncLevel = 1) {
     }
     expect(sync.durablePosition).toBe(position);
   };
-  const confirmed = () => readCommitFile(world.platform('archive').files, DIRECTORY, 0).confirmation?.position;
+  const confirmed = () => readCommitFile(world.platform('archive').files, DIRECTORY, 0).syncMarker?.position;
   for (const name of ['0-0.rec', '0-65536.rec', '0.commit']) {
     files.write(`${DIRECTORY}/${name}`, new Uint8Array());
   }

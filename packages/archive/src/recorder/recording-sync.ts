@@ -18,14 +18,14 @@ import { assert, type FileSync, type OpenFile, startFileSync } from '@aeron/core
 import type { FileIoCounters } from '../common/archive-counters.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
-import { commitFilePath, putConfirmation, SECTOR_LENGTH } from '../storage/commit-file.ts';
+import { commitFilePath, putSyncMarker, SECTOR_LENGTH } from '../storage/commit-file.ts';
 import type { SegmentStore } from '../storage/segment-store.ts';
 import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 
 /** The shortest interval between two updates of the catalog while commits follow each other. */
 const CHECKPOINT_INTERVAL_NS = 50_000_000;
 /** The time from the write of a confirmation to its sync. One sync covers all commits of that time. */
-const CONFIRMATION_DELAY_NS = 100_000_000;
+const SYNC_MARKER_DELAY_NS = 100_000_000;
 
 /** Fragments that complete no message wait this long for the rest, before they get a sync of their own. */
 const FRAGMENT_DELAY_NS = 5_000_000;
@@ -62,18 +62,18 @@ export class RecordingSync {
    * The position from which on only fragments of an incomplete message were written, up to `writtenPosition`. No
    * message ends in that range, so nobody waits for a sync of those bytes.
    */
-  fragmentsPosition = Number.POSITIVE_INFINITY;
+  partialMessagePosition = Number.POSITIVE_INFINITY;
   readonly #dependencies: SyncDependencies;
   /** The commit file. It stays open from the write of a confirmation until the sync of that confirmation. */
   #commitFile: OpenFile | undefined;
   #syncLevel = 0;
   #protection: SyncPolicy['protection'];
   /** The highest position that the commit file may have. */
-  #notedPosition = 0;
+  #markerPosition = 0;
   #storedPosition: number;
-  #confirmationSync: FileSync | undefined;
-  #confirmationEnd = 0;
-  #confirmationDueNs = Number.POSITIVE_INFINITY;
+  #markerSync: FileSync | undefined;
+  #markerEnd = 0;
+  #markerDueNs = Number.POSITIVE_INFINITY;
   /** Positions up to here become durable only when their confirmation is on the disk. */
   #awaitedEnd = 0;
   #syncedPosition: number;
@@ -85,7 +85,7 @@ export class RecordingSync {
   #syncEnd = 0;
   #syncStartNs = 0;
   /** The directory entries of all segments before this position are on the disk. */
-  #namedEnd = 0;
+  #directorySyncedEnd = 0;
 
   constructor(dependencies: SyncDependencies, recording: SyncedRecording) {
     this.#dependencies = dependencies;
@@ -109,7 +109,7 @@ export class RecordingSync {
 
   /** Whether it waits for the end of a sync. */
   get isSyncing(): boolean {
-    return this.#syncs !== undefined || this.#confirmationSync !== undefined;
+    return this.#syncs !== undefined || this.#markerSync !== undefined;
   }
 
   /** The time by which `doWork` must be called even if nothing wakes the thread. */
@@ -118,7 +118,7 @@ export class RecordingSync {
     return Math.min(
       hasUnsynced ? this.#nextStartNs : Number.POSITIVE_INFINITY,
       this.checkpointPosition < this.durablePosition ? this.#nextCheckpointNs : Number.POSITIVE_INFINITY,
-      this.#confirmationSync === undefined ? this.#confirmationDueNs : Number.POSITIVE_INFINITY,
+      this.#markerSync === undefined ? this.#markerDueNs : Number.POSITIVE_INFINITY,
     );
   }
 
@@ -131,20 +131,20 @@ export class RecordingSync {
       const { durablePosition } = recording;
       this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition = durablePosition;
       this.#storedPosition = durablePosition;
-      this.#confirmationDueNs = Number.POSITIVE_INFINITY;
-      this.#notedPosition = this.#confirmationEnd = this.#awaitedEnd = 0;
-      this.#syncEnd = this.#target = this.#namedEnd = 0;
+      this.#markerDueNs = Number.POSITIVE_INFINITY;
+      this.#markerPosition = this.#markerEnd = this.#awaitedEnd = 0;
+      this.#syncEnd = this.#target = this.#directorySyncedEnd = 0;
       this.close();
     }
     this.recording = recording;
-    this.fragmentsPosition = Number.POSITIVE_INFINITY;
+    this.partialMessagePosition = Number.POSITIVE_INFINITY;
     this.writtenPosition = Math.max(this.writtenPosition, position);
   }
 
   onStarted({ syncLevel, protection }: SyncPolicy, nowNs: number): void {
     this.#protection = protection;
     this.#syncLevel = syncLevel;
-    this.#namedEnd = 0;
+    this.#directorySyncedEnd = 0;
     this.isStopped = false;
     this.#scheduleNext(nowNs);
   }
@@ -191,7 +191,7 @@ export class RecordingSync {
    */
   finishNow(): void {
     this.#dependencies.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);
-    this.#note(this.writtenPosition, (file) => file.syncData());
+    this.#writeSyncMarker(this.writtenPosition, (file) => file.syncData());
     this.#storedPosition = this.writtenPosition;
     this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition;
   }
@@ -200,10 +200,10 @@ export class RecordingSync {
    * Sets the confirmation in the commit file back to the durable position. After a failure the recording is cut at that
    * position, and a confirmation beyond it would make the cut look like damage.
    */
-  retractConfirmation(): void {
+  resetSyncMarker(): void {
     try {
-      if (this.#notedPosition > this.durablePosition) {
-        this.#note(this.durablePosition, (file) => file.syncData());
+      if (this.#markerPosition > this.durablePosition) {
+        this.#writeSyncMarker(this.durablePosition, (file) => file.syncData());
       }
     } catch {
       // This error can be ignored. The caller reports the first failure, and the stop of the recording overrules the
@@ -226,7 +226,7 @@ export class RecordingSync {
     const position = Math.max(this.#syncedPosition, this.#target);
     const length = this.writtenPosition - position;
     const { fileSyncBytes = Number.MAX_VALUE } = this.#dependencies.config;
-    const isAwaited = this.#syncLevel > 0 && this.fragmentsPosition > position;
+    const isAwaited = this.#syncLevel > 0 && this.partialMessagePosition > position;
     if (length > 0 && (isAwaited || nowNs >= this.#nextStartNs || length >= fileSyncBytes)) {
       this.#target = this.writtenPosition;
       this.#scheduleNext(nowNs);
@@ -250,7 +250,8 @@ export class RecordingSync {
     } catch (error) {
       return this.#skipMissingSegment(error);
     }
-    this.#syncs = this.#syncEnd <= this.#namedEnd ? [sync] : [sync, store.files.startDirectorySync(store.directory)];
+    this.#syncs =
+      this.#syncEnd <= this.#directorySyncedEnd ? [sync] : [sync, store.files.startDirectorySync(store.directory)];
     return 1;
   }
 
@@ -269,10 +270,10 @@ export class RecordingSync {
       this.#syncedPosition = position;
       // The first confirmation in a segment must reach the disk before the position counts as durable. Without it, the
       // loss of the whole segment file would look like an unfinished write.
-      if (position > this.#namedEnd || this.#syncLevel === 0) {
+      if (position > this.#directorySyncedEnd || this.#syncLevel === 0) {
         this.#awaitedEnd = position;
       }
-      this.#namedEnd = segmentBasePosition(this.recording, position - 1) + this.recording.segmentFileLength;
+      this.#directorySyncedEnd = segmentBasePosition(this.recording, position - 1) + this.recording.segmentFileLength;
     }
   }
 
@@ -281,9 +282,9 @@ export class RecordingSync {
     const { durablePosition } = this;
     const storedPosition = this.#storedPosition;
     const position = this.#syncedPosition;
-    if (this.#confirmationSync !== undefined && isDone(this.#confirmationSync)) {
-      this.#confirmationSync = undefined;
-      this.#storedPosition = Math.max(this.#storedPosition, this.#confirmationEnd);
+    if (this.#markerSync !== undefined && isDone(this.#markerSync)) {
+      this.#markerSync = undefined;
+      this.#storedPosition = Math.max(this.#storedPosition, this.#markerEnd);
     }
     if (this.#protection === undefined) {
       this.#storedPosition = position;
@@ -291,22 +292,22 @@ export class RecordingSync {
     this.durablePosition = Math.max(this.durablePosition, this.#storedPosition);
     const isAwaited = this.#storedPosition < this.#awaitedEnd;
     if (this.durablePosition < position && !isAwaited) {
-      this.#note(position);
+      this.#writeSyncMarker(position);
       this.durablePosition = position;
-      this.#confirmationDueNs = Math.min(this.#confirmationDueNs, nowNs + CONFIRMATION_DELAY_NS);
+      this.#markerDueNs = Math.min(this.#markerDueNs, nowNs + SYNC_MARKER_DELAY_NS);
     }
-    const isDue = isAwaited || this.isStopped || nowNs >= this.#confirmationDueNs;
-    if (this.#storedPosition < position && this.#confirmationSync === undefined && isDue) {
-      this.#confirmationDueNs = Number.POSITIVE_INFINITY;
-      this.#confirmationEnd = position;
-      this.#confirmationSync = this.#note(position, (file) => file.startSync());
+    const isDue = isAwaited || this.isStopped || nowNs >= this.#markerDueNs;
+    if (this.#storedPosition < position && this.#markerSync === undefined && isDue) {
+      this.#markerDueNs = Number.POSITIVE_INFINITY;
+      this.#markerEnd = position;
+      this.#markerSync = this.#writeSyncMarker(position, (file) => file.startSync());
     }
     assert(this.durablePosition <= position && position <= this.writtenPosition, 'the positions must be in order');
     return this.durablePosition > durablePosition || this.#storedPosition > storedPosition ? 1 : 0;
   }
 
   /** Writes the confirmation of a protected recording. Each sync opens the file anew, in case it was replaced. */
-  #note<Result>(position: number, sync?: (file: OpenFile) => Result): Result | undefined {
+  #writeSyncMarker<Result>(position: number, sync?: (file: OpenFile) => Result): Result | undefined {
     const protection = this.#protection;
     if (protection === undefined) {
       return undefined;
@@ -318,9 +319,9 @@ export class RecordingSync {
     this.#commitFile ??= files.open(commitFilePath(directory, this.recording.recordingId), 'open-or-create');
     try {
       // Note the position before the write, because a write that fails halfway may still have stored it.
-      this.#notedPosition = Math.max(this.#notedPosition, position);
+      this.#markerPosition = Math.max(this.#markerPosition, position);
       const { epoch, boot } = protection;
-      this.#commitFile.write(0, putConfirmation(sector, { position, epoch, boot }), 0, SECTOR_LENGTH);
+      this.#commitFile.write(0, putSyncMarker(sector, { position, epoch, boot }), 0, SECTOR_LENGTH);
       return sync?.(this.#commitFile);
     } finally {
       if (sync !== undefined) {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import { LogBuffers, SharedBooking } from '@aeron/codecs/internal';
+import { LogBuffers, SharedReservation } from '@aeron/codecs/internal';
 import { AeronArchive } from '../client/aeron-archive.ts';
 import { ArchiveClient } from '../client/archive-client.ts';
-import { AERON_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
+import { AERON_DIRECTORY, ArchiveFixture } from '../testing/archive-fixture.ts';
 
 const MESSAGE_COUNT = 100;
 const STREAM_ID = 1001;
 
 it('a replay writes no block beyond the memory that its driver has booked', async () => {
-  const stage = await ArchiveStage.open({ segmentFileLength: '4m' });
+  const stage = await ArchiveFixture.open({ segmentFileLength: '4m' });
   const aeron = stage.connect();
   const archive = await stage.settle(ArchiveClient.connect({ aeron }));
   const lowLevel = await stage.settle(AeronArchive.connect({ aeron }));
@@ -22,17 +22,17 @@ it('a replay writes no block beyond the memory that its driver has booked', asyn
   const volume = stage.host.disk.volumeOf(AERON_DIRECTORY);
   volume.capacity = volume.used + 4 * 1024 * 1024;
   const { files, mapper } = stage.platform();
-  const folder = `${AERON_DIRECTORY}/publications`;
-  const before = files.list(folder);
+  const directory = `${AERON_DIRECTORY}/publications`;
+  const before = files.list(directory);
 
   const subscription = await stage.settle(aeron.addSubscription('aeron:ipc', STREAM_ID + 1));
   await stage.settle(lowLevel.startReplay(recordingId, 'aeron:ipc?sparse=true', STREAM_ID + 1));
   await stage.until(() => subscription.isConnected);
-  const log = LogBuffers.map(mapper, `${folder}/${files.list(folder).find((name) => !before.includes(name))}`);
-  const booking = new SharedBooking(log.metadata);
+  const log = LogBuffers.map(mapper, `${directory}/${files.list(directory).find((name) => !before.includes(name))}`);
+  const booking = new SharedReservation(log.metadata);
   const term = log.terms[0]?.bytes as Uint8Array;
   const isDone = (): boolean => {
-    const end = booking.roomLength(new Float64Array(1));
+    const end = booking.availableBytes(new Float64Array(1));
     expect(term.subarray(end, end + 4096).some((byte) => byte !== 0)).toBe(false);
     subscription.poll(() => undefined, 20);
     return subscription.images[0]?.position === position;

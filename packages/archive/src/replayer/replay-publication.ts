@@ -65,20 +65,20 @@ export class ReplayPublication {
   }
 
   /** Whether the publisher limit and the driver's memory allow a frame with this length now. */
-  admits(frameLength: number): boolean {
+  hasCapacityFor(frameLength: number): boolean {
     this.#limit.value[0] = this.#limitCounter.get();
     this.#limit.position[0] = this.position;
     return this.#limit.admits(frameLength - DATA_HEADER_BLOCK_LENGTH, this.termLength);
   }
 
-  /** The bytes for which the driver has booked memory, from the position of the last call of `admits`. */
-  get bookedLength(): number {
-    return this.#limit.booking.roomLength(this.#limit.position);
+  /** The bytes for which the driver has booked memory, from the position of the last call of `hasCapacityFor`. */
+  get reservedBytes(): number {
+    return this.#limit.reservation.availableBytes(this.#limit.position);
   }
 
   /** Makes the driver wake this thread when the limit moves. */
   watchWindow(): void {
-    this.#windowWatch.want();
+    this.#windowWatch.requestArm();
   }
 
   /** The term of the next frame; valid after `prepareBlock`. */

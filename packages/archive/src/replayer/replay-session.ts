@@ -38,7 +38,7 @@ import { enclosingFrame, isFrameOf } from './frame-search.ts';
 import { rewriteFrames } from './replay-block.ts';
 import type { ReplayDependencies } from './replay-dependencies.ts';
 import { ReplayPublication } from './replay-publication.ts';
-import type { EpochBegunCommand, RecordingEndedCommand, StartReplayCommand } from './replayer-commands.ts';
+import type { EpochStartedCommand, RecordingEndedCommand, StartReplayCommand } from './replayer-commands.ts';
 
 const FIRST_WORD_LENGTH = 4;
 const HEADER_REST_LENGTH = DATA_HEADER_BLOCK_LENGTH - FIRST_WORD_LENGTH;
@@ -53,7 +53,7 @@ export class ReplaySession {
   readonly #command: StartReplayCommand;
   readonly #dependencies: ReplayDependencies;
   readonly #publication: ReplayPublication;
-  readonly #freshPages: FreshPages;
+  readonly #prefaulter: PagePrefaulter;
   readonly #reader: SegmentReader;
   readonly #store: SegmentStore;
   readonly #deadlineNs: number;
@@ -95,7 +95,7 @@ export class ReplaySession {
     this.#verifier = command.spans && new FrameVerifier(command, command.spans);
     this.#deadlineNs = clock.nanoTime() + config.connectTimeoutNs;
     this.#publication = openPublication(command, dependencies, job);
-    this.#freshPages = new FreshPages(files, command.logFile, command.termBufferLength, command.replayPosition);
+    this.#prefaulter = new PagePrefaulter(files, command.logFile, command.termBufferLength, command.replayPosition);
     if (typeof command.readLimit === 'object') {
       job.watch(counterWaitQueue(dependencies.wakeFile, counters, command.readLimit.counterId));
     }
@@ -140,9 +140,9 @@ export class ReplaySession {
   }
 
   /** Called when any recording has stopped or is extended. Changes that don't concern this replay are ignored. */
-  onRecordingChanged(change: RecordingEndedCommand | EpochBegunCommand): void {
+  onRecordingChanged(change: RecordingEndedCommand | EpochStartedCommand): void {
     const { readLimit, recordingId } = this.#command;
-    if (change.type === 'epochBegun') {
+    if (change.type === 'epochStarted') {
       if (change.recordingId === recordingId) {
         this.#verifier = new FrameVerifier(this.#command, change.spans);
       }
@@ -155,7 +155,7 @@ export class ReplaySession {
     this.#state = 'ENDED';
     this.#reader.close();
     this.#publication.close();
-    this.#freshPages.close();
+    this.#prefaulter.close();
   }
 
   #open(): number {
@@ -167,8 +167,8 @@ export class ReplaySession {
       return this.#awaitUntilDeadline('recording segment file not created');
     }
     const { startPosition } = this.#command;
-    if (this.#position > startPosition && this.#position < this.#readLimit && !this.#isFrameHere()) {
-      return this.#refusePosition();
+    if (this.#position > startPosition && this.#position < this.#readLimit && !this.#isAtFrameStart()) {
+      return this.#rejectPosition();
     }
     this.#state = 'CONNECTING';
     return 1;
@@ -190,7 +190,7 @@ export class ReplaySession {
     if (this.#position >= this.#readLimit) {
       return this.#refreshReadLimit() ? 1 : 0;
     }
-    if (!this.#publication.admits(DATA_HEADER_BLOCK_LENGTH)) {
+    if (!this.#publication.hasCapacityFor(DATA_HEADER_BLOCK_LENGTH)) {
       return this.#awaitWindow();
     }
     if (!this.#reader.open(this.#position)) {
@@ -213,10 +213,10 @@ export class ReplaySession {
     if (frameLength > this.#maxFrameLength(isPaddingFrame(header, 0))) {
       return this.#fail(`invalid frame length at position=${position}: frameLength=${frameLength}`);
     }
-    if ((isPaddingFrame(header, 0) || alignFrame(frameLength) > length) && this.#isFrameDamaged()) {
+    if ((isPaddingFrame(header, 0) || alignFrame(frameLength) > length) && this.#isFrameCorrupt()) {
       return this.#fail(`damaged frame at position=${position}`);
     }
-    if (!this.#publication.admits(frameLength)) {
+    if (!this.#publication.hasCapacityFor(frameLength)) {
       return this.#awaitWindow();
     }
     this.#stallDeadlineNs = undefined;
@@ -228,12 +228,12 @@ export class ReplaySession {
     if (alignFrame(frameLength) > length) {
       return this.#refreshReadLimit() ? 1 : 0; // the bound of the replay lies inside this frame, so wait until it moves
     }
-    const bookedLength = Math.max(this.#publication.bookedLength, alignFrame(frameLength));
-    return this.#sendBlock(frameLength, Math.min(length, bookedLength));
+    const reservedBytes = Math.max(this.#publication.reservedBytes, alignFrame(frameLength));
+    return this.#sendBlock(frameLength, Math.min(length, reservedBytes));
   }
 
   /** Verifies a frame that is not read as a part of a block. */
-  #isFrameDamaged(): boolean {
+  #isFrameCorrupt(): boolean {
     const position = this.#position;
     if (this.#verifier === undefined || position === this.#heldPosition) {
       return false;
@@ -254,7 +254,7 @@ export class ReplaySession {
     const position = this.#position;
     const offset = computeTermOffsetFromPosition(position, termBuffer.capacity);
     const bodyOffset = offset + DATA_HEADER_BLOCK_LENGTH;
-    this.#freshPages.provide(termBuffer, position, length);
+    this.#prefaulter.prefault(termBuffer, position, length);
     termBuffer.putBytes(offset + FIRST_WORD_LENGTH, header, FIRST_WORD_LENGTH, HEADER_REST_LENGTH);
     const bodyLength = length - DATA_HEADER_BLOCK_LENGTH;
     const startNs = clock.nanoTime();
@@ -313,12 +313,12 @@ export class ReplaySession {
   }
 
   /** Whether a frame of this recording starts at the position. */
-  #isFrameHere(): boolean {
+  #isAtFrameStart(): boolean {
     this.#readHeader();
     return isFrameOf(this.#command, this.#position, this.#dependencies.header, 0);
   }
 
-  #refusePosition(): number {
+  #rejectPosition(): number {
     const frame = enclosingFrame(this.#reader, this.#command, this.#position);
     const nearest = frame === undefined ? '' : `: the nearest valid positions are ${frame.start} and ${frame.end}`;
     return this.#fail(`replayPosition=${this.#position} does not point to a valid frame${nearest}`, 'INVALID_POSITION');
@@ -397,7 +397,7 @@ function openPublication(command: StartReplayCommand, dependencies: ReplayDepend
 const FAULT_LENGTH = 64 * 1024;
 const ZEROS = new Uint8Array(2 * FAULT_LENGTH);
 
-export class FreshPages {
+export class PagePrefaulter {
   readonly #termsLength: number;
   /** From this position on, the log reuses its pages. */
   readonly #endPosition: number;
@@ -423,7 +423,7 @@ export class FreshPages {
    * Creates and maps the pages of a range that the caller is about to write. The range must lie within one term, and
    * must contain only zeros.
    */
-  provide(termBuffer: AtomicBuffer, position: number, length: number): void {
+  prefault(termBuffer: AtomicBuffer, position: number, length: number): void {
     if (this.#file === undefined || length < FAULT_LENGTH || position >= this.#endPosition) {
       return;
     }

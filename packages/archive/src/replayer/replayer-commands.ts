@@ -47,8 +47,8 @@ export interface StartReplayCommand {
 }
 
 /** A protected recording is extended. Bounded replays may go on into the new part. */
-export interface EpochBegunCommand {
-  readonly type: 'epochBegun';
+export interface EpochStartedCommand {
+  readonly type: 'epochStarted';
   readonly recordingId: number;
   readonly spans: readonly EpochSpan[];
 }
@@ -70,7 +70,7 @@ export interface RecordingEndedCommand {
   readonly stopPosition: number;
 }
 
-export type ReplayerCommand = StartReplayCommand | StopReplayCommand | RecordingEndedCommand | EpochBegunCommand;
+export type ReplayerCommand = StartReplayCommand | StopReplayCommand | RecordingEndedCommand | EpochStartedCommand;
 
 /** The segment file is there and the first frame is valid: the client gets its OK. */
 export interface ReplayStartedReply {

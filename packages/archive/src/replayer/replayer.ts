@@ -24,7 +24,7 @@ const COMMANDS_PER_CYCLE = 10;
  * An idle replay is checked at this interval, because no wake-up announces that its subscribers have gone, or have
  * stalled for too long.
  */
-const IDLE_VISIT_INTERVAL_NS = 100_000_000;
+const IDLE_POLL_INTERVAL_NS = 100_000_000;
 
 /** The dependencies that the replayer's thread provides. */
 export interface ReplayerDependencies extends Omit<ReplayDependencies, 'header'> {
@@ -54,8 +54,8 @@ export class Replayer implements Agent {
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
     const commandJob = this.schedule.add({ doWork: () => this.#takeCommands() });
-    queues.commands.wakes(commandJob);
-    queues.replies.retriesIn(commandJob);
+    queues.commands.registerJob(commandJob);
+    queues.replies.registerRetryJob(commandJob);
   }
 
   get hasSessions(): boolean {
@@ -126,7 +126,7 @@ export class Replayer implements Agent {
       } else if (session.state !== 'REPLAYING') {
         session.job.poll();
       } else if (session.job.deadlineNs === Number.POSITIVE_INFINITY) {
-        session.job.wakeAt(nowNs + 1, IDLE_VISIT_INTERVAL_NS);
+        session.job.wakeAt(nowNs + 1, IDLE_POLL_INTERVAL_NS);
       }
       this.#dependencies.fileIo?.publish();
       return workCount;

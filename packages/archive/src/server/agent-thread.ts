@@ -7,7 +7,7 @@ import {
   type RingQueueMemory,
   type RunningAgent,
   runAgent,
-  type ThreadPlan,
+  type ThreadSpec,
   threadPlatform,
   WakeFile,
 } from '@aeron/core/internal';
@@ -33,11 +33,11 @@ export interface AgentThreadData {
 }
 
 /** Returns the plans in the order in which the threads are closed. */
-export function agentThreadPlans(
+export function agentThreadSpecs(
   config: ArchiveConfig,
   queues: RingQueueMemory<ArchiveQueueContents>,
   { cycles, fileIo }: ServerCounters,
-): readonly ThreadPlan[] {
+): readonly ThreadSpec[] {
   return (['recorder', 'replayer'] as const).map((thread) => {
     const data = { thread, config, queues, cycles, fileIoCounterIds: fileIo };
     return { name: agentThreadName(thread, config), module: agentThreadModule(), data };
@@ -68,7 +68,7 @@ export async function startThreadAgent(
   };
   const agent = thread === 'recorder' ? createRecorder(dependencies, () => true) : createReplayer(dependencies);
   const heartbeat = new Heartbeat(platform, counters, counterIds.heartbeat);
-  heartbeat.beatIn(agent.schedule);
+  heartbeat.addBeatJob(agent.schedule);
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');
   const running = runAgent({ agent, idleStrategy, errorHandler: onError }, platform, 'owner');
   // Unmap explicitly, because a mapping outlives its thread and would keep the shared memory in use until the process

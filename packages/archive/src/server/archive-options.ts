@@ -18,7 +18,7 @@ import {
   resolveSettings,
   SERVER_DEPENDENCIES,
   splitOptions,
-  type ThreadUse,
+  type ThreadSharing,
   withFields,
 } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
@@ -38,11 +38,11 @@ export interface ArchiveDependencies extends ServerDependencies {
    */
   readonly errorHandler?: ErrorHandler;
   /**
-   * Runs the archive in the calling thread instead of a new one. A `guest` never blocks the event loop; an `owner`
-   * blocks it for some milliseconds at a time. If `threadingMode` is DEDICATED, recorder and replayer still have their
-   * own threads.
+   * Runs the archive in the calling thread instead of a new one. A `cooperative` never blocks the event loop; an
+   * `owner` blocks it for some milliseconds at a time. If `threadingMode` is DEDICATED, recorder and replayer still
+   * have their own threads.
    */
-  readonly callingThread?: ThreadUse;
+  readonly callingThread?: ThreadSharing;
   /**
    * Decides which clients may connect. Replaces the setting `authenticatorSupplier`. Needs `callingThread` or INVOKER
    * mode.
@@ -69,7 +69,7 @@ export interface ArchiveDependencies extends ServerDependencies {
 
 const DEPENDENCIES: OptionKinds<ArchiveDependencies> = {
   ...SERVER_DEPENDENCIES,
-  callingThread: Expect.oneOf('guest', 'owner'),
+  callingThread: Expect.oneOf('cooperative', 'owner'),
   authenticator: ExpectObject.authenticator,
   authorisationService: ExpectObject.authorisationService,
   checksum: Expect.function,
@@ -104,7 +104,7 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
   const defaults = hasThreads ? {} : { 'aeron.archive.threading.mode': 'SHARED' };
   const sources = { options: settings, environment, properties: { ...defaults, ...properties } };
   const config = resolveArchiveConfig(sources, platform);
-  refuseUnusable(config, options);
+  rejectUnusable(config, options);
   const logger = new ComponentLogger('archive', target ?? quietLogger(config), platform.clock);
   for (const text of [
     ...ignoredSettingNotices(archiveSettings, config),
@@ -113,7 +113,7 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
     logger.log('SETTING_NOT_APPLIED', text);
   }
   const onError = logger.errorHandlerFor(options);
-  const dependencies = hasThreads ? options : withoutThreads(config, options, logger);
+  const dependencies = hasThreads ? options : withoutWorkerThreads(config, options, logger);
   return {
     config,
     platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
@@ -122,7 +122,7 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
   };
 }
 
-function withoutThreads(
+function withoutWorkerThreads(
   { threadingMode }: ArchiveConfig,
   dependencies: ArchiveDependencies,
   logger: ComponentLogger,
@@ -136,10 +136,10 @@ function withoutThreads(
     return dependencies;
   }
   logger.log('THREAD_MODULE_MISSING', `the archive runs in this event loop, because ${reason}`);
-  return { ...dependencies, callingThread: 'guest' };
+  return { ...dependencies, callingThread: 'cooperative' };
 }
 
-function refuseUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveDependencies): void {
+function rejectUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveDependencies): void {
   const unusable = LOCAL_DEPENDENCIES.find((name) => dependencies[name] !== undefined);
   if (unusable !== undefined && threadingMode !== 'INVOKER' && dependencies.callingThread === undefined) {
     const advice = 'set callingThread, or threadingMode=INVOKER';

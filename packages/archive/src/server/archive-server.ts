@@ -10,20 +10,20 @@ import { failClosed, peerWarner } from '@aeron/client/internal';
 import {
   archiveEvents,
   ChannelUri,
+  DirectoryRegistration,
   findEvents,
   hasTransportSecurity,
   PeerQuotas,
-  ServedDirectory,
 } from '@aeron/codecs/internal';
 import type { ErrorHandler } from '@aeron/core';
 import {
   AgentOutbox,
   type AgentQueues,
   AgentThreads,
+  checkNoNewerFiles,
   createRingQueueMemory,
   INT32_MAX,
   type MarkFile,
-  refuseNewerFiles,
   type Server,
   ServerErrors,
   startWithMarkFile,
@@ -36,7 +36,7 @@ import type { ArchiveEvents } from '../common/archive-events.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { threadIdleStrategy } from '../config/idle-strategies.ts';
 import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
-import { agentThreadPlans } from './agent-thread.ts';
+import { agentThreadSpecs } from './agent-thread.ts';
 import type { ArchiveSetup } from './archive-setup.ts';
 import { MARK_LINK_NAME, markFileOptions, writeMarkFileHeader } from './base/archive-mark-file.ts';
 import type { ConductorDependencies } from './base/conductor-dependencies.ts';
@@ -53,7 +53,7 @@ import {
 import { ArchiveConductor } from './conductor/archive-conductor.ts';
 import { ControlSessions } from './conductor/control-sessions.ts';
 import { hasRetention, Retention } from './conductor/retention.ts';
-import { Scrub } from './conductor/scrub.ts';
+import { Scrubber } from './conductor/scrubber.ts';
 import { createOperations } from './conductor/server-operations.ts';
 import { ArchiveIdCheck, checkEndpoints } from './conductor/start-checks.ts';
 import { type ArchiveStorage, hasOwnVersion, openStorage } from './open-storage.ts';
@@ -67,7 +67,7 @@ interface Resources {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
   readonly events: ArchiveEvents;
-  readonly servedDirectory: ServedDirectory;
+  readonly servedDirectory: DirectoryRegistration;
   readonly storage: ArchiveStorage;
   readonly aeron: Aeron;
 }
@@ -81,7 +81,7 @@ interface Resources {
  */
 export async function assembleArchiveServer(setup: ArchiveSetup): Promise<ArchiveServer> {
   const { platform, config, hooks, signal } = setup;
-  refuseNewerFiles(platform.files, config.archiveDirectoryName);
+  checkNoNewerFiles(platform.files, config.archiveDirectoryName);
   platform.files.createDirectories(config.archiveDirectoryName);
   platform.files.createDirectories(config.markFileDirectoryName);
   return startWithMarkFile(
@@ -99,7 +99,7 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
       const storage = openStorage(platform, config, { logger: hooks.logger, events }, setup.checksums.recorder);
       try {
         const aeron = await connectToDriver(setup, errors.onError);
-        const servedDirectory = new ServedDirectory(platform);
+        const servedDirectory = new DirectoryRegistration(platform);
         return await assemble(setup, { markFile, errors, events, servedDirectory, storage, aeron });
       } catch (error) {
         storage.catalog.close();
@@ -120,7 +120,7 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     counters.repairedRecordings.set(resources.storage.repairCount);
     const queueMemory = createRingQueueMemory<ArchiveQueueContents>(ARCHIVE_QUEUE_NAMES);
     const isDedicated = config.threadingMode === 'DEDICATED';
-    const thread = { platform, wakeFile: aeron.waits.file, counters: aeron.countersReader };
+    const thread = { platform, wakeFile: aeron.waitSchedule.file, counters: aeron.countersReader };
     const queues = isDedicated
       ? threadQueues(queueMemory, counters.cycles, thread)
       : new ThreadLocalQueues<ArchiveQueueContents>();
@@ -128,7 +128,7 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     const operations = createOperations(
       newDependencies(setup, resources, { archiveId, counters, queues, recordingEvents }),
     );
-    operations.dependencies.sessions.add(new Scrub(operations));
+    operations.dependencies.sessions.add(new Scrubber(operations));
     if (hasRetention(config)) {
       operations.dependencies.sessions.add(new Retention(operations, setup.hooks.logger));
     }
@@ -138,7 +138,7 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     operations.dependencies.sessions.add(new ArchiveIdCheck(operations.dependencies));
     const conductor = new ArchiveConductor(operations, controlSessions, queues, setup.threadUse);
     const threads = isDedicated
-      ? await AgentThreads.start(platform, agentThreadPlans(config, queueMemory, counters), onError)
+      ? await AgentThreads.start(platform, agentThreadSpecs(config, queueMemory, counters), onError)
       : undefined;
     writeMarkFileHeader(markFile, config, archiveId);
     markFile.signalReady(ARCHIVE_FILES_VERSION, platform.clock.epochMs());
@@ -194,7 +194,7 @@ function newDependencies(
     catalog: storage.catalog,
     pendingChanges: storage.pendingChanges,
     store: storage.store,
-    nameWeakSettings: storage.nameWeakSettings,
+    warnWeakSettings: storage.warnWeakSettings,
     durability: new Durability({ ...storage, recorder, sessions }),
     recorder,
     replayer: new AgentOutbox(queues.proxy('to-replayer')),

@@ -13,7 +13,7 @@ import {
   type ComponentLogger,
   createConfigured,
   type Platform,
-  type ThreadUse,
+  type ThreadSharing,
   threadModule,
 } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
@@ -37,7 +37,7 @@ export interface ArchiveSetup extends ArchiveSecurity {
   readonly config: ArchiveConfig;
   readonly checksums: ArchiveChecksums;
   /** The way in which the conductor shares its thread. Left out in INVOKER mode. */
-  readonly threadUse?: ThreadUse;
+  readonly threadUse?: ThreadSharing;
   readonly hooks: ArchiveHooks;
   /** The invoker of a media driver in the same thread. Such a driver does work only when this invoker is called. */
   readonly driverAgentInvoker: ClientDependencies['driverAgentInvoker'];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import { RecordingSignal, SourceLocation } from '@aeron/codecs/internal-archive';
-import { ArchiveStage } from '../testing/archive-stage.ts';
+import { ArchiveFixture } from '../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
@@ -12,13 +12,13 @@ const ALL_AND_STOP = -2;
 
 const messageAt = (index: number): string => `message ${index} ${'x'.repeat(index % 300)}`;
 
-async function publish(stage: ArchiveStage, publication: ExclusivePublication, count: number): Promise<void> {
+async function publish(stage: ArchiveFixture, publication: ExclusivePublication, count: number): Promise<void> {
   for (let index = 0; index < count; index++) {
     await stage.until(() => publication.offer(messageAt(index)) > 0);
   }
 }
 
-async function read(stage: ArchiveStage, subscription: Subscription, count: number): Promise<string[]> {
+async function read(stage: ArchiveFixture, subscription: Subscription, count: number): Promise<string[]> {
   const messages: string[] = [];
   await stage.until(() => {
     subscription.poll((buffer, offset, length) => messages.push(buffer.getUtf8(offset, length)), 100);
@@ -30,7 +30,7 @@ async function read(stage: ArchiveStage, subscription: Subscription, count: numb
 describe('an archive', () => {
   it('records a stream, lists it and replays it', async () => {
     const MESSAGES = 1000;
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const client = await RawArchiveClient.connect(stage);
     const start = client.send('StartRecordingRequest2', {
       streamId: STREAM_ID,

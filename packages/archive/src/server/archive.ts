@@ -101,7 +101,7 @@ export class Archive implements AsyncDisposable {
 
   /** Makes the open archive keep the process alive, which is the default. No effect in INVOKER mode. */
   ref(): this {
-    this.#running.server.holdProcess(true);
+    this.#running.server.setKeepAlive(true);
     return this;
   }
 
@@ -110,7 +110,7 @@ export class Archive implements AsyncDisposable {
    * repair its recordings.
    */
   unref(): this {
-    this.#running.server.holdProcess(false);
+    this.#running.server.setKeepAlive(false);
     return this;
   }
 

@@ -2,7 +2,7 @@
 /** A running archive whose disk turns read-only, fails some calls, or loses power. */
 import { ARCHIVE_COUNTERS, ChannelUri } from '@aeron/codecs/internal';
 import { ArchiveClient } from '../client/archive-client.ts';
-import { ARCHIVE_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
+import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
 import { publish, RECORDED_CHANNEL } from '../testing/recorded-streams.ts';
 import type { ArchiveOptions } from './archive-options.ts';
@@ -14,11 +14,11 @@ const MESSAGE = 'x'.repeat(992);
 const PER_SEGMENT = 64;
 const WAIT = { timeoutMs: 1000 };
 
-let stage: ArchiveStage;
+let stage: ArchiveFixture;
 let client: ArchiveClient;
 
 async function open(options: ArchiveOptions = {}): Promise<void> {
-  stage = await ArchiveStage.open({ segmentFileLength: SEGMENT_LENGTH, catalogCapacity: '4k', ...options });
+  stage = await ArchiveFixture.open({ segmentFileLength: SEGMENT_LENGTH, catalogCapacity: '4k', ...options });
   await connect();
 }
 

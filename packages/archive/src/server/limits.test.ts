@@ -3,7 +3,7 @@
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { Catalog } from '../storage/catalog.ts';
 import type { NewRecording } from '../storage/recording-descriptor.ts';
-import { ARCHIVE_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
+import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
 
 const RECORDING: NewRecording = {
@@ -27,7 +27,7 @@ const GENEROUS_MS = 10_000;
 /** Of this process, since the machine may be busy with others. */
 const cpuMs = (): number => process.cpuUsage().user / 1000;
 
-function fillCatalog(stage: ArchiveStage, count: number): void {
+function fillCatalog(stage: ArchiveFixture, count: number): void {
   const { files } = stage.platform();
   files.createDirectories(ARCHIVE_DIRECTORY);
   const config = { archiveDirectoryName: ARCHIVE_DIRECTORY, catalogCapacity: 2 ** 22, catalogFileSyncLevel: 0 };
@@ -41,7 +41,7 @@ function fillCatalog(stage: ArchiveStage, count: number): void {
 it('an archive with 10,000 recordings starts and lists them, a thousand at a time', async () => {
   const COUNT = 10_000;
   const PAGE = 1000;
-  const stage = new ArchiveStage(new SimulatedWorld(1));
+  const stage = new ArchiveFixture(new SimulatedWorld(1));
   await stage.startDriver();
   fillCatalog(stage, COUNT);
   const startMs = cpuMs();

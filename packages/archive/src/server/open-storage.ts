@@ -13,7 +13,7 @@ import type { ArchiveEvents } from '../common/archive-events.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { CATALOG_FILE_NAME } from '../storage/catalog-layout.ts';
-import { commitFilePath, damageText, listCommitFiles } from '../storage/commit-file.ts';
+import { commitFilePath, corruptionText, listCommitFiles } from '../storage/commit-file.ts';
 import { NULL_POSITION } from '../storage/recording-descriptor.ts';
 import { type RecordingRepair, recoverRecordings } from '../storage/recovery.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
@@ -28,7 +28,7 @@ export interface ArchiveStorage {
   readonly catalog: Catalog;
   readonly store: SegmentStore;
   /** See `ConductorDependencies`. */
-  readonly nameWeakSettings: () => void;
+  readonly warnWeakSettings: () => void;
   readonly pendingChanges: PendingChanges;
   /** Recordings that needed a repair. */
   readonly repairCount: number;
@@ -69,7 +69,7 @@ export function openStorage(
     pendingChanges.finish(catalog, logger);
     for (const { recordingId, offset, reason } of catalog.problems) {
       logger.log(
-        'FILE_DAMAGED',
+        'FILE_CORRUPT',
         withFields`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`,
       );
     }
@@ -88,7 +88,7 @@ export function openStorage(
       store,
       pendingChanges,
       repairCount: repairs.length,
-      nameWeakSettings: weakSettingsNotice(config, checksum, logger),
+      warnWeakSettings: weakSettingsWarner(config, checksum, logger),
     };
   } catch (error) {
     catalog.close();
@@ -116,7 +116,7 @@ function replaceUnreadableFiles(files: Files, directory: string, logger: Compone
   for (const path of [`${directory}/${CATALOG_FILE_NAME}`, ...commitFilePaths]) {
     const text = replaceIfUnreadable(files, path);
     if (text !== undefined) {
-      logger.log('FILE_DAMAGED', text);
+      logger.log('FILE_CORRUPT', text);
     }
   }
 }
@@ -129,13 +129,13 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
         'ARCHIVE',
         withFields`a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`,
       );
-    } else if (catalog.commitRecords.get(recordingId)?.damage === undefined) {
-      logger.log(loss === undefined ? 'RECOVERED' : 'FILE_DAMAGED', repairText(repair));
+    } else if (catalog.commitRecords.get(recordingId)?.corruption === undefined) {
+      logger.log(loss === undefined ? 'RECOVERED' : 'FILE_CORRUPT', repairText(repair));
     }
   }
-  for (const { descriptor, damage } of catalog.commitRecords.all) {
-    if (damage !== undefined) {
-      logger.log('FILE_DAMAGED', damageText(descriptor.recordingId, damage));
+  for (const { descriptor, corruption } of catalog.commitRecords.all) {
+    if (corruption !== undefined) {
+      logger.log('FILE_CORRUPT', corruptionText(descriptor.recordingId, corruption));
     }
   }
 }
@@ -146,7 +146,7 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
  *
  * @returns a function that issues the warnings, unless they have been issued before.
  */
-function weakSettingsNotice(
+function weakSettingsWarner(
   config: ArchiveConfig,
   checksum: Checksum | undefined,
   logger: ComponentLogger,

@@ -3,7 +3,7 @@ import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/
 import { AtomicBuffer } from '@aeron/core';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveClient } from '../client/archive-client.ts';
-import { ARCHIVE_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
+import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
 import { messagesFrom, recordStream, replayMessages } from '../testing/recorded-streams.ts';
 import { addChecksums } from '../tools/add-checksums.ts';
@@ -15,8 +15,8 @@ const SEGMENT = `${ARCHIVE_DIRECTORY}/0-0.rec`;
 const checksum: Checksum = (buffer, offset, length) =>
   buffer.subarray(offset, length).reduce((sum, byte) => sum + byte, 2 ** 31);
 
-async function recorded(protectRecordings: boolean): Promise<ArchiveStage> {
-  const stage = await ArchiveStage.open({ checksum, protectRecordings });
+async function recorded(protectRecordings: boolean): Promise<ArchiveFixture> {
+  const stage = await ArchiveFixture.open({ checksum, protectRecordings });
   await recordStream(stage, await RawArchiveClient.connect(stage), { messageCount: MESSAGE_COUNT });
   await stage.stopArchive();
   return stage;
@@ -43,7 +43,7 @@ describe("an application's own checksum", () => {
       directory: ARCHIVE_DIRECTORY,
       print: () => undefined,
       confirm: yes,
-      askForMore: yes,
+      promptToContinue: yes,
       isForced: false,
     };
     await stage.settle(addChecksums(call, { checksum }));
@@ -56,9 +56,9 @@ describe("an application's own checksum", () => {
   it.each([
     [{ checksum: (async () => 1) as never }, 'checksum must be synchronous'],
     [{ checksum: (() => 'text') as never }, 'must be a function that returns an integer'],
-    [{ checksum, threadingMode: 'DEDICATED', callingThread: 'guest' }, 'name its module'],
+    [{ checksum, threadingMode: 'DEDICATED', callingThread: 'cooperative' }, 'name its module'],
     [{ recordChecksum: 'CRC-33' }, 'aeron.archive.record.checksum=CRC-33'],
   ] as const)('is refused at the start if it could not work: %j', async (options, problem) => {
-    await expect(ArchiveStage.open(options)).rejects.toThrow(problem);
+    await expect(ArchiveFixture.open(options)).rejects.toThrow(problem);
   });
 });

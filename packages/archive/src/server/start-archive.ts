@@ -6,7 +6,7 @@ import {
   type RunningServer,
   runServer,
   startServerThread,
-  type ThreadUse,
+  type ThreadSharing,
   threadPlatform,
 } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
@@ -28,13 +28,16 @@ export interface ArchiveThreadData {
 }
 
 /** @throws AeronError if the archive can't start; then nothing is left behind. */
-export async function startArchive(setup: ArchiveSetup, callingThread: ThreadUse | undefined): Promise<RunningArchive> {
+export async function startArchive(
+  setup: ArchiveSetup,
+  callingThread: ThreadSharing | undefined,
+): Promise<RunningArchive> {
   if (setup.config.threadingMode === 'INVOKER') {
     const assembled = await assembleArchiveServer(setup);
     const server = invokeServer(assembled);
     return { server, archiveId: assembled.archiveId, invoker: server.invoker };
   }
-  return callingThread === undefined ? startInOwnThread(setup) : startInCallingThread(setup, callingThread);
+  return callingThread === undefined ? startInWorkerThread(setup) : startInCallingThread(setup, callingThread);
 }
 
 /**
@@ -43,14 +46,14 @@ export async function startArchive(setup: ArchiveSetup, callingThread: ThreadUse
  */
 export async function startInCallingThread(
   setup: ArchiveSetup,
-  use: ThreadUse,
+  use: ThreadSharing,
 ): Promise<RunningArchive & { readonly server: Awaited<ReturnType<typeof runServer>> }> {
   const platform = threadPlatform(setup.platform);
   const assembled = await assembleArchiveServer({ ...setup, platform, threadUse: use });
   return { server: await runServer(assembled, platform, use), archiveId: assembled.archiveId };
 }
 
-async function startInOwnThread({ platform, config, hooks }: ArchiveSetup): Promise<RunningArchive> {
+async function startInWorkerThread({ platform, config, hooks }: ArchiveSetup): Promise<RunningArchive> {
   const data: ArchiveThreadData = { config };
   const plan = { name: conductorThreadName(config), module: archiveThreadModule(), data };
   const server = await startServerThread(platform, plan, {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ARCHIVE_DIRECTORY, ArchiveStage } from '../testing/archive-stage.ts';
+import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
 import { messagesFrom, recordStream, replayMessages } from '../testing/recorded-streams.ts';
 
 const CALLS_MAX = 500;
 
 it.each(['ENOSPC', 'EIO'])('an archive starts after a start that met %s, whichever call it was', async (code) => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const client = await RawArchiveClient.connect(stage);
   const { recordingId } = await recordStream(stage, client);
   let failedStarts = 0;

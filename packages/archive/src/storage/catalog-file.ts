@@ -9,7 +9,7 @@ import {
   type FileSync,
   type Files,
   type OpenFile,
-  syncNamesAbove,
+  syncParentDirectories,
   writeReplacement,
 } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
@@ -55,7 +55,7 @@ export class CatalogFile {
   #durableCount = 0;
   #background: { readonly syncs: readonly FileSync[]; readonly changeCount: number } | undefined;
   /** Whether a sync may have failed. If so, the operating system may never write the data that the sync covered. */
-  #isInDoubt = false;
+  #mayHaveFailedSync = false;
   #writtenLength = 0;
 
   /** Opens the file, or creates an empty one. @param onResize told when the file has grown. */
@@ -67,7 +67,7 @@ export class CatalogFile {
     if (files.kind(this.#path) === 'none') {
       // Sync the parent directories before creating the file. Later starts skip this step once the file exists, so in
       // the other order a failed sync would never be repeated.
-      syncNamesAbove(files, config.archiveDirectoryName);
+      syncParentDirectories(files, config.archiveDirectoryName);
     }
     this.#file = files.open(this.#path, 'open-or-create');
     try {
@@ -152,7 +152,7 @@ export class CatalogFile {
   makeDurable(): void {
     if (this.#durableCount < this.#changeCount) {
       this.#syncContent();
-      this.syncName();
+      this.syncDirectory();
       this.#durableCount = this.#changeCount;
     }
   }
@@ -176,7 +176,7 @@ export class CatalogFile {
       if (error !== undefined) {
         throw error;
       }
-      this.#isInDoubt = false;
+      this.#mayHaveFailedSync = false;
       this.#durableCount = Math.max(this.#durableCount, background.changeCount);
     }
     if (this.#durableCount < changeCount && this.#background === undefined) {
@@ -197,7 +197,7 @@ export class CatalogFile {
       this.#file.linkCount() > 0 && Buffer.compare(this.#files.read(this.#path), this.#content.bytes) === 0;
     if (!isIntact) {
       this.replace(this.#content);
-      this.syncName();
+      this.syncDirectory();
     }
     return !isIntact;
   }
@@ -233,8 +233,8 @@ export class CatalogFile {
   }
 
   /**
-   * Replaces the whole content of the file. Call `syncName` afterwards. If a crash interrupts the replacement, the file
-   * has either the old or the new content.
+   * Replaces the whole content of the file. Call `syncDirectory` afterwards. If a crash interrupts the replacement, the
+   * file has either the old or the new content.
    */
   replace(content: AtomicBuffer): void {
     const newPath = writeReplacement(this.#files, this.#path, content.bytes);
@@ -277,7 +277,7 @@ export class CatalogFile {
   }
 
   /** Makes sure that a power failure does not bring back the file that was replaced. */
-  syncName(): void {
+  syncDirectory(): void {
     this.#files.syncDirectory(this.#config.archiveDirectoryName);
   }
 
@@ -315,14 +315,14 @@ export class CatalogFile {
     } else {
       this.#file.syncData();
     }
-    this.#isInDoubt = false;
+    this.#mayHaveFailedSync = false;
   }
 
   #prepareSync(): void {
-    if (this.#isInDoubt) {
+    if (this.#mayHaveFailedSync) {
       this.#file.write(0, this.#content.bytes, 0, this.#writtenLength);
     }
-    this.#isInDoubt = true;
+    this.#mayHaveFailedSync = true;
   }
 }
 

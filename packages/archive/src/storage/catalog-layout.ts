@@ -136,8 +136,8 @@ export function scanCatalog(content: AtomicBuffer): CatalogScan {
     }
     offset += entry?.length ?? alignment;
   }
-  const entries = inOrderOfIds(found);
-  return { entries, problems: [...problemsOf(entries), ...findGaps(content, start, entries)] };
+  const entries = sortedById(found);
+  return { entries, problems: [...findProblems(entries), ...findGaps(content, start, entries)] };
 }
 
 /**
@@ -163,7 +163,7 @@ export function convertOldCatalog(old: AtomicBuffer): AtomicBuffer {
   return content;
 }
 
-function problemsOf(entries: readonly CatalogEntry[]): CatalogProblem[] {
+function findProblems(entries: readonly CatalogEntry[]): CatalogProblem[] {
   return entries.flatMap(({ recordingId, offset, problem }) =>
     problem === undefined ? [] : [{ recordingId, offset, reason: problem }],
   );
@@ -193,7 +193,7 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
  * Leaves out the entries whose id is damaged. Ids increase from entry to entry, so an id that breaks this order is
  * damaged. If an id is too high, only that entry is left out, and not all the entries after it.
  */
-function inOrderOfIds(entries: readonly CatalogEntry[]): CatalogEntry[] {
+function sortedById(entries: readonly CatalogEntry[]): CatalogEntry[] {
   let lastId = -1;
   return entries.filter(({ recordingId }, index) => {
     const nextId = entries[index + 1]?.recordingId ?? Number.MAX_SAFE_INTEGER;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The consequences of a change to a catalog entry. Pure functions. */
 import { withFields } from '@aeron/core/internal';
-import { joinSpans, spanOf } from '../checksum/frame-checksums.ts';
+import { mergeSpans, spanOf } from '../checksum/frame-checksums.ts';
 import { ArchiveError } from '../common/archive-error.ts';
 import type { CatalogSync } from './catalog-file.ts';
-import type { CommitRecord, Damage } from './commit-file.ts';
+import type { CommitRecord, Corruption } from './commit-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
 
@@ -13,7 +13,7 @@ import type { RecoveryMark } from './recovery-mark.ts';
  * to it, must be on the disk at once. Otherwise a power failure could bring back a description whose files are gone,
  * and recovery would cut the recording there.
  */
-export function syncOf(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
+export function chooseSyncMode(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
   const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
   const movesEnd = staysStopped && before.stopPosition !== after.stopPosition;
   const isStartOrStop = !staysStopped && before.stopPosition !== after.stopPosition;
@@ -59,28 +59,28 @@ export function nextSpans(
   after: RecordingDescriptor,
 ): CommitRecord['spans'] {
   const isExtended = stopPosition !== NULL_POSITION && after.stopPosition === NULL_POSITION;
-  return isExtended ? joinSpans(spans, stopPosition, [spanOf(stopPosition, generation + 1)]) : spans;
+  return isExtended ? mergeSpans(spans, stopPosition, [spanOf(stopPosition, generation + 1)]) : spans;
 }
 
 /**
  * Returns the damage that is left after a recording's start or stop position has changed. Damage is gone once the
  * recording is truncated before it, or starts after it.
  */
-export function remainingDamage(
-  damage: Damage | undefined,
+export function remainingCorruption(
+  corruption: Corruption | undefined,
   { startPosition = 0, stopPosition = NULL_POSITION }: Partial<RecordingDescriptor>,
-): Damage | undefined {
-  if (damage === undefined || (stopPosition !== NULL_POSITION && stopPosition <= damage.position)) {
+): Corruption | undefined {
+  if (corruption === undefined || (stopPosition !== NULL_POSITION && stopPosition <= corruption.position)) {
     return undefined;
   }
-  if (startPosition <= damage.position) {
-    return damage;
+  if (startPosition <= corruption.position) {
+    return corruption;
   }
-  return damage.end === 'intact' ? undefined : { ...damage, position: startPosition };
+  return corruption.end === 'intact' ? undefined : { ...corruption, position: startPosition };
 }
 
 /** Merges two damage reports into one. The result has the earlier position, and the worse value of `end`. */
-export function joinDamage(known: Damage | undefined, found: Damage): Damage {
+export function mergeCorruption(known: Corruption | undefined, found: Corruption): Corruption {
   const first = known !== undefined && known.position <= found.position ? known : found;
   return {
     ...first,

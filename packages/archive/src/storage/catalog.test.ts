@@ -37,7 +37,7 @@ function open(): Catalog {
 }
 
 /** Changes bytes of the file behind the catalog's back. */
-function damage(offset: number, bytes: Uint8Array): void {
+function corrupt(offset: number, bytes: Uint8Array): void {
   const file = platform.files.open(PATH, 'read-write');
   file.write(offset, bytes, 0, bytes.length);
   file.close();
@@ -209,7 +209,7 @@ describe('damage to a catalog', () => {
       platform.files.write(PATH, intact);
       const victim = random.pick(entries);
       const offset = victim.offset + random.nextInt(victim.length - 16);
-      damage(offset, random.fill(new Uint8Array(random.nextBetween(1, 16))));
+      corrupt(offset, random.fill(new Uint8Array(random.nextBetween(1, 16))));
       const catalog = open();
       const others = [0, 1, 2, 3, 4].filter((id) => id !== victim.recordingId);
       expect(idsOf(catalog)).toEqual(expect.arrayContaining(others));
@@ -222,7 +222,7 @@ describe('damage to a catalog', () => {
     const catalog = open();
     catalog.add(RECORDING);
     catalog.close();
-    damage(CATALOG_HEADER_LENGTH + 600, new Uint8Array(20).fill(65));
+    corrupt(CATALOG_HEADER_LENGTH + 600, new Uint8Array(20).fill(65));
     const again = open();
     expect(again.problems).toEqual([
       { recordingId: undefined, offset: expect.any(Number), reason: expect.any(String) },

@@ -39,7 +39,7 @@ import {
   scanCatalog,
   writeEntry,
 } from './catalog-layout.ts';
-import { checkDescriptor, nextMark, nextSpans, remainingDamage, syncOf } from './catalog-rules.ts';
+import { checkDescriptor, chooseSyncMode, nextMark, nextSpans, remainingCorruption } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { CommitRecords } from './commit-records.ts';
 import {
@@ -60,7 +60,7 @@ const MIN_COMPACTED_COUNT = 500;
 const NO_OFFSET = -1;
 
 /** Defaults for the fields that a new recording may leave out. */
-const NOTHING_YET = {
+const DEFAULT_FIELDS = {
   controlSessionId: 0,
   correlationId: 0,
   stopTimestamp: NULL_TIMESTAMP,
@@ -177,7 +177,7 @@ export class Catalog {
    * @throws ArchiveError if the description is invalid.
    */
   add(recording: NewRecording): RecordingDescriptor {
-    const descriptor = { ...NOTHING_YET, ...recording, recordingId: this.nextRecordingId };
+    const descriptor = { ...DEFAULT_FIELDS, ...recording, recordingId: this.nextRecordingId };
     checkDescriptor(descriptor);
     const length = entryLength(descriptor, this.#file.header.alignment);
     const offset = endOfEntries(this.#entries);
@@ -227,10 +227,11 @@ export class Catalog {
     const changed = commitRecord && {
       ...commitRecord,
       spans: nextSpans(commitRecord, before, descriptor),
-      damage: remainingDamage(commitRecord.damage, changes),
+      corruption: remainingCorruption(commitRecord.corruption, changes),
     };
-    const sync = given ?? (changed?.damage === commitRecord?.damage ? syncOf(before, descriptor) : 'always');
-    this.#write(this.#roomFor(descriptor), descriptor, sync, changed);
+    const sync =
+      given ?? (changed?.corruption === commitRecord?.corruption ? chooseSyncMode(before, descriptor) : 'always');
+    this.#write(this.#entryWithCapacity(descriptor), descriptor, sync, changed);
     return descriptor;
   }
 
@@ -242,7 +243,11 @@ export class Catalog {
     const { descriptor, durablePosition } = commitRecord;
     this.nextRecordingId = descriptor.recordingId + 1;
     const boot = this.recoveryMark(descriptor.recordingId)?.boot ?? 0;
-    this.#write(this.#roomFor(descriptor), descriptor, sync, commitRecord, { durablePosition, boot, generation: 0 });
+    this.#write(this.#entryWithCapacity(descriptor), descriptor, sync, commitRecord, {
+      durablePosition,
+      boot,
+      generation: 0,
+    });
   }
 
   /**
@@ -382,7 +387,7 @@ export class Catalog {
    * Returns a recording's entry with enough room for `descriptor`. If the entry is missing or too short, the file is
    * rewritten first.
    */
-  #roomFor(descriptor: RecordingDescriptor): CatalogEntry {
+  #entryWithCapacity(descriptor: RecordingDescriptor): CatalogEntry {
     const { recordingId } = descriptor;
     const entry = this.#entryOf(recordingId);
     const length = entryLength(descriptor, this.#file.header.alignment);
@@ -442,7 +447,7 @@ export class Catalog {
     });
     this.#file.replace(content);
     this.#entries = moved;
-    this.#file.syncName();
+    this.#file.syncDirectory();
   }
 
   #protect(content: AtomicBuffer, { offset, length }: CatalogEntry): void {

@@ -12,13 +12,13 @@
  */
 import {
   AtomicBuffer,
+  checkFormatHeaders,
+  encodeFormatHeaders,
   type Files,
   FORMATS,
-  formatHeadersOf,
   type MessageText,
-  refuseNewerFormats,
-  type StoredForm,
-  storedForm,
+  type StoredCodec,
+  storedCodec,
   withFields,
 } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
@@ -41,7 +41,7 @@ const shortBuffer = AtomicBuffer.allocate(128);
 const encoder = new TextEncoder();
 
 /** The position up to which the recorder has synced an active recording. It is written before any client learns it. */
-export interface Confirmation {
+export interface SyncMarker {
   readonly position: number;
   readonly epoch: number;
   /** See `bootTag`. */
@@ -49,14 +49,14 @@ export interface Confirmation {
 }
 
 /** Confirmed data that is not intact any more. */
-export interface Damage {
+export interface Corruption {
   /** The position of the first frame that is known to be damaged. */
   readonly position: number;
   /**
    * The state of the recording's end. `intact`: the end is not affected. `damaged`: the last frames are affected.
    * `unknown`: data beyond the stop position may have been confirmed.
    */
-  readonly end: 'intact' | 'damaged' | 'unknown';
+  readonly end: 'intact' | 'corrupt' | 'unknown';
   readonly reason: string;
 }
 
@@ -70,21 +70,21 @@ export interface CommitRecord {
   readonly descriptor: RecordingDescriptor;
   readonly durablePosition: number;
   readonly spans: readonly EpochSpan[];
-  readonly damage?: Damage | undefined;
+  readonly corruption?: Corruption | undefined;
 }
 
 /** What was read from a commit file. Parts that are missing or damaged are undefined. */
 export interface CommitFileContent {
-  readonly confirmation: Confirmation | undefined;
+  readonly syncMarker: SyncMarker | undefined;
   /** Whether the confirmation has only zeros, as it may after a power cut during the creation of the file. */
   readonly isBlank: boolean;
   readonly record: CommitRecord | undefined;
 }
 
-const FORMAT_HEADERS = formatHeadersOf(FORMATS.commitFile, FORMATS.commitFile);
-const CONFIRMATION = storedForm<Confirmation>({ position: 'position', epoch: 'epoch', boot: 'boot' });
+const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.commitFile, FORMATS.commitFile);
+const SYNC_MARKER = storedCodec<SyncMarker>({ position: 'position', epoch: 'epoch', boot: 'boot' });
 
-const RECORD = storedForm<CommitRecord>({
+const RECORD = storedCodec<CommitRecord>({
   generation: 'generation',
   descriptor: [
     'descriptor',
@@ -110,10 +110,10 @@ const RECORD = storedForm<CommitRecord>({
   ],
   durablePosition: 'durablePosition',
   spans: ['spans', { position: 'position', minEpoch: 'minEpoch', maxEpoch: 'maxEpoch' }],
-  damage: ['damage', { position: 'position', end: 'end', reason: 'reason' }],
+  corruption: ['corruption', { position: 'position', end: 'end', reason: 'reason' }],
 });
 
-export function damageText(recordingId: number, { position, end, reason }: Damage): MessageText {
+export function corruptionText(recordingId: number, { position, end, reason }: Corruption): MessageText {
   return withFields`recording is damaged: recordingId=${recordingId} position=${position} end=${end}: ${reason}`;
 }
 
@@ -137,16 +137,16 @@ export function encodeCommitRecord(record: CommitRecord): Uint8Array {
   const json = JSON.stringify(RECORD.encode(record), (_key, each) =>
     typeof each === 'bigint' ? { bigint: String(each) } : each,
   );
-  return Buffer.from(lineOf(json));
+  return Buffer.from(encodeLine(json));
 }
 
 /**
  * Writes the format headers and the confirmation to the first sector of `head`. The confirmation is written twice, so
  * that one flipped bit does not destroy it.
  */
-export function putConfirmation(head: Uint8Array, { position, epoch, boot }: Confirmation): Uint8Array {
-  // This is the JSON of `CONFIRMATION`. It is written out, because each commit needs it.
-  const line = lineOf(`{"position":${position},"epoch":${epoch},"boot":${boot}}`);
+export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncMarker): Uint8Array {
+  // This is the JSON of `SYNC_MARKER`. It is written out, because each commit needs it.
+  const line = encodeLine(`{"position":${position},"epoch":${epoch},"boot":${boot}}`);
   head.set(FORMAT_HEADERS);
   const start = FORMAT_HEADERS.length;
   const end = start + encoder.encodeInto(line, head.subarray(start)).written;
@@ -160,31 +160,31 @@ export function putConfirmation(head: Uint8Array, { position, epoch, boot }: Con
 export function readCommitFile(files: Files, directory: string, recordingId: number): CommitFileContent {
   const path = commitFilePath(directory, recordingId);
   const content = Buffer.from(files.kind(path) === 'file' ? files.read(path) : []);
-  refuseNewerFormats(content, path);
+  checkFormatHeaders(content, path);
   const record = lastIntactLine(RECORD, content.subarray(COMMIT_RECORDS_OFFSET));
   const head = content.subarray(0, SECTOR_LENGTH);
   return {
-    confirmation: lastIntactLine(CONFIRMATION, head),
+    syncMarker: lastIntactLine(SYNC_MARKER, head),
     isBlank: head.every((byte) => byte === 0),
     record: record?.descriptor?.recordingId === recordingId ? record : undefined,
   };
 }
 
-function lastIntactLine<Value>(form: StoredForm<Value>, bytes: Buffer): Value | undefined {
+function lastIntactLine<Value>(form: StoredCodec<Value>, bytes: Buffer): Value | undefined {
   for (const line of bytes.toString().split('\n').reverse()) {
     const json = line.slice(line.indexOf(' ') + 1);
-    if (json.startsWith('{') && line.startsWith(`${checkOf(json)} `)) {
+    if (json.startsWith('{') && line.startsWith(`${computeChecksum(json)} `)) {
       return form.decode(JSON.parse(json, (_key, each) => (each?.bigint === undefined ? each : BigInt(each.bigint))));
     }
   }
   return undefined;
 }
 
-function lineOf(json: string): string {
-  return `\n${checkOf(json)} ${json}\n`;
+function encodeLine(json: string): string {
+  return `\n${computeChecksum(json)} ${json}\n`;
 }
 
-function checkOf(json: string): number {
+function computeChecksum(json: string): number {
   const { read, written } = encoder.encodeInto(json, shortBuffer.bytes);
   if (read === json.length) {
     return crc32c(shortBuffer, 0, written) >>> 0;

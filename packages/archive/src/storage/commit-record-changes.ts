@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Changes of commit records while an archive runs. */
-import { joinSpans, spanOf } from '../checksum/frame-checksums.ts';
+import { mergeSpans, spanOf } from '../checksum/frame-checksums.ts';
 import type { Catalog } from './catalog.ts';
-import { joinDamage } from './catalog-rules.ts';
-import type { CommitRecord, Damage } from './commit-file.ts';
+import { mergeCorruption } from './catalog-rules.ts';
+import type { CommitRecord, Corruption } from './commit-file.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 
 /**
@@ -16,7 +16,7 @@ export function beginEpoch(
   position: number,
 ): { readonly epoch: number; readonly spans: CommitRecord['spans'] } {
   const record = commitRecordOf(catalog, descriptor);
-  const spans = joinSpans(record.spans, position, [spanOf(position, record.generation + 1)]);
+  const spans = mergeSpans(record.spans, position, [spanOf(position, record.generation + 1)]);
   if (hasUnprotectedFrames(catalog, descriptor, position)) {
     // The recording already has frames without checksums, and only the commit file says so. The commit file must
     // therefore reach the disk before the catalog marks the recording as protected.
@@ -32,12 +32,12 @@ export function hasUnprotectedFrames(catalog: Catalog, descriptor: RecordingDesc
 }
 
 /** Marks a recording as damaged, permanently. */
-export function markDamaged(catalog: Catalog, descriptor: RecordingDescriptor, found: Damage): void {
+export function markCorrupt(catalog: Catalog, descriptor: RecordingDescriptor, found: Corruption): void {
   const record = commitRecordOf(catalog, descriptor);
-  const damaged = { ...record, damage: joinDamage(record.damage, found) };
+  const corrupt = { ...record, corruption: mergeCorruption(record.corruption, found) };
   // Note the damage in memory first, because clients must learn of it even if writes to the disk fail.
-  catalog.commitRecords.load(damaged);
-  catalog.putProtected(damaged, 'later');
+  catalog.commitRecords.load(corrupt);
+  catalog.putProtected(corrupt, 'later');
   catalog.pollDurable(descriptor.recordingId);
 }
 
@@ -52,8 +52,8 @@ export function adoptEpochs(catalog: Catalog, source: RecordingDescriptor, desti
   if (generation > 0) {
     const spans =
       source.stopPosition === destination.startPosition
-        ? joinSpans(from.spans, source.stopPosition, to.spans)
-        : joinSpans(to.spans, source.startPosition, from.spans);
+        ? mergeSpans(from.spans, source.stopPosition, to.spans)
+        : mergeSpans(to.spans, source.startPosition, from.spans);
     catalog.commitRecords.store({ ...to, generation: generation + 1, spans });
     catalog.putProtected({ ...to, generation, spans }, 'later');
   }

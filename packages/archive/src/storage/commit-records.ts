@@ -7,7 +7,7 @@ import {
   type CommitRecord,
   commitFilePath,
   encodeCommitRecord,
-  putConfirmation,
+  putSyncMarker,
   readCommitFile,
 } from './commit-file.ts';
 
@@ -72,11 +72,11 @@ export class CommitRecords {
   }
 
   /** Appends the record to its commit file, and blocks until it is on the disk. */
-  store(record: CommitRecord, isNameDurable = false): void {
+  store(record: CommitRecord, isDirectorySynced = false): void {
     this.#append(record);
     this.#written.delete(record);
     syncFile(this.#files, commitFilePath(this.#directory, record.descriptor.recordingId));
-    if (!isNameDurable) {
+    if (!isDirectorySynced) {
       this.#files.syncDirectory(this.#directory);
     }
     this.#durable.add(record);
@@ -160,6 +160,6 @@ export class CommitRecords {
  * missing confirmation as a loss.
  */
 function newFile(line: Uint8Array): Uint8Array {
-  const head = putConfirmation(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });
+  const head = putSyncMarker(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });
   return Buffer.concat([head, line]);
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SimulatedWorld } from '@aeron/core/internal-testing';
-import { StorageStage } from '../testing/storage-stage.ts';
+import { StorageFixture } from '../testing/storage-fixture.ts';
 import { TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { FrameCursor, PAGE_LENGTH } from './frame-cursor.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
-import { findIntactEnd, inspectPlain } from './recording-end.ts';
+import { findIntactEnd, inspectUnprotected } from './recording-end.ts';
 import { copyRange, SegmentStore } from './segment-store.ts';
 
 const RECORDING = {
@@ -25,7 +25,7 @@ let append: (byte: number | 'padding') => void;
 
 beforeEach(() => {
   const platform = new SimulatedWorld(1).platform('archive');
-  const stage = new StorageStage(platform, '/var/archive');
+  const stage = new StorageFixture(platform, '/var/archive');
   const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: 101, mtuLength: FRAME_LENGTH });
   store = new SegmentStore(platform.files, stage.archiveDirectory);
   stage.record(stream, RECORDING);
@@ -60,7 +60,10 @@ it.each([
   ['in the next segment', 9 * FRAME_LENGTH],
 ])('finds a lost page in reserved space %s, despite read-ahead', (_, position) => {
   tearFrame(position);
-  expect(findIntactEnd(store, RECORDING, 0, true)).toMatchObject({ position, damage: 'the last frame is incomplete' });
+  expect(findIntactEnd(store, RECORDING, 0, true)).toMatchObject({
+    position,
+    corruption: 'the last frame is incomplete',
+  });
 });
 
 it('finds a lost page after a power failure, although another reader has cached it', () => {
@@ -70,13 +73,13 @@ it('finds a lost page after a power failure, although another reader has cached 
   const descriptor = { ...RECORDING, stopPosition: -1 };
   const mark = { durablePosition: 0, boot: 5, generation: 0 };
   const known = { descriptor, mark, boot: 6, lastSegmentPosition: TEST_TERM_LENGTH };
-  expect(inspectPlain(store, known, undefined).intactPosition).toBe(position);
+  expect(inspectUnprotected(store, known, undefined).intactPosition).toBe(position);
 });
 
 it('keeps a last message of zeros in reserved space', () => {
   append(0);
   const position = END_POSITION + FRAME_LENGTH;
-  expect(findIntactEnd(store, RECORDING, 0, true)).toMatchObject({ position, damage: undefined });
+  expect(findIntactEnd(store, RECORDING, 0, true)).toMatchObject({ position, corruption: undefined });
 });
 
 it('follows a recording that grows during the walk', () => {

@@ -2,7 +2,7 @@
 /**
  * Decides what remains of a recording after a crash, from the details that recording-end.ts has gathered. It touches no
  * file. The first row of `END_ROWS` that applies says where the recording ends. For a protected recording, each row of
- * `DAMAGE_ROWS` that applies adds to the damage that is noted. See docs/internals/archive.md#repair-at-the-start.
+ * `CORRUPTION_ROWS` that applies adds to the damage that is noted. See docs/internals/archive.md#repair-at-the-start.
  *
  * Everything before the durable position was synced, so each flaw there is damage. A flaw after that position counts as
  * a harmless torn tail only if it looks like an unfinished write. Any other flaw is damage too, because the stored
@@ -10,10 +10,10 @@
  */
 import { assert } from '@aeron/core/internal';
 import { segmentBasePosition } from '../common/segment-files.ts';
-import { joinDamage } from './catalog-rules.ts';
-import type { Damage } from './commit-file.ts';
+import { mergeCorruption } from './catalog-rules.ts';
+import type { Corruption } from './commit-file.ts';
 import { NULL_POSITION } from './recording-descriptor.ts';
-import type { CommonInfo, PlainInfo, ProtectedInfo, RecordingInfo } from './recording-end.ts';
+import type { CommonInfo, ProtectedInfo, RecordingInspection, UnprotectedInfo } from './recording-end.ts';
 import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
 import type { VerifiedRange } from './verify-frames.ts';
 
@@ -41,36 +41,36 @@ const END_ROWS = {
       : undefined;
   },
   STOPPED: ({ descriptor }) => descriptor.stopPosition,
-} satisfies Record<string, (info: RecordingInfo) => number | undefined>;
+} satisfies Record<string, (info: RecordingInspection) => number | undefined>;
 
 /**
  * Each row finds one kind of damage. If two rows find damage at the same position, the earlier row gives the reason.
  */
-const DAMAGE_ROWS = {
+const CORRUPTION_ROWS = {
   FILES_OUTDATED: ({ laterFramePosition: position }) =>
     position === undefined
       ? undefined
       : { position, end: 'unknown', reason: 'the catalog or the commit file is older than the segment files' },
-  CONFIRMED_DAMAGED: ({ lastConfirmed, isDurablePositionExact }) =>
-    lastConfirmed && damageOf(lastConfirmed, isDurablePositionExact ? 'damaged' : 'unknown'),
-  TAIL_DAMAGED: (info) =>
-    info.isTailTorn || info.lastConfirmed?.problem !== undefined
+  ACKED_DATA_CORRUPT: ({ lastAcked, isDurablePositionExact }) =>
+    lastAcked && findCorruption(lastAcked, isDurablePositionExact ? 'corrupt' : 'unknown'),
+  TAIL_CORRUPT: (info) =>
+    info.isTailTorn || info.lastAcked?.problem !== undefined
       ? undefined
-      : damageOf(info.tail, wasActive(info) ? 'unknown' : 'damaged'),
+      : findCorruption(info.tail, wasActive(info) ? 'unknown' : 'corrupt'),
   COMMIT_FILE_LOST: (info) =>
     wasActive(info) && isCommitFileLost(info)
       ? { position: info.tail.position, end: 'unknown', reason: 'the commit file is damaged or old' }
       : undefined,
   SEGMENT_SHORT: ({ shortSegment }) =>
-    shortSegment && damageOf(shortSegment.range, shortSegment.isLast ? 'damaged' : 'intact'),
-} satisfies Record<string, (info: ProtectedInfo) => Damage | undefined>;
+    shortSegment && findCorruption(shortSegment.range, shortSegment.isLast ? 'corrupt' : 'intact'),
+} satisfies Record<string, (info: ProtectedInfo) => Corruption | undefined>;
 
 interface End {
   readonly row: keyof typeof END_ROWS;
   readonly stopPosition: number;
 }
 
-export interface PlainPlan extends End {
+export interface UnprotectedPlan extends End {
   /**
    * The data from here to the stop position is written again and synced, because a killed archive has not synced it.
    */
@@ -78,54 +78,55 @@ export interface PlainPlan extends End {
   /** Whether the catalog may note, after the repair, that the whole recording is on the disk. */
   readonly isDurable: boolean;
   /** Whether the segment files may have data after the stop position. */
-  readonly mayHaveRemains: boolean;
+  readonly mayHaveTrailingData: boolean;
 }
 
 export interface ProtectedPlan extends End {
-  readonly damageRows: readonly (keyof typeof DAMAGE_ROWS)[];
-  readonly damage: Damage | undefined;
+  readonly corruptionRows: readonly (keyof typeof CORRUPTION_ROWS)[];
+  readonly corruption: Corruption | undefined;
 }
 
 /**
  * Plans the repair of a recording without protection. Such a recording has no place to note damage, so it is cut before
  * the first flaw that was found.
  */
-export function planPlainRepair(info: PlainInfo): PlainPlan {
+export function planUnprotectedRepair(info: UnprotectedInfo): UnprotectedPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideEnd(info);
   const { stopPosition } = end;
   // Assert that synced data is kept, but only if the machine may have gone down. After a mere kill, the search covers
   // the whole last segment file. It may then find damage in synced data, and cutting there is intended.
   if (mark !== undefined && mayHaveMissingBlocks) {
-    assertKeeps(info, end, mark.durablePosition);
+    assertNoDataLoss(info, end, mark.durablePosition);
   }
-  const mayHaveRemains =
+  const mayHaveTrailingData =
     wasActive(info) || mayHaveMissingBlocks || lastSegmentPosition > segmentBasePosition(descriptor, stopPosition);
-  return { ...end, ...planSync(info, stopPosition), mayHaveRemains };
+  return { ...end, ...planSync(info, stopPosition), mayHaveTrailingData };
 }
 
 export function planProtectedRepair(info: ProtectedInfo): ProtectedPlan {
   const end = decideEnd(info);
-  const damageRows: (keyof typeof DAMAGE_ROWS)[] = [];
-  let damage: Damage | undefined;
-  for (const [row, find] of Object.entries(DAMAGE_ROWS)) {
+  const corruptionRows: (keyof typeof CORRUPTION_ROWS)[] = [];
+  let corruption: Corruption | undefined;
+  for (const [row, find] of Object.entries(CORRUPTION_ROWS)) {
     const found = find(info);
     if (found !== undefined) {
-      damageRows.push(row as keyof typeof DAMAGE_ROWS);
-      damage = joinDamage(damage, found);
+      corruptionRows.push(row as keyof typeof CORRUPTION_ROWS);
+      corruption = mergeCorruption(corruption, found);
     }
   }
-  assertKeeps(info, end, info.durablePosition);
+  assertNoDataLoss(info, end, info.durablePosition);
   assert(
     (info.laterFramePosition ?? end.stopPosition) === end.stopPosition,
     'a repair must look for later frames where the recording ends',
   );
-  const hasFlaw = info.lastConfirmed?.problem !== undefined || (info.tail.problem !== undefined && !info.isTailTorn);
-  assert(!hasFlaw || damage !== undefined, 'a repair must note each flaw that is no torn tail as damage');
-  return { ...end, damageRows, damage };
+  const hasCorruptFrame =
+    info.lastAcked?.problem !== undefined || (info.tail.problem !== undefined && !info.isTailTorn);
+  assert(!hasCorruptFrame || corruption !== undefined, 'a repair must note each flaw that is no torn tail as damage');
+  return { ...end, corruptionRows, corruption };
 }
 
-function decideEnd(info: RecordingInfo): End {
+function decideEnd(info: RecordingInspection): End {
   for (const [row, find] of Object.entries(END_ROWS)) {
     const stopPosition = find(info);
     if (stopPosition !== undefined) {
@@ -139,7 +140,7 @@ function decideEnd(info: RecordingInfo): End {
  * Asserts that a repair neither cuts off confirmed data nor makes a stopped recording longer. Old or damaged files can
  * confirm a position beyond the end of a stopped recording. In that case the whole recording must remain.
  */
-function assertKeeps(info: CommonInfo, { row, stopPosition }: End, durablePosition: number): void {
+function assertNoDataLoss(info: CommonInfo, { row, stopPosition }: End, durablePosition: number): void {
   const oldStopPosition = wasActive(info) ? Number.POSITIVE_INFINITY : info.descriptor.stopPosition;
   const text = `row=${row} stopPosition=${stopPosition} oldStopPosition=${oldStopPosition} durablePosition=${durablePosition}`;
   assert(
@@ -149,29 +150,29 @@ function assertKeeps(info: CommonInfo, { row, stopPosition }: End, durablePositi
   assert(stopPosition <= oldStopPosition, `a repair must not make a stopped recording longer: ${text}`);
 }
 
-function planSync({ descriptor, mark, boot }: PlainInfo, stopPosition: number) {
+function planSync({ descriptor, mark, boot }: UnprotectedInfo, stopPosition: number) {
   if (mark === undefined || ![boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
     // Nothing needs a rewrite, because there is no mark or the mark is from an earlier boot. In the second case the
     // data was read back from the disk, so it is durable.
     return { rewritePosition: undefined, isDurable: mark !== undefined };
   }
   const from = Math.max(descriptor.startPosition, mark.durablePosition);
-  const isLeftAlone = mark.boot === boot && (from >= stopPosition || stopPosition - from > MAX_REWRITTEN_LENGTH);
-  return { rewritePosition: isLeftAlone ? undefined : from, isDurable: !isLeftAlone };
+  const isUnchanged = mark.boot === boot && (from >= stopPosition || stopPosition - from > MAX_REWRITTEN_LENGTH);
+  return { rewritePosition: isUnchanged ? undefined : from, isDurable: !isUnchanged };
 }
 
 function isCommitFileLost(info: ProtectedInfo): boolean {
-  const { descriptor, generation, confirmation, commitFileGeneration, lastConfirmed, tail } = info;
+  const { descriptor, generation, syncMarker, commitFileGeneration, lastAcked, tail } = info;
   // After a crash, a new recording may have no commit file on the disk yet. That is no loss, because then no frame was
   // written either.
   const hadCommitFile = generation > RESTORED_FIRST_GENERATION || tail.position > descriptor.startPosition;
   return (
-    confirmation === 'damaged' ||
-    (hadCommitFile && (confirmation === 'blank' || commitFileGeneration === 0)) ||
-    Math.max((lastConfirmed ?? tail).lastEpoch, tail.lastEpoch) > commitFileGeneration
+    syncMarker === 'corrupt' ||
+    (hadCommitFile && (syncMarker === 'blank' || commitFileGeneration === 0)) ||
+    Math.max((lastAcked ?? tail).lastEpoch, tail.lastEpoch) > commitFileGeneration
   );
 }
 
-function damageOf({ position, problem }: VerifiedRange, end: Damage['end']): Damage | undefined {
+function findCorruption({ position, problem }: VerifiedRange, end: Corruption['end']): Corruption | undefined {
   return problem === undefined ? undefined : { position, end, reason: problem };
 }

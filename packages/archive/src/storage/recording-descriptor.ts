@@ -16,10 +16,10 @@ export interface RecordingDescriptor extends RecordingDescriptorFields {
 }
 
 /** Fields that a new recording does not have yet. */
-type LaterFields = 'controlSessionId' | 'correlationId' | 'recordingId' | 'stopPosition' | 'stopTimestamp';
+type OptionalFields = 'controlSessionId' | 'correlationId' | 'recordingId' | 'stopPosition' | 'stopTimestamp';
 
 /** Info about a recording that is to be added. */
-export interface NewRecording extends Omit<RecordingDescriptorFields, LaterFields> {
+export interface NewRecording extends Omit<RecordingDescriptorFields, OptionalFields> {
   /** If this is left out, the recording is active. */
   readonly stopPosition?: number;
   /** Milliseconds since 1970. Left out if the recording is active. */

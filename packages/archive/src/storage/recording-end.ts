@@ -32,14 +32,14 @@ export interface CommonInfo {
   readonly intactPosition: number;
 }
 
-export interface PlainInfo extends CommonInfo {
+export interface UnprotectedInfo extends CommonInfo {
   readonly isProtected: false;
   readonly mark: RecoveryMark | undefined;
   /** The present boot of the machine; see `bootTag`. */
   readonly boot: number;
   readonly lastSegmentPosition: number;
   /** The reason why the frame at `intactPosition` can't be used, if there is a frame. */
-  readonly flaw: string | undefined;
+  readonly fault: string | undefined;
 }
 
 /** What the catalog and the commit file say about a protected recording. */
@@ -47,17 +47,17 @@ export interface RestartInfo extends Pick<CommonInfo, 'mayHaveMissingBlocks'> {
   /** Whether it is certain that no data beyond the durable position was ever confirmed. */
   readonly isDurablePositionExact: boolean;
   /** The state of the confirmation in the commit file. */
-  readonly confirmation: 'intact' | 'blank' | 'damaged';
+  readonly syncMarker: 'intact' | 'blank' | 'corrupt';
   /** The generation in the commit file before it was restored. */
   readonly commitFileGeneration: number;
   /** See `FoundCommitFile`. */
-  readonly overruled: RecordingDescriptor | undefined;
+  readonly superseded: RecordingDescriptor | undefined;
 }
 
-export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecord, 'spans' | 'damage'> {
+export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecord, 'spans' | 'corruption'> {
   readonly isProtected: true;
   /** The result of verifying the last term before the durable position. Undefined unless the recording was active. */
-  readonly lastConfirmed: VerifiedRange | undefined;
+  readonly lastAcked: VerifiedRange | undefined;
   /** The result of verifying the frames from the durable position on. */
   readonly tail: VerifiedRange;
   /** Whether an unfinished write explains the flaw at which the tail ends. */
@@ -71,17 +71,17 @@ export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecor
   readonly shortSegment: { readonly range: VerifiedRange; readonly isLast: boolean } | undefined;
 }
 
-export type RecordingInfo = PlainInfo | ProtectedInfo;
+export type RecordingInspection = UnprotectedInfo | ProtectedInfo;
 
-export function inspectPlain(
+export function inspectUnprotected(
   store: SegmentStore,
-  known: Pick<PlainInfo, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
+  known: Pick<UnprotectedInfo, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
   checksum: Checksum | undefined,
   mayBeAcknowledged = false,
-): PlainInfo {
+): UnprotectedInfo {
   const { descriptor, mark, boot, lastSegmentPosition } = known;
   const mayHaveMissingBlocks = mark !== undefined && mark.boot !== boot;
-  let end: IntactEnd = { position: descriptor.stopPosition, damage: undefined };
+  let end: IntactEnd = { position: descriptor.stopPosition, corruption: undefined };
   if (
     descriptor.stopPosition === NULL_POSITION ||
     (mayHaveMissingBlocks && mark.durablePosition < descriptor.stopPosition)
@@ -94,25 +94,25 @@ export function inspectPlain(
     }
     end = findIntactEnd(store, descriptor, from, mayHaveMissingBlocks, checksum, mayBeAcknowledged);
   }
-  return { ...known, isProtected: false, mayHaveMissingBlocks, intactPosition: end.position, flaw: end.damage };
+  return { ...known, isProtected: false, mayHaveMissingBlocks, intactPosition: end.position, fault: end.corruption };
 }
 
 export function inspectProtected(store: SegmentStore, record: CommitRecord, restart: RestartInfo): ProtectedInfo {
   const { descriptor, spans, durablePosition, generation } = record;
   const verify = (from: number, to: number): VerifiedRange => verifyFrames(store, descriptor, spans, from, to);
   const wasActive = descriptor.stopPosition === NULL_POSITION;
-  const lastConfirmed = wasActive ? verify(termStartOf(descriptor, durablePosition - 1), durablePosition) : undefined;
+  const lastAcked = wasActive ? verify(termStartOf(descriptor, durablePosition - 1), durablePosition) : undefined;
   const tail = verify(durablePosition, wasActive ? Number.POSITIVE_INFINITY : descriptor.stopPosition);
   // All writes of a stopped recording have finished, so its tail can be torn only if the machine went down.
-  const mayBeTorn = wasActive ? lastConfirmed?.problem === undefined : restart.mayHaveMissingBlocks;
+  const mayBeTorn = wasActive ? lastAcked?.problem === undefined : restart.mayHaveMissingBlocks;
   const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
   const endPosition = wasActive || isTailTorn ? tail.position : descriptor.stopPosition;
   // Look for a frame after the end of the recording. Normally only a frame with an unknown, later epoch counts, because
   // a frame with a known epoch is left over from a truncation. There is one exception: the catalog and the commit file
   // disagreed about the entry, and the overruled copy reaches past this end. That copy may be the newer one, so a frame
   // of any epoch may have been confirmed.
-  const otherStop = restart.overruled?.stopPosition ?? endPosition;
-  const minEpoch = otherStop === NULL_POSITION || otherStop > endPosition ? 1 : generation + 1;
+  const supersededStop = restart.superseded?.stopPosition ?? endPosition;
+  const minEpoch = supersededStop === NULL_POSITION || supersededStop > endPosition ? 1 : generation + 1;
   const hasLaterFrame = hasEpoch(store, record, endPosition, minEpoch, generation + LATER_EPOCHS);
   return {
     ...restart,
@@ -121,7 +121,7 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
     durablePosition,
     generation,
     intactPosition: tail.position,
-    lastConfirmed,
+    lastAcked,
     tail,
     isTailTorn,
     laterFramePosition: hasLaterFrame ? endPosition : undefined,
@@ -131,11 +131,11 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
 
 function isTorn(store: SegmentStore, record: CommitRecord, { position, isUnwritten }: VerifiedRange): boolean {
   const { descriptor, durablePosition, spans } = record;
-  const firstUnconfirmed = Math.max(segmentBasePosition(descriptor, position), descriptor.startPosition);
+  const firstUnacked = Math.max(segmentBasePosition(descriptor, position), descriptor.startPosition);
   const span = spans.at(-1);
   const epochStart = span?.minEpoch === span?.maxEpoch ? (span?.position ?? 0) : 0;
   return (
-    isUnwritten || (durablePosition <= Math.max(firstUnconfirmed, epochStart) && isLeftOver(store, record, position))
+    isUnwritten || (durablePosition <= Math.max(firstUnacked, epochStart) && hasStaleData(store, record, position))
   );
 }
 
@@ -143,7 +143,7 @@ function isTorn(store: SegmentStore, record: CommitRecord, { position, isUnwritt
  * Whether the segment file at `position` is still shorter than its full length, or holds a frame there that is left
  * over from a truncation.
  */
-function isLeftOver(store: SegmentStore, record: CommitRecord, position: number): boolean {
+function hasStaleData(store: SegmentStore, record: CommitRecord, position: number): boolean {
   const base = segmentBasePosition(record.descriptor, position);
   const length = store.lengthOf(record.descriptor.recordingId, base) ?? 0;
   return length < record.descriptor.segmentFileLength || hasEpoch(store, record, position, 1, record.generation);
@@ -184,7 +184,7 @@ function findShortSegment(
 export interface IntactEnd {
   readonly position: number;
   /** The reason why the frame at this position can't be used, if there is a frame. */
-  readonly damage: string | undefined;
+  readonly corruption: string | undefined;
 }
 
 /**
@@ -211,17 +211,17 @@ export function findIntactEnd(
   frameBuffer ??= createFrameBuffer();
   const frame = new FrameCursor(store, recording, Math.max(recording.startPosition, from), frameBuffer);
   frame.needsExactHoles = mayHaveMissingBlocks && (checksum !== undefined || !mayBeAcknowledged);
-  let doubtfulPosition: number | undefined;
+  let unverifiedPosition: number | undefined;
   try {
-    while (!(mayHaveMissingBlocks && doubtfulPosition !== undefined) && frame.next() && frame.isWritten !== false) {
-      doubtfulPosition = isDoubtful(frame, checksum) ? frame.position : undefined;
+    while (!(mayHaveMissingBlocks && unverifiedPosition !== undefined) && frame.next() && frame.isWritten !== false) {
+      unverifiedPosition = isUnverifiable(frame, checksum) ? frame.position : undefined;
     }
   } finally {
     frame.close();
   }
-  const isIncomplete = doubtfulPosition !== undefined || frame.isWritten === false;
-  const damage = isIncomplete ? 'the last frame is incomplete' : frame.problem;
-  return { position: doubtfulPosition ?? frame.position, damage, frameEnd: frame.endPosition };
+  const isIncomplete = unverifiedPosition !== undefined || frame.isWritten === false;
+  const corruption = isIncomplete ? 'the last frame is incomplete' : frame.problem;
+  return { position: unverifiedPosition ?? frame.position, corruption, frameEnd: frame.endPosition };
 }
 
 /** Finds where an active recording ends: after the last complete frame in its last segment file. */
@@ -229,7 +229,7 @@ export function findStopPosition(store: SegmentStore, recording: RecordingDescri
   return findIntactEnd(store, recording, store.list().get(recording.recordingId)?.at(-1) ?? 0).position;
 }
 
-function isDoubtful(frame: FrameCursor, checksum: Checksum | undefined): boolean {
+function isUnverifiable(frame: FrameCursor, checksum: Checksum | undefined): boolean {
   if (frame.isPadding) {
     return false;
   }

@@ -5,17 +5,17 @@
  * makes to the catalog. See docs/internals/archive.md#rights.
  */
 
-const MARK = ' owner=';
+const OWNER_PREFIX = ' owner=';
 
 /**
  * @returns the name of the security key that owns the recording; undefined if a member or a local client has made the
  * recording.
  */
 export function ownerOf({ sourceIdentity }: { readonly sourceIdentity: string }): string | undefined {
-  const at = sourceIdentity.lastIndexOf(MARK);
-  return at < 0 ? undefined : sourceIdentity.slice(at + MARK.length);
+  const at = sourceIdentity.lastIndexOf(OWNER_PREFIX);
+  return at < 0 ? undefined : sourceIdentity.slice(at + OWNER_PREFIX.length);
 }
 
 export function withOwner(sourceIdentity: string, owner: string | undefined): string {
-  return owner === undefined ? sourceIdentity : `${sourceIdentity}${MARK}${owner}`;
+  return owner === undefined ? sourceIdentity : `${sourceIdentity}${OWNER_PREFIX}${owner}`;
 }

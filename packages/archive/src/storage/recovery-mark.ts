@@ -61,7 +61,7 @@ export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry
   }
   const stored = content.getInt32(offset + GENERATION_OFFSET);
   const check = content.getInt32(offset + CHECK_OFFSET);
-  const generation = [stored, 0].find((each) => check === checkOf(content, offset, each));
+  const generation = [stored, 0].find((each) => check === computeChecksum(content, offset, each));
   return generation === undefined
     ? { durablePosition: 0, boot: 0, generation: stored }
     : { durablePosition: content.getInt64Unaligned(offset + DURABLE_POSITION_OFFSET), boot, generation };
@@ -72,10 +72,10 @@ export function writeRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntr
   content.putInt64Unaligned(offset + DURABLE_POSITION_OFFSET, mark.durablePosition);
   content.putInt32(offset + BOOT_OFFSET, mark.boot || UNKNOWN_BOOT);
   content.putInt32(offset + GENERATION_OFFSET, mark.generation);
-  content.putInt32(offset + CHECK_OFFSET, checkOf(content, offset, mark.generation));
+  content.putInt32(offset + CHECK_OFFSET, computeChecksum(content, offset, mark.generation));
 }
 
-function checkOf(content: AtomicBuffer, offset: number, generation: number): number {
+function computeChecksum(content: AtomicBuffer, offset: number, generation: number): number {
   const start = offset + DURABLE_POSITION_OFFSET;
   if (generation !== 0) {
     const descriptor = readEntry(content, offset);

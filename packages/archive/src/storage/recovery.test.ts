@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Files, OpenFile, Platform } from '@aeron/core/internal';
 import { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
-import { StorageStage } from '../testing/storage-stage.ts';
+import { StorageFixture } from '../testing/storage-fixture.ts';
 import { type SentFrame, TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { Catalog } from './catalog.ts';
-import { planPlainRepair, planProtectedRepair } from './plan-repair.ts';
+import { planProtectedRepair, planUnprotectedRepair } from './plan-repair.ts';
 import type { NewRecording, RecordingDescriptor } from './recording-descriptor.ts';
-import { inspectPlain, inspectProtected, type PlainInfo, type ProtectedInfo } from './recording-end.ts';
+import { inspectProtected, inspectUnprotected, type ProtectedInfo, type UnprotectedInfo } from './recording-end.ts';
 import { type RecordingRepair, recoverRecordings } from './recovery.ts';
 import { FAILED_SYNC_BOOT } from './recovery-mark.ts';
 import { SegmentStore } from './segment-store.ts';
@@ -44,17 +44,17 @@ function openCatalog(): Catalog {
   return new Catalog({ archiveDirectoryName: DIRECTORY, catalogCapacity: 1024, catalogFileSyncLevel: 0 }, platform);
 }
 
-const endOf = (frame: SentFrame): number => frame.position + frame.length;
+const endPositionOf = (frame: SentFrame): number => frame.position + frame.length;
 
 function crossesPage(frame: SentFrame): boolean {
-  return Math.floor(frame.position / PAGE_LENGTH) < Math.floor((endOf(frame) - 1) / PAGE_LENGTH);
+  return Math.floor(frame.position / PAGE_LENGTH) < Math.floor((endPositionOf(frame) - 1) / PAGE_LENGTH);
 }
 
 /**
  * Records at least `length` bytes up to a frame that crosses a page, and leaves the recording as a killed archive does.
  */
 function recordAndDie(length: number): SentFrame[] {
-  const stage = new StorageStage(platform, DIRECTORY);
+  const stage = new StorageFixture(platform, DIRECTORY);
   const recording = catalog.add(RECORDING);
   const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId });
   stage.record(stream, recording);
@@ -91,7 +91,7 @@ function withOpenFiles(files: Files, members: Partial<OpenFile>): Files {
 
 describe('after a power failure on a system without posix_fallocate', () => {
   function record(...messages: Uint8Array[]): number[] {
-    const stage = new StorageStage(platform, DIRECTORY);
+    const stage = new StorageFixture(platform, DIRECTORY);
     const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId, mtuLength: 16_384 });
     stage.record(stream, catalog.add(RECORDING));
     const positions = messages.map((message) => {
@@ -135,7 +135,7 @@ describe('after a power failure on a system without posix_fallocate', () => {
 describe('after a crash of the archive', () => {
   it('a recording ends behind its last frame', () => {
     const frames = recordAndDie(SEGMENT_LENGTH + 10_000);
-    const end = endOf(frames.at(-1) as SentFrame);
+    const end = endPositionOf(frames.at(-1) as SentFrame);
     expect(recover()).toEqual([{ recordingId: 0, oldStopPosition: -1, stopPosition: end, loss: undefined }]);
     expect(catalog.find(0)).toMatchObject({ stopPosition: end, stopTimestamp: platform.clock.epochMs() });
     expect(recover()).toEqual([]);
@@ -156,22 +156,22 @@ describe('after a crash of the archive', () => {
     const content = platform.files.read(`${DIRECTORY}/0-0.rec`).slice();
     platform =
       how === 'tells' ? platform : { ...platform, files: withOpenFiles(platform.files, { nextHole: () => undefined }) };
-    for (let cut = last.position; cut <= endOf(last); cut += step) {
+    for (let cut = last.position; cut <= endPositionOf(last); cut += step) {
       cutFile('0-0.rec', content, cut);
       catalog.update(0, { stopPosition: -1, stopTimestamp: -1 });
       // Writes are interrupted between blocks.
-      const isIncomplete = Math.ceil(cut / blockLength) * blockLength < endOf(last);
+      const isIncomplete = Math.ceil(cut / blockLength) * blockLength < endPositionOf(last);
       const [repair] = recover();
-      expect([last.position, endOf(last)]).toContain(repair?.stopPosition);
+      expect([last.position, endPositionOf(last)]).toContain(repair?.stopPosition);
       if (isIncomplete) {
         expect(repair?.stopPosition).toBe(last.position);
       }
     }
-    expect(catalog.find(0)?.stopPosition).toBe(endOf(last));
+    expect(catalog.find(0)?.stopPosition).toBe(endPositionOf(last));
   });
 
   it('a message of zeros is kept', () => {
-    const stage = new StorageStage(platform, DIRECTORY);
+    const stage = new StorageFixture(platform, DIRECTORY);
     const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId, mtuLength: 16_384 });
     stage.record(stream, catalog.add(RECORDING));
     stream.offerBytes(new Uint8Array(8192));
@@ -218,7 +218,7 @@ describe('the tables of a repair', () => {
   const range = (position: number, problem?: string) => ({ position, problem, isUnwritten: false, lastEpoch: 3 });
   const markOf = (boot: number) => ({ durablePosition: 1024, boot, generation: 0 });
   /** Killed at 2048, of which 1024 were synced. */
-  const PLAIN: PlainInfo = {
+  const PLAIN: UnprotectedInfo = {
     isProtected: false,
     descriptor: stoppedAt(-1),
     mark: markOf(BOOT),
@@ -226,7 +226,7 @@ describe('the tables of a repair', () => {
     mayHaveMissingBlocks: false,
     lastSegmentPosition: 0,
     intactPosition: 2048,
-    flaw: undefined,
+    fault: undefined,
   };
   const PROTECTED: ProtectedInfo = {
     isProtected: true,
@@ -234,22 +234,22 @@ describe('the tables of a repair', () => {
     generation: 3,
     durablePosition: 1024,
     isDurablePositionExact: true,
-    confirmation: 'intact',
+    syncMarker: 'intact',
     commitFileGeneration: 3,
-    overruled: undefined,
+    superseded: undefined,
     mayHaveMissingBlocks: false,
     intactPosition: 2048,
-    lastConfirmed: range(1024),
+    lastAcked: range(1024),
     tail: range(2048, 'the data is missing'),
     isTailTorn: true,
     laterFramePosition: undefined,
     shortSegment: undefined,
   };
   const afterPowerLoss = { mark: markOf(5), mayHaveMissingBlocks: true };
-  const stopped = { descriptor: stoppedAt(4096), lastConfirmed: undefined };
+  const stopped = { descriptor: stoppedAt(4096), lastAcked: undefined };
 
-  it.each<[string, Partial<PlainInfo>, object]>([
-    ['ACTIVE', {}, { stopPosition: 2048, rewritePosition: 1024, isDurable: true, mayHaveRemains: true }],
+  it.each<[string, Partial<UnprotectedInfo>, object]>([
+    ['ACTIVE', {}, { stopPosition: 2048, rewritePosition: 1024, isDurable: true, mayHaveTrailingData: true }],
     ['ACTIVE', { intactPosition: 2 ** 28 }, { rewritePosition: undefined, isDurable: false }],
     [
       'ACTIVE',
@@ -262,10 +262,14 @@ describe('the tables of a repair', () => {
       { ...stopped, ...afterPowerLoss },
       { stopPosition: 2048, rewritePosition: undefined, isDurable: true },
     ],
-    ['STOPPED', { ...stopped, ...afterPowerLoss, intactPosition: 8192 }, { stopPosition: 4096, mayHaveRemains: true }],
-    ['STOPPED', { ...stopped, intactPosition: 4096 }, { stopPosition: 4096, mayHaveRemains: false }],
+    [
+      'STOPPED',
+      { ...stopped, ...afterPowerLoss, intactPosition: 8192 },
+      { stopPosition: 4096, mayHaveTrailingData: true },
+    ],
+    ['STOPPED', { ...stopped, intactPosition: 4096 }, { stopPosition: 4096, mayHaveTrailingData: false }],
   ])('end a recording without protection by the row %s: case %#', (row, info, plan) => {
-    expect(planPlainRepair({ ...PLAIN, ...info })).toMatchObject({ row, ...plan });
+    expect(planUnprotectedRepair({ ...PLAIN, ...info })).toMatchObject({ row, ...plan });
   });
 
   it.each<[string, Partial<ProtectedInfo>, number]>([
@@ -273,37 +277,37 @@ describe('the tables of a repair', () => {
     ['TAIL_LOST', { ...stopped, mayHaveMissingBlocks: true }, 2048],
     ['STOPPED', { ...stopped, intactPosition: 4096, tail: range(4096), isTailTorn: false }, 4096],
   ])('end a protected recording by the row %s, without damage', (row, info, stopPosition) => {
-    expect(planProtectedRepair({ ...PROTECTED, ...info })).toEqual({ row, stopPosition, damageRows: [] });
+    expect(planProtectedRepair({ ...PROTECTED, ...info })).toEqual({ row, stopPosition, corruptionRows: [] });
   });
 
-  const flawed = { lastConfirmed: range(512, 'flaw'), isTailTorn: false };
+  const flawed = { lastAcked: range(512, 'fault'), isTailTorn: false };
   it.each<[string, Partial<ProtectedInfo>, position: number, end: string, stopPosition: number]>([
     ['FILES_OUTDATED', { laterFramePosition: 2048 }, 2048, 'unknown', 2048],
-    ['CONFIRMED_DAMAGED', flawed, 512, 'damaged', 2048],
-    ['CONFIRMED_DAMAGED', { ...flawed, isDurablePositionExact: false }, 512, 'unknown', 2048],
-    ['TAIL_DAMAGED', { isTailTorn: false }, 2048, 'unknown', 2048],
-    ['TAIL_DAMAGED', { ...stopped, mayHaveMissingBlocks: true, isTailTorn: false }, 2048, 'damaged', 4096],
-    ['COMMIT_FILE_LOST', { confirmation: 'damaged' }, 2048, 'unknown', 2048],
-    ['COMMIT_FILE_LOST', { confirmation: 'blank' }, 2048, 'unknown', 2048],
+    ['ACKED_DATA_CORRUPT', flawed, 512, 'corrupt', 2048],
+    ['ACKED_DATA_CORRUPT', { ...flawed, isDurablePositionExact: false }, 512, 'unknown', 2048],
+    ['TAIL_CORRUPT', { isTailTorn: false }, 2048, 'unknown', 2048],
+    ['TAIL_CORRUPT', { ...stopped, mayHaveMissingBlocks: true, isTailTorn: false }, 2048, 'corrupt', 4096],
+    ['COMMIT_FILE_LOST', { syncMarker: 'corrupt' }, 2048, 'unknown', 2048],
+    ['COMMIT_FILE_LOST', { syncMarker: 'blank' }, 2048, 'unknown', 2048],
     ['COMMIT_FILE_LOST', { commitFileGeneration: 2 }, 2048, 'unknown', 2048],
     ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: false } }, 0, 'intact', 2048],
-    ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: true } }, 0, 'damaged', 2048],
+    ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: true } }, 0, 'corrupt', 2048],
   ])('note damage by the row %s: case %#', (row, info, position, end, stopPosition) => {
     const plan = planProtectedRepair({ ...PROTECTED, ...info });
-    expect(plan).toMatchObject({ damageRows: [row], damage: { position, end }, stopPosition });
+    expect(plan).toMatchObject({ corruptionRows: [row], corruption: { position, end }, stopPosition });
   });
 
   it('join the damage of several rows to the first position and the worst end', () => {
-    expect(planProtectedRepair({ ...PROTECTED, ...flawed, confirmation: 'damaged' })).toMatchObject({
-      damageRows: ['CONFIRMED_DAMAGED', 'COMMIT_FILE_LOST'],
-      damage: { position: 512, end: 'unknown', reason: 'flaw' },
+    expect(planProtectedRepair({ ...PROTECTED, ...flawed, syncMarker: 'corrupt' })).toMatchObject({
+      corruptionRows: ['ACKED_DATA_CORRUPT', 'COMMIT_FILE_LOST'],
+      corruption: { position: 512, end: 'unknown', reason: 'fault' },
     });
   });
 
   it('refuse to cut off what was confirmed', () => {
     const problem = 'must not cut off confirmed data';
     expect(() => planProtectedRepair({ ...PROTECTED, intactPosition: 512 })).toThrow(problem);
-    expect(() => planPlainRepair({ ...PLAIN, ...afterPowerLoss, intactPosition: 512 })).toThrow(problem);
+    expect(() => planUnprotectedRepair({ ...PLAIN, ...afterPowerLoss, intactPosition: 512 })).toThrow(problem);
   });
 
   it('trip no assertion, whatever the segment file, the catalog and the commit file hold', () => {
@@ -322,18 +326,20 @@ describe('the tables of a repair', () => {
       const durablePosition = anyPosition();
       const mark = { durablePosition, boot: random.pick([0, BOOT, 5]), generation: 0 };
       rows.add(
-        planPlainRepair(inspectPlain(store, { descriptor, mark, boot: BOOT, lastSegmentPosition: 0 }, undefined)).row,
+        planUnprotectedRepair(
+          inspectUnprotected(store, { descriptor, mark, boot: BOOT, lastSegmentPosition: 0 }, undefined),
+        ).row,
       );
       const record = { descriptor, durablePosition, generation: 3, spans: [] };
       const plan = planProtectedRepair(
         inspectProtected(store, record, { ...PROTECTED, mayHaveMissingBlocks: random.chance(0.5) }),
       );
-      for (const row of [plan.row, ...plan.damageRows]) {
+      for (const row of [plan.row, ...plan.corruptionRows]) {
         rows.add(row);
       }
     }
     expect([...rows]).toEqual(
-      expect.arrayContaining(['ACTIVE', 'TAIL_LOST', 'STOPPED', 'CONFIRMED_DAMAGED', 'TAIL_DAMAGED', 'SEGMENT_SHORT']),
+      expect.arrayContaining(['ACTIVE', 'TAIL_LOST', 'STOPPED', 'ACKED_DATA_CORRUPT', 'TAIL_CORRUPT', 'SEGMENT_SHORT']),
     );
   });
 });

@@ -26,15 +26,15 @@ import {
 } from '../common/segment-files.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
-import { joinDamage } from './catalog-rules.ts';
+import { mergeCorruption } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
-import { type ProtectedPlan, planPlainRepair, planProtectedRepair } from './plan-repair.ts';
+import { type ProtectedPlan, planProtectedRepair, planUnprotectedRepair } from './plan-repair.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import { type IntactEnd, inspectPlain, inspectProtected, LATER_EPOCHS } from './recording-end.ts';
+import { type IntactEnd, inspectProtected, inspectUnprotected, LATER_EPOCHS } from './recording-end.ts';
 import { bootTag } from './recovery-mark.ts';
 import type { FoundCommitFile } from './restore-catalog.ts';
 import { SegmentStore } from './segment-store.ts';
-import { isShortage, verifyFrames } from './verify-frames.ts';
+import { isResourceExhausted, verifyFrames } from './verify-frames.ts';
 
 /** The number of attempts to repair a recording. */
 const ATTEMPTS = 2;
@@ -109,7 +109,9 @@ class Recovery {
   ): RecordingRepair | undefined {
     try {
       const record = this.#catalog.commitRecords.get(descriptor.recordingId);
-      return record === undefined ? this.#repairPlain(descriptor, segments) : this.#repairProtected(record, segments);
+      return record === undefined
+        ? this.#repairUnprotected(descriptor, segments)
+        : this.#repairProtected(record, segments);
     } catch (error) {
       if (this.#dependencies.isStrict) {
         throw error;
@@ -117,7 +119,7 @@ class Recovery {
       if (attemptCount > 1) {
         return this.repair(descriptor, segments, attemptCount - 1);
       }
-      if (isShortage(error)) {
+      if (isResourceExhausted(error)) {
         throw error; // Don't hide the recording, because a cluster member would conclude that its log is lost.
       }
       const { recordingId, stopPosition } = descriptor;
@@ -127,19 +129,19 @@ class Recovery {
     }
   }
 
-  #repairPlain(descriptor: RecordingDescriptor, segments: readonly number[]): RecordingRepair | undefined {
+  #repairUnprotected(descriptor: RecordingDescriptor, segments: readonly number[]): RecordingRepair | undefined {
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const mark = this.#catalog.recoveryMark(recordingId);
     const known = { descriptor, mark, boot: this.#boot, lastSegmentPosition: segments.at(-1) ?? 0 };
     const { checksum, config } = this.#dependencies;
     // Above sync level 0, clients learn that data is on the disk before the catalog does.
-    const info = inspectPlain(this.#store, known, checksum, (config.fileSyncLevel ?? 0) > 0);
-    const { stopPosition, rewritePosition, isDurable, mayHaveRemains } = planPlainRepair(info);
-    this.#checkCut(descriptor, { position: info.intactPosition, damage: info.flaw });
+    const info = inspectUnprotected(this.#store, known, checksum, (config.fileSyncLevel ?? 0) > 0);
+    const { stopPosition, rewritePosition, isDurable, mayHaveTrailingData } = planUnprotectedRepair(info);
+    this.#checkTruncation(descriptor, { position: info.intactPosition, corruption: info.fault });
     if (rewritePosition !== undefined) {
       this.#store.rewrite(descriptor, rewritePosition, stopPosition);
     }
-    const hadRemains = mayHaveRemains && this.#removeRemains(descriptor, stopPosition, segments);
+    const hadTrailingData = mayHaveTrailingData && this.#removeTrailingData(descriptor, stopPosition, segments);
     if (stopPosition !== oldStopPosition) {
       const stopTimestamp = this.#dependencies.clock.epochMs();
       this.#catalog.update(recordingId, { stopPosition, stopTimestamp });
@@ -147,7 +149,7 @@ class Recovery {
     if (isDurable) {
       this.#catalog.setDurablePosition(recordingId, stopPosition);
     }
-    const loss = info.flaw ?? (hadRemains ? 'data after the stop position' : undefined);
+    const loss = info.fault ?? (hadTrailingData ? 'data after the stop position' : undefined);
     const isRepair = stopPosition !== oldStopPosition || loss !== undefined;
     return isRepair ? { recordingId, oldStopPosition, stopPosition, loss } : undefined;
   }
@@ -161,47 +163,50 @@ class Recovery {
     const details = inspectProtected(this.#store, current, {
       mayHaveMissingBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:
-        this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
-      confirmation: found?.confirmation ? 'intact' : found?.isBlank === false ? 'damaged' : 'blank',
+        this.#boot !== 0 && found?.syncMarker?.boot === this.#boot && found.syncMarker.position === durablePosition,
+      syncMarker: found?.syncMarker ? 'intact' : found?.isBlank === false ? 'corrupt' : 'blank',
       commitFileGeneration: found?.record?.generation ?? 0,
-      overruled: found?.overruled,
+      superseded: found?.superseded,
     });
     const plan = planProtectedRepair(details);
-    const { stopPosition, damage } = plan;
-    this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });
-    // Find where the intact part of the unsynced tail ends. `damage` does not tell, because it names only the first
+    const { stopPosition, corruption } = plan;
+    this.#checkTruncation(descriptor, {
+      position: corruption?.position ?? stopPosition,
+      corruption: corruption?.reason,
+    });
+    // Find where the intact part of the unsynced tail ends. `corruption` does not tell, because it names only the first
     // flaw, and the tail may have another one, such as a missing file.
     const intactEnd =
-      damage === undefined
+      corruption === undefined
         ? stopPosition
         : verifyFrames(this.#store, descriptor, current.spans, durablePosition, stopPosition).position;
     this.#store.rewrite(descriptor, durablePosition, intactEnd);
-    if (stopPosition !== oldStopPosition || durablePosition < stopPosition || damage !== undefined) {
+    if (stopPosition !== oldStopPosition || durablePosition < stopPosition || corruption !== undefined) {
       this.#stopProtected(current, plan);
     }
-    const keepsRemains = this.#catalog.commitRecords.get(recordingId)?.damage?.end === 'unknown';
-    const hadRemains = !keepsRemains && this.#removeRemains(descriptor, stopPosition, segments);
-    const loss = hadRemains ? 'data that was never confirmed as durable' : undefined;
+    const keepsTrailingData = this.#catalog.commitRecords.get(recordingId)?.corruption?.end === 'unknown';
+    const hadTrailingData = !keepsTrailingData && this.#removeTrailingData(descriptor, stopPosition, segments);
+    const loss = hadTrailingData ? 'data that was never confirmed as durable' : undefined;
     return stopPosition === oldStopPosition ? undefined : { recordingId, oldStopPosition, stopPosition, loss };
   }
 
-  #stopProtected(record: CommitRecord, { stopPosition, damage }: ProtectedPlan): void {
+  #stopProtected(record: CommitRecord, { stopPosition, corruption }: ProtectedPlan): void {
     const stop = stopPosition !== record.descriptor.stopPosition && {
       stopPosition,
       stopTimestamp: this.#dependencies.clock.epochMs(),
     };
     const stopped = { ...record, descriptor: { ...record.descriptor, ...stop }, durablePosition: stopPosition };
-    if (damage === undefined) {
+    if (corruption === undefined) {
       this.#catalog.putProtected(stopped, 'always');
       return;
     }
     // If the end is unknown, the recording may have used later epochs than its files list. So the generation skips
     // ahead, and no epoch is used twice. The damage is stored before the stop, because the next start might not find
     // the damage again in a stopped recording.
-    const generation = record.generation + (damage.end === 'unknown' ? LATER_EPOCHS : 0);
-    const damaged = { ...stopped, generation, damage: joinDamage(record.damage, damage) };
-    this.#catalog.commitRecords.store({ ...damaged, generation: generation + 1 });
-    this.#catalog.putProtected(damaged, 'always');
+    const generation = record.generation + (corruption.end === 'unknown' ? LATER_EPOCHS : 0);
+    const corrupt = { ...stopped, generation, corruption: mergeCorruption(record.corruption, corruption) };
+    this.#catalog.commitRecords.store({ ...corrupt, generation: generation + 1 });
+    this.#catalog.putProtected(corrupt, 'always');
   }
 
   /**
@@ -209,9 +214,9 @@ class Recovery {
    * changed.
    * @throws ArchiveError if the repair is refused.
    */
-  #checkCut({ recordingId, stopPosition }: RecordingDescriptor, { position, damage }: IntactEnd): void {
-    if (this.#dependencies.isStrict && (damage !== undefined || position < stopPosition)) {
-      const details = withFields`recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
+  #checkTruncation({ recordingId, stopPosition }: RecordingDescriptor, { position, corruption }: IntactEnd): void {
+    if (this.#dependencies.isStrict && (corruption !== undefined || position < stopPosition)) {
+      const details = withFields`recordingId=${recordingId} position=${position}: ${corruption ?? 'its end is missing'}`;
       const advice = 'Copy its files if you need them, then start once without aeron.archive.recovery.strict.';
       throw new ArchiveError('GENERIC', withFields`recording is damaged: ${details}. ${advice}`);
     }
@@ -224,25 +229,25 @@ class Recovery {
    *
    * @returns whether there was any such data.
    */
-  #removeRemains(descriptor: RecordingDescriptor, position: number, segments: readonly number[]): boolean {
+  #removeTrailingData(descriptor: RecordingDescriptor, position: number, segments: readonly number[]): boolean {
     const { files } = this.#dependencies;
     const lastBase = segmentBasePosition(descriptor, position);
-    let hadRemains = false;
+    let hadTrailingData = false;
     for (const base of segments.filter((each) => each >= lastBase)) {
       const path = this.#store.pathOf(descriptor.recordingId, base);
       if (files.kind(path) === 'none') {
         continue; // an earlier, failed attempt at this repair has already removed the file
       }
       if (base === lastBase) {
-        hadRemains = this.#store.clearTail(descriptor, position) || hadRemains;
+        hadTrailingData = this.#store.clearTail(descriptor, position) || hadTrailingData;
       } else if (descriptor.stopPosition === NULL_POSITION) {
         files.deleteFile(path);
-        hadRemains = true;
+        hadTrailingData = true;
       } else {
         files.rename(path, path + DELETED_SEGMENT_SUFFIX.slice(SEGMENT_SUFFIX.length));
-        hadRemains = true;
+        hadTrailingData = true;
       }
     }
-    return hadRemains;
+    return hadTrailingData;
   }
 }

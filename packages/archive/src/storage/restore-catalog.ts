@@ -6,16 +6,16 @@
 
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { type ComponentLogger, withFields } from '@aeron/core/internal';
-import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/frame-checksums.ts';
+import { type EpochSpan, mergeSpans, NO_EPOCH, spanOf } from '../checksum/frame-checksums.ts';
 import { segmentBasePosition } from '../common/segment-files.ts';
 import type { Catalog } from './catalog.ts';
-import { remainingDamage } from './catalog-rules.ts';
+import { remainingCorruption } from './catalog-rules.ts';
 import { type CommitFileContent, type CommitRecord, listCommitFiles, readCommitFile } from './commit-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { findStopPosition } from './recording-end.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
 import type { SegmentStore } from './segment-store.ts';
-import { isShortage, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
+import { isResourceExhausted, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
 /**
  * The fields that change when a recording is extended. A difference in only one of them does not prove an extension,
@@ -30,7 +30,7 @@ export interface FoundCommitFile extends CommitFileContent {
    * The catalog and the commit file each hold a copy of the recording's entry. If both copies are intact but describe
    * different extensions of the recording, this is the copy that was not chosen. Otherwise it is undefined.
    */
-  readonly overruled?: RecordingDescriptor | undefined;
+  readonly superseded?: RecordingDescriptor | undefined;
 }
 
 /**
@@ -52,11 +52,11 @@ export function restoreCatalog(
   const found = new Map<number, FoundCommitFile>();
   for (const recordingId of new Set([...listCommitFiles(files, directory), ...marked])) {
     const content = readCommitFile(files, directory, recordingId);
-    const overruled = overruledCopy(catalog, recordingId, content.record);
-    found.set(recordingId, { ...content, overruled });
+    const superseded = supersededCopy(catalog, recordingId, content.record);
+    found.set(recordingId, { ...content, superseded });
     const outcome = restoreEntry(catalog, store, recordingId, confirmedRecord(content));
     if (outcome !== undefined) {
-      logger.log('FILE_DAMAGED', withFields`${outcome}: recordingId=${recordingId}`);
+      logger.log('FILE_CORRUPT', withFields`${outcome}: recordingId=${recordingId}`);
     }
   }
   return found;
@@ -88,7 +88,7 @@ function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): 
  * wins. This function returns the other copy, because it may still be the newer one. Ids and generations begin anew in
  * an empty directory, so a file from before the loss of a disk can have the higher generation.
  */
-function overruledCopy(
+function supersededCopy(
   catalog: Catalog,
   recordingId: number,
   record: CommitRecord | undefined,
@@ -105,10 +105,10 @@ function overruledCopy(
  * Returns the commit record. If the recorder has confirmed a later position since the record was written, the durable
  * position in the result is raised to that position.
  */
-function confirmedRecord({ record, confirmation }: CommitFileContent): CommitRecord | undefined {
+function confirmedRecord({ record, syncMarker }: CommitFileContent): CommitRecord | undefined {
   const isActive = record?.descriptor.stopPosition === NULL_POSITION;
-  return isActive && confirmation !== undefined && confirmation.epoch === record.spans.at(-1)?.maxEpoch
-    ? { ...record, durablePosition: Math.max(record.durablePosition, confirmation.position) }
+  return isActive && syncMarker !== undefined && syncMarker.epoch === record.spans.at(-1)?.maxEpoch
+    ? { ...record, durablePosition: Math.max(record.durablePosition, syncMarker.position) }
     : record;
 }
 
@@ -130,20 +130,23 @@ function restoreEntry(
     return undefined;
   }
   if (isIntact && mark.generation > (record?.generation ?? 0)) {
-    catalog.putProtected(learnEpochs(store, recordFromCatalog(entry, mark, record), record?.generation ?? 0), 'always');
+    catalog.putProtected(
+      rebuildEpochs(store, recordFromCatalog(entry, mark, record), record?.generation ?? 0),
+      'always',
+    );
     return 'restored a commit file from the catalog';
   }
   if (record === undefined) {
-    return giveUp(catalog, recordingId, entry);
+    return invalidateRecording(catalog, recordingId, entry);
   }
   if (
     entry === undefined &&
     record.durablePosition > record.descriptor.startPosition &&
     !store.list().has(recordingId)
   ) {
-    return giveUp(catalog, recordingId, entry); // Java Aeron has purged it, and compacted the catalog
+    return invalidateRecording(catalog, recordingId, entry); // Java Aeron has purged it, and compacted the catalog
   }
-  catalog.putProtected(isIntact || entry === undefined ? record : withForeignChanges(store, record, entry), 'always');
+  catalog.putProtected(isIntact || entry === undefined ? record : withExternalChanges(store, record, entry), 'always');
   return 'restored a catalog entry that was old, damaged, or changed by another implementation';
 }
 
@@ -163,13 +166,13 @@ function recordFromCatalog(
   const spans = hasAllEpochs
     ? same.spans
     : (old?.spans ?? [spanOf(0, 1)]).map((span) => ({ ...span, maxEpoch: generation }));
-  const isCut = descriptor.stopPosition !== old?.descriptor.stopPosition;
+  const wasTruncated = descriptor.stopPosition !== old?.descriptor.stopPosition;
   return {
     generation,
     descriptor,
     spans,
     durablePosition: Math.max(durablePosition, same?.durablePosition ?? 0),
-    damage: isCut ? undefined : old?.damage,
+    corruption: wasTruncated ? undefined : old?.corruption,
   };
 }
 
@@ -177,7 +180,11 @@ function recordFromCatalog(
  * Gives up a recording of which neither the catalog entry nor the commit record can be trusted. The segment files stay,
  * and the id is never used again.
  */
-function giveUp(catalog: Catalog, recordingId: number, entry: RecordingDescriptor | undefined): string | undefined {
+function invalidateRecording(
+  catalog: Catalog,
+  recordingId: number,
+  entry: RecordingDescriptor | undefined,
+): string | undefined {
   const wasProtected = entry === undefined || catalog.recoveryMark(recordingId)?.boot === 0;
   catalog.nextRecordingId = recordingId + 1;
   if (wasProtected && entry?.state === RecordingState.VALID) {
@@ -200,14 +207,14 @@ function giveUp(catalog: Catalog, recordingId: number, entry: RecordingDescripto
  * @param knownGeneration the generation in the commit file as it was found; 0 if the file was lost.
  * @returns the record unchanged if the files can't be read. The recovery, a replay or the scrub then reports the error.
  */
-function learnEpochs(store: SegmentStore, record: CommitRecord, knownGeneration: number): CommitRecord {
+function rebuildEpochs(store: SegmentStore, record: CommitRecord, knownGeneration: number): CommitRecord {
   // Retry after a read error, because this is the only chance: the next start will find a current commit file, and skip
   // this step.
   for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
     try {
       return hasLaterEpoch(store, record, knownGeneration) ? { ...record, spans: readSpans(store, record) } : record;
     } catch (error) {
-      if (attempt === READ_ATTEMPTS - 1 && isShortage(error)) {
+      if (attempt === READ_ATTEMPTS - 1 && isResourceExhausted(error)) {
         throw error;
       }
     }
@@ -218,7 +225,7 @@ function learnEpochs(store: SegmentStore, record: CommitRecord, knownGeneration:
 function hasLaterEpoch(store: SegmentStore, record: CommitRecord, epoch: number): boolean {
   const { descriptor, spans, durablePosition } = record;
   const lastTermStart = termStartOf(descriptor, durablePosition - 1);
-  return verifyFrames(store, descriptor, spans, lastTermStart, endOf(record)).lastEpoch > epoch;
+  return verifyFrames(store, descriptor, spans, lastTermStart, endPositionOf(record)).lastEpoch > epoch;
 }
 
 function readSpans(store: SegmentStore, record: CommitRecord): readonly EpochSpan[] {
@@ -227,16 +234,16 @@ function readSpans(store: SegmentStore, record: CommitRecord): readonly EpochSpa
   // so each scan goes on where the last one has ended.
   let position = record.descriptor.startPosition;
   for (const [index, span] of record.spans.entries()) {
-    const to = Math.min(record.spans[index + 1]?.position ?? Number.POSITIVE_INFINITY, endOf(record));
-    for (const run of runsOf(store, record, Math.max(span.position, position), to)) {
-      spans = joinSpans(joinSpans(spans, run.span.position, [run.span]), run.end, record.spans);
+    const to = Math.min(record.spans[index + 1]?.position ?? Number.POSITIVE_INFINITY, endPositionOf(record));
+    for (const run of epochRanges(store, record, Math.max(span.position, position), to)) {
+      spans = mergeSpans(mergeSpans(spans, run.span.position, [run.span]), run.end, record.spans);
       position = run.end;
     }
   }
   return spans;
 }
 
-function endOf({ descriptor: { stopPosition } }: CommitRecord): number {
+function endPositionOf({ descriptor: { stopPosition } }: CommitRecord): number {
   return stopPosition === NULL_POSITION ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
@@ -244,7 +251,7 @@ function endOf({ descriptor: { stopPosition } }: CommitRecord): number {
  * Yields the runs of consecutive frames that share an epoch. It stops at the first frame that is damaged or has no
  * frame checksum.
  */
-function* runsOf(
+function* epochRanges(
   store: SegmentStore,
   { descriptor, spans }: CommitRecord,
   from: number,
@@ -267,7 +274,7 @@ function* runsOf(
  *
  * @returns the record, with the accepted changes of the entry.
  */
-function withForeignChanges(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
+function withExternalChanges(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
   if (descriptorProblem(entry) !== undefined) {
     return record;
   }
@@ -279,19 +286,19 @@ function withForeignChanges(store: SegmentStore, record: CommitRecord, entry: Re
   const isStartGone = !store.has(own.recordingId, segmentBasePosition(own, own.startPosition));
   const isStartReal = startPosition === stopPosition || frameAt(store, own, startPosition).problem === undefined;
   const isRenamed = CHANNEL_FIELDS.every((name) => entry[name] !== own[name] && /^aeron[ -~]+$/.test(entry[name]));
-  const isCut = isTruncated(store, record, entry);
+  const wasTruncated = isTruncated(store, record, entry);
   const changes = {
     ...((isStartGone || startPosition < own.startPosition) && isStartReal && { startPosition }),
-    ...(isCut && { stopPosition, stopTimestamp }),
+    ...(wasTruncated && { stopPosition, stopTimestamp }),
     ...((isStartGone || state === RecordingState.VALID) && { state }),
     ...(isRenamed && { strippedChannel, originalChannel }),
   };
-  const durablePosition = isCut ? Math.min(stopPosition, record.durablePosition) : record.durablePosition;
+  const durablePosition = wasTruncated ? Math.min(stopPosition, record.durablePosition) : record.durablePosition;
   return {
     ...record,
     descriptor: { ...own, ...changes },
     durablePosition,
-    damage: remainingDamage(record.damage, changes),
+    corruption: remainingCorruption(record.corruption, changes),
   };
 }
 
@@ -332,17 +339,17 @@ function withExtension(store: SegmentStore, record: CommitRecord, entry: Recordi
   const stopPosition = entry.stopPosition === NULL_POSITION ? findStopPosition(store, entry) : entry.stopPosition;
   const { position } = verifyFrames(store, entry, record.spans, entry.startPosition, stopPosition);
   const first = frameAt(store, entry, position);
-  const isDamage =
+  const isCorruption =
     first.problem !== undefined || frameAt(store, entry, first.position, record.spans).lastEpoch !== NO_EPOCH;
   const ownEnd = Math.max(record.durablePosition, record.descriptor.stopPosition, position);
-  const verifiedEnd = isDamage ? Math.min(ownEnd, stopPosition) : position;
+  const verifiedEnd = isCorruption ? Math.min(ownEnd, stopPosition) : position;
   const stopTimestamp = Math.max(entry.stopTimestamp, entry.startTimestamp);
   return {
     ...record,
     descriptor: { ...entry, stopPosition, stopTimestamp },
     durablePosition: stopPosition, // Java Aeron assumes that all data up to the stop position is on the disk.
-    spans: joinSpans(record.spans, verifiedEnd, []),
-    damage: remainingDamage(record.damage, { stopPosition: verifiedEnd }),
+    spans: mergeSpans(record.spans, verifiedEnd, []),
+    corruption: remainingCorruption(record.corruption, { stopPosition: verifiedEnd }),
   };
 }
 

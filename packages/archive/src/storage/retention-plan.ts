@@ -51,7 +51,7 @@ export function retainedRecording(
 }
 
 /** The part of one recording that is deleted. */
-export interface RetentionCut {
+export interface RetentionDeletion {
   readonly recordingId: number;
   /** The new start position of the recording. Undefined if all of it is deleted. */
   readonly newStartPosition: number | undefined;
@@ -72,26 +72,26 @@ export function planRetention(
   recordings: readonly RetainedRecording[],
   limits: RetentionLimits,
   nowMs: number,
-): readonly RetentionCut[] {
+): readonly RetentionDeletion[] {
   const { maxAgeMs = Number.POSITIVE_INFINITY, maxBytes = Number.POSITIVE_INFINITY } = limits;
-  const dropped = new Set(beyondCount(recordings, limits.maxCount));
-  const parts = recordings.flatMap(partsOf).sort((a, b) => a.modifiedMs - b.modifiedMs || a.index - b.index);
+  const dropped = new Set(excessRecordings(recordings, limits.maxCount));
+  const parts = recordings.flatMap(deletableParts).sort((a, b) => a.modifiedMs - b.modifiedMs || a.index - b.index);
   let remainingBytes = parts.reduce((sum, { recording, length }) => sum + (dropped.has(recording) ? 0 : length), 0);
   /** The number of segments that each recording loses. */
-  const cuts = new Map<RetainedRecording, number>();
+  const deletions = new Map<RetainedRecording, number>();
   for (const { recording, index, modifiedMs, length } of parts) {
     const isDue = nowMs - modifiedMs > maxAgeMs || remainingBytes > maxBytes;
     // A recording loses segments only from its start, without gaps.
-    const isNext = (cuts.get(recording) ?? 0) === index;
+    const isNext = (deletions.get(recording) ?? 0) === index;
     const isNeeded = isActive(recording) && index === recording.segments.length - 1;
     if (isDue && isNext && !isNeeded && !dropped.has(recording)) {
-      cuts.set(recording, index + 1);
+      deletions.set(recording, index + 1);
       remainingBytes -= length;
     }
   }
   return recordings.flatMap((recording) => {
-    const count = dropped.has(recording) ? recording.segments.length : (cuts.get(recording) ?? 0);
-    return count === 0 && !dropped.has(recording) ? [] : [cutOf(recording, count)];
+    const count = dropped.has(recording) ? recording.segments.length : (deletions.get(recording) ?? 0);
+    return count === 0 && !dropped.has(recording) ? [] : [toDeletion(recording, count)];
   });
 }
 
@@ -99,7 +99,7 @@ export function planRetention(
  * The oldest stopped recordings, as many as exceed `maxCount`. Active recordings are never chosen. The order comes from
  * the times of the segments, because a step of the wall clock puts the stop timestamps in a wrong order.
  */
-function beyondCount(recordings: readonly RetainedRecording[], maxCount = recordings.length): RetainedRecording[] {
+function excessRecordings(recordings: readonly RetainedRecording[], maxCount = recordings.length): RetainedRecording[] {
   const excess = Math.max(0, recordings.length - maxCount);
   const writtenMs = ({ segments }: RetainedRecording): number => segments.at(-1)?.modifiedMs ?? Number.MIN_SAFE_INTEGER;
   return recordings
@@ -108,7 +108,7 @@ function beyondCount(recordings: readonly RetainedRecording[], maxCount = record
     .slice(0, excess);
 }
 
-function cutOf({ descriptor, segments }: RetainedRecording, count: number): RetentionCut {
+function toDeletion({ descriptor, segments }: RetainedRecording, count: number): RetentionDeletion {
   const { recordingId, startPosition, stopPosition } = descriptor;
   const newStartPosition = segments[count]?.basePosition;
   const deletedBytes = (newStartPosition ?? Math.max(stopPosition, startPosition)) - startPosition;
@@ -116,7 +116,7 @@ function cutOf({ descriptor, segments }: RetainedRecording, count: number): Rete
   return { recordingId, newStartPosition, basePositions, deletedBytes };
 }
 
-function partsOf(recording: RetainedRecording): Part[] {
+function deletableParts(recording: RetainedRecording): Part[] {
   const { startPosition, stopPosition, segmentFileLength } = recording.descriptor;
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
   return recording.segments.map(({ basePosition, modifiedMs }, index) => {

@@ -74,14 +74,14 @@ export function storedRecordings(files: Files, directory: string): Map<number, A
   return new Map(
     scanCatalog(catalog).entries.map(({ offset, recordingId }) => {
       const recording = readEntry(catalog, offset);
-      const frames: ArchivedRecording['frames'] = (...range) => framesOf(store, recording, ...range);
-      const messages = (from: number, to: number) => messagesOf(frames(from, to));
+      const frames: ArchivedRecording['frames'] = (...range) => readFrames(store, recording, ...range);
+      const messages = (from: number, to: number) => assembleMessages(frames(from, to));
       return [recordingId, { ...recording, frames, messages }];
     }),
   );
 }
 
-function* framesOf(
+function* readFrames(
   store: SegmentStore,
   recording: RecordingDescriptor,
   from: number,
@@ -162,7 +162,7 @@ function correctOneBit(
 }
 
 /** Puts fragments together, and skips padding. */
-export function* messagesOf(frames: Iterable<StoredFrame>): Generator<StoredMessage> {
+export function* assembleMessages(frames: Iterable<StoredFrame>): Generator<StoredMessage> {
   let fragments: Uint8Array[] = [];
   for (const { buffer, offset, frameLength, isPadding, endPosition: position } of frames) {
     if (isPadding) {

@@ -20,10 +20,13 @@ describe('the time index of a recording', () => {
   });
 
   /** Notes [ms since 1970, position]. */
-  const note = (joinPosition: number, entries: readonly (readonly [epochMs: number, position: number])[]): void => {
+  const recordPosition = (
+    joinPosition: number,
+    entries: readonly (readonly [epochMs: number, position: number])[],
+  ): void => {
     const index = new TimeIndexWriter(platform.files, PATH, joinPosition);
     for (const [epochMs, position] of entries) {
-      index.note(position, epochMs);
+      index.recordPosition(position, epochMs);
     }
     index.close();
   };
@@ -34,7 +37,7 @@ describe('the time index of a recording', () => {
 
   it('tells the last position that was reached before that millisecond', () => {
     const entries = Array.from({ length: 100 }, (_, i) => [1000 * (i + 1), 200 * (i + 1)] as const);
-    note(100, entries);
+    recordPosition(100, entries);
     expect(positionAt(1000)).toBe(100);
     for (const [epochMs, position] of entries) {
       expect([epochMs + 1, epochMs + 1000].map((time) => positionAt(time))).toEqual([position, position]);
@@ -43,7 +46,7 @@ describe('the time index of a recording', () => {
   });
 
   it('has no entries if nothing was recorded', () => {
-    note(100, [
+    recordPosition(100, [
       [1000, 100],
       [2000, 200],
       [3000, 200],
@@ -53,12 +56,12 @@ describe('the time index of a recording', () => {
   });
 
   it('goes on with an extended recording, without what was truncated', () => {
-    note(100, [
+    recordPosition(100, [
       [1000, 200],
       [2000, 300],
       [3000, 400],
     ]);
-    note(250, [[9000, 260]]);
+    recordPosition(250, [[9000, 260]]);
     expect([1001, 2001, 9000, 9001].map((time) => positionAt(time))).toEqual([200, 200, 200, 260]);
   });
 

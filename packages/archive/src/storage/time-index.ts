@@ -13,18 +13,18 @@
  */
 import {
   AtomicBuffer,
-  behindFormatHeaders,
+  encodeFormatHeaders,
   type Files,
   FORMAT_HEADER_LENGTH,
   FORMATS,
-  formatHeadersOf,
   type OpenFile,
+  skipFormatHeaders,
   withOpenFile,
 } from '@aeron/core/internal';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { SegmentStore } from './segment-store.ts';
 
-type Searched = Pick<RecordingDescriptor, 'recordingId' | 'startPosition' | 'segmentFileLength'>;
+type SearchRange = Pick<RecordingDescriptor, 'recordingId' | 'startPosition' | 'segmentFileLength'>;
 
 const ENTRY_LENGTH = 16;
 const POSITION_OFFSET = 8;
@@ -37,7 +37,7 @@ const FILE_TIME_ERROR_MS = 1000;
  */
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 
-const FORMAT_HEADER = formatHeadersOf(FORMATS.timeIndex);
+const FORMAT_HEADER = encodeFormatHeaders(FORMATS.timeIndex);
 const entry = AtomicBuffer.allocate(ENTRY_LENGTH);
 
 /** Name of the file. */
@@ -65,7 +65,7 @@ export class TimeIndexWriter {
    * @returns whether an entry was added.
    * @throws Error of the file system.
    */
-  note(position: number, epochMs: number): boolean {
+  recordPosition(position: number, epochMs: number): boolean {
     if (position <= this.#position) {
       return false;
     }
@@ -90,7 +90,12 @@ export class TimeIndexWriter {
  * @returns the highest known position before which everything was recorded by that time. It is never before the start
  * of the recording.
  */
-export function positionAtTime(store: SegmentStore, recording: Searched, endPosition: number, epochMs: number): number {
+export function positionAtTime(
+  store: SegmentStore,
+  recording: SearchRange,
+  endPosition: number,
+  epochMs: number,
+): number {
   const position = Math.max(positionInIndex(store, recording, epochMs), positionBySegments(store, recording, epochMs));
   return Math.min(Math.max(position, recording.startPosition), endPosition);
 }
@@ -145,7 +150,7 @@ export function appendTimes(
       ];
       if (next > last && next <= endPosition && Number.isSafeInteger(epochMs)) {
         writer ??= new TimeIndexWriter(files, `${directory}/${timeIndexFileName(recordingId)}`, position);
-        writer.note(next, epochMs);
+        writer.recordPosition(next, epochMs);
         last = next;
       }
     }
@@ -158,7 +163,7 @@ export function appendTimes(
 /** Like `positionAtTime`, but uses only the index. @returns 0 if the index has no entry before that time. */
 export function positionInIndex(
   { files, directory }: SegmentStore,
-  { recordingId }: Searched,
+  { recordingId }: SearchRange,
   epochMs: number,
 ): number {
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
@@ -172,7 +177,7 @@ export function positionInIndex(
  * Estimates the position from the modification times of the segment files. A segment that was last written before the
  * given time holds no later data.
  */
-function positionBySegments(store: SegmentStore, recording: Searched, epochMs: number): number {
+function positionBySegments(store: SegmentStore, recording: SearchRange, epochMs: number): number {
   const { recordingId, segmentFileLength } = recording;
   const basePositions = store.list().get(recordingId) ?? [];
   const latestMs = epochMs - FILE_TIME_ERROR_MS;
@@ -192,7 +197,7 @@ function lastEntry(file: OpenFile, holds: (epochMs: number, position: number) =>
   if (length >= FORMAT_HEADER_LENGTH) {
     file.read(0, formatHeader, 0, FORMAT_HEADER_LENGTH);
   }
-  if (behindFormatHeaders(FORMAT_HEADER, formatHeader, file.path) === undefined) {
+  if (skipFormatHeaders(FORMAT_HEADER, formatHeader, file.path) === undefined) {
     return { position: 0, end: 0 };
   }
   let position = 0;

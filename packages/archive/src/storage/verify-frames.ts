@@ -16,8 +16,8 @@ import { SegmentReader } from './segment-store.ts';
 export const READ_ATTEMPTS = 3;
 
 /** The longest frame, with the rest of its last sector. */
-const FRAME_ROOM = 64 * 1024 + SECTOR_LENGTH;
-const buffer = AtomicBuffer.allocate(4 * FRAME_ROOM);
+const FRAME_BUFFER_BYTES = 64 * 1024 + SECTOR_LENGTH;
+const buffer = AtomicBuffer.allocate(4 * FRAME_BUFFER_BYTES);
 
 export interface VerifiedRange {
   /** The end of the last intact frame. */
@@ -30,7 +30,7 @@ export interface VerifiedRange {
   readonly lastEpoch: number;
 }
 
-type Flaw = Pick<VerifiedRange, 'problem' | 'isUnwritten'>;
+type FrameFault = Pick<VerifiedRange, 'problem' | 'isUnwritten'>;
 
 /** Verifies the frames that begin at or after `from`, and before `to`. @throws Error of the file system. */
 export function verifyFrames(
@@ -63,7 +63,7 @@ export function verifyFrames(
 }
 
 /** Whether the process has run out of file descriptors or memory. Such an error says nothing about a file. */
-export function isShortage(error: unknown): boolean {
+export function isResourceExhausted(error: unknown): boolean {
   return ['EMFILE', 'ENFILE', 'ENOMEM'].includes((error as { readonly code?: string }).code ?? '');
 }
 
@@ -77,8 +77,13 @@ export function termStartOf({ startPosition, termBufferLength }: FrameInfo, posi
  *
  * @returns the number of stream bytes that are intact, or the flaw if the first frame has one.
  */
-function verifyBlock(reader: SegmentReader, verifier: FrameVerifier, position: number, to: number): number | Flaw {
-  const length = reader.read(position, buffer.bytes, 0, Math.min(buffer.capacity, to - position + FRAME_ROOM));
+function verifyBlock(
+  reader: SegmentReader,
+  verifier: FrameVerifier,
+  position: number,
+  to: number,
+): number | FrameFault {
+  const length = reader.read(position, buffer.bytes, 0, Math.min(buffer.capacity, to - position + FRAME_BUFFER_BYTES));
   const cut = { problem: 'the segment file is too short', isUnwritten: false };
   if (length < DATA_HEADER_BLOCK_LENGTH) {
     return cut;

@@ -30,18 +30,18 @@ const TEXTS = [
 ];
 
 /** A request whose fields are well formed and make no sense. */
-export function senselessRequest(random: SeededRandom, controlSessionId: number): AtomicBuffer {
+export function randomRequest(random: SeededRandom, controlSessionId: number): AtomicBuffer {
   const { Flyweight } = ARCHIVE_SCHEMA.messages[random.pick(NAMES)];
   const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
   const message = new Flyweight().wrapAndApplyHeader(buffer, 0);
-  const fields = Object.entries(message.toObject()).map(([name, value]) => [name, senselessValue(random, value)]);
+  const fields = Object.entries(message.toObject()).map(([name, value]) => [name, randomValue(random, value)]);
   Object.assign(message, Object.fromEntries(fields), { correlationId: 1, controlSessionId });
   return new AtomicBuffer(buffer.bytes.slice(0, Math.min(message.encodedLength, MAX_MESSAGE_LENGTH)));
 }
 
 /** A request of which bytes were changed, or that is cut off. */
-export function damagedRequest(random: SeededRandom, controlSessionId: number): AtomicBuffer {
-  const request = senselessRequest(random, controlSessionId);
+export function corruptRequest(random: SeededRandom, controlSessionId: number): AtomicBuffer {
+  const request = randomRequest(random, controlSessionId);
   for (let changes = random.nextInt(4); changes > 0; changes--) {
     request.putUint8(random.nextInt(request.capacity), random.nextInt(256));
   }
@@ -49,7 +49,7 @@ export function damagedRequest(random: SeededRandom, controlSessionId: number): 
   return new AtomicBuffer(request.bytes.slice(0, length));
 }
 
-function senselessValue(random: SeededRandom, value: unknown): unknown {
+function randomValue(random: SeededRandom, value: unknown): unknown {
   switch (typeof value) {
     case 'number':
       return random.pick(NUMBERS);

@@ -10,10 +10,10 @@ const VERSION_2 = 2 << 16;
  * the version and that entry length.
  */
 export function oldCatalog(content: Uint8Array): Uint8Array {
-  const today = new DataView(content.buffer, content.byteOffset, content.byteLength);
+  const current = new DataView(content.buffer, content.byteOffset, content.byteLength);
   const entries: Uint8Array[] = [];
   for (let offset = HEADER_LENGTH; offset < content.length; ) {
-    const length = today.getInt32(offset, true) + HEADER_LENGTH;
+    const length = current.getInt32(offset, true) + HEADER_LENGTH;
     if (length === HEADER_LENGTH) {
       break;
     }

@@ -18,7 +18,7 @@ import {
 } from '@aeron/codecs/internal-archive';
 import { type SbeFlyweight, type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
-import type { ArchiveStage } from './archive-stage.ts';
+import type { ArchiveFixture } from './archive-fixture.ts';
 
 type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
 type MessageName = keyof Messages;
@@ -67,7 +67,7 @@ export class RawArchiveClient {
   /** Oldest first. */
   readonly received: ReceivedMessage[] = [];
   controlSessionId = -1;
-  readonly #stage: ArchiveStage;
+  readonly #stage: ArchiveFixture;
   readonly #requests: ExclusivePublication;
   readonly #responses: Subscription;
   readonly #buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
@@ -78,7 +78,7 @@ export class RawArchiveClient {
   readonly #assembler = new FragmentAssembler((buffer, offset, length) => this.#router.route(buffer, offset, length));
 
   private constructor(
-    stage: ArchiveStage,
+    stage: ArchiveFixture,
     aeron: Aeron,
     { requests, responses }: { readonly requests: ExclusivePublication; readonly responses: Subscription },
   ) {
@@ -89,7 +89,7 @@ export class RawArchiveClient {
   }
 
   /** Creates a client with a control session that the archive has accepted. */
-  static async connect(stage: ArchiveStage, options: RawClientOptions = {}): Promise<RawArchiveClient> {
+  static async connect(stage: ArchiveFixture, options: RawClientOptions = {}): Promise<RawArchiveClient> {
     const client = await RawArchiveClient.open(stage, options.controlStreamId, options.route);
     const response = await client.sendConnect(options);
     expectOk(response);
@@ -100,7 +100,7 @@ export class RawArchiveClient {
 
   /** Creates a client without a session. */
   static async open(
-    stage: ArchiveStage,
+    stage: ArchiveFixture,
     controlStreamId: number = CONTROL_STREAM_ID,
     { aeron, requestChannel, responseChannel }: RawRoute = {
       aeron: stage.connect(),

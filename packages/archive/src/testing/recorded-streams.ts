@@ -3,7 +3,7 @@
 import type { Aeron, Publication } from '@aeron/client';
 import { RecordingSignal, SourceLocation } from '@aeron/codecs/internal-archive';
 import { FROM_START, REPLAY_ALL_AND_STOP } from '../client/control/replay-params.ts';
-import type { ArchiveStage } from './archive-stage.ts';
+import type { ArchiveFixture } from './archive-fixture.ts';
 import type { RawArchiveClient } from './raw-archive-client.ts';
 
 export const RECORDED_CHANNEL = 'aeron:ipc?term-length=64k';
@@ -30,7 +30,7 @@ export function messagesFrom(first: number, count: number): string[] {
 
 /** Publishes messages, and waits for room where there is none. @returns the end position of each. */
 export async function publish(
-  stage: ArchiveStage,
+  stage: ArchiveFixture,
   publication: Pick<Publication, 'offer'>,
   messages: readonly string[],
 ): Promise<readonly number[]> {
@@ -48,7 +48,7 @@ export async function publish(
 
 /** Records a new stream with messages from number 0 on, and waits until it has stopped. */
 export async function recordStream(
-  stage: ArchiveStage,
+  stage: ArchiveFixture,
   client: RawArchiveClient,
   { streamId = 1000, messageCount = 100, channel = RECORDED_CHANNEL } = {},
 ): Promise<RecordedStream> {
@@ -69,7 +69,7 @@ export async function recordStream(
 
 /** Replays a recording to its end. @returns its messages. */
 export async function replayMessages(
-  stage: ArchiveStage,
+  stage: ArchiveFixture,
   client: RawArchiveClient,
   recordingId: number,
   position: number = FROM_START,

@@ -8,14 +8,14 @@ import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import {
-  type ArchiveToolCall,
-  checkToolCall,
+  type ArchiveToolContext,
+  checkToolContext,
   FRAME_OPTIONS,
   isProtected,
-  progressOver,
-  segmentsOf,
+  listSegmentFiles,
+  startProgress,
   whileStopped,
-} from './tool-call.ts';
+} from './tool-context.ts';
 
 /** Options of `addChecksums`. */
 export interface AddChecksumsOptions {
@@ -32,16 +32,16 @@ export interface AddChecksumsOptions {
  *
  * @throws as `verify`.
  */
-export async function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions): Promise<void> {
-  checkToolCall(call);
+export async function addChecksums(call: ArchiveToolContext, options: AddChecksumsOptions): Promise<void> {
+  checkToolContext(call);
   checkOptions('options', options, { ...FRAME_OPTIONS, checksum: Expect.required(FRAME_OPTIONS.checksum) });
   return await whileStopped(call, async () => {
     const checksum = await loadChecksum('checksum', options.checksum);
     const { recordings } = readCatalog(call);
     const { recordingId } = options;
     const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
-    const segments = segmentsOf(call).list();
-    const progress = progressOver(call, chosen, options.isComplete === true);
+    const segments = listSegmentFiles(call).list();
+    const progress = startProgress(call, chosen, options.isComplete === true);
     for (const recording of chosen) {
       const lastBase = segments.get(recording.recordingId)?.at(-1);
       if (!isBuiltIn(checksum) && isProtected(call, recording.recordingId)) {
@@ -65,14 +65,14 @@ export async function addChecksums(call: ArchiveToolCall, options: AddChecksumsO
 }
 
 function protectFrames(
-  call: ArchiveToolCall,
+  call: ArchiveToolContext,
   recording: RecordingDescriptor,
   from: number,
   { checksum, progress }: { readonly checksum: Checksum; readonly progress: Progress },
 ): void {
   const value = new DataView(new ArrayBuffer(4));
   const bytes = new Uint8Array(value.buffer);
-  const frame = new FrameCursor(segmentsOf(call), recording, from);
+  const frame = new FrameCursor(listSegmentFiles(call), recording, from);
   let file: OpenFile | undefined;
   let filePosition = -1;
   try {
@@ -81,7 +81,7 @@ function protectFrames(
       const basePosition = frame.position - frame.fileOffset;
       if (basePosition !== filePosition) {
         file?.close();
-        file = segmentsOf(call).open(recording.recordingId, basePosition, 'read-write');
+        file = listSegmentFiles(call).open(recording.recordingId, basePosition, 'read-write');
         filePosition = basePosition;
       }
       // An incomplete frame gets no checksum, so that its damage is still found.

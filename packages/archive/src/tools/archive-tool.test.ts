@@ -2,17 +2,17 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { MarkFileHeaderFlyweight, RecordingState } from '@aeron/codecs/internal-archive';
-import { AtomicBuffer, findCommand, MarkFileHeader, sizeText } from '@aeron/core/internal';
+import { AtomicBuffer, findCommand, formatHumanSize, MarkFileHeader } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
-import { ArchiveStage } from '../testing/archive-stage.ts';
+import { ArchiveFixture } from '../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
 import { recordStream } from '../testing/recorded-streams.ts';
-import { StorageStage } from '../testing/storage-stage.ts';
+import { StorageFixture } from '../testing/storage-fixture.ts';
 import { TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { type ArchiveToolOptions, COMMANDS } from './archive-tool.ts';
-import type { ArchiveToolCall } from './tool-call.ts';
+import type { ArchiveToolContext } from './tool-context.ts';
 
 const DIRECTORY = '/var/archive';
 const SEGMENT_LENGTH = TEST_TERM_LENGTH;
@@ -34,14 +34,14 @@ const RECORDING = {
 
 let platform: SimulatedPlatform;
 let output: string[];
-let answer: boolean;
+let response: boolean;
 let isForced: boolean;
 let onQuestion: () => void;
 
 beforeEach(() => {
   platform = new SimulatedWorld(1).platform('archive');
   output = [];
-  answer = true;
+  response = true;
   onQuestion = () => undefined;
   isForced = false;
   platform.files.createDirectories(DIRECTORY);
@@ -61,7 +61,7 @@ function writeMarkFile(activityMs: number): void {
 /** Records about `length` bytes. @returns where the recording ends. */
 function record(length: number, isStopped = true): number {
   const catalog = new Catalog(CONFIG, platform);
-  const stage = new StorageStage(platform, DIRECTORY);
+  const stage = new StorageFixture(platform, DIRECTORY);
   const descriptor = catalog.add(RECORDING);
   const logFile = `/dev/shm/${descriptor.recordingId}`;
   const stream = stage.newStream({ logFile, sessionId: 101 });
@@ -81,16 +81,16 @@ function record(length: number, isStopped = true): number {
 
 async function run(command: string, options: Partial<ArchiveToolOptions> = {}): Promise<unknown> {
   const [name = '', ...args] = command.split(' ');
-  const call: ArchiveToolCall = {
+  const call: ArchiveToolContext = {
     platform,
     directory: DIRECTORY,
     print: (line) => void output.push(...line.split('\n')),
     printProgress: (line) => void output.push(line),
     confirm: async () => {
       onQuestion();
-      return answer;
+      return response;
     },
-    askForMore: async () => answer,
+    promptToContinue: async () => response,
     isForced,
   };
   return await findCommand(COMMANDS, name, args).run(call, args, { ...NO_OPTIONS, ...options });
@@ -104,7 +104,7 @@ function stateOf(recordingId: number) {
   return { state, stopPosition };
 }
 
-function damage(file: string, offset: number): void {
+function corrupt(file: string, offset: number): void {
   const open = platform.files.open(`${DIRECTORY}/${file}`, 'read-write');
   open.write(offset, new Uint8Array([99]), 0, 1);
   open.close();
@@ -116,7 +116,7 @@ it('the reference page has each command', () => {
 });
 
 it('list shows the state, the size and the age of each recording, also of an active one', async () => {
-  const sizes = [record(10_000), record(10_000), record(100_000, false)].map(sizeText);
+  const sizes = [record(10_000), record(10_000), record(100_000, false)].map(formatHumanSize);
   await run('mark-invalid 1');
   output = [];
   await run('list');
@@ -164,7 +164,7 @@ describe('verify', () => {
   });
 
   it('accepts a protected recording, which has checksums of its own', async () => {
-    const stage = await ArchiveStage.open({ archiveDirectoryName: DIRECTORY, protectRecordings: true });
+    const stage = await ArchiveFixture.open({ archiveDirectoryName: DIRECTORY, protectRecordings: true });
     await recordStream(stage, await RawArchiveClient.connect(stage));
     await stage.stopArchive();
     platform = stage.platform();
@@ -174,7 +174,7 @@ describe('verify', () => {
   it('finds a frame that does not belong there, and hides the recording until it is repaired', async () => {
     const end = record(3 * SEGMENT_LENGTH - 10_000);
     expect(await run('verify 0')).toBe(true);
-    damage('0-65536.rec', 8);
+    corrupt('0-65536.rec', 8);
     expect(await run('verify 0')).toBe(true); // only looks at the last segment
     expect(await run('verify 0', { isComplete: true })).toBe(false);
     expect(output.at(-1)).toMatch(/hidden from clients.*archive-tool \/var\/archive mark-valid 0$/);
@@ -189,7 +189,7 @@ describe('verify', () => {
     record(10_000);
     await run('checksum CRC-32C');
     expect(await run('verify', { checksum: 'CRC-32C' })).toBe(true);
-    damage('0-0.rec', 5000);
+    corrupt('0-0.rec', 5000);
     expect(await run('verify', { checksum: 'CRC-32C' })).toBe(false);
     expect(output.at(-2)).toContain('checksum failed');
   });
@@ -234,10 +234,10 @@ describe('deleting', () => {
   it('needs a yes', async () => {
     record(10_000);
     platform.files.write(`${DIRECTORY}/0-${10 * SEGMENT_LENGTH}.rec`, new Uint8Array(1));
-    answer = false;
+    response = false;
     await run('delete-orphaned-segments');
     expect(platform.files.list(DIRECTORY)).toContain(`0-${10 * SEGMENT_LENGTH}.rec`);
-    answer = true;
+    response = true;
     await run('delete-orphaned-segments 0');
     expect(platform.files.list(DIRECTORY)).toEqual(['0-0.rec', 'archive-mark.dat', 'archive.catalog']);
   });

@@ -5,7 +5,7 @@
  * @source aeron-archive/ArchiveTool
  */
 import { RecordingState } from '@aeron/codecs/internal-archive';
-import { AeronError, bytesOf, type CommandInfo } from '@aeron/core/internal';
+import { AeronError, type CommandInfo, toByteCount } from '@aeron/core/internal';
 import type { RetentionLimits } from '../storage/retention-plan.ts';
 import { addChecksums } from './add-checksums.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
@@ -16,8 +16,8 @@ import { dump } from './dump.ts';
 import { list } from './list.ts';
 import { migrate } from './migrate.ts';
 import { retain } from './retain.ts';
-import type { ArchiveToolCall } from './tool-call.ts';
-import { readOwner, whileStopped } from './tool-call.ts';
+import type { ArchiveToolContext } from './tool-context.ts';
+import { readOwner, whileStopped } from './tool-context.ts';
 import { verify } from './verify.ts';
 
 /** Values of the command-line options. */
@@ -29,7 +29,7 @@ export interface ArchiveToolOptions extends RetentionLimits {
 
 interface CommandRow extends CommandInfo {
   /** Runs the command. @returns false, or a promise that resolves to false, if errors were found. */
-  readonly run: (call: ArchiveToolCall, args: readonly string[], options: ArchiveToolOptions) => unknown;
+  readonly run: (call: ArchiveToolContext, args: readonly string[], options: ArchiveToolOptions) => unknown;
 }
 
 const MAX_ENTRIES_NOTICE = 'max-entries is deprecated please use capacity.';
@@ -162,9 +162,9 @@ function parseId(text: string): number {
   return value;
 }
 
-async function changeCapacity(call: ArchiveToolCall, [text]: readonly string[]): Promise<void> {
+async function changeCapacity(call: ArchiveToolContext, [text]: readonly string[]): Promise<void> {
   if (text !== undefined) {
-    const catalogCapacity = bytesOf('capacity', text);
+    const catalogCapacity = toByteCount('capacity', text);
     await whileStopped(call, () => changeCatalog(call, () => undefined, { catalogCapacity }));
   }
   const { capacity } = readCatalog(call);

@@ -4,7 +4,7 @@ import {
   CATALOG_HEADER_VERSION_OFFSET,
   RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET,
 } from '@aeron/codecs/internal-archive';
-import { AeronError, AtomicBuffer, ComponentLogger, loggerOf, refuseNewerFiles } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, ComponentLogger, checkNoNewerFiles, loggerFromSink } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
 import { Catalog } from '../storage/catalog.ts';
@@ -17,7 +17,7 @@ import {
 } from '../storage/catalog-layout.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
-import { type ArchiveToolCall, segmentsOf, unknownRecording } from './tool-call.ts';
+import { type ArchiveToolContext, listSegmentFiles, unknownRecording } from './tool-context.ts';
 
 /** The header fields of a catalog entry, which are not part of the recording's description. */
 export interface EntryInfo {
@@ -39,12 +39,12 @@ export interface CatalogView {
 }
 
 /** @throws AeronError FILE_ACCESS if there is no catalog. */
-export function readCatalog({ platform, directory }: ArchiveToolCall): CatalogView {
+export function readCatalog({ platform, directory }: ArchiveToolContext): CatalogView {
   const path = `${directory}/${CATALOG_FILE_NAME}`;
   if (platform.files.kind(path) !== 'file') {
     throw new AeronError('FILE_ACCESS', `not an archive directory: there is no ${path}`);
   }
-  refuseNewerFiles(platform.files, directory);
+  checkNoNewerFiles(platform.files, directory);
   const content = new AtomicBuffer(platform.files.read(path));
   const { entries: found, problems } = scanCatalog(content);
   const recordings = found.map(({ offset }) => readEntry(content, offset));
@@ -69,7 +69,7 @@ export function findRecording(recordings: readonly RecordingDescriptor[], record
 
 /** Changes the catalog, which must exist. The archive must not be running. */
 export function changeCatalog<T>(
-  call: ArchiveToolCall,
+  call: ArchiveToolContext,
   change: (catalog: Catalog) => T,
   { catalogCapacity = 0, checksum }: { readonly catalogCapacity?: number; readonly checksum?: Checksum } = {},
 ): T {
@@ -79,10 +79,10 @@ export function changeCatalog<T>(
   try {
     restoreCatalog(
       catalog,
-      segmentsOf(call),
+      listSegmentFiles(call),
       new ComponentLogger(
         'archive',
-        loggerOf(({ message }) => call.print(message)),
+        loggerFromSink(({ message }) => call.print(message)),
       ),
     );
     return change(catalog);

@@ -5,19 +5,19 @@ import { checkArgument, Expect, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';
 import { changeCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';
-import { type ArchiveToolCall, checkToolCall, unknownRecording, whileStopped } from './tool-call.ts';
+import { type ArchiveToolContext, checkToolContext, unknownRecording, whileStopped } from './tool-context.ts';
 
 /**
  * Sets the state of a recording. It does nothing if the recording already has that state.
  * @throws ArchiveError if there is no such recording, or it was deleted.
  */
 export async function changeState(
-  call: ArchiveToolCall,
+  call: ArchiveToolContext,
   recordingId: number,
   target: 'VALID' | 'INVALID',
 ): Promise<void> {
-  checkToolCall(call);
-  checkArgument('recordingId', recordingId, Expect.natural);
+  checkToolContext(call);
+  checkArgument('recordingId', recordingId, Expect.nonNegativeInteger);
   checkArgument('target', target, Expect.oneOf('VALID', 'INVALID'));
   return await whileStopped(call, () =>
     changeCatalog(call, (catalog) => {

@@ -10,11 +10,11 @@ import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, checkToolCall, segmentsOf, whileStopped } from './tool-call.ts';
+import { type ArchiveToolContext, checkToolContext, listSegmentFiles, whileStopped } from './tool-context.ts';
 
 /** Removes recordings that are not VALID from the catalog, with their segment files. @throws as `verify`. */
-export async function compact(call: ArchiveToolCall): Promise<void> {
-  checkToolCall(call);
+export async function compact(call: ArchiveToolContext): Promise<void> {
+  checkToolContext(call);
   const hidden = readCatalog(call).recordings.filter(({ state }) => state === RecordingState.INVALID);
   const details = `hiddenRecordingIds=${hidden.map(({ recordingId }) => recordingId).join() || 'none'}`;
   const question = `All recordings that are not VALID will be deleted with their segment files: ${details}. This can not be undone. Continue?`;
@@ -43,9 +43,9 @@ export async function compact(call: ArchiveToolCall): Promise<void> {
 }
 
 /** Deletes segment files before the start or after the end of their recording. @throws as `verify`. */
-export async function deleteOrphanedSegments(call: ArchiveToolCall, recordingId?: number): Promise<void> {
-  checkToolCall(call);
-  checkArgument('recordingId', recordingId, Expect.optional(Expect.natural));
+export async function deleteOrphanedSegments(call: ArchiveToolContext, recordingId?: number): Promise<void> {
+  checkToolContext(call);
+  checkArgument('recordingId', recordingId, Expect.optional(Expect.nonNegativeInteger));
   if (recordingId !== undefined) {
     findRecording(readCatalog(call).recordings, recordingId);
   }
@@ -54,7 +54,7 @@ export async function deleteOrphanedSegments(call: ArchiveToolCall, recordingId?
     return;
   }
   await whileStopped(call, () => {
-    const segments = segmentsOf(call).list();
+    const segments = listSegmentFiles(call).list();
     // The catalog is read after the user's answer, because an archive may have changed it meanwhile.
     // Damaged entries are skipped, because they do not say which files are needed.
     const chosen = readCatalog(call).recordings.filter(
@@ -84,7 +84,7 @@ function isFileOf(recordingId: number, name: string): boolean {
   return isSegment || name === timeIndexFileName(recordingId);
 }
 
-function deleteFiles({ platform, directory, print }: ArchiveToolCall, names: readonly string[]): void {
+function deleteFiles({ platform, directory, print }: ArchiveToolContext, names: readonly string[]): void {
   for (const name of names) {
     platform.files.deleteFile(`${directory}/${name}`);
     print(`deleted ${name}`, { deletedFile: name });

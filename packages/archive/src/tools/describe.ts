@@ -7,7 +7,13 @@ import { checkArgument, distinctErrors, Expect, formatErrorLog, printable } from
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findStopPosition } from '../storage/recording-end.ts';
 import { type CatalogView, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, checkToolCall, isArchiveRunning, readOwner, segmentsOf } from './tool-call.ts';
+import {
+  type ArchiveToolContext,
+  checkToolContext,
+  isArchiveRunning,
+  listSegmentFiles,
+  readOwner,
+} from './tool-context.ts';
 
 const DESCRIPTOR = {
   name: 'RecordingDescriptor',
@@ -39,7 +45,7 @@ export function descriptorInfo(recording: RecordingDescriptor): object {
 }
 
 /** Prints who owns the directory, and the length of the catalog. */
-export function printArchive(call: ArchiveToolCall): void {
+export function printArchive(call: ArchiveToolContext): void {
   const { markFile, header } = readOwner(call);
   const now = localTime(call.platform.clock.epochMs()).slice(11);
   const { capacity } = readCatalog(call);
@@ -53,8 +59,8 @@ export function printArchive(call: ArchiveToolCall): void {
 }
 
 /** `describe`: all VALID recordings. */
-export function describe(call: ArchiveToolCall): void {
-  checkToolCall(call);
+export function describe(call: ArchiveToolContext): void {
+  checkToolContext(call);
   printArchive(call);
   const { recordings } = readCatalog(call);
   const valid = recordings.filter(({ state }) => state === RecordingState.VALID);
@@ -65,8 +71,8 @@ export function describe(call: ArchiveToolCall): void {
 }
 
 /** `describe-all`: recordings of all states, and damage of the catalog. */
-export function describeAll(call: ArchiveToolCall): void {
-  checkToolCall(call);
+export function describeAll(call: ArchiveToolContext): void {
+  checkToolContext(call);
   printArchive(call);
   const { recordings, problems } = readCatalog(call);
   for (const recording of recordings) {
@@ -76,29 +82,29 @@ export function describeAll(call: ArchiveToolCall): void {
   printAbandoned(call, recordings);
 }
 
-export function printCatalogProblems(call: ArchiveToolCall, problems: CatalogView['problems']): void {
+export function printCatalogProblems(call: ArchiveToolContext, problems: CatalogView['problems']): void {
   for (const { recordingId, offset, reason } of problems) {
     call.print(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
   }
 }
 
 /** `describe <id>`: one recording of any state. */
-export function describeRecording(call: ArchiveToolCall, recordingId: number): void {
-  checkToolCall(call);
-  checkArgument('recordingId', recordingId, Expect.natural);
+export function describeRecording(call: ArchiveToolContext, recordingId: number): void {
+  checkToolContext(call);
+  checkArgument('recordingId', recordingId, Expect.nonNegativeInteger);
   const recording = findRecording(readCatalog(call).recordings, recordingId);
   call.print(descriptorText(recording), descriptorInfo(recording));
   printAbandoned(call, [recording]);
 }
 
 /** If the archive was killed, prints where its active recordings end. The next start of an archive repairs them. */
-function printAbandoned(call: ArchiveToolCall, recordings: readonly RecordingDescriptor[]): void {
+function printAbandoned(call: ArchiveToolContext, recordings: readonly RecordingDescriptor[]): void {
   const active = recordings.filter(({ stopPosition }) => stopPosition === NULL_POSITION);
   if (active.length === 0 || isArchiveRunning(call)) {
     return;
   }
   for (const recording of active) {
-    const position = findStopPosition(segmentsOf(call), recording);
+    const position = findStopPosition(listSegmentFiles(call), recording);
     call.print(
       `(recordingId=${recording.recordingId}) active, but its archive is dead: stopPosition=${position} after the next start`,
     );
@@ -150,8 +156,8 @@ export function sbeText(row: SbeTextRow, fields: object): string {
  * @throws AeronError if the CnC file of the media driver is missing. The archive's errors are still printed in that
  * case.
  */
-export function printErrors(call: ArchiveToolCall): void {
-  checkToolCall(call);
+export function printErrors(call: ArchiveToolContext): void {
+  checkToolContext(call);
   const { header, errorLog } = readOwner(call);
   call.print(`Archive error log:\n${formatErrorLog(errorLog).text}`, {
     component: 'ARCHIVE',

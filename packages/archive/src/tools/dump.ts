@@ -14,7 +14,7 @@ import { FrameCursor } from '../storage/frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { type EntryInfo, readCatalog } from './catalog-view.ts';
 import { descriptorInfo, descriptorText, printArchive, stateName } from './describe.ts';
-import { type ArchiveToolCall, checkToolCall, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolContext, checkToolContext, listSegmentFiles } from './tool-context.ts';
 
 /** The largest int64, as Java Aeron prints it. */
 const NO_LIMIT_TEXT = '9223372036854775807';
@@ -26,8 +26,8 @@ const NO_LIMIT_TEXT = '9223372036854775807';
  * frames are printed.
  * @throws AeronError INVALID_ARGUMENT if `limit` is less than 1.
  */
-export async function dump(call: ArchiveToolCall, limit?: number): Promise<void> {
-  checkToolCall(call);
+export async function dump(call: ArchiveToolContext, limit?: number): Promise<void> {
+  checkToolContext(call);
   checkArgument('limit', limit, Expect.optional(Expect.limit(1)));
   const frameLimit = limit ?? Number.POSITIVE_INFINITY;
   printArchive(call);
@@ -39,7 +39,11 @@ export async function dump(call: ArchiveToolCall, limit?: number): Promise<void>
   }
 }
 
-async function dumpRecording(call: ArchiveToolCall, recording: RecordingDescriptor, frameLimit: number): Promise<void> {
+async function dumpRecording(
+  call: ArchiveToolContext,
+  recording: RecordingDescriptor,
+  frameLimit: number,
+): Promise<void> {
   const { recordingId, startPosition, stopPosition } = recording;
   const streamLength = streamLengthOf(recording);
   if (streamLength === 0) {
@@ -47,7 +51,7 @@ async function dumpRecording(call: ArchiveToolCall, recording: RecordingDescript
     return;
   }
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
-  const frame = new FrameCursor(segmentsOf(call), recording, startPosition);
+  const frame = new FrameCursor(listSegmentFiles(call), recording, startPosition);
   frame.mayGrow = stopPosition === NULL_POSITION;
   let count = 0;
   while (frame.endPosition < end && frame.next()) {
@@ -58,7 +62,7 @@ async function dumpRecording(call: ArchiveToolCall, recording: RecordingDescript
         const remaining = end - frame.endPosition;
         call.print(`${remaining} bytes of (from ${streamLength}) remaining in recording id ${recordingId}`);
       }
-      if (!(await call.askForMore(`Specified frame limit ${frameLimit} reached. Continue? (y/n)`))) {
+      if (!(await call.promptToContinue(`Specified frame limit ${frameLimit} reached. Continue? (y/n)`))) {
         break;
       }
     }
@@ -74,7 +78,7 @@ function streamLengthOf({ startPosition, stopPosition }: RecordingDescriptor): n
   return stopPosition === NULL_POSITION ? NULL_POSITION : stopPosition - startPosition;
 }
 
-function printHeading(call: ArchiveToolCall, recording: RecordingDescriptor, entry: EntryInfo): void {
+function printHeading(call: ArchiveToolContext, recording: RecordingDescriptor, entry: EntryInfo): void {
   const state = stateName(recording.state);
   const ids = `sbeTemplateId=21|sbeSchemaId=${ARCHIVE_SCHEMA.id}|sbeSchemaVersion=${ARCHIVE_SCHEMA.version}|sbeBlockLength=32`;
   const lines = [
@@ -90,7 +94,7 @@ function printHeading(call: ArchiveToolCall, recording: RecordingDescriptor, ent
   call.print(lines.join('\n'), descriptorInfo(recording));
 }
 
-function printFrame({ print }: ArchiveToolCall, recordingId: number, frame: FrameCursor, termOffset: number): void {
+function printFrame({ print }: ArchiveToolContext, recordingId: number, frame: FrameCursor, termOffset: number): void {
   const { buffer, offset, frameLength, isPadding, position } = frame;
   const length = frameLength - DATA_HEADER_BLOCK_LENGTH;
   const head = `\nFrame at position [${position}] data at offset [${termOffset + DATA_HEADER_BLOCK_LENGTH}] with length = ${length}\n`;

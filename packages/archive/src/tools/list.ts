@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `list`: a table of the recordings. It changes nothing, so it also works on a running archive. */
 import { RecordingState } from '@aeron/codecs/internal-archive';
-import { columns, durationText, sizeText } from '@aeron/core/internal';
+import { alignColumns, formatHumanDuration, formatHumanSize } from '@aeron/core/internal';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../storage/recording-end.ts';
 import { readCatalog } from './catalog-view.ts';
 import { descriptorInfo, printCatalogProblems } from './describe.ts';
-import { type ArchiveToolCall, checkToolCall, isArchiveRunning, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolContext, checkToolContext, isArchiveRunning, listSegmentFiles } from './tool-context.ts';
 
 const HEADING = ['ID', 'STREAM', 'STATE', 'SIZE', 'STARTED', 'STOPPED', 'CHANNEL'];
 
 /** Prints each recording that is not deleted, with its size and its age. */
-export function list(call: ArchiveToolCall): void {
-  checkToolCall(call);
+export function list(call: ArchiveToolContext): void {
+  checkToolContext(call);
   const { recordings, problems } = readCatalog(call);
-  const store = segmentsOf(call);
+  const store = listSegmentFiles(call);
   const segments = store.list();
   const isRunning = recordings.some(isActive) && isArchiveRunning(call);
   const nowMs = call.platform.clock.epochMs();
   const ago = (timeMs: number): string =>
-    timeMs < 0 ? '-' : `${durationText(Math.max(0, Math.round(nowMs - timeMs)))} ago`;
+    timeMs < 0 ? '-' : `${formatHumanDuration(Math.max(0, Math.round(nowMs - timeMs)))} ago`;
   const rows: unknown[][] = [];
   const infos: object[] = [];
   for (const recording of recordings.filter(({ state }) => state !== RecordingState.DELETED)) {
@@ -27,7 +27,7 @@ export function list(call: ArchiveToolCall): void {
     const status = statusOf(recording, isRunning);
     // The catalog does not have the end of an active recording.
     const endPosition =
-      isActive(recording) && status !== 'damaged'
+      isActive(recording) && status !== 'corrupt'
         ? findIntactEnd(store, recording, segments.get(recordingId)?.at(-1) ?? 0).position
         : recording.stopPosition;
     const bytes = Math.max(0, endPosition - startPosition);
@@ -36,13 +36,13 @@ export function list(call: ArchiveToolCall): void {
       recordingId,
       streamId,
       status,
-      sizeText(bytes),
+      formatHumanSize(bytes),
       ago(startTimestamp),
       ago(stopTimestamp),
       originalChannel,
     ]);
   }
-  const [heading, ...lines] = columns([HEADING, ...rows]);
+  const [heading, ...lines] = alignColumns([HEADING, ...rows]);
   for (const [index, line] of lines.entries()) {
     call.print(index === 0 ? `${heading}\n${line}` : line, infos[index]);
   }
@@ -58,7 +58,7 @@ function isActive({ stopPosition }: RecordingDescriptor): boolean {
 
 function statusOf(recording: RecordingDescriptor, isRunning: boolean): string {
   if (descriptorProblem(recording) !== undefined) {
-    return 'damaged';
+    return 'corrupt';
   }
   if (recording.state !== RecordingState.VALID) {
     return 'hidden';

@@ -4,7 +4,7 @@ import { AtomicBuffer, encodeVersionedJson, FORMATS } from '@aeron/core/internal
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
-import { ArchiveStage } from '../testing/archive-stage.ts';
+import { ArchiveFixture } from '../testing/archive-fixture.ts';
 import { oldCatalog } from '../testing/old-catalog.ts';
 import { migrate } from './migrate.ts';
 
@@ -68,7 +68,7 @@ function run(isDryRun = false): Promise<void> {
   const confirm = async () => true;
   const print = (line: string) => void output.push(...line.split('\n'));
   return migrate(
-    { platform, directory: DIRECTORY, print, confirm, askForMore: confirm, isForced: false },
+    { platform, directory: DIRECTORY, print, confirm, promptToContinue: confirm, isForced: false },
     { isDryRun },
   );
 }
@@ -96,7 +96,7 @@ it('converts the catalog of version 2, and every recording stays as it was', asy
 
 it('an archive refuses an old directory, names migrate, and starts after it', async () => {
   writeDirectory(2, []);
-  const stage = new ArchiveStage(world);
+  const stage = new ArchiveFixture(world);
   const start = () => stage.startArchive({ archiveDirectoryName: DIRECTORY });
   await stage.startDriver();
   await expect(start()).rejects.toThrow('archive-tool <directory> migrate');

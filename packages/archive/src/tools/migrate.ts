@@ -24,8 +24,8 @@ import { existingLayout } from '../server/base/archive-mark-file.ts';
 import { ARCHIVE_FILES_VERSION, CATALOG_FILE_NAME, convertOldCatalog } from '../storage/catalog-layout.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { readCatalog } from './catalog-view.ts';
-import type { ArchiveToolCall } from './tool-call.ts';
-import { markFilePath, whileStopped } from './tool-call.ts';
+import type { ArchiveToolContext } from './tool-context.ts';
+import { markFilePath, whileStopped } from './tool-context.ts';
 
 interface MigrationStep {
   readonly version: number;
@@ -59,18 +59,18 @@ type Rename = readonly [from: string, to: string];
  * @throws AeronError FILE_ACCESS if a step can't be done; nothing has changed then.
  */
 export async function migrate(
-  call: ArchiveToolCall,
+  call: ArchiveToolContext,
   { isDryRun = false }: { readonly isDryRun?: boolean } = {},
 ): Promise<void> {
   const question = 'Old versions can not read the archive afterwards. Is there a copy of the directory? Continue?';
   if (isDryRun) {
     forEachStep(call, () => call.print('skipped: dry run'));
   } else if (await call.confirm(question)) {
-    await whileStopped(call, () => forEachStep(call, (from, step) => take(call, from, step)));
+    await whileStopped(call, () => forEachStep(call, (from, step) => runStep(call, from, step)));
   }
 }
 
-function forEachStep(call: ArchiveToolCall, onStep: (fromVersion: number, step: MigrationStep) => void): void {
+function forEachStep(call: ArchiveToolContext, onStep: (fromVersion: number, step: MigrationStep) => void): void {
   let version = readMarkVersion(call);
   call.print(`MarkFile version=${describeVersion(version)}`);
   call.print(`Catalog version=${describeVersion(readCatalog(call).version)}`);
@@ -82,7 +82,11 @@ function forEachStep(call: ArchiveToolCall, onStep: (fromVersion: number, step: 
   }
 }
 
-function take(call: ArchiveToolCall, from: number, { version, newPosition, convertsCatalog }: MigrationStep): void {
+function runStep(
+  call: ArchiveToolContext,
+  from: number,
+  { version, newPosition, convertsCatalog }: MigrationStep,
+): void {
   const { platform, directory } = call;
   const journal = `${directory}/migration-${from}-to-${version}.dat`;
   const isInterrupted = platform.files.kind(journal) === 'file';
@@ -106,7 +110,7 @@ function take(call: ArchiveToolCall, from: number, { version, newPosition, conve
 }
 
 /** Lists the renames from the highest position down, because a file's new name can be the old name of the next file. */
-function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosition']): readonly Rename[] {
+function planRenames(call: ArchiveToolContext, newPosition: MigrationStep['newPosition']): readonly Rename[] {
   if (newPosition === undefined) {
     return [];
   }
@@ -140,7 +144,7 @@ function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosit
  * @throws AeronError FILE_ACCESS if Java Aeron wrote the journal. Its journal is empty, and does not say what is left
  * to do.
  */
-function readJournal({ platform }: ArchiveToolCall, journal: string): readonly Rename[] {
+function readJournal({ platform }: ArchiveToolContext, journal: string): readonly Rename[] {
   const renames = decodeVersionedJson(FORMATS.migration, platform.files.read(journal), journal) as readonly Rename[];
   try {
     for (const [from, to] of renames) {
@@ -157,7 +161,7 @@ function readJournal({ platform }: ArchiveToolCall, journal: string): readonly R
   }
 }
 
-function updateCatalog(call: ArchiveToolCall, version: number, isConverted: boolean): void {
+function updateCatalog(call: ArchiveToolContext, version: number, isConverted: boolean): void {
   const path = `${call.directory}/${CATALOG_FILE_NAME}`;
   const content = new AtomicBuffer(call.platform.files.read(path));
   if (content.getInt32(CATALOG_HEADER_VERSION_OFFSET) >= version) {
@@ -168,12 +172,12 @@ function updateCatalog(call: ArchiveToolCall, version: number, isConverted: bool
   replaceFile(call.platform.files, path, updated.bytes);
 }
 
-function readMarkVersion(call: ArchiveToolCall): number {
+function readMarkVersion(call: ArchiveToolContext): number {
   const content = new AtomicBuffer(call.platform.files.read(markFilePath(call)));
   return content.getInt32(existingLayout(content).version);
 }
 
-function writeMarkVersion(call: ArchiveToolCall, version: number): void {
+function writeMarkVersion(call: ArchiveToolContext, version: number): void {
   const path = markFilePath(call);
   const content = new AtomicBuffer(call.platform.files.read(path));
   const { version: offset } = existingLayout(content);

@@ -6,13 +6,13 @@ import { ArchiveError } from '../common/archive-error.ts';
 import { descriptorProblem, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import {
   planRetention,
-  type RetentionCut,
+  type RetentionDeletion,
   type RetentionLimits,
   retainedRecording,
 } from '../storage/retention-plan.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, checkToolCall, segmentsOf, whileStopped } from './tool-call.ts';
+import { type ArchiveToolContext, checkToolContext, listSegmentFiles, whileStopped } from './tool-context.ts';
 
 /** Options of `retain`. */
 export interface RetainOptions extends RetentionLimits {
@@ -26,17 +26,17 @@ export interface RetainOptions extends RetentionLimits {
  * @returns the planned cuts, also if nothing was deleted.
  * @throws ArchiveError if the catalog has changed during the confirmation; otherwise as `verify`.
  */
-export async function retain(call: ArchiveToolCall, options: RetainOptions): Promise<readonly RetentionCut[]> {
-  checkToolCall(call);
+export async function retain(call: ArchiveToolContext, options: RetainOptions): Promise<readonly RetentionDeletion[]> {
+  checkToolContext(call);
   checkOptions('options', options, {
     isDryRun: Expect.required(Expect.boolean),
     maxAgeMs: Expect.number(0, Number.MAX_SAFE_INTEGER),
-    maxBytes: Expect.natural,
-    maxCount: Expect.natural,
+    maxBytes: Expect.nonNegativeInteger,
+    maxCount: Expect.nonNegativeInteger,
   });
   const { recordings } = readCatalog(call);
-  const cuts = plan(call, recordings, options);
-  for (const { recordingId, newStartPosition, deletedBytes } of cuts) {
+  const deletions = plan(call, recordings, options);
+  for (const { recordingId, newStartPosition, deletedBytes } of deletions) {
     const remains = newStartPosition === undefined ? 'all of it' : `up to position ${newStartPosition}`;
     call.print(`(recordingId=${recordingId}) ${remains} goes: ${deletedBytes} bytes`, {
       recordingId,
@@ -44,7 +44,7 @@ export async function retain(call: ArchiveToolCall, options: RetainOptions): Pro
       deletedBytes,
     });
   }
-  if (cuts.length === 0) {
+  if (deletions.length === 0) {
     call.print('nothing to delete');
   } else if (!options.isDryRun && (await call.confirm('This data will be deleted. Continue?'))) {
     await whileStopped(call, () => {
@@ -54,18 +54,18 @@ export async function retain(call: ArchiveToolCall, options: RetainOptions): Pro
           'the recordings have changed meanwhile. Nothing was deleted. Run retain again.',
         );
       }
-      carryOut(call, cuts);
+      applyDeletions(call, deletions);
     });
   }
-  return cuts;
+  return deletions;
 }
 
 function plan(
-  { platform, directory }: ArchiveToolCall,
+  { platform, directory }: ArchiveToolContext,
   descriptors: readonly RecordingDescriptor[],
   limits: RetentionLimits,
-): readonly RetentionCut[] {
-  const store = segmentsOf({ platform, directory });
+): readonly RetentionDeletion[] {
+  const store = listSegmentFiles({ platform, directory });
   const segments = store.list();
   const recordings = descriptors
     .filter((each) => each.state === RecordingState.VALID && descriptorProblem(each) === undefined)
@@ -82,18 +82,18 @@ function plan(
  * Applies the cuts. The catalog is changed before the files are deleted, so an interruption leaves only unused files,
  * which do no harm.
  */
-function carryOut(call: ArchiveToolCall, cuts: readonly RetentionCut[]): void {
+function applyDeletions(call: ArchiveToolContext, deletions: readonly RetentionDeletion[]): void {
   const { files } = call.platform;
   changeCatalog(call, (catalog) => {
-    for (const { recordingId, newStartPosition } of cuts) {
+    for (const { recordingId, newStartPosition } of deletions) {
       catalog.update(
         recordingId,
         newStartPosition === undefined ? { state: RecordingState.DELETED } : { startPosition: newStartPosition },
       );
     }
   });
-  const segments = segmentsOf(call).list();
-  for (const { recordingId, newStartPosition, basePositions } of cuts) {
+  const segments = listSegmentFiles(call).list();
+  for (const { recordingId, newStartPosition, basePositions } of deletions) {
     const isWhole = newStartPosition === undefined;
     const timeIndex = `${call.directory}/${timeIndexFileName(recordingId)}`;
     if (isWhole && files.kind(timeIndex) === 'file') {
@@ -101,7 +101,7 @@ function carryOut(call: ArchiveToolCall, cuts: readonly RetentionCut[]): void {
     }
     // The detached segments of a deleted recording are deleted too.
     for (const basePosition of isWhole ? (segments.get(recordingId) ?? []) : basePositions) {
-      segmentsOf(call).remove(recordingId, basePosition);
+      listSegmentFiles(call).remove(recordingId, basePosition);
     }
   }
 }

@@ -16,17 +16,17 @@ import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../s
 import { findIntactEnd } from '../storage/recording-end.ts';
 import { verifyFrames } from '../storage/verify-frames.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import { ChecksumTally } from './checksum-tally.ts';
+import { ChecksumStats } from './checksum-stats.ts';
 import { stateName } from './describe.ts';
 import {
-  type ArchiveToolCall,
-  checkToolCall,
+  type ArchiveToolContext,
+  checkToolContext,
   FRAME_OPTIONS,
   isProtected,
-  progressOver,
-  segmentsOf,
+  listSegmentFiles,
+  startProgress,
   whileStopped,
-} from './tool-call.ts';
+} from './tool-context.ts';
 
 /** Options of `verify`. */
 export interface VerifyOptions {
@@ -43,15 +43,15 @@ export interface VerifyOptions {
  * @throws AeronError ACTIVE_MARK_FILE if an archive runs in the directory, FILE_ACCESS, FORMAT_TOO_NEW; ArchiveError
  * for an unknown recording or an unreadable catalog.
  */
-export async function verify(call: ArchiveToolCall, options: VerifyOptions = {}): Promise<boolean> {
-  checkToolCall(call);
+export async function verify(call: ArchiveToolContext, options: VerifyOptions = {}): Promise<boolean> {
+  checkToolContext(call);
   checkOptions('options', options, FRAME_OPTIONS);
   return await whileStopped(call, async () => {
     const { recordings } = readCatalog(call);
     const { recordingId } = options;
     const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
     const checksum = options.checksum === undefined ? undefined : await loadChecksum('checksum', options.checksum);
-    const verifier = new Verifier(call, options, checksum, progressOver(call, chosen, options.isComplete === true));
+    const verifier = new Verifier(call, options, checksum, startProgress(call, chosen, options.isComplete === true));
     let errorCount = 0;
     for (const recording of chosen) {
       errorCount += (await verifier.verify(recording)) ? 0 : 1;
@@ -61,7 +61,7 @@ export async function verify(call: ArchiveToolCall, options: VerifyOptions = {})
 }
 
 class Verifier {
-  readonly #call: ArchiveToolCall;
+  readonly #call: ArchiveToolContext;
   readonly #isComplete: boolean;
   readonly #checksum: Checksum | undefined;
   readonly #segments: ReadonlyMap<number, readonly number[]>;
@@ -70,7 +70,7 @@ class Verifier {
   readonly #buffer = createFrameBuffer();
 
   constructor(
-    call: ArchiveToolCall,
+    call: ArchiveToolContext,
     { isComplete = false }: VerifyOptions,
     checksum: Checksum | undefined,
     progress: Progress,
@@ -79,7 +79,7 @@ class Verifier {
     this.#call = call;
     this.#isComplete = isComplete;
     this.#checksum = checksum;
-    this.#segments = segmentsOf(call).list();
+    this.#segments = listSegmentFiles(call).list();
     this.#unmatchedDescriptions = new Map(this.#checksum === undefined ? [] : findUnmatched(call, this.#checksum));
   }
 
@@ -91,9 +91,9 @@ class Verifier {
       return true;
     }
     const checksum = isProtected(this.#call, recordingId) ? undefined : this.#checksum;
-    const tally =
-      checksum && new ChecksumTally(checksum, recording.sessionId, !this.#unmatchedDescriptions.has(recordingId));
-    const problem = this.#problemOf(recording, tally) ?? this.#checksumProblemOf(recording, tally);
+    const checksumStats =
+      checksum && new ChecksumStats(checksum, recording.sessionId, !this.#unmatchedDescriptions.has(recordingId));
+    const problem = this.#problemOf(recording, checksumStats) ?? this.#checksumProblemOf(recording, checksumStats);
     if (problem !== undefined) {
       this.#call.print(problem, { recordingId, isValid: false, problem });
       const undo = `archive-tool ${this.#call.directory} mark-valid ${recordingId}`;
@@ -101,11 +101,14 @@ class Verifier {
       this.#change(recordingId, { state: RecordingState.INVALID }, effect);
       return false;
     }
-    if (tally?.isComplete === false) {
-      const lack = `${tally.isUsed ? 'a part of the recording' : 'the recording'} has no checksums of this kind`;
+    if (checksumStats?.isComplete === false) {
+      const missingText = `${checksumStats.isUsed ? 'a part of the recording' : 'the recording'} has no checksums of this kind`;
       const advice =
         'Nothing was changed. Verify it without --checksum, or with the checksum that it was recorded with';
-      this.#call.print(`(recordingId=${recordingId}) NOT VERIFIED: ${lack}. ${advice}`, { recordingId, problem: lack });
+      this.#call.print(`(recordingId=${recordingId}) NOT VERIFIED: ${missingText}. ${advice}`, {
+        recordingId,
+        problem: missingText,
+      });
       return false;
     }
     const computed = await this.#computeStopPosition(recording, checksum);
@@ -120,24 +123,24 @@ class Verifier {
     return true;
   }
 
-  #checksumProblemOf(recording: RecordingDescriptor, tally: ChecksumTally | undefined): string | undefined {
+  #checksumProblemOf(recording: RecordingDescriptor, checksumStats: ChecksumStats | undefined): string | undefined {
     const { recordingId } = recording;
     // A description without a checksum has 0 in its place.
-    if (tally?.isUsed && (this.#unmatchedDescriptions.get(recordingId) ?? 0) !== 0) {
+    if (checksumStats?.isUsed && (this.#unmatchedDescriptions.get(recordingId) ?? 0) !== 0) {
       return `(recordingId=${recordingId}) ERR: invalid Catalog checksum`;
     }
-    const position = tally?.damagedPosition;
+    const position = checksumStats?.corruptPosition;
     return position === undefined
       ? undefined
       : this.#textAt(recording, position, `checksum failed at position=${position}`);
   }
 
   #textAt(recording: RecordingDescriptor, position: number, problem: string): string {
-    const file = segmentsOf(this.#call).pathOf(recording.recordingId, segmentBasePosition(recording, position));
+    const file = listSegmentFiles(this.#call).pathOf(recording.recordingId, segmentBasePosition(recording, position));
     return `(recordingId=${recording.recordingId}, file=${file}) ERR: ${problem}`;
   }
 
-  #problemOf(recording: RecordingDescriptor, tally: ChecksumTally | undefined): string | undefined {
+  #problemOf(recording: RecordingDescriptor, checksumStats: ChecksumStats | undefined): string | undefined {
     const { recordingId, startPosition, stopPosition, segmentFileLength } = recording;
     const lastBase = this.#segments.get(recordingId)?.at(-1);
     const prefix = `(recordingId=${recordingId}) ERR:`;
@@ -153,12 +156,16 @@ class Verifier {
       const positions = `startPosition=${startPosition} and/or stopPosition=${stopPosition}`;
       return `${prefix} Invariant violation: ${positions} exceed max segment file position=${end - 1}`;
     }
-    return this.#frameProblemOf(recording, this.#isComplete ? startPosition : Math.max(startPosition, lastBase), tally);
+    return this.#frameProblemOf(
+      recording,
+      this.#isComplete ? startPosition : Math.max(startPosition, lastBase),
+      checksumStats,
+    );
   }
 
   /** Verifies all confirmed frames of a protected recording. Returns the problem, or undefined if there is none. */
   #commitFileProblemOf({ recordingId }: RecordingDescriptor): string | undefined {
-    const store = segmentsOf(this.#call);
+    const store = listSegmentFiles(this.#call);
     if (readCommitFile(store.files, store.directory, recordingId).record === undefined) {
       return undefined;
     }
@@ -173,9 +180,13 @@ class Verifier {
     return range.problem && `${range.problem} position=${range.position}`;
   }
 
-  #frameProblemOf(recording: RecordingDescriptor, from: number, tally: ChecksumTally | undefined): string | undefined {
+  #frameProblemOf(
+    recording: RecordingDescriptor,
+    from: number,
+    checksumStats: ChecksumStats | undefined,
+  ): string | undefined {
     const { stopPosition } = recording;
-    const frame = new FrameCursor(segmentsOf(this.#call), recording, from, this.#buffer);
+    const frame = new FrameCursor(listSegmentFiles(this.#call), recording, from, this.#buffer);
     let missingData: string | undefined;
     while (frame.next()) {
       this.#progress.advance(alignFrame(frame.frameLength));
@@ -184,7 +195,7 @@ class Verifier {
         const offset = frame.fileOffset + DATA_HEADER_BLOCK_LENGTH;
         missingData ??= `failed to read ${dataLength} byte(s) of data at offset ${offset}`;
       } else if (!frame.isPadding) {
-        tally?.add(frame);
+        checksumStats?.add(frame);
       }
     }
     const { position } = frame;
@@ -204,13 +215,13 @@ class Verifier {
     if (lastBase === undefined) {
       return startPosition;
     }
-    const store = segmentsOf(this.#call);
-    const { position, damage, frameEnd } = findIntactEnd(store, recording, lastBase, false, checksum);
-    if (damage === undefined) {
+    const store = listSegmentFiles(this.#call);
+    const { position, corruption, frameEnd } = findIntactEnd(store, recording, lastBase, false, checksum);
+    if (corruption === undefined) {
       return position;
     }
     const path = store.pathOf(recordingId, lastBase);
-    if (!(await this.#call.confirm(`${damage}: position=${position} file=${path}. Cut it off?`))) {
+    if (!(await this.#call.confirm(`${corruption}: position=${position} file=${path}. Cut it off?`))) {
       return stopPosition === NULL_POSITION ? frameEnd : stopPosition;
     }
     store.clearTail(recording, position);
@@ -229,7 +240,7 @@ class Verifier {
 }
 
 /** The id and the stored checksum of each recording whose description has another checksum. */
-function findUnmatched(call: ArchiveToolCall, checksum: Checksum): [number, number | undefined][] {
+function findUnmatched(call: ArchiveToolContext, checksum: Checksum): [number, number | undefined][] {
   const content = new AtomicBuffer(call.platform.files.read(`${call.directory}/${CATALOG_FILE_NAME}`));
   const { entries } = readCatalog(call);
   return scanCatalog(content)

@@ -6,13 +6,13 @@
 
 import { fieldsOf, type LogFields, type MessageText, plainText } from './message-text.ts';
 import type { WARNING_CODES } from './warning-codes.ts';
-import { widenTexts } from './widen-texts.ts';
+import { widenStrings } from './widen-strings.ts';
 
 /** Severity, as in Java Aeron. */
 export type ErrorCategory = 'FATAL' | 'ERROR' | 'WARN';
 
 /** One row per code: its default category and its meaning. */
-export const ERROR_CODES = /* @__PURE__ */ widenTexts({
+export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   AERON: { category: 'ERROR', doc: 'An operation failed or was rejected. The message says why.' },
   CONFIGURATION: {
     category: 'ERROR',
@@ -55,7 +55,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
   },
   CLUSTER_NOT_STANDBY: {
     category: 'ERROR',
-    doc: 'A client with `readsStandby` has reached a member that is no standby, or whose service has no `onStandbyQuery`.',
+    doc: 'A client with `readFromStandby` has reached a member that is no standby, or whose service has no `onStandbyQuery`.',
   },
   CLUSTER_SESSION_LOST: {
     category: 'ERROR',
@@ -65,7 +65,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
     category: 'ERROR',
     doc: 'The client has changed to a cluster that was restored or bootstrapped again. That cluster may lack what the old one has confirmed.',
   },
-  CLUSTER_PEER_REFUSED: {
+  CLUSTER_PEER_REJECTED: {
     category: 'ERROR',
     doc: 'A peer belongs to another cluster, or its settings differ. Correct the settings of one side.',
   },
@@ -73,7 +73,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
     category: 'ERROR',
     doc: 'The services of the members have different state or output. Look for code that is not deterministic.',
   },
-  CLUSTER_VERSIONS_DISAGREE: {
+  CLUSTER_VERSIONS_DIVERGED: {
     category: 'ERROR',
     doc: 'Members with different versions of the service have different state or output. They keep their data. Undo the last deployment: start each member with the version that it had before.',
   },

@@ -78,7 +78,7 @@ const argumentKinds = () =>
     ),
     bigint64: kind('a bigint of 64 bits', (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value),
     /** A position, an id, an index or a length. */
-    natural: integer(0),
+    nonNegativeInteger: integer(0),
     /** The most that a call may do. Any huge value means all that there is. */
     limit: (min: number): ArgumentKind =>
       kind(
@@ -99,7 +99,7 @@ const argumentKinds = () =>
       ),
 
     oneOf: (...values: readonly unknown[]): ArgumentKind =>
-      kind(values.map(showValue).join(' or '), (value) => values.includes(value)),
+      kind(values.map(describeValue).join(' or '), (value) => values.includes(value)),
     either: (...kinds: readonly ArgumentKind[]): ArgumentKind =>
       kind(kinds.map(({ expected }) => expected).join(', or '), (value) => kinds.some((each) => each.accepts(value))),
     listOf: (element: ArgumentKind): ArgumentKind =>
@@ -126,7 +126,7 @@ export const WAIT_OPTIONS = /* @__PURE__ */ (() => ({ signal: Expect.signal, tim
 /** @throws AeronError INVALID_ARGUMENT unless `value` is of this kind. */
 export function checkArgument(name: string, value: unknown, kind: ArgumentKind): void {
   if (!kind.accepts(value)) {
-    refuseArgument(name, value, kind);
+    throwInvalidArgument(name, value, kind);
   }
 }
 
@@ -184,7 +184,7 @@ function hasRequired(table: Readonly<Record<string, ArgumentKind>>): boolean {
  * Runs a call that returns a promise, and turns what it throws into a rejection. Unlike an async function, it returns
  * the call's own promise, and so costs no further turns.
  */
-export function rejecting<Result>(call: () => Promise<Result>): Promise<Result> {
+export function rejectOnThrow<Result>(call: () => Promise<Result>): Promise<Result> {
   try {
     return call();
   } catch (error) {
@@ -193,7 +193,7 @@ export function rejecting<Result>(call: () => Promise<Result>): Promise<Result> 
 }
 
 /** The options of a call without those that only this call knows, to be passed on to another call that waits. */
-export function waitOptionsOf<Timeout>(options: {
+export function pickWaitOptions<Timeout>(options: {
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: Timeout | undefined;
 }): { signal?: AbortSignal; timeoutMs?: Timeout } {
@@ -206,7 +206,7 @@ export function unknownOption(name: string, value: unknown, known: readonly stri
   const nearest = nearestName(name, known) ?? known.find((each) => each.toLowerCase().startsWith(name.toLowerCase()));
   const advice = nearest === undefined ? '' : `. Did you mean ${nearest}?`;
   const list = nearest === undefined && known.length <= 12 ? `. The options are ${known.join(', ')}` : '';
-  return `there is no such option: ${name}=${typeof value === 'string' ? 'a string' : showValue(value)}${advice}${list}`;
+  return `there is no such option: ${name}=${typeof value === 'string' ? 'a string' : describeValue(value)}${advice}${list}`;
 }
 
 /**
@@ -214,13 +214,17 @@ export function unknownOption(name: string, value: unknown, known: readonly stri
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
-export function refuseArgument(name: string, value: unknown, kind: Pick<ArgumentKind, 'expected' | 'isSecret'>): never {
-  const shown = kind.isSecret === true && typeof value === 'string' ? 'a string' : showValue(value);
+export function throwInvalidArgument(
+  name: string,
+  value: unknown,
+  kind: Pick<ArgumentKind, 'expected' | 'isSecret'>,
+): never {
+  const shown = kind.isSecret === true && typeof value === 'string' ? 'a string' : describeValue(value);
   throw new AeronError('INVALID_ARGUMENT', `${name} must be ${kind.expected}: ${name}=${shown}`);
 }
 
 /** A short text for any value. Quotes tell `"7"` from `7`. It runs no code of the value, so it can't throw. */
-export function showValue(value: unknown): string {
+export function describeValue(value: unknown): string {
   switch (typeof value) {
     case 'string':
       return `${JSON.stringify(value.slice(0, MAX_SHOWN_LENGTH))}${value.length > MAX_SHOWN_LENGTH ? '…' : ''}`;

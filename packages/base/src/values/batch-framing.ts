@@ -14,7 +14,7 @@ const MAX_COMMAND_COUNT = 1000;
 /** The most bytes that `putBatchHeader` writes. */
 export const MAX_LIST_HEADER_LENGTH = 3;
 /** The kind of a message that has no readable name. */
-const ODD_KIND = -1;
+const UNNAMED_CALL_KIND = -1;
 /** The number of fields between the type and the name of a call. */
 const COMMAND_FIELD_COUNT = 5;
 const QUERY_FIELD_COUNT = 1;
@@ -108,7 +108,7 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
   const typeOffset = offset + arrayHeaderLength(bytes[offset]);
   const type = bytes[typeOffset] as number;
   if (typeOffset === offset || typeOffset >= end || type >= 0x80) {
-    return ODD_KIND;
+    return UNNAMED_CALL_KIND;
   }
   if (type !== COMMAND_TYPE && type !== QUERY_TYPE) {
     return undefined;
@@ -116,7 +116,9 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
   const position = nameOffsetOf(bytes, typeOffset, end);
   const headerLength = textHeaderLength(bytes[position]);
   const nameEnd = skipPackedValues(bytes, position, end, 1);
-  return headerLength === 0 || nameEnd > end ? ODD_KIND : kindOf(bytes, position + headerLength, nameEnd);
+  return headerLength === 0 || nameEnd > end
+    ? UNNAMED_CALL_KIND
+    : hashCallName(bytes, position + headerLength, nameEnd);
 }
 
 /**
@@ -124,7 +126,7 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
  * validated before it enters the log. Only a single query or built-in command in the usual encoding is exempt: one
  * member runs a query, and a built-in command has no schema of the service.
  */
-export function mayBeLongCommand(bytes: Uint8Array, offset: number, end: number): boolean {
+export function needsSchemaValidation(bytes: Uint8Array, offset: number, end: number): boolean {
   if (end - offset <= MAX_UNCHECKED_LENGTH) {
     return false;
   }
@@ -156,6 +158,6 @@ function textHeaderLength(marker = 0): number {
 }
 
 /** The kind of a call is a positive hash of its name in UTF-8. */
-export function kindOf(bytes: Uint8Array, offset = 0, end = bytes.length): number {
+export function hashCallName(bytes: Uint8Array, offset = 0, end = bytes.length): number {
   return (fnv1a(0, bytes, offset, end) >>> 2) + 1;
 }

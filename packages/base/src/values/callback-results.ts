@@ -18,7 +18,7 @@ export function isPromiseLike(value: unknown): value is PromiseLike<unknown> {
 export function checkSynchronous(name: string, callback: unknown): void {
   const tag = (callback as { readonly [Symbol.toStringTag]?: string } | undefined)?.[Symbol.toStringTag];
   if (tag !== undefined && typeof callback === 'function') {
-    refuse(name, `${name}=[${tag}]`);
+    throwAsyncCallback(name, `${name}=[${tag}]`);
   }
 }
 
@@ -28,28 +28,34 @@ export function checkSynchronous(name: string, callback: unknown): void {
  * @param onRejection gets the reason if a refused promise rejects. By default the refusal is the only report.
  * @throws AeronError INVALID_ARGUMENT for a promise or an async iterator.
  */
-export function synchronous<Result>(name: string, result: Result, onRejection?: (error: unknown) => void): Result {
+export function requireSyncResult<Result>(
+  name: string,
+  result: Result,
+  onRejection?: (error: unknown) => void,
+): Result {
   if (typeof result === 'object' && result !== null) {
     if (isPromiseLike(result)) {
       result.then(undefined, (error) => onRejection?.(error));
-      refuse(name, 'result=[Promise]');
+      throwAsyncCallback(name, 'result=[Promise]');
     }
     if (Symbol.asyncIterator in result) {
-      refuse(name, 'result=[AsyncIterator]');
+      throwAsyncCallback(name, 'result=[AsyncIterator]');
     }
   }
   return result;
 }
 
-/** Returns the work count that a callback has returned. Any other result means no work. @throws as `synchronous`. */
+/**
+ * Returns the work count that a callback has returned. Any other result means no work. @throws as `requireSyncResult`.
+ */
 export function workCountOf(name: string, result: unknown): number {
   if (typeof result === 'number') {
     return result > 0 ? result : 0;
   }
-  synchronous(name, result);
+  requireSyncResult(name, result);
   return 0;
 }
 
-function refuse(name: string, details: string): never {
+function throwAsyncCallback(name: string, details: string): never {
   throw new AeronError('INVALID_ARGUMENT', `${name} must be synchronous, because nothing waits for it: ${details}`);
 }

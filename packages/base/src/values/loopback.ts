@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Says what loopback is. Three rules of security accept less, and each has its own name: `isPlainLoopback` for gateways
+ * Says what loopback is. Three rules of security accept less, and each has its own name: `allowsPlaintext` for gateways
  * and their clients, `OWN_HOST_HEADER` for aeron-view, and `QUOTA_EXEMPT_ADDRESS` for the quotas of peers.
  */
 

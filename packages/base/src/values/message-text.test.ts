@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { AeronError, isPermissionError } from './aeron-error.ts';
-import { errorRecord } from './log-record.ts';
+import { errorLogMessage } from './log-message.ts';
 import { fieldsOf, joinMessages, plainText, withFields } from './message-text.ts';
 
 it('keeps any value whole, and never takes a field from a value', () => {
@@ -32,14 +32,14 @@ it('gives an error and its record the fields of its message and of its cause', (
   const cause = new AeronError('FILE_ACCESS', withFields`it is missing: path=${'My Orders'} step=${1}`);
   const error = new AeronError('CLUSTER', withFields`the start has failed: step=${2}`, { cause });
   expect(error.message).toBe('the start has failed: step=2');
-  expect(errorRecord(error, 'test', 0).fields).toEqual({ path: 'My Orders', step: 2 });
-  expect(errorRecord(new Error('a peer says id=3'), 'test', 0).fields).toEqual({});
+  expect(errorLogMessage(error, 'test', 0).fields).toEqual({ path: 'My Orders', step: 2 });
+  expect(errorLogMessage(new Error('a peer says id=3'), 'test', 0).fields).toEqual({});
 });
 
 it('gives a warning no stack', () => {
   const cause = new Error('unexpected');
   const stacks = (['ERROR', 'WARN'] as const).map(
-    (category) => errorRecord(new AeronError('CLUSTER', 'it has failed', { cause, category }), 'test', 0).stack,
+    (category) => errorLogMessage(new AeronError('CLUSTER', 'it has failed', { cause, category }), 'test', 0).stack,
   );
   expect(stacks).toEqual([cause.stack, undefined]);
 });

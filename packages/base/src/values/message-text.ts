@@ -23,7 +23,7 @@ const NAME_CHARACTER = /[\w.-]/;
 /** For each template, the name that stands before each of its values. */
 const namesByTemplate = /* @__PURE__ */ new WeakMap<TemplateStringsArray, readonly (string | undefined)[]>();
 
-class Message implements TextWithFields {
+class FieldMessage implements TextWithFields {
   readonly text: string;
   readonly fields: LogFields;
 
@@ -42,11 +42,11 @@ class Message implements TextWithFields {
  * fields. The first of a name counts. Only the template's own words are searched for names, and never a value.
  *
  * ```ts
- * logger.log('FILE_DAMAGED', withFields`the catalog is damaged: path=${path} offset=${offset}`);
+ * logger.log('FILE_CORRUPT', withFields`the catalog is damaged: path=${path} offset=${offset}`);
  * ```
  */
 export function withFields(literals: TemplateStringsArray, ...values: readonly unknown[]): TextWithFields {
-  const names = namesByTemplate.get(literals) ?? literals.map(nameAtEndOf);
+  const names = namesByTemplate.get(literals) ?? literals.map(trailingFieldName);
   namesByTemplate.set(literals, names);
   const fields: Record<string, LogFields[string]> = {};
   let text = literals[0] ?? '';
@@ -60,13 +60,13 @@ export function withFields(literals: TemplateStringsArray, ...values: readonly u
     }
     text += `${hasFields(value) ? value.text : String(value)}${literals[index + 1]}`;
   }
-  return new Message(text, fields);
+  return new FieldMessage(text, fields);
 }
 
 /** Writes values as `name=value` pairs, for a caller that does not know their names in advance. */
 export function describeFields(values: Readonly<Record<string, unknown>>): TextWithFields {
   const entries = Object.entries(values).map(([name, value]) => [name, fieldValueOf(value)] as const);
-  return new Message(entries.map(([name, value]) => `${name}=${value}`).join(' '), Object.fromEntries(entries));
+  return new FieldMessage(entries.map(([name, value]) => `${name}=${value}`).join(' '), Object.fromEntries(entries));
 }
 
 /** Joins messages as `join` joins strings, and keeps their fields. */
@@ -75,7 +75,7 @@ export function joinMessages(messages: readonly MessageText[], separator = ' '):
   for (const message of messages) {
     addFields(fields, fieldsOf(message));
   }
-  return new Message(messages.map(plainText).join(separator), fields);
+  return new FieldMessage(messages.map(plainText).join(separator), fields);
 }
 
 /** The text of a message, for a place that has no fields, such as a terminal or the wire. */
@@ -106,7 +106,7 @@ function addField(fields: Record<string, LogFields[string]>, name: string, value
 }
 
 /** @returns `path` for a literal that ends with `path=`. An option such as `--log-level=` is advice, and no field. */
-function nameAtEndOf(literal: string): string | undefined {
+function trailingFieldName(literal: string): string | undefined {
   if (!literal.endsWith('=')) {
     return undefined;
   }

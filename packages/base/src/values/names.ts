@@ -7,6 +7,6 @@ export const MAX_NAME_LENGTH = 255;
  * Whether a value is a valid name. A name must come back unchanged from a snapshot, so it may hold no lone surrogate
  * and no byte order mark.
  */
-export function isName(value: unknown): boolean {
+export function isValidName(value: unknown): boolean {
   return typeof value === 'string' && value !== '' && value.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(value);
 }

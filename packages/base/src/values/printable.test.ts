@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
-import { printable, printableLines, shortened } from './printable.ts';
+import { printable, printableLines, truncateMiddle } from './printable.ts';
 
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
 const texts = fc.string({
@@ -27,9 +27,9 @@ it('shortens a text to its limits, once, and keeps both ends', () => {
   const limits = { maxLength: 100, maxLineCount: 6 };
   fc.assert(
     fc.property(texts, (middle) => {
-      const short = shortened(`start${middle}end`, limits);
+      const short = truncateMiddle(`start${middle}end`, limits);
       expect(short).toMatch(/^start.*end$/s);
-      expect([short.length <= 100, short.split('\n').length <= 6, shortened(short, limits)]).toEqual([
+      expect([short.length <= 100, short.split('\n').length <= 6, truncateMiddle(short, limits)]).toEqual([
         true,
         true,
         short,

@@ -37,16 +37,16 @@ export interface TextLimits {
 /** For a message or a stack. Each line of a record gets a head, so the number of lines needs a bound too. */
 const ERROR_TEXT_LIMITS: TextLimits = { maxLength: 4096, maxLineCount: 32 };
 /** The room for the note that replaces the middle of a text. */
-const NOTE_LENGTH = 64;
+const ELISION_NOTE_LENGTH = 64;
 
 /**
  * Leaves out the middle of a long text. The end stays, because it has the advice of an error, or the frames of a stack.
  */
-export function shortened(text: string, { maxLength, maxLineCount }: TextLimits = ERROR_TEXT_LIMITS): string {
+export function truncateMiddle(text: string, { maxLength, maxLineCount }: TextLimits = ERROR_TEXT_LIMITS): string {
   if (text.length <= maxLength && text.split('\n', maxLineCount + 1).length <= maxLineCount) {
     return text;
   }
-  const [length, lineCount] = [(maxLength - NOTE_LENGTH) >> 1, maxLineCount >> 1];
+  const [length, lineCount] = [(maxLength - ELISION_NOTE_LENGTH) >> 1, maxLineCount >> 1];
   const head = text.slice(0, length).split('\n', lineCount).join('\n');
   const tail = text
     .slice(Math.max(head.length, text.length - length))

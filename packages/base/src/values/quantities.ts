@@ -55,7 +55,7 @@ const INT64_LIMIT = 2 ** 63;
  */
 export function parseSize(text: string): number | undefined {
   const match = /^(\d+)([kmg]?)$/i.exec(text);
-  const value = match === null ? undefined : scaled(match, SIZE_UNITS);
+  const value = match === null ? undefined : parseWithUnit(match, SIZE_UNITS);
   return value !== undefined && value <= Number.MAX_SAFE_INTEGER ? value : undefined;
 }
 
@@ -68,7 +68,7 @@ export function parseSize(text: string): number | undefined {
  */
 export function parseDurationNs(text: string): number | undefined {
   const match = /^(\d+)(ns|us|ms|s|m|h|d)?$/i.exec(text);
-  const value = match === null ? undefined : scaled(match, [...LONG_DURATION_UNITS, ...DURATION_UNITS]);
+  const value = match === null ? undefined : parseWithUnit(match, [...LONG_DURATION_UNITS, ...DURATION_UNITS]);
   return value !== undefined && value <= INT64_LIMIT ? value : undefined;
 }
 
@@ -86,11 +86,13 @@ export function parseDurationMs(text: string): number | undefined {
  *
  * @throws AeronError INVALID_ARGUMENT for a malformed text.
  */
-export function millisecondsOf(name: string, given: Duration): number;
+export function toMilliseconds(name: string, given: Duration): number;
 /** As above, but returns undefined if the option is absent. */
-export function millisecondsOf(name: string, given: Duration | undefined): number | undefined;
-export function millisecondsOf(name: string, given: Duration | undefined): number | undefined {
-  return typeof given === 'string' ? (parseDurationMs(given) ?? refuse(name, given, DURATION_FORMS)) : given;
+export function toMilliseconds(name: string, given: Duration | undefined): number | undefined;
+export function toMilliseconds(name: string, given: Duration | undefined): number | undefined {
+  return typeof given === 'string'
+    ? (parseDurationMs(given) ?? throwInvalidQuantity(name, given, DURATION_FORMS))
+    : given;
 }
 
 /**
@@ -98,25 +100,25 @@ export function millisecondsOf(name: string, given: Duration | undefined): numbe
  *
  * @throws AeronError INVALID_ARGUMENT for a malformed text.
  */
-export function bytesOf(name: string, given: Size): number;
+export function toByteCount(name: string, given: Size): number;
 /** As above, but returns undefined if the option is absent. */
-export function bytesOf(name: string, given: Size | undefined): number | undefined;
-export function bytesOf(name: string, given: Size | undefined): number | undefined {
-  return typeof given === 'string' ? (parseSize(given) ?? refuse(name, given, SIZE_FORMS)) : given;
+export function toByteCount(name: string, given: Size | undefined): number | undefined;
+export function toByteCount(name: string, given: Size | undefined): number | undefined {
+  return typeof given === 'string' ? (parseSize(given) ?? throwInvalidQuantity(name, given, SIZE_FORMS)) : given;
 }
 
-function refuse(name: string, given: string, forms: string): never {
+function throwInvalidQuantity(name: string, given: string, forms: string): never {
   throw new AeronError('INVALID_ARGUMENT', `expected ${forms}: ${name}=${given}`);
 }
 
 /** Formats a number of bytes as the shortest exact text: `64k`, not `65536`. */
 export function formatSize(length: number): string {
-  return withUnit(length, SIZE_UNITS) ?? String(length);
+  return formatWithUnit(length, SIZE_UNITS) ?? String(length);
 }
 
 /** Formats a duration as the shortest exact text: `1s`, `1500ms`, `0ns`. */
 export function formatDurationNs(durationNs: number): string {
-  return withUnit(durationNs, DURATION_UNITS) ?? `${durationNs}ns`;
+  return formatWithUnit(durationNs, DURATION_UNITS) ?? `${durationNs}ns`;
 }
 
 export function isPowerOfTwo(value: number): boolean {
@@ -125,13 +127,13 @@ export function isPowerOfTwo(value: number): boolean {
 
 type Units = readonly (readonly [name: string, factor: number])[];
 
-function scaled(match: RegExpExecArray, units: Units): number {
+function parseWithUnit(match: RegExpExecArray, units: Units): number {
   const unit = (match[2] ?? '').toLowerCase();
   const factor = units.find(([name]) => name === unit)?.[1] ?? 1;
   return Number(match[1]) * factor;
 }
 
-function withUnit(value: number, units: Units): string | undefined {
+function formatWithUnit(value: number, units: Units): string | undefined {
   const fitting = units.find(([, factor]) => value >= factor && value % factor === 0);
   return fitting === undefined ? undefined : `${value / fitting[1]}${fitting[0]}`;
 }

@@ -27,16 +27,16 @@ export function fnv1a(hash: number, bytes: Uint8Array, start = 0, end = bytes.le
 // Typed services and topics use the following hashes for results, schema hashes, fingerprints and the keys of messages.
 
 /** Adds a 32-bit word to a hash. */
-export function mix(hash: number, word: number): number {
+export function mixHashWord(hash: number, word: number): number {
   const mixed = Math.imul(hash ^ word, MULTIPLIER);
   return ((mixed ^ (mixed >>> 15)) + INCREMENT) | 0;
 }
 
 /** Adds the length of a text and its UTF-16 code units to a hash. */
-export function mixText(hash: number, text: string): number {
+export function mixHashString(hash: number, text: string): number {
   let result = hash;
   for (let i = -1; i < text.length; i++) {
-    // This is `mix`, without a call for each character.
+    // This is `mixHashWord`, without a call for each character.
     const mixed = Math.imul(result ^ (i < 0 ? text.length : text.charCodeAt(i)), MULTIPLIER);
     result = ((mixed ^ (mixed >>> 15)) + INCREMENT) | 0;
   }
@@ -48,8 +48,8 @@ export function hashOfKey(bytes: Uint8Array, start: number, end: number): number
   let low = 1;
   let high = 2;
   for (let i = start; i < end; i++) {
-    low = mix(low, bytes[i] as number);
-    high = mix(high, low);
+    low = mixHashWord(low, bytes[i] as number);
+    high = mixHashWord(high, low);
   }
   return 1 + (high >>> 12) * TWO_POW_32 + (low >>> 0);
 }
@@ -93,11 +93,11 @@ export function digestView(hash: number, view: DataView, offset: number, length:
 }
 
 /** A range of an array is first copied here, because that costs less than a new view, or joining its bytes to words. */
-const digestedBytes = new Uint8Array(MAX_DIGEST_BYTES);
-const digestedView = new DataView(digestedBytes.buffer);
+const scratchBytes = new Uint8Array(MAX_DIGEST_BYTES);
+const scratchView = new DataView(scratchBytes.buffer);
 
 /** Like `digestView`, for a range of at most `MAX_DIGEST_BYTES` in an array. */
 export function digestBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
-  digestedBytes.set(length === bytes.length ? bytes : bytes.subarray(offset, offset + length));
-  return digestView(hash, digestedView, 0, length);
+  scratchBytes.set(length === bytes.length ? bytes : bytes.subarray(offset, offset + length));
+  return digestView(hash, scratchView, 0, length);
 }

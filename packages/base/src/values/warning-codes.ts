@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { widenTexts } from './widen-texts.ts';
+import { widenStrings } from './widen-strings.ts';
 
 /**
  * The codes of warnings, and of the reasons why a member is not ready. Each row is the condition under which its code
@@ -9,7 +9,7 @@ import { widenTexts } from './widen-texts.ts';
  *
  * These rows are apart from `ERROR_CODES`, so that a bundle for browsers does not carry their texts.
  */
-export const WARNING_CODES = /* @__PURE__ */ widenTexts({
+export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   // Any client.
   NOT_DELIVERED: 'A connected receiver has not confirmed the last messages of a stream. It may not have them.',
   CLUSTER_UNREACHABLE: 'A client has lost the cluster. The message has the cause. It is reported once for each outage.',
@@ -20,7 +20,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   SETTING_NOT_APPLIED: 'A setting or a default has no effect, or another value is used. The message says why.',
   THREAD_MODULE_MISSING: 'A bundle lacks the module of a thread, so its work runs in the event loop.',
   DIRECTORY_EXISTS: 'The directory of a driver existed at its start, and `aeron.dir.warn.if.exists` is set.',
-  EARLIER_ERRORS: 'The last run in this directory has logged errors.',
+  PREVIOUS_RUN_ERRORS: 'The last run in this directory has logged errors.',
   CLEANUP_FAILED: 'A driver that ends could not finish a step. The message names it.',
   LOG_DROPPED: 'Log records were lost, because the output was full or closed, or the logger threw or was blocked.',
   ERROR_LOG_UNAVAILABLE: 'An error could not be recorded in the error log, which is full or closed.',
@@ -29,8 +29,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   PUBLIC_WITHOUT_KEYS: 'A driver without keys listens on a public address.',
 
   // The media driver.
-  LONG_DATAGRAMS_DROPPED: 'A long datagram was lost again and again, while short ones arrived.',
-  SUBSCRIBER_BLOCKS: 'A subscriber has not read for 30 s, and its window is at least three quarters full.',
+  LARGE_DATAGRAMS_DROPPED: 'A long datagram was lost again and again, while short ones arrived.',
+  SUBSCRIBER_BLOCKING: 'A subscriber has not read for 30 s, and its window is at least three quarters full.',
   MULTICAST_INTERFACE: 'The interface of a multicast channel has gone, or is back.',
   IMAGE_REJECTED: 'A receiver has rejected a stream of this driver.',
   NAME_UNRESOLVED: 'The last lookup of a host name has failed.',
@@ -40,13 +40,13 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   // Transport security.
   SECURITY:
     'Transport security has refused a peer or a channel, or a key file has a problem. The message says what to do.',
-  SECURITY_PLAIN_PEER: 'An unencrypted datagram has reached a channel with security.',
+  SECURITY_PLAINTEXT_PEER: 'An unencrypted datagram has reached a channel with security.',
   SECURITY_ENCRYPTED_PEER: 'An encrypted datagram has reached a channel without security.',
-  SECURITY_OTHER_KEY: 'Handshakes keep arriving from an address, and none is for the key of this driver.',
+  SECURITY_KEY_MISMATCH: 'Handshakes keep arriving from an address, and none is for the key of this driver.',
   SECURITY_UNKNOWN_KEY: 'A peer has a key that the peers file of this driver does not list.',
-  SECURITY_REFUSED: 'The peers file does not allow the key of a peer on this channel, or from this address.',
+  SECURITY_REJECTED: 'The peers file does not allow the key of a peer on this channel, or from this address.',
   SECURITY_MISDIRECTED: 'A handshake names an address or a port that this driver does not know as its own.',
-  SECURITY_NO_ANSWER: 'A peer has not answered handshakes for a while. The cause is not known yet.',
+  SECURITY_NO_RESPONSE: 'A peer has not answered handshakes for a while. The cause is not known yet.',
   SECURITY_NEWER_PEER: 'A handshake has the format of a newer release.',
   SECURITY_SEND_FAILED: 'The operating system has refused to send a handshake or a keepalive.',
 
@@ -58,13 +58,13 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   LIVE_NOT_JOINED:
     'A reader has caught up with a recording, but its live channel has not delivered the recorded stream.',
   NO_FILE_LOCKS: 'The file system that holds the checkpoint of a consumer does not support locks.',
-  REQUEST_REFUSED: 'A server has refused a request that was invalid or not allowed. It goes on serving.',
-  CONTROL_SESSION_ENDED: 'An archive has ended a session that its client had not closed.',
+  REQUEST_REJECTED: 'A server has refused a request that was invalid or not allowed. It goes on serving.',
+  CONTROL_SESSION_CLOSED: 'An archive has ended a session that its client had not closed.',
   RETENTION_DELAYED: "Retention can't yet delete data that is beyond its limits.",
   ENDPOINT_UNAVAILABLE: 'A server could not open an endpoint that its settings name.',
 
   // A member that waits for others.
-  WRONG_ADDRESS:
+  ADDRESS_MISCONFIGURED:
     'A starting member or backup has found a mistake in its addresses, such as its own name on loopback. The doctor makes the same checks before a start.',
   WAITING_FOR_MEMBERS:
     "A start or an election can't complete without the members in `memberIds`. No committed entry is known to be lost.",
@@ -72,10 +72,11 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   RESTORE_MISMATCH: 'This member was restored, and so many voters run without its backup that the rest is no majority.',
   MAJORITY_LOST: 'A majority of the voters has lost its data. Waiting does not help.',
   NO_INTACT_COPY: "This member is damaged. All other voters have answered, and can't repair it.",
-  NO_QUORUM_HEARD: 'For 5 s, neither a leader nor the voters in `silentIds` were heard, and the rest is no majority.',
+  QUORUM_UNREACHABLE:
+    'For 5 s, neither a leader nor the voters in `unreachableIds` were heard, and the rest is no majority.',
   NO_LEADER:
     'For 5 s, this member has heard a majority of the voters, but no leader. The message says what it waits for.',
-  MOVED_MEMBER_ALONE: 'This member has a new address, and has not reached another member since its start.',
+  MOVED_MEMBER_ISOLATED: 'This member has a new address, and has not reached another member since its start.',
   JOIN_UNKNOWN_MEMBER: 'A new member was called by a member that `aeron.cluster.join` does not name.',
 
   // A running member.
@@ -84,13 +85,14 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   CLUSTER_CLOCK:
     'The wall clock of a member is wrong, or its messages arrive seconds late. Check the time service of that machine. If the clock is right, an earlier wrong clock has left cluster time ahead. It is also logged when cluster time jumps ahead by more than a day, which needs no action after a real downtime.',
   CLUSTER_ELECTION: 'A member has started an election. The message says why. Look for the cause if this happens often.',
-  MEMBER_SILENT: 'The leader does not hear the member `peerId`, which has not stopped in order within the last minute.',
+  MEMBER_UNREACHABLE:
+    'The leader does not hear the member `peerId`, which has not stopped in order within the last minute.',
   LONG_PAUSE: 'A member or a service has paused for 1 s or more. The message has the measured causes.',
-  SETTINGS_DIFFER: 'Another member has different settings for answering clients.',
+  SETTINGS_MISMATCH: 'Another member has different settings for answering clients.',
   LOG_STALLED:
     "The log of this member has not advanced for half of the leader's heartbeat timeout, although it should.",
-  QUORUM_BEHIND: 'The members that the leader hears have confirmed less than it has committed.',
-  LEADER_LACKS_ENTRIES: 'This member has committed entries that the leader does not have.',
+  QUORUM_LAGGING: 'The members that the leader hears have confirmed less than it has committed.',
+  LEADER_MISSING_ENTRIES: 'This member has committed entries that the leader does not have.',
   SESSIONS_NEAR_LIMIT: '90 % of the allowed sessions are open.',
   SESSIONS_LOST: 'At least 20 sessions have timed out within 10 s.',
   RECORDING_STOPPED: 'The archive has stopped recording a stream that a member or a backup still needs.',
@@ -99,15 +101,15 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   SNAPSHOT_DISCARDED: "A snapshot can't be read, and is no longer used.",
   DATA_DISCARDED:
     'A member discards its own log or snapshots, and rebuilds its state from older data or from other members.',
-  FILE_DAMAGED: 'A file was unreadable or had wrong content. The message says whether it has been replaced.',
+  FILE_CORRUPT: 'A file was unreadable or had wrong content. The message says whether it has been replaced.',
   BACKUP_NO_SOURCE: 'No member sends the log to a backup at present.',
 
   // A service.
-  SERVICE_HANGS: 'A service has spent longer than its limit on one entry. It may still finish.',
-  SERVICE_BEHIND: 'A service has not applied entries that were committed seconds ago.',
+  SERVICE_STALLED: 'A service has spent longer than its limit on one entry. It may still finish.',
+  SERVICE_LAGGING: 'A service has not applied entries that were committed seconds ago.',
   SNAPSHOT_VERSION_OVERRIDDEN:
     'A member loads a snapshot or replays a log that needs a newer version, because `aeron.cluster.accept.snapshot.version` allows it.',
-  SERVICE_OTHER_VERSION:
+  SERVICE_VERSION_MISMATCH:
     'A service applies entries that were appended under another version of it. It is a warning only if more than the patch differs.',
   SERVICE_UNKNOWN_SESSION: 'The log closes a session that the service does not know as open.',
   SERVICE_NOT_ANNOUNCED: 'A member could not yet tell the cluster which version of a typed service it runs.',
@@ -122,6 +124,6 @@ export const WARNING_CODES = /* @__PURE__ */ widenTexts({
   SINK_INTERRUPTED: 'A call of a sink has failed, and the sink tries again.',
 
   // The gateway.
-  TOKENS_REFUSED: 'The gateway has refused tokens, or requests without one. They are summed up once a minute.',
+  TOKENS_REJECTED: 'The gateway has refused tokens, or requests without one. They are summed up once a minute.',
   GATEWAY_KEYS: "The gateway can't fetch, read or use some keys or certificates.",
 });

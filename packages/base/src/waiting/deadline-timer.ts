@@ -20,7 +20,7 @@ export class DeadlineTimer {
   #keepAlive = false;
   #handle: unknown;
 
-  /** @param expire ends the calls that are overdue, and calls `cover` for each of the others. */
+  /** @param expire ends the calls that are overdue, and calls `fireBy` for each of the others. */
   constructor(dependencies: TimerDependencies, expire: (nowNs: number) => void) {
     this.#dependencies = dependencies;
     this.#onDue = () => {
@@ -30,7 +30,7 @@ export class DeadlineTimer {
   }
 
   /** Makes the timer fire no later than `latestNs`. @param keepAlive whether the timer keeps the process alive. */
-  cover(latestNs: number, keepAlive = false): void {
+  fireBy(latestNs: number, keepAlive = false): void {
     if (latestNs < this.#deadlineNs || (keepAlive !== this.#keepAlive && this.#handle !== undefined)) {
       const deadlineNs = Math.min(latestNs, this.#deadlineNs);
       const { clock, scheduler } = this.#dependencies;

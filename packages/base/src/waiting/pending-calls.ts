@@ -12,7 +12,7 @@ import type { NanoClock, Scheduler } from './time.ts';
  * The pause between two scans for expired calls is at least this time, multiplied by the number of pending calls. That
  * bounds the CPU time of the scans.
  */
-const SCAN_PAUSE_NS = 1000;
+const SCAN_DELAY_PER_CALL_NS = 1000;
 
 export interface PendingCall {
   /** Identifies the call. Keys are compared as in a `Map`. */
@@ -86,7 +86,7 @@ export class PendingCalls<Call extends PendingCall> {
     }
     if (call.deadlineNs < this.#nextDeadlineNs) {
       this.#nextDeadlineNs = call.deadlineNs;
-      this.#timer?.cover(call.deadlineNs);
+      this.#timer?.fireBy(call.deadlineNs);
     }
   }
 
@@ -147,8 +147,11 @@ export class PendingCalls<Call extends PendingCall> {
         earliestNs = Math.min(earliestNs, call.deadlineNs);
       }
     }
-    this.#nextDeadlineNs = Math.min(this.#nextDeadlineNs, Math.max(earliestNs, nowNs + this.size * SCAN_PAUSE_NS));
-    this.#timer?.cover(this.#nextDeadlineNs);
+    this.#nextDeadlineNs = Math.min(
+      this.#nextDeadlineNs,
+      Math.max(earliestNs, nowNs + this.size * SCAN_DELAY_PER_CALL_NS),
+    );
+    this.#timer?.fireBy(this.#nextDeadlineNs);
   }
 
   #callsOf(signal: AbortSignal): Set<Call> {

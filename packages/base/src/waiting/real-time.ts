@@ -10,17 +10,17 @@ import { nodeModule } from '../values/node-module.ts';
  * Returns the original of a global that was faked before this module was loaded. Jest, Vitest and Sinon all use
  * `@sinonjs/fake-timers`, whose fakes lead to their originals in this way.
  */
-export function unfaked<Value>(name: string, value: Value): Value {
+export function originalGlobal<Value>(name: string, value: Value): Value {
   return (value as { readonly clock?: Record<string, Value> } | undefined)?.clock?.[`_${name}`] ?? value;
 }
 
 /** In a test with a simulated DOM, the global timers are not Node's. */
 const timers = nodeModule<typeof globalThis>('node:timers') ?? globalThis;
-const realPerformance = unfaked('performance', globalThis.performance);
+const realPerformance = originalGlobal('performance', globalThis.performance);
 
 /** A browser refuses a timer function that is called as a method of another object. */
 function bound<Name extends keyof typeof globalThis>(owner: typeof globalThis, name: Name): (typeof globalThis)[Name] {
-  return unfaked(name, owner[name])?.bind(globalThis);
+  return originalGlobal(name, owner[name])?.bind(globalThis);
 }
 
 /** A scheduled callback of `setImmediate`. */
@@ -31,7 +31,7 @@ export interface Immediate {
 
 export const realTime = {
   /** As `Date.now`. */
-  epochMs: unfaked('Date', Date).now,
+  epochMs: originalGlobal('Date', Date).now,
   /** As `performance.now`. */
   nowMs: realPerformance.now.bind(realPerformance),
   /** The time at which `nowMs` was 0, in ms since 1970. */

@@ -6,13 +6,14 @@
  */
 
 import { EventEmitter } from 'node:events';
-import { asciiOf, heartbeatAgeMs, NULL_VALUE, suppliesSessionIds } from '@aeron/codecs/internal';
+import { heartbeatAgeMs, NULL_VALUE, suppliesSessionIds, toAscii } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import {
   type AgentInvoker,
   AtomicBuffer,
   ComponentLogger,
   checkArgument,
+  checkDuplicatePackage,
   checkOptions,
   consoleLogger,
   describeSettings,
@@ -21,14 +22,12 @@ import {
   MAX_COUNTER_KEY_LENGTH,
   MAX_COUNTER_LABEL_LENGTH,
   type Platform,
+  pickWaitOptions,
   printable,
-  refuseSecondCopy,
   WAIT_OPTIONS,
-  waitOptionsOf,
 } from '@aeron/core/internal';
 import type { AeronEvents } from '../conductor/callbacks.ts';
 import { ClientConductor, checkKeepAlive } from '../conductor/client-conductor.ts';
-import { type ClientDrive, startDrive } from '../conductor/client-drive.ts';
 import {
   type AeronOptions,
   type AvailableCounterHandler,
@@ -37,25 +36,26 @@ import {
   type UnavailableCounterHandler,
 } from '../conductor/client-options.ts';
 import { type ClientSettings, clientSettings } from '../conductor/client-settings.ts';
+import { type ConductorRunner, startConductorRunner } from '../conductor/conductor-runner.ts';
 import { connectNow, connectToDriver, type DriverConnection } from '../conductor/connect.ts';
 import { Counter } from '../conductor/counter.ts';
-import type { Deliveries } from '../conductor/deliveries.ts';
+import type { DeliveryTracker } from '../conductor/delivery-tracker.ts';
 import type { DriverCommands } from '../conductor/driver-commands.ts';
 import type { CommandFields } from '../conductor/driver-proxy.ts';
 import type { ImageHandlers } from '../conductor/registrations.ts';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
-import { idOf } from '../waiting/arguments.ts';
+import { checkedId } from '../waiting/arguments.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { RequestChannels } from './request-channels.ts';
 import { Requester, type RequesterOptions } from './requester.ts';
 import { type RequestHandler, Responder, type ResponderOptions } from './responder.ts';
-import { runProgram } from './run-program.ts';
+import { runWithReconnect } from './run-with-reconnect.ts';
 
 /** What {@link Aeron.run} calls with each client. `signal` fires when this client closes or the run is cancelled. */
-export type AeronProgram<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
+export type AeronRunCallback<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
 
 const NO_KEY = new Uint8Array(0);
 const IMAGE_HANDLER = Expect.either(Expect.function, Expect.oneOf(null));
@@ -83,17 +83,17 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   readonly #config: ClientConfig;
   readonly #conductor: ClientConductor;
-  readonly #drive: ClientDrive;
+  readonly #runner: ConductorRunner;
   readonly #filePageSize: number;
 
   private constructor(config: ClientConfig, connection: DriverConnection) {
     super();
     this.#config = config;
     this.#filePageSize = connection.cnc.filePageSize;
-    let drive: ClientDrive | undefined;
-    this.#conductor = new ClientConductor(config, connection, this, () => drive?.wake());
-    drive = startDrive(this.#conductor, config, (error) => this.#conductor.callbacks.reportError(error));
-    this.#drive = drive;
+    let runner: ConductorRunner | undefined;
+    this.#conductor = new ClientConductor(config, connection, this, () => runner?.wake());
+    runner = startConductorRunner(this.#conductor, config, (error) => this.#conductor.callbacks.reportError(error));
+    this.#runner = runner;
     this.#conductor.callbacks.diagnostics.onConnect();
     this.#conductor.callbacks.flush();
   }
@@ -139,12 +139,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @returns the result of the program. Rejects with the program's error, unless the driver was lost.
    * @throws AeronError CNC_VERSION, CNC_CORRUPT; ConfigurationError; the signal's reason.
    */
-  static async run<Result>(options: AeronOptions, program: AeronProgram<Result>): Promise<Result> {
+  static async run<Result>(options: AeronOptions, program: AeronRunCallback<Result>): Promise<Result> {
     const { logger } = resolveClientOptions(options);
     checkArgument('program', program, Expect.function);
     const { errorHandler = logger.logError, signal } = options;
     const connect = (): Promise<Aeron> => Aeron.connect({ keepProcessAlive: true, ...options });
-    return await runProgram(connect, program, errorHandler, signal);
+    return await runWithReconnect(connect, program, errorHandler, signal);
   }
 
   static #open(config: ClientConfig, connection: DriverConnection): Aeron {
@@ -188,12 +188,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /** @internal The client's schedule of waits, for the other packages of this project. */
-  get waits(): WaitSchedule {
-    return this.#conductor.waits;
+  get waitSchedule(): WaitSchedule {
+    return this.#conductor.waitSchedule;
   }
 
   /** @internal The object through which our other packages wait for the delivery of offered messages. */
-  get deliveries(): Deliveries {
+  get deliveries(): DeliveryTracker {
     return this.#conductor.deliveries;
   }
 
@@ -219,7 +219,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** Runs the client when the application calls `invoke()`. Undefined unless `useConductorAgentInvoker` is set. */
   get conductorAgentInvoker(): AgentInvoker | undefined {
-    return this.#drive.invoker;
+    return this.#runner.invoker;
   }
 
   /** Time since the driver's last heartbeat. Infinity after the driver has shut down. @throws AeronError CLOSED. */
@@ -262,7 +262,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** As `addPublication`, without waiting for the driver. @returns the registration id, for `getPublication`. */
   asyncAddPublication(channel: string, streamId: number): number {
-    return this.#usableCommands.send('ADD_PUBLICATION', { streamId, channel });
+    return this.#checkedCommands.send('ADD_PUBLICATION', { streamId, channel });
   }
 
   /**
@@ -271,7 +271,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @returns the registration id, for `getExclusivePublication`.
    */
   asyncAddExclusivePublication(channel: string, streamId: number): number {
-    return this.#usableCommands.send('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel });
+    return this.#checkedCommands.send('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel });
   }
 
   /**
@@ -281,12 +281,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws RegistrationError when the driver refused. Only the first call after the refusal throws.
    */
   getPublication(registrationId: number | bigint): ConcurrentPublication | null {
-    return this.#conductor.registrations.get(idOf(registrationId, 'registrationId'), ConcurrentPublication);
+    return this.#conductor.registrations.get(checkedId(registrationId, 'registrationId'), ConcurrentPublication);
   }
 
   /** As `getPublication`, for `asyncAddExclusivePublication`. */
   getExclusivePublication(registrationId: number | bigint): ExclusivePublication | null {
-    return this.#conductor.registrations.get(idOf(registrationId, 'registrationId'), ExclusivePublication);
+    return this.#conductor.registrations.get(checkedId(registrationId, 'registrationId'), ExclusivePublication);
   }
 
   /**
@@ -295,7 +295,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @throws AeronError INVALID_ARGUMENT when the id belongs to a subscription or a counter.
    */
   asyncRemovePublication(registrationId: number | bigint): void {
-    this.#conductor.registrations.removePublication(idOf(registrationId, 'registrationId'));
+    this.#conductor.registrations.removePublication(checkedId(registrationId, 'registrationId'));
   }
 
   /**
@@ -312,7 +312,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
       return await commands.request(
         'ADD_SUBSCRIPTION',
         subscriptionFields(channel, streamId),
-        waitOptionsOf(options),
+        pickWaitOptions(options),
         (registrationId) => registrations.openSubscription(registrationId, channel, streamId, options),
       );
     });
@@ -321,19 +321,19 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /** As `addSubscription`, without waiting for the driver. @returns the registration id, for `getSubscription`. */
   asyncAddSubscription(channel: string, streamId: number, handlers: ImageHandlers = {}): number {
     checkOptions('handlers', handlers, IMAGE_HANDLERS);
-    const registrationId = this.#usableCommands.send('ADD_SUBSCRIPTION', subscriptionFields(channel, streamId));
+    const registrationId = this.#checkedCommands.send('ADD_SUBSCRIPTION', subscriptionFields(channel, streamId));
     this.#conductor.registrations.openSubscription(registrationId, channel, streamId, handlers);
     return registrationId;
   }
 
   /** As `getPublication`, for `asyncAddSubscription`. */
   getSubscription(registrationId: number | bigint): Subscription | null {
-    return this.#conductor.registrations.get(idOf(registrationId, 'registrationId'), Subscription);
+    return this.#conductor.registrations.get(checkedId(registrationId, 'registrationId'), Subscription);
   }
 
   /** As `asyncRemovePublication`, for subscriptions. */
   asyncRemoveSubscription(registrationId: number | bigint): void {
-    this.#conductor.registrations.removeSubscription(idOf(registrationId, 'registrationId'));
+    this.#conductor.registrations.removeSubscription(checkedId(registrationId, 'registrationId'));
   }
 
   /**
@@ -369,22 +369,22 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** As `addCounter`, without waiting for the driver. @returns the correlation id, for `getCounter`. */
   asyncAddCounter(typeId: number, details: CounterDetails): number {
-    return this.#usableCommands.send('ADD_COUNTER', counterFields(typeId, details));
+    return this.#checkedCommands.send('ADD_COUNTER', counterFields(typeId, details));
   }
 
   /** As `addStaticCounter`, without waiting for the driver. @returns the correlation id, for `getCounter`. */
   asyncAddStaticCounter(typeId: number, details: CounterDetails, registrationId: number | bigint): number {
-    return this.#usableCommands.send('ADD_STATIC_COUNTER', staticCounterFields(typeId, details, registrationId));
+    return this.#checkedCommands.send('ADD_STATIC_COUNTER', staticCounterFields(typeId, details, registrationId));
   }
 
   /** As `getPublication`, for counters. */
   getCounter(correlationId: number | bigint): Counter | null {
-    return this.#conductor.registrations.get(idOf(correlationId, 'correlationId'), Counter);
+    return this.#conductor.registrations.get(checkedId(correlationId, 'correlationId'), Counter);
   }
 
   /** As `asyncRemovePublication`, for counters. */
   asyncRemoveCounter(registrationId: number | bigint): void {
-    this.#conductor.registrations.removeCounter(idOf(registrationId, 'registrationId'));
+    this.#conductor.registrations.removeCounter(checkedId(registrationId, 'registrationId'));
   }
 
   /**
@@ -435,7 +435,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
       checkOptions('options', options, WAIT_OPTIONS);
       const { config, driverVersions } = this.#conductor;
       return suppliesSessionIds(driverVersions.controlProtocol)
-        ? await this.#usableCommands.request('GET_NEXT_AVAILABLE_SESSION_ID', { streamId }, options)
+        ? await this.#checkedCommands.request('GET_NEXT_AVAILABLE_SESSION_ID', { streamId }, options)
         : config.platform.host.randomInt32();
     });
   }
@@ -445,7 +445,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    */
   isCommandActive(correlationId: number | bigint): boolean {
     const { commands } = this.#conductor;
-    const id = idOf(correlationId, 'correlationId');
+    const id = checkedId(correlationId, 'correlationId');
     if (!this.isClosed && commands.find(id) !== undefined) {
       this.#conductor.service();
     }
@@ -517,13 +517,13 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** Keeps the process alive while the client is open. */
   ref(): this {
-    this.#drive.holdProcess(true);
+    this.#runner.setKeepAlive(true);
     return this;
   }
 
   /** Lets the process exit while the client is open, unless a promise of the client is pending. This is the default. */
   unref(): this {
-    this.#drive.holdProcess(false);
+    this.#runner.setKeepAlive(false);
     return this;
   }
 
@@ -539,9 +539,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
   close(): Promise<void> {
     const published = this.deliveries.awaitOffers();
     if (published === undefined) {
-      this.#drive.close();
+      this.#runner.close();
     } else {
-      void published.then(() => this.#drive.close());
+      void published.then(() => this.#runner.close());
     }
     return this.#conductor.closed;
   }
@@ -569,7 +569,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return `Aeron{clientId=${this.clientId} clientName=${clientName} aeronDirectory=${this.aeronDirectory} isClosed=${this.isClosed}}`;
   }
 
-  /** See `refuseSecondCopy`. @internal */
+  /** See `checkDuplicatePackage`. @internal */
   get [Symbol.for('aeron.class')](): string {
     return 'Aeron';
   }
@@ -579,7 +579,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /** The driver commands, after a check that throws if the client is closed or is inside one of its callbacks. */
-  get #usableCommands(): DriverCommands {
+  get #checkedCommands(): DriverCommands {
     this.#conductor.callbacks.guard.ensureUsable();
     return this.#conductor.commands;
   }
@@ -589,7 +589,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * retrying an immediately failing call would block the event loop.
    */
   #call<T>(call: () => Promise<T>): Promise<T> {
-    return this.waits.turns.pass(call());
+    return this.waitSchedule.yielder.settleFairly(call());
   }
 
   #handlerId(): number {
@@ -607,11 +607,11 @@ function counterFields(typeId: number, details: CounterDetails): CommandFields<'
   const given = typeof details === 'string' ? { label: details } : details;
   checkOptions('details', given, COUNTER_DETAILS);
   const { label, key: keyOrBuffer = NO_KEY } = given;
-  refuseSecondCopy(keyOrBuffer, AtomicBuffer);
+  checkDuplicatePackage(keyOrBuffer, AtomicBuffer);
   const key = keyOrBuffer instanceof AtomicBuffer ? keyOrBuffer.bytes : keyOrBuffer;
   checkArgument('keyLength', key.length, Expect.integer(0, MAX_COUNTER_KEY_LENGTH));
   checkArgument('labelLength', label.length, Expect.integer(0, MAX_COUNTER_LABEL_LENGTH));
-  return { typeId, key, label: asciiOf(label) };
+  return { typeId, key, label: toAscii(label) };
 }
 
 function staticCounterFields(

@@ -27,11 +27,11 @@ import {
   ExpectObject,
   formatErrorLog,
   ManyToOneRingBuffer,
-  millisecondsOf,
   nodePlatform,
   type Platform,
+  requireSyncResult,
   saveErrorText,
-  synchronous,
+  toMilliseconds,
 } from '@aeron/core/internal';
 
 const DIRECTORY_OPTIONS = { platform: ExpectObject.platform };
@@ -102,8 +102,13 @@ export class DriverDirectory {
    */
   async isDriverActive(options: DriverActivityOptions = {}): Promise<boolean> {
     checkOptions('options', options, { driverTimeoutMs: Expect.duration, log: Expect.function, signal: Expect.signal });
-    const { driverTimeoutMs = DRIVER_TIMEOUT_MS, ...look } = options;
-    return await isDriverActive(this.#platform, this.path, millisecondsOf('driverTimeoutMs', driverTimeoutMs), look);
+    const { driverTimeoutMs = DRIVER_TIMEOUT_MS, ...activityOptions } = options;
+    return await isDriverActive(
+      this.#platform,
+      this.path,
+      toMilliseconds('driverTimeoutMs', driverTimeoutMs),
+      activityOptions,
+    );
   }
 
   /**
@@ -150,7 +155,7 @@ export class DriverDirectory {
   readCounters<T>(read: (counters: CountersReader) => T): T {
     checkArgument('read', read, Expect.function);
     return this.#withCnc((cnc) =>
-      synchronous('read', read(new CountersReader(cnc.countersMetadata, cnc.countersValues))),
+      requireSyncResult('read', read(new CountersReader(cnc.countersMetadata, cnc.countersValues))),
     );
   }
 

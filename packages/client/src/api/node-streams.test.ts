@@ -19,7 +19,7 @@ function endStream(log: MemoryLog): void {
 /** Runs turns until `done` says so. */
 async function turnUntil(fixture: SubscriptionFixture, done: () => boolean): Promise<void> {
   for (let i = 0; i < 5000 && !done(); i++) {
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
   }
   expect(done()).toBe(true);
 }
@@ -129,7 +129,7 @@ describe('readableStream', () => {
     const stream = readableStream(fixture.subscription, { autoClose: true });
     const reader = stream.getReader();
     const pending = reader.read();
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     await reader.cancel();
     expect((await pending).done).toBe(true);
     expect(fixture.subscription.isClosed).toBe(true);

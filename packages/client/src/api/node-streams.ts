@@ -8,10 +8,10 @@ import {
   checkArgument,
   checkOptions,
   type Duration,
+  type EventLoopYielder,
   Expect,
   ExpectObject,
-  millisecondsOf,
-  type Turns,
+  toMilliseconds,
   WAIT_OPTIONS,
   withFields,
 } from '@aeron/core/internal';
@@ -33,7 +33,7 @@ export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
   readonly autoClose?: boolean;
 }
 
-const STREAM_OPTIONS = { highWaterMark: Expect.natural, autoClose: Expect.boolean };
+const STREAM_OPTIONS = { highWaterMark: Expect.nonNegativeInteger, autoClose: Expect.boolean };
 
 function checkReadable(subscription: Subscription, options: ReadableOptions): void {
   const { copy: _, ...messagesOptions } = MESSAGES_OPTIONS;
@@ -149,7 +149,7 @@ export interface WritablePublication {
    */
   flush?(options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<void>;
   /** @internal */
-  readonly turns?: Turns;
+  readonly yielder?: EventLoopYielder;
   /** Called at the end of the stream if `autoClose` is set. */
   close(): unknown;
 }
@@ -239,7 +239,7 @@ class ChunkWriter {
     checkArgument('publication', publication, Expect.object('a publication', 'offer', 'offerAsync'));
     checkOptions('options', options, { ...WAIT_OPTIONS, ...STREAM_OPTIONS });
     const { autoClose = false } = options;
-    const timeoutMs = millisecondsOf('timeoutMs', options.timeoutMs);
+    const timeoutMs = toMilliseconds('timeoutMs', options.timeoutMs);
     this.#publication = publication;
     this.#closesPublication = autoClose;
     this.#waitOptions = { signal: this.#abort.signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
@@ -256,9 +256,9 @@ class ChunkWriter {
         await this.#publication.offerAsync(chunk.subarray(offset, offset + length), this.#waitOptions);
       }
     }
-    const nextTurn = this.#publication.turns?.due();
-    if (nextTurn !== undefined) {
-      await nextTurn;
+    const nextIteration = this.#publication.yielder?.yieldIfDue();
+    if (nextIteration !== undefined) {
+      await nextIteration;
     }
   }
 

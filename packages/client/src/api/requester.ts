@@ -10,8 +10,8 @@ import {
   NS_PER_MS,
   type PendingCall,
   PendingCalls,
+  pickWaitOptions,
   WAIT_OPTIONS,
-  waitOptionsOf,
   withFields,
 } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
@@ -24,7 +24,7 @@ import type { Message } from '../subscription/message.ts';
 import { copyMessage } from '../subscription/message.ts';
 import type { Polling } from '../subscription/polling.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { timeoutOf } from '../waiting/arguments.ts';
+import { timeoutOptionMs } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { checkRequestChannels, offerNow, type RequestChannels, withParameters } from './request-channels.ts';
@@ -38,7 +38,7 @@ export interface RequesterOptions extends WaitOptions {
   readonly idleStrategy?: IdleStrategy;
 }
 
-interface PendingRequest extends PendingCall {
+interface OutstandingRequest extends PendingCall {
   readonly key: number;
   readonly timeoutMs: number;
   resolve(response: Message): void;
@@ -50,7 +50,7 @@ export class Requester {
   readonly #subscription: Subscription;
   readonly #conductor: ClientConductor;
   readonly #polling: Polling;
-  readonly #pending: PendingCalls<PendingRequest>;
+  readonly #pending: PendingCalls<OutstandingRequest>;
   #lastId = 0;
   #unsentCount = 0;
 
@@ -90,7 +90,7 @@ export class Requester {
     const { isIpc, responseChannel } = checkRequestChannels(channels);
     checkOptions('options', options, { ...WAIT_OPTIONS, idleStrategy: ExpectObject.idleStrategy });
     const { requestChannel, requestStreamId, responseStreamId } = channels;
-    const wait = waitOptionsOf(options);
+    const wait = pickWaitOptions(options);
     const sessionId = isIpc ? await aeron.nextSessionId(requestStreamId, wait) : 0;
     const responsesParameters = isIpc ? { 'session-id': sessionId } : { 'control-mode': 'response' };
     const responses = withParameters(responseChannel, responsesParameters);
@@ -130,7 +130,7 @@ export class Requester {
     const response = new Promise<Message>((resolve, reject) => {
       checkMessage(message);
       checkOptions('options', options, WAIT_OPTIONS);
-      const timeoutMs = timeoutOf(options) ?? DEFAULT_TIMEOUT_MS;
+      const timeoutMs = timeoutOptionMs(options) ?? DEFAULT_TIMEOUT_MS;
       const { signal } = options;
       signal?.throwIfAborted();
       const key = ++this.#lastId;
@@ -143,7 +143,7 @@ export class Requester {
         this.#sendLater(message, request).catch(reject);
       }
     });
-    return this.#publication.turns.pass(response);
+    return this.#publication.yielder.settleFairly(response);
   }
 
   /** Closes the requester and rejects all pending requests. Idempotent. */
@@ -165,7 +165,7 @@ export class Requester {
    * Sends a request that could not be published at once. Until the request is sent, its timeout and its signal are left
    * to `offerAsync`, because the timeout error of that call says why the offer has failed.
    */
-  async #sendLater(message: AwaitableMessage, request: PendingRequest): Promise<void> {
+  async #sendLater(message: AwaitableMessage, request: OutstandingRequest): Promise<void> {
     const { key, timeoutMs, signal } = request;
     const reservedValueSupplier = (): bigint => {
       // Register the request now, because the response can arrive before the promise of the offer settles.
@@ -185,7 +185,7 @@ export class Requester {
     }
   }
 
-  #await(request: PendingRequest): void {
+  #await(request: OutstandingRequest): void {
     this.#pending.add(request);
     this.#polling.setAwaited(true);
   }

@@ -7,10 +7,10 @@ import {
   checkOptions,
   type Duration,
   Expect,
+  pickWaitOptions,
   realTime,
   toError,
   WAIT_OPTIONS,
-  waitOptionsOf,
   withFields,
 } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
@@ -23,9 +23,9 @@ import { MessageReader } from '../subscription/message-reader.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { delay } from '../waiting/delay.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
+import { estimateResponseBytes, PendingResponses } from './pending-responses.ts';
 import { checkRequestChannels, offerNow, type RequestChannels, withParameters } from './request-channels.ts';
 import type { StreamOpener } from './stream-opener.ts';
-import { memoryOfResponse, WaitingResponses } from './waiting-responses.ts';
 
 const DEFAULT_MAX_CONCURRENT_REQUESTS = 1000;
 const DEFAULT_SEND_TIMEOUT_MS = 5000;
@@ -64,12 +64,12 @@ export class Responder {
   readonly #inContext = captureAsyncContext();
   readonly #options: ResponderOptions;
   readonly #requests: MessageIterator;
-  readonly #ending = new AbortController();
+  readonly #closeController = new AbortController();
   readonly #publications = new Map<Image, Promise<ExclusivePublication>>();
   /** The entries of `#publications` that the driver has confirmed. */
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
   /** The responses that wait for flow control, by requester. They do not count as requests that are being handled. */
-  readonly #waiting = new WaitingResponses<Image>();
+  readonly #waiting = new PendingResponses<Image>();
   /** The number of handlers that have not ended. */
   #activeCount = 0;
   #isDraining = false;
@@ -116,7 +116,7 @@ export class Responder {
     });
     const created: { responder?: Responder } = {};
     const subscription = await aeron.addSubscription(channels.requestChannel, channels.requestStreamId, {
-      ...waitOptionsOf(options),
+      ...pickWaitOptions(options),
       // Client calls are not allowed inside this handler, so the publication is closed afterwards, in a microtask.
       unavailableImageHandler: (image) => realTime.queueMicrotask(() => created.responder?.closePublication(image)),
     });
@@ -134,7 +134,7 @@ export class Responder {
    * Idempotent.
    */
   close(): void {
-    this.#ending.abort(new AeronError('CLOSED', 'the responder was closed'));
+    this.#closeController.abort(new AeronError('CLOSED', 'the responder was closed'));
     this.#subscription.close();
     for (const image of [...this.#publications.keys()]) {
       this.closePublication(image);
@@ -148,10 +148,11 @@ export class Responder {
    */
   async drain(): Promise<void> {
     const { deliveries, callbacks } = this.#conductor;
-    const isAnswered = (): boolean => this.isClosed || (this.#activeCount === 0 && this.#waiting.requesterCount === 0);
+    const hasResponded = (): boolean =>
+      this.isClosed || (this.#activeCount === 0 && this.#waiting.requesterCount === 0);
     this.#isDraining = true;
-    await deliveries.until(isAnswered);
-    if (!isAnswered()) {
+    await deliveries.until(hasResponded);
+    if (!hasResponded()) {
       const details = withFields`activeCount=${this.#activeCount} waitingRequesterCount=${this.#waiting.requesterCount}`;
       callbacks.reportError(
         new AeronError('NOT_DELIVERED', withFields`the responder closes before all responses were sent: ${details}`),
@@ -183,17 +184,17 @@ export class Responder {
 
   async #run(): Promise<void> {
     const { maxConcurrentRequests = DEFAULT_MAX_CONCURRENT_REQUESTS } = this.#options;
-    let onRoom: (() => void) | undefined;
+    let onCapacity: (() => void) | undefined;
     const onDone = (): void => {
       this.#activeCount--;
-      onRoom?.();
-      onRoom = undefined;
+      onCapacity?.();
+      onCapacity = undefined;
     };
     for await (const request of this.#requests) {
       const responding = this.#respond(request)?.then(onDone);
       if (responding !== undefined && ++this.#activeCount >= maxConcurrentRequests) {
         await new Promise<void>((resolve) => {
-          onRoom = resolve;
+          onCapacity = resolve;
         });
       }
     }
@@ -207,7 +208,7 @@ export class Responder {
   #respond(request: Message): Promise<void> | undefined {
     let result: ReturnType<RequestHandler>;
     try {
-      result = this.#inContext(() => this.#handler(request, this.#ending.signal));
+      result = this.#inContext(() => this.#handler(request, this.#closeController.signal));
     } catch (error) {
       this.#sendFailure(request, error);
       return undefined;
@@ -239,7 +240,7 @@ export class Responder {
   }
 
   async #sendLater(request: Message, response: AwaitableMessage, reservedValue: bigint): Promise<void> {
-    const length = memoryOfResponse(request, response);
+    const length = estimateResponseBytes(request, response);
     this.#waiting.add(request.image, length);
     try {
       const publication = this.#openPublications.get(request.image) ?? (await this.#publicationFor(request.image));
@@ -287,7 +288,7 @@ export class Responder {
           throw error;
         }
       }
-      await delay(this.#conductor.config.platform.scheduler, RETRY_DELAY_MS, this.#ending.signal);
+      await delay(this.#conductor.config.platform.scheduler, RETRY_DELAY_MS, this.#closeController.signal);
     }
   }
 

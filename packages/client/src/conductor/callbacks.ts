@@ -82,8 +82,8 @@ export class Callbacks {
     } catch (failure) {
       this.#logger.logError(toError(failure));
     }
-    const isHeard = this.#emit('error', error);
-    if (errorHandler === undefined && !isHeard) {
+    const hasListeners = this.#emit('error', error);
+    if (errorHandler === undefined && !hasListeners) {
       this.#logger.logError(error);
     }
   }

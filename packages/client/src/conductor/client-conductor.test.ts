@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { EventEmitter, once } from 'node:events';
 import { inspect } from 'node:util';
-import { hasClientThreadEnded } from '@aeron/codecs/internal';
+import { hasClientThreadExited } from '@aeron/codecs/internal';
 import { AgentTerminationError } from '@aeron/core';
 import type { Image } from '../subscription/image.ts';
 import { ClientHarness } from '../testing/client-harness.ts';
@@ -246,7 +246,7 @@ describe('the error handler', () => {
 
   it('receives channel endpoint errors of old drivers', async () => {
     const harness = ClientHarness.open();
-    harness.driver.silentOn.add('ADD_SUBSCRIPTION');
+    harness.driver.ignoredCommands.add('ADD_SUBSCRIPTION');
     const pending = harness.aeron.addSubscription('aeron:udp?endpoint=a:1', 1);
     await harness.advance(3);
     harness.driver.subscriptionReady(Number(harness.driver.last('ADD_SUBSCRIPTION')['correlationId']), 55);
@@ -280,9 +280,9 @@ describe('liveness', () => {
     const counterId = driver.addHeartbeatCounter(harness.aeron.clientId);
     // The driver adds the counter with the first resource.
     await harness.settle(harness.aeron.addSubscription(CHANNEL, 1001));
-    expect(hasClientThreadEnded(driver.counters, counterId, driver.platform.host)).toBe(false);
+    expect(hasClientThreadExited(driver.counters, counterId, driver.platform.host)).toBe(false);
     platform.crash();
-    expect(hasClientThreadEnded(driver.counters, counterId, driver.platform.host)).toBe(true);
+    expect(hasClientThreadExited(driver.counters, counterId, driver.platform.host)).toBe(true);
   });
 
   it('tells the driver that the client is closed when the process exits', () => {

@@ -21,7 +21,7 @@ import type { EventEmitter } from 'node:events';
 import {
   type CncFile,
   type DriverVersions,
-  hasDriverProcessEnded,
+  hasDriverProcessExited,
   SYSTEM_COUNTER_TYPE_ID,
   SystemCounterId,
 } from '@aeron/codecs/internal';
@@ -47,7 +47,7 @@ import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { ConductorFacade } from './conductor-facade.ts';
 import type { DriverConnection } from './connect.ts';
 import { Counter } from './counter.ts';
-import { Deliveries } from './deliveries.ts';
+import { DeliveryTracker } from './delivery-tracker.ts';
 import { DriverCommands } from './driver-commands.ts';
 import { DriverEventsAdapter, DriverEventsHandler } from './driver-events-handler.ts';
 import { DriverProxy } from './driver-proxy.ts';
@@ -66,7 +66,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly roleName = 'aeron-client';
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;
-  readonly waits: WaitSchedule;
+  readonly waitSchedule: WaitSchedule;
   /** The counters of the driver and of all its clients. */
   readonly counters: CountersReader;
   readonly driverVersions: DriverVersions;
@@ -75,7 +75,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly resources = new ResourceMap();
   readonly logs: LogBuffersRegistry;
   readonly registrations: Registrations;
-  readonly deliveries: Deliveries;
+  readonly deliveries: DeliveryTracker;
   /** Resolves when the client has closed and unmapped everything. */
   readonly closed: Promise<void>;
   readonly #eventsWatch: Watch;
@@ -103,8 +103,8 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.config = config;
     const { platform } = config;
     const wakeFile = WakeFile.open(platform, config.aeronDirectory);
-    this.waits = new WaitSchedule(platform, wakeFile);
-    this.#eventsWatch = this.waits.watch(namedWaitQueue(wakeFile, 'events'), 'optional');
+    this.waitSchedule = new WaitSchedule(platform, wakeFile);
+    this.#eventsWatch = this.waitSchedule.watch(namedWaitQueue(wakeFile, 'events'), 'optional');
     this.proxy = new DriverProxy(toDriver, toDriver.nextCorrelationId(), wakeFile);
     this.counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     this.driverVersions = readDriverVersions(this.counters);
@@ -114,8 +114,8 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.#cnc = cnc;
     this.#wake = wake;
     const isDriverGone = () =>
-      this.closeReason !== undefined || this.proxy.driverHeartbeatMs < 0 || hasDriverProcessEnded(cnc, platform.host);
-    this.deliveries = new Deliveries(this, isDriverGone);
+      this.closeReason !== undefined || this.proxy.driverHeartbeatMs < 0 || hasDriverProcessExited(cnc, platform.host);
+    this.deliveries = new DeliveryTracker(this, isDriverGone);
     this.facade = new ConductorFacade(this);
     this.registrations = new Registrations(this, this.facade);
     const receiver = new CopyBroadcastReceiver(new BroadcastReceiver(cnc.toClients));
@@ -126,7 +126,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     });
     this.#addConfiguredHandlers();
     this.#removeExitCallback = config.platform.host.onExit(() => this.#sendClientClose());
-    this.#removeEndCallback = config.platform.host.onBeforeExit?.(this.deliveries.onProgramEnd);
+    this.#removeEndCallback = config.platform.host.onBeforeExit?.(this.deliveries.onProcessExit);
   }
 
   get closeReason(): Error | undefined {
@@ -168,7 +168,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
       if (this.#adapter.receive() > 0) {
         workCount++;
         this.#liveness.findHeartbeat();
-        this.waits.anything.notify();
+        this.waitSchedule.anyEventSource.notify();
       }
     } catch (error) {
       this.#onServiceError(error);
@@ -241,7 +241,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.callbacks.guard.state = 'closed';
     this.#cnc.close();
     this.#eventsWatch.close();
-    this.waits.close();
+    this.waitSchedule.close();
     this.callbacks.diagnostics.onClose();
     this.callbacks.flush();
     this.#resolveClosed();
@@ -350,10 +350,10 @@ function readDriverVersions(counters: CountersReader): DriverVersions {
 
 /** Reads a system counter. Returns 0 if the driver lacks it, since an old driver may use the id for another counter. */
 function systemCounter(counters: CountersReader, counterId: number): number {
-  const isThere =
+  const exists =
     counterId <= counters.maxCounterId &&
     counters.getCounterState(counterId) === CounterState.ALLOCATED &&
     counters.getCounterTypeId(counterId) === SYSTEM_COUNTER_TYPE_ID &&
     counters.getCounterRegistrationId(counterId) === counterId;
-  return isThere ? counters.getCounterValue(counterId) : 0;
+  return exists ? counters.getCounterValue(counterId) : 0;
 }

@@ -87,15 +87,15 @@ describe('diagnostics channels of a client', () => {
 
   it('report refusals and errors', async () => {
     const { heard, harness, end } = openHeard();
-    harness.driver.refuses.set('ADD_PUBLICATION', 1);
-    const refused = harness.aeron.addPublication('aeron:udp?endpoint=nowhere', 1);
-    await expect(harness.settle(refused)).rejects.toMatchObject({ code: 'REGISTRATION' });
+    harness.driver.rejectedCommands.set('ADD_PUBLICATION', 1);
+    const rejected = harness.aeron.addPublication('aeron:udp?endpoint=nowhere', 1);
+    await expect(harness.settle(rejected)).rejects.toMatchObject({ code: 'REGISTRATION' });
     harness.driver.clientTimeout(harness.aeron.clientId);
     await harness.advance(60);
     end();
     expect(heard.map(({ name }) => name)).toEqual([
       'aeron:client:connect',
-      'aeron:client:refusal',
+      'aeron:client:rejection',
       'aeron:client:error',
       'aeron:client:close',
     ]);

@@ -6,7 +6,7 @@
  * A message describes the state at the time of the event. It is published after the conductor's duty cycle, so that
  * subscribers may call the client.
  */
-import { type DiagnosticChannel, type Diagnostics, widenTexts } from '@aeron/core/internal';
+import { type DiagnosticChannel, type Diagnostics, widenStrings } from '@aeron/core/internal';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication } from '../publication/publication.ts';
 import type { Image } from '../subscription/image.ts';
@@ -14,7 +14,7 @@ import type { Subscription } from '../subscription/subscription.ts';
 import type { Counter } from './counter.ts';
 import type { ClientCommandName } from './driver-proxy.ts';
 
-interface RefusedCommand {
+interface RejectedCommand {
   readonly correlationId: number;
   readonly name: ClientCommandName;
   readonly channel: string;
@@ -49,8 +49,8 @@ export class ClientDiagnostics {
     this.#tell('aeron:client:error', () => ({ error }));
   }
 
-  onRefusal({ name, correlationId, channel }: RefusedCommand, error: Error): void {
-    this.#tell('aeron:client:refusal', () => ({ error, command: name, correlationId, channel }));
+  onRejection({ name, correlationId, channel }: RejectedCommand, error: Error): void {
+    this.#tell('aeron:client:rejection', () => ({ error, command: name, correlationId, channel }));
   }
 
   onPublication(event: 'add' | 'remove', publication: Publication): void {
@@ -111,7 +111,7 @@ interface ClientErrorMessage extends ClientMessage {
   readonly error: Error;
 }
 
-interface RefusalMessage extends ClientErrorMessage {
+interface RejectionMessage extends ClientErrorMessage {
   /** Name of the command in the control protocol, such as `ADD_PUBLICATION`. */
   readonly command: string;
   readonly correlationId: number;
@@ -158,7 +158,7 @@ export interface ClientDiagnosticMessages {
   'aeron:client:connect': ClientMessage;
   'aeron:client:close': ClientMessage;
   'aeron:client:error': ClientErrorMessage;
-  'aeron:client:refusal': RefusalMessage;
+  'aeron:client:rejection': RejectionMessage;
   'aeron:publication:add': PublicationMessage;
   'aeron:publication:remove': PublicationMessage;
   'aeron:subscription:add': SubscriptionMessage;
@@ -188,11 +188,11 @@ const SUBSCRIPTION = ['subscription', ...STREAM, 'registrationId'] as const;
 const IMAGE = ['image', 'sessionId', 'sourceIdentity', 'position', ...SUBSCRIPTION] as const;
 
 /** All diagnostics channels of a client. */
-export const CLIENT_CHANNELS = /* @__PURE__ */ widenTexts({
+export const CLIENT_CHANNELS = /* @__PURE__ */ widenStrings({
   'aeron:client:connect': { doc: 'A client has connected to its driver.', fields: [] },
   'aeron:client:close': { doc: 'A client has closed, for whatever reason.', fields: [] },
   'aeron:client:error': { doc: 'An error that did not occur during a call of the application.', fields: ['error'] },
-  'aeron:client:refusal': {
+  'aeron:client:rejection': {
     doc: 'The driver has refused a command, or its answer was invalid.',
     fields: ['error', 'command', 'correlationId', 'channel'],
   },

@@ -16,15 +16,15 @@ import {
 } from '@aeron/core';
 import {
   type AgentInvoker,
+  COMMON_OPTION_KINDS,
   ComponentLogger,
   consoleLogger,
   Expect,
   ExpectObject,
-  loggerOf,
+  loggerFromSink,
   nodePlatform,
   type OptionKinds,
   type Platform,
-  PORT_KINDS,
   resolveSettings,
   type SettingsOptions,
   splitOptions,
@@ -116,10 +116,14 @@ export interface ClientConfig {
 /** Ten polls in a row, then one per turn of the event loop, then one per millisecond. */
 const AWAITING_BACKOFF = { maxSpins: 10, maxYields: 100, minParkPeriodNs: 1_000_000, maxParkPeriodNs: 1_000_000 };
 
-const FALLBACK_LOGGERS = { stderr: consoleLogger(), stdout: consoleLogger('log'), no_op: loggerOf(() => undefined) };
+const FALLBACK_LOGGERS = {
+  stderr: consoleLogger(),
+  stdout: consoleLogger('log'),
+  no_op: loggerFromSink(() => undefined),
+};
 
 const DEPENDENCIES: OptionKinds<ClientDependencies> = {
-  ...PORT_KINDS,
+  ...COMMON_OPTION_KINDS,
   subscriberErrorHandler: Expect.function,
   availableImageHandler: Expect.function,
   unavailableImageHandler: Expect.function,

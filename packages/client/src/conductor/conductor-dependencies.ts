@@ -17,7 +17,7 @@ import type { ResourceMap } from './resource-map.ts';
 export interface ConductorDependencies {
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;
-  readonly waits: WaitSchedule;
+  readonly waitSchedule: WaitSchedule;
   readonly counters: CountersReader;
   readonly driverVersions: DriverVersions;
   readonly callbacks: Callbacks;

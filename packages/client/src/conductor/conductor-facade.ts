@@ -4,12 +4,12 @@
  * are in resource-conductor.ts.
  */
 
-import { asciiOf, channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } from '@aeron/codecs/internal';
+import { channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem, toAscii } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { type Clock, checkArgument, Expect, type Scheduler, withFields } from '@aeron/core/internal';
 import type { DeliveryConductor, Publication, PublicationConductor } from '../publication/publication.ts';
 import type { Subscription, SubscriptionConductor } from '../subscription/subscription.ts';
-import { idOf } from '../waiting/arguments.ts';
+import { checkedId } from '../waiting/arguments.ts';
 import type { DestinationChange, WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
@@ -22,14 +22,14 @@ const EXPLICIT_CLOSE_LINGER_NS = 1_000_000_000;
 export class ConductorFacade implements PublicationConductor, SubscriptionConductor, CounterConductor {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  readonly waits: WaitSchedule;
+  readonly waitSchedule: WaitSchedule;
   readonly isInvoked: boolean;
   readonly #conductor: ConductorDependencies;
 
   constructor(conductor: ConductorDependencies) {
     this.clock = conductor.config.platform.clock;
     this.scheduler = conductor.config.platform.scheduler;
-    this.waits = conductor.waits;
+    this.waitSchedule = conductor.waitSchedule;
     this.isInvoked = conductor.config.dependencies.useConductorAgentInvoker === true;
     this.#conductor = conductor;
   }
@@ -97,18 +97,18 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
   /**
    * Closes a subscription in this client, calls its handler for each image, and removes it at the driver.
    *
-   * @param isWithdrawal whether the driver has not confirmed the subscription yet.
+   * @param isCancellation whether the driver has not confirmed the subscription yet.
    */
-  removeSubscription(subscription: Subscription, isWithdrawal: boolean): void {
+  removeSubscription(subscription: Subscription, isCancellation: boolean): void {
     const { resources, commands, callbacks } = this.#conductor;
     const { registrationId } = subscription;
     const wasOpen = resources.delete(registrationId, subscription);
-    if (wasOpen && !isWithdrawal) {
+    if (wasOpen && !isCancellation) {
       callbacks.diagnostics.onSubscription('remove', subscription);
     }
     this.closeSubscription(subscription, EXPLICIT_CLOSE_LINGER_NS);
     if (wasOpen) {
-      commands.send('REMOVE_SUBSCRIPTION', { registrationId }, isWithdrawal);
+      commands.send('REMOVE_SUBSCRIPTION', { registrationId }, isCancellation);
     }
   }
 
@@ -161,14 +161,14 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     this.#checkDriverVersion('rejecting an image');
     await this.#conductor.commands.request(
       'REJECT_IMAGE',
-      { imageCorrelationId, position, reason: asciiOf(reason) },
+      { imageCorrelationId, position, reason: toAscii(reason) },
       options,
     );
   }
 
   #destinationCommand([name, resourceRegistrationId, destination]: DestinationChange) {
     if (name === 'REMOVE_DESTINATION' && typeof destination !== 'string') {
-      const destinationRegistrationId = idOf(destination, 'destination');
+      const destinationRegistrationId = checkedId(destination, 'destination');
       this.#checkDriverVersion('removing a destination by id');
       const fields = { resourceRegistrationId, destinationRegistrationId };
       return { name: 'REMOVE_DESTINATION_BY_ID', fields } as const;

@@ -12,9 +12,9 @@
 import {
   type CncFile,
   cncFilePath,
-  driverDirectoriesNearby,
-  hasDriverProcessEnded,
+  hasDriverProcessExited,
   mapCncFile,
+  siblingDriverDirectories,
 } from '@aeron/codecs/internal';
 import { AeronError, isAeronError } from '@aeron/core';
 import { isPermissionError, ManyToOneRingBuffer, NS_PER_MS, withFields } from '@aeron/core/internal';
@@ -32,7 +32,7 @@ export interface DriverConnection {
 }
 
 /** Why there is no connection yet, and when to retry. */
-interface Refusal {
+interface ConnectFailure {
   readonly delayMs: number;
   readonly reason: AeronError;
 }
@@ -73,28 +73,28 @@ export function connectNow(config: ClientConfig): DriverConnection {
   return found;
 }
 
-function tryConnect(config: ClientConfig): DriverConnection | Refusal {
+function tryConnect(config: ClientConfig): DriverConnection | ConnectFailure {
   let cnc: CncFile;
   try {
     cnc = mapCncFile(config.platform, cncFilePath(config.aeronDirectory));
   } catch (error) {
-    return refusal(error);
+    return rejection(error);
   }
   try {
     const toDriver = new ManyToOneRingBuffer(cnc.toDriver);
-    const refused = checkHeartbeat(cnc, toDriver, config);
-    if (refused === undefined) {
+    const rejected = checkHeartbeat(cnc, toDriver, config);
+    if (rejected === undefined) {
       return { cnc, toDriver };
     }
     cnc.close();
-    return refused;
+    return rejected;
   } catch (error) {
     cnc.close();
     throw error;
   }
 }
 
-function refusal(error: unknown): Refusal {
+function rejection(error: unknown): ConnectFailure {
   if (isAeronError(error, 'CNC_VERSION') || !(error instanceof Error)) {
     throw error;
   }
@@ -102,7 +102,7 @@ function refusal(error: unknown): Refusal {
   return { reason, delayMs: FILE_POLL_MS };
 }
 
-function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: ClientConfig): Refusal | undefined {
+function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: ClientConfig): ConnectFailure | undefined {
   const heartbeatMs = toDriver.consumerHeartbeatTimeMs;
   const { driverTimeoutMs } = config.settings;
   if (heartbeatMs === 0) {
@@ -116,7 +116,7 @@ function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: Cli
         : withFields`no driver heartbeat detected: ageMs=${ageMs} driverTimeoutMs=${driverTimeoutMs}`;
     return { reason: new DriverTimeoutError(text), delayMs: STALE_POLL_MS };
   }
-  if (hasDriverProcessEnded(cnc, config.platform.host)) {
+  if (hasDriverProcessExited(cnc, config.platform.host)) {
     return {
       reason: new DriverTimeoutError(withFields`the driver's process has ended: pid=${cnc.pid}`),
       delayMs: STALE_POLL_MS,
@@ -147,7 +147,7 @@ function adviceFor(reason: AeronError, { platform, aeronDirectory }: ClientConfi
   if (isPermissionError(reason)) {
     return 'its driver runs as another user. Use the same user, or join its group and start the driver with aeron.file.access=group';
   }
-  const nearby = driverDirectoriesNearby(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
+  const nearby = siblingDriverDirectories(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
   const others = nearby.length === 0 ? '' : `. Other driver directories: ${nearby.join(' ')}`;
   return `start a driver (npx --no-install aeronmd), or set the directory of the running one (aeronDirectoryName, AERON_DIR)${others}`;
 }

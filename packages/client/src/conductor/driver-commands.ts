@@ -14,7 +14,7 @@ import { checkOptions, NS_PER_MS, onAbort, WAIT_OPTIONS, withFields } from '@aer
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { timeoutOf } from '../waiting/arguments.ts';
+import { timeoutOptionMs } from '../waiting/arguments.ts';
 import { DriverTimeoutError, RegistrationError } from '../waiting/client-errors.ts';
 import { delay } from '../waiting/delay.ts';
 import type { WaitOptions } from '../waiting/resource-conductor.ts';
@@ -48,18 +48,18 @@ export interface PendingCommand {
   /** Channel in the command; empty for commands without one. */
   readonly channel: string;
   /** Settles the promise that `request` has returned. Undefined if the command was sent with `send`. */
-  readonly waiter: Waiter | undefined;
+  readonly waiter: CommandWaiter | undefined;
   /** Whether the command removes something that the driver may never have added. If so, a refusal is not an error. */
-  readonly isWithdrawal: boolean;
+  readonly isCancellation: boolean;
 }
 
-interface Waiter {
+interface CommandWaiter {
   readonly deadlineNs: number;
   /**
    * Extends the deadline while the driver is busy with earlier commands: after each answer to one of those, this
    * command may wait this much longer. It is 0 if the caller has set a timeout.
    */
-  readonly patienceNs: number;
+  readonly timeoutNs: number;
   resolve(result: unknown): void;
   reject(reason: unknown): void;
   /** Removes the listener from the abort signal. */
@@ -81,8 +81,8 @@ export class DriverCommands {
   #waiterCount = 0;
   /** No request expires before this time. */
   #nextDeadlineNs = Number.POSITIVE_INFINITY;
-  #lastAnsweredId = Number.POSITIVE_INFINITY;
-  #lastAnswerNs = 0;
+  #lastCompletedId = Number.POSITIVE_INFINITY;
+  #lastResponseNs = 0;
 
   /** @param wake runs the next duty cycle soon. */
   constructor(conductor: CommandDependencies, wake: () => void) {
@@ -114,7 +114,7 @@ export class DriverCommands {
    * @returns the correlation id; -1 when the client is closed already.
    * @throws AeronError INSUFFICIENT_CAPACITY when the driver's ring is full.
    */
-  send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>, isWithdrawal = false): number {
+  send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>, isCancellation = false): number {
     if (this.#conductor.callbacks.guard.state === 'closed') {
       return NULL_VALUE; // a handler of the application has closed the client during this call
     }
@@ -124,7 +124,7 @@ export class DriverCommands {
       name,
       channel: channelOf(fields),
       waiter: undefined,
-      isWithdrawal,
+      isCancellation,
     });
     this.#wake();
     return correlationId;
@@ -148,24 +148,24 @@ export class DriverCommands {
     checkOptions('options', options, WAIT_OPTIONS);
     const { signal } = options;
     const { clock, scheduler } = this.#conductor.config.platform;
-    const timeoutMs = timeoutOf(options) ?? this.#conductor.config.settings.driverTimeoutMs;
+    const timeoutMs = timeoutOptionMs(options) ?? this.#conductor.config.settings.driverTimeoutMs;
     const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
-    const patienceNs = options.timeoutMs === undefined ? timeoutMs * NS_PER_MS : 0;
+    const timeoutNs = options.timeoutMs === undefined ? timeoutMs * NS_PER_MS : 0;
     for (;;) {
       signal?.throwIfAborted();
       this.#conductor.callbacks.guard.ensureUsable();
       try {
         const correlationId = this.#write(name, fields);
         onSent?.(correlationId);
-        const answer = this.#await(
+        const response = this.#await(
           { correlationId, name, channel: channelOf(fields) },
-          { deadlineNs, patienceNs },
+          { deadlineNs, timeoutNs },
           signal,
         );
         this.#wake();
-        return (await answer) as CommandResult<Name>;
+        return (await response) as CommandResult<Name>;
       } catch (error) {
-        if (!isTemporaryRefusal(error) || clock.nanoTime() + RETRY_DELAY_MS * NS_PER_MS >= deadlineNs) {
+        if (!isTemporaryRejection(error) || clock.nanoTime() + RETRY_DELAY_MS * NS_PER_MS >= deadlineNs) {
           throw error;
         }
       }
@@ -185,8 +185,8 @@ export class DriverCommands {
     }
     this.#pending.delete(correlationId);
     if (event !== undefined) {
-      this.#lastAnsweredId = correlationId;
-      this.#lastAnswerNs = this.#conductor.config.platform.clock.nanoTime();
+      this.#lastCompletedId = correlationId;
+      this.#lastResponseNs = this.#conductor.config.platform.clock.nanoTime();
     }
     if (command.waiter !== undefined) {
       this.#waiterCount--;
@@ -205,7 +205,7 @@ export class DriverCommands {
     for (const command of [...this.#pending.values()]) {
       const deadlineNs = this.#deadlineOf(command);
       if (nowNs > deadlineNs) {
-        this.#abandon(command.correlationId, noResponse(command));
+        this.#abandon(command.correlationId, noResponseError(command));
         count++;
       } else {
         this.#nextDeadlineNs = Math.min(this.#nextDeadlineNs, deadlineNs);
@@ -233,19 +233,19 @@ export class DriverCommands {
     if (waiter === undefined) {
       return Number.POSITIVE_INFINITY;
     }
-    const isQueued = waiter.patienceNs > 0 && this.#lastAnsweredId < correlationId;
-    return Math.max(waiter.deadlineNs, isQueued ? this.#lastAnswerNs + waiter.patienceNs : 0);
+    const isQueued = waiter.timeoutNs > 0 && this.#lastCompletedId < correlationId;
+    return Math.max(waiter.deadlineNs, isQueued ? this.#lastResponseNs + waiter.timeoutNs : 0);
   }
 
   #await(
     command: Pick<PendingCommand, 'correlationId' | 'name' | 'channel'>,
-    limits: Pick<Waiter, 'deadlineNs' | 'patienceNs'>,
+    limits: Pick<CommandWaiter, 'deadlineNs' | 'timeoutNs'>,
     signal: AbortSignal | undefined,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const dispose = onAbort(signal, () => this.#abandon(command.correlationId, signal?.reason));
       const waiter = { ...limits, resolve, reject, dispose };
-      this.#pending.set(command.correlationId, { ...command, waiter, isWithdrawal: false });
+      this.#pending.set(command.correlationId, { ...command, waiter, isCancellation: false });
       this.#nextDeadlineNs = Math.min(this.nextDeadlineNs, limits.deadlineNs);
       this.#waiterCount++;
     });
@@ -273,11 +273,11 @@ function channelOf(fields: object): string {
   return 'channel' in fields ? String(fields.channel) : '';
 }
 
-function isTemporaryRefusal(error: unknown): boolean {
+function isTemporaryRejection(error: unknown): boolean {
   return error instanceof RegistrationError && error.errorCodeValue === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
 }
 
-function noResponse({ name, correlationId, channel }: PendingCommand): Error {
+function noResponseError({ name, correlationId, channel }: PendingCommand): Error {
   const details = withFields`command=${name} correlationId=${correlationId}${channel === '' ? '' : withFields` channel=${channel}`}`;
   return new DriverTimeoutError(withFields`no response from MediaDriver within the timeout: ${details}`, {
     category: 'ERROR',

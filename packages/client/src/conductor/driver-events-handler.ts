@@ -40,7 +40,7 @@ export class DriverEventsHandler implements EventHandlers {
     }
     const command = this.#conductor.commands.take(offendingCommandCorrelationId);
     if (command !== undefined) {
-      this.#refuse(command, new RegistrationError(offendingCommandCorrelationId, errorCode, message));
+      this.#failCommand(command, new RegistrationError(offendingCommandCorrelationId, errorCode, message));
     }
   }
 
@@ -182,7 +182,7 @@ export class DriverEventsHandler implements EventHandlers {
       callbacks.diagnostics.onPublication('add', publication);
       command.waiter?.resolve(publication);
     } catch (error) {
-      this.#refuse(command, toError(error));
+      this.#failCommand(command, toError(error));
       commands.send('REMOVE_PUBLICATION', { registrationId: correlationId, revokeFlag: false }, true);
     }
   }
@@ -218,7 +218,7 @@ export class DriverEventsHandler implements EventHandlers {
       callbacks.diagnostics.onCounter('add', counter);
       command.waiter?.resolve(counter);
     } catch (error) {
-      this.#refuse(command, toError(error));
+      this.#failCommand(command, toError(error));
     }
   }
 
@@ -226,9 +226,9 @@ export class DriverEventsHandler implements EventHandlers {
    * Ends a command that failed. The error goes to the promise, to the next `get…` call for the id, or to the error
    * handler.
    */
-  #refuse(command: PendingCommand, reason: Error): void {
+  #failCommand(command: PendingCommand, reason: Error): void {
     const { config, resources, callbacks } = this.#conductor;
-    callbacks.diagnostics.onRefusal(command, reason);
+    callbacks.diagnostics.onRejection(command, reason);
     const subscription = resources.find(command.correlationId, Subscription);
     if (subscription !== undefined && command.name === 'ADD_SUBSCRIPTION') {
       resources.delete(command.correlationId, subscription);
@@ -237,8 +237,8 @@ export class DriverEventsHandler implements EventHandlers {
     if (command.waiter !== undefined) {
       command.waiter.reject(reason);
     } else if (addsResource(command)) {
-      resources.refuse(command.correlationId, reason);
-    } else if (!command.isWithdrawal) {
+      resources.putRejection(command.correlationId, reason);
+    } else if (!command.isCancellation) {
       callbacks.reportError(reason);
     }
   }

@@ -25,9 +25,9 @@ import {
 } from '@aeron/core/internal';
 
 /** Room for length prefixes, alignment and optional fields. */
-const SPARE_LENGTH = 64;
+const OVERHEAD_BYTES = 64;
 /** The fields that no application sets. */
-const OWN_FIELDS = ['clientId', 'correlationId', 'flags'];
+const INTERNAL_FIELDS = ['clientId', 'correlationId', 'flags'];
 
 type LayoutOf<Name extends CommandName> = Extract<(typeof COMMANDS)[number], { readonly name: Name }>['layout'];
 type FlyweightOf<Name extends CommandName> = LayoutOf<Name> extends MessageLayout<infer F> ? F : never;
@@ -93,9 +93,9 @@ export class DriverProxy {
    */
   send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>): number {
     const row = COMMANDS.find((each) => each.name === name) as (typeof COMMANDS)[number];
-    checkFields(COMMAND_FIELD_TYPES[row.layout.name as keyof typeof COMMAND_FIELD_TYPES], fields, OWN_FIELDS);
+    checkFields(COMMAND_FIELD_TYPES[row.layout.name as keyof typeof COMMAND_FIELD_TYPES], fields, INTERNAL_FIELDS);
     const values = channelsWithAeronUnits(fields) as Readonly<Record<string, unknown>>;
-    const length = row.layout.minLength + SPARE_LENGTH + variableLength(values);
+    const length = row.layout.minLength + OVERHEAD_BYTES + variableLength(values);
     const command = new row.layout.Flyweight().wrap(AtomicBuffer.allocate(length), 0);
     const correlationId = row.reply === 'none' ? NULL_VALUE : this.#ring.nextCorrelationId();
     command.clientId = this.clientId;
@@ -103,7 +103,7 @@ export class DriverProxy {
     for (const field of FIELDS[name]) {
       (command as Flyweight as unknown as Record<string, unknown>)[field] = values[field];
     }
-    this.#waitQueue.file?.declareClient(this.clientId);
+    this.#waitQueue.file?.markClientSignalling(this.clientId);
     if (!this.#ring.write(row.id, command.buffer, 0, command.encodedLength)) {
       throw new AeronError('INSUFFICIENT_CAPACITY', withFields`the driver's command buffer is full: command=${name}`);
     }

@@ -9,7 +9,7 @@
 import {
   type CncFile,
   findHeartbeatCounterId,
-  hasDriverProcessEnded,
+  hasDriverProcessExited,
   heartbeatLabelSuffix,
   isHeartbeatActive,
   putClientThread,
@@ -140,7 +140,7 @@ export class Liveness {
     if (heartbeatMs === DRIVER_HAS_SHUT_DOWN) {
       throw new DriverShutdownError(`MediaDriver (${aeronDirectory}) has been shutdown`);
     }
-    if (hasDriverProcessEnded(this.#cnc, platform.host)) {
+    if (hasDriverProcessExited(this.#cnc, platform.host)) {
       throw new DriverTimeoutError(withFields`MediaDriver (${aeronDirectory}) process has ended: pid=${this.#cnc.pid}`);
     }
     if (heartbeatMs !== this.#driverHeartbeatMs) {

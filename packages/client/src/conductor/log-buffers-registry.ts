@@ -5,7 +5,7 @@
  * a claim in it.
  */
 
-import { LogBuffers, SharedBooking } from '@aeron/codecs/internal';
+import { LogBuffers, SharedReservation } from '@aeron/codecs/internal';
 import { AeronError, type AeronErrorCode, isAeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
 import type { ClientConfig } from './client-options.ts';
@@ -71,7 +71,7 @@ export class LogBuffersRegistry {
     try {
       const log = LogBuffers.map(platform.mapper, path);
       // Touching all pages would take memory that the driver has not booked, which could end the process.
-      if (settings.preTouchMappedMemory && !new SharedBooking(log.metadata).isLimiting) {
+      if (settings.preTouchMappedMemory && !new SharedReservation(log.metadata).isLimiting) {
         log.preTouch();
       }
       this.#logs.set(id, log);

@@ -24,7 +24,7 @@ describe('adding publications', () => {
 
   it('waits for several answers at once, in any order', async () => {
     const harness = ClientHarness.open();
-    harness.driver.silentOn.add('ADD_PUBLICATION');
+    harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const [first, second] = [harness.aeron.addPublication(CHANNEL, 1), harness.aeron.addPublication(CHANNEL, 2)];
     await harness.advance(5);
     const [one, two] = harness.driver.commands.map(({ fields }) => Number(fields['correlationId']));
@@ -37,7 +37,7 @@ describe('adding publications', () => {
   it('shares one log between publications of the same stream, until the last of them is closed', async () => {
     const harness = ClientHarness.open();
     const first = await harness.settle(harness.aeron.addPublication(CHANNEL, 1001));
-    harness.driver.silentOn.add('ADD_PUBLICATION');
+    harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const pending = harness.aeron.addPublication(CHANNEL, 1001);
     await harness.advance(3);
     const stream = harness.driver.streams.get(first.registrationId);
@@ -57,7 +57,7 @@ describe('adding publications', () => {
 
   it("rejects with the driver's reason and error code", async () => {
     const harness = ClientHarness.open();
-    harness.driver.refuses.set('ADD_PUBLICATION', ErrorCode.INVALID_CHANNEL);
+    harness.driver.rejectedCommands.set('ADD_PUBLICATION', ErrorCode.INVALID_CHANNEL);
     await expect(harness.settle(harness.aeron.addPublication('aeron:nonsense', 1))).rejects.toMatchObject({
       code: 'REGISTRATION',
       errorCode: 'INVALID_CHANNEL',
@@ -69,10 +69,10 @@ describe('adding publications', () => {
 
   it('retries while the resource is temporarily unavailable', async () => {
     const harness = ClientHarness.open();
-    harness.driver.refuses.set('ADD_SUBSCRIPTION', ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE);
+    harness.driver.rejectedCommands.set('ADD_SUBSCRIPTION', ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE);
     const pending = harness.aeron.addSubscription(CHANNEL, 1);
     await harness.advance(100);
-    harness.driver.refuses.clear();
+    harness.driver.rejectedCommands.clear();
     const subscription = await harness.settle(pending);
     const attempts = harness.driver.commands.filter(({ name }) => name === 'ADD_SUBSCRIPTION');
     expect(attempts.length).toBeGreaterThan(2);
@@ -83,7 +83,7 @@ describe('adding publications', () => {
   it('rejects with the refusal when the resource is still unavailable at the timeout', async () => {
     const harness = ClientHarness.open();
     const before = harness.driver.world.nowNs;
-    harness.driver.refuses.set('ADD_PUBLICATION', ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE);
+    harness.driver.rejectedCommands.set('ADD_PUBLICATION', ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE);
     await expect(harness.settle(harness.aeron.addPublication(CHANNEL, 1, { timeoutMs: 500 }))).rejects.toMatchObject({
       errorCode: 'RESOURCE_TEMPORARILY_UNAVAILABLE',
       category: 'WARN',
@@ -95,7 +95,7 @@ describe('adding publications', () => {
   it('stops retrying when the signal fires or the client closes', async () => {
     const harness = ClientHarness.open();
     const controller = new AbortController();
-    harness.driver.refuses.set('ADD_PUBLICATION', ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE);
+    harness.driver.rejectedCommands.set('ADD_PUBLICATION', ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE);
     const aborted = harness.aeron.addPublication(CHANNEL, 1, { signal: controller.signal });
     const closed = harness.aeron.addPublication(CHANNEL, 2);
     await harness.advance(50);
@@ -107,7 +107,7 @@ describe('adding publications', () => {
 
   it('accepts an unknown error code', async () => {
     const harness = ClientHarness.open();
-    harness.driver.refuses.set('ADD_PUBLICATION', 4711);
+    harness.driver.rejectedCommands.set('ADD_PUBLICATION', 4711);
     await expect(harness.settle(harness.aeron.addPublication(CHANNEL, 1))).rejects.toMatchObject({
       errorCode: 'UNKNOWN_CODE_VALUE',
       errorCodeValue: 4711,
@@ -116,7 +116,7 @@ describe('adding publications', () => {
 
   it('rejects at the driver timeout, and removes what the driver may have created', async () => {
     const harness = ClientHarness.open({ driverTimeoutMs: 500 });
-    harness.driver.silentOn.add('ADD_PUBLICATION');
+    harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const pending = harness.aeron.addPublication(CHANNEL, 1);
     await expect(harness.settle(pending)).rejects.toMatchObject({ code: 'DRIVER_TIMEOUT', category: 'ERROR' });
     expect(harness.aeron.isClosed).toBe(false);
@@ -131,7 +131,7 @@ describe('adding publications', () => {
 
   it('waits beyond the driver timeout while the driver answers earlier commands', async () => {
     const harness = ClientHarness.open({ driverTimeoutMs: 500 });
-    harness.driver.silentOn.add('ADD_PUBLICATION');
+    harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const ids: number[] = [];
     const results: Promise<unknown>[] = [];
     for (const streamId of [1, 2, 3, 4]) {
@@ -153,7 +153,7 @@ describe('adding publications', () => {
 
   it('waits for the timeout of the call', async () => {
     const harness = ClientHarness.open();
-    harness.driver.silentOn.add('ADD_PUBLICATION');
+    harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const before = harness.driver.world.nowNs;
     await expect(harness.settle(harness.aeron.addPublication(CHANNEL, 1, { timeoutMs: 50 }))).rejects.toMatchObject({
       code: 'DRIVER_TIMEOUT',
@@ -163,7 +163,7 @@ describe('adding publications', () => {
 
   it('rejects with the reason of its signal, even if that has fired before', async () => {
     const harness = ClientHarness.open();
-    harness.driver.silentOn.add('ADD_PUBLICATION');
+    harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const controller = new AbortController();
     const pending = harness.aeron.addPublication(CHANNEL, 1, { signal: controller.signal });
     await harness.advance(2);
@@ -178,7 +178,7 @@ describe('adding publications', () => {
 
   it('rejects when the log is invalid, and removes the publication at the driver', async () => {
     const harness = ClientHarness.open();
-    harness.driver.silentOn.add('ADD_PUBLICATION');
+    harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const pending = harness.aeron.addPublication(CHANNEL, 1);
     await harness.advance(3);
     const id = harness.driver.last('ADD_PUBLICATION')['correlationId'] as number;
@@ -229,7 +229,7 @@ describe('adding without waiting', () => {
 
   it('throws the refusal once', () => {
     const harness = ClientHarness.open();
-    harness.driver.refuses.set('ADD_PUBLICATION', ErrorCode.GENERIC_ERROR);
+    harness.driver.rejectedCommands.set('ADD_PUBLICATION', ErrorCode.GENERIC_ERROR);
     const id = harness.aeron.asyncAddPublication(CHANNEL, 1);
     harness.driver.readCommands();
     expect(() => harness.aeron.getPublication(id)).toThrow(expect.objectContaining({ code: 'REGISTRATION' }));
@@ -247,7 +247,7 @@ describe('adding without waiting', () => {
     const pendingId = harness.aeron.asyncAddPublication(CHANNEL, 2);
     harness.aeron.asyncRemovePublication(pendingId);
     expect(harness.aeron.getPublication(pendingId)).toBeNull();
-    harness.driver.refuses.set('REMOVE_PUBLICATION', ErrorCode.UNKNOWN_PUBLICATION);
+    harness.driver.rejectedCommands.set('REMOVE_PUBLICATION', ErrorCode.UNKNOWN_PUBLICATION);
     harness.driver.readCommands();
     expect(harness.driver.commands.map(({ name }) => name)).toEqual([
       'ADD_PUBLICATION',
@@ -292,7 +292,7 @@ describe('closing', () => {
   it('reports a refused removal to the error handler', async () => {
     const harness = ClientHarness.open();
     const publication = await harness.settle(harness.aeron.addPublication(CHANNEL, 1));
-    harness.driver.refuses.set('REMOVE_PUBLICATION', ErrorCode.UNKNOWN_PUBLICATION);
+    harness.driver.rejectedCommands.set('REMOVE_PUBLICATION', ErrorCode.UNKNOWN_PUBLICATION);
     publication[Symbol.dispose]();
     await harness.advance(40);
     expect(harness.errors).toMatchObject([{ code: 'REGISTRATION', errorCode: 'UNKNOWN_PUBLICATION' }]);
@@ -428,9 +428,9 @@ describe('a driver that is too old for a command', () => {
     const harness = ClientHarness.open({}, oldDriver(version));
     const publication = await harness.settle(harness.aeron.addPublication(CHANNEL, 1));
     harness.driver.readCommands();
-    const refusal = { code: 'CONTROL_PROTOCOL', message: expect.stringContaining(text) };
-    await expect(publication.removeDestination(5)).rejects.toMatchObject(refusal);
-    expect(() => publication.asyncRemoveDestination(5)).toThrow(expect.objectContaining(refusal));
+    const rejection = { code: 'CONTROL_PROTOCOL', message: expect.stringContaining(text) };
+    await expect(publication.removeDestination(5)).rejects.toMatchObject(rejection);
+    expect(() => publication.asyncRemoveDestination(5)).toThrow(expect.objectContaining(rejection));
     expect(harness.driver.readCommands()).toEqual([]);
   });
 
@@ -475,7 +475,7 @@ describe('an invalid argument', () => {
     const { aeron, driver } = ClientHarness.open();
     const channel = 'aeron:ipc';
     const noChannel = undefined as unknown as string;
-    const refusals: [string, () => unknown][] = [
+    const rejections: [string, () => unknown][] = [
       ['streamId=1.5', () => aeron.addPublication(channel, 1.5)],
       ['streamId=2147483648', () => aeron.addExclusivePublication(channel, 2 ** 31)],
       ['streamId=NaN', () => aeron.addSubscription(channel, Number.NaN)],
@@ -494,7 +494,7 @@ describe('an invalid argument', () => {
       ['registrationId=18446744073709551616', async () => aeron.asyncRemoveSubscription(2n ** 64n)],
       ['correlationId=0.5', async () => aeron.isCommandActive(0.5)],
     ];
-    for (const [info, call] of refusals) {
+    for (const [info, call] of rejections) {
       await expect(call()).rejects.toMatchObject({
         code: 'INVALID_ARGUMENT',
         message: expect.stringContaining(info),

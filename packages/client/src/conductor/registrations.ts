@@ -46,8 +46,14 @@ export class Registrations {
       channel,
       streamId,
       registrationId,
-      availableImageHandler: chosen(handlers.availableImageHandler, config.dependencies.availableImageHandler),
-      unavailableImageHandler: chosen(handlers.unavailableImageHandler, config.dependencies.unavailableImageHandler),
+      availableImageHandler: handlerOrDefault(
+        handlers.availableImageHandler,
+        config.dependencies.availableImageHandler,
+      ),
+      unavailableImageHandler: handlerOrDefault(
+        handlers.unavailableImageHandler,
+        config.dependencies.unavailableImageHandler,
+      ),
     });
     resources.set(registrationId, subscription);
   }
@@ -71,9 +77,9 @@ export class Registrations {
     if (resource !== undefined) {
       return resource;
     }
-    const refusal = resources.takeRefusal(correlationId);
-    if (refusal !== undefined) {
-      throw refusal;
+    const rejection = resources.takeRejection(correlationId);
+    if (rejection !== undefined) {
+      throw rejection;
     }
     return null;
   }
@@ -160,6 +166,6 @@ export class Registrations {
   }
 }
 
-function chosen<H>(given: H | null | undefined, byDefault: H | undefined): H | undefined {
+function handlerOrDefault<H>(given: H | null | undefined, byDefault: H | undefined): H | undefined {
   return given === undefined ? byDefault : (given ?? undefined);
 }

@@ -17,7 +17,7 @@ export type ResourceClass<R extends Resource> = abstract new (...args: never[]) 
 
 export class ResourceMap {
   readonly #resources = new Map<number, Resource>();
-  readonly #refusals = new Map<number, Error>();
+  readonly #rejections = new Map<number, Error>();
 
   set(registrationId: number, resource: Resource): void {
     this.#resources.set(registrationId, resource);
@@ -59,18 +59,18 @@ export class ResourceMap {
 
   clear(): void {
     this.#resources.clear();
-    this.#refusals.clear();
+    this.#rejections.clear();
   }
 
   /** Keeps the error of a refused command until the application asks for the result. */
-  refuse(registrationId: number, reason: Error): void {
-    this.#refusals.set(registrationId, reason);
+  putRejection(registrationId: number, reason: Error): void {
+    this.#rejections.set(registrationId, reason);
   }
 
   /** Returns the error of a refused command and forgets it. */
-  takeRefusal(registrationId: number): Error | undefined {
-    const reason = this.#refusals.get(registrationId);
-    this.#refusals.delete(registrationId);
+  takeRejection(registrationId: number): Error | undefined {
+    const reason = this.#rejections.get(registrationId);
+    this.#rejections.delete(registrationId);
     return reason;
   }
 }

@@ -11,7 +11,7 @@ import {
   type CounterLabels,
   type CountersSource,
   checkMetricsArguments,
-  ownFamilies,
+  customFamilies,
   readSamples,
 } from '@aeron/codecs/internal-metrics';
 import { checkArgument, Expect } from '@aeron/core/internal';
@@ -57,7 +57,7 @@ export function observeOpenTelemetryMetrics(
   checkArgument('meter', meter, Expect.object('an OpenTelemetry meter', 'addBatchObservableCallback'));
   checkMetricsArguments(source, options);
   const { prefix = 'aeron', labels = {}, filter, counters } = options;
-  const own = ownFamilies(counters);
+  const own = customFamilies(counters);
   const shared = attributesOf(labels);
   const instruments = new Map(
     [...COUNTER_FAMILIES, ...own.values()].map((family) => [family, instrumentsOf(meter, family, prefix)]),

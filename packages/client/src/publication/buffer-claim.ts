@@ -14,8 +14,8 @@ import {
   checkArgument,
   Expect,
   NO_WAIT_QUEUE,
-  refuseArgument,
   storeInt32Release,
+  throwInvalidArgument,
   type WaitQueue,
 } from '@aeron/core/internal';
 
@@ -269,10 +269,10 @@ function throwNotActive(): never {
 /** A frame that is claimed for nobody would never be committed, and would block its stream. */
 export function checkClaim(claim: BufferClaim): void {
   if (!(claim instanceof BufferClaim)) {
-    refuseClaim(claim);
+    throwInvalidClaim(claim);
   }
 }
 
-function refuseClaim(claim: unknown): never {
-  refuseArgument('claim', claim, { expected: 'a BufferClaim' });
+function throwInvalidClaim(claim: unknown): never {
+  throwInvalidArgument('claim', claim, { expected: 'a BufferClaim' });
 }

@@ -8,12 +8,11 @@
 import {
   backPressureStatus,
   checkPayloadLength,
+  closeWindow,
   DATA_HEADER_BLOCK_LENGTH,
   openWindow,
   producerPosition,
   seekTail,
-  shutWindow,
-  TRY_OTHERWISE,
   tryAppendArray,
   tryAppendBatch,
   tryAppendFrame,
@@ -24,6 +23,7 @@ import {
   tryAppendShortParts,
   tryClaimFrame,
   tryClaimShort,
+  USE_SLOW_PATH,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import { type BufferClaim, checkClaim } from './buffer-claim.ts';
@@ -72,12 +72,12 @@ export class ConcurrentPublication extends Publication {
     supplier: ReservedValueSupplier | undefined,
   ): number {
     const { log } = this;
-    const result = supplier === undefined ? tryAppendFrame(log, source, offset, length) : TRY_OTHERWISE;
-    if (result !== TRY_OTHERWISE) {
+    const result = supplier === undefined ? tryAppendFrame(log, source, offset, length) : USE_SLOW_PATH;
+    if (result !== USE_SLOW_PATH) {
       return result;
     }
-    const refusal = this.#refusal(length);
-    return refusal < 0 ? refusal : tryAppendMessage(log, source, offset, length, supplier);
+    const checkLimit = this.#checkLimit(length);
+    return checkLimit < 0 ? checkLimit : tryAppendMessage(log, source, offset, length, supplier);
   }
 
   /** @internal */
@@ -87,12 +87,12 @@ export class ConcurrentPublication extends Publication {
     supplier: ReservedValueSupplier | undefined,
   ): number {
     const { log } = this;
-    const result = supplier === undefined ? tryAppendShortParts(log, vectors, length) : TRY_OTHERWISE;
-    if (result !== TRY_OTHERWISE) {
+    const result = supplier === undefined ? tryAppendShortParts(log, vectors, length) : USE_SLOW_PATH;
+    if (result !== USE_SLOW_PATH) {
       return result;
     }
-    const refusal = this.#refusal(length);
-    return refusal < 0 ? refusal : tryAppendParts(log, vectors, length, supplier);
+    const checkLimit = this.#checkLimit(length);
+    return checkLimit < 0 ? checkLimit : tryAppendParts(log, vectors, length, supplier);
   }
 
   /** @internal */
@@ -110,10 +110,10 @@ export class ConcurrentPublication extends Publication {
     const { log } = this;
     checkPayloadLength(log, length);
     let result = tryClaimShort(log, length);
-    if (result === TRY_OTHERWISE) {
-      const refusal = this.#refusal(length);
-      if (refusal < 0) {
-        return refusal;
+    if (result === USE_SLOW_PATH) {
+      const checkLimit = this.#checkLimit(length);
+      if (checkLimit < 0) {
+        return checkLimit;
       }
       result = tryClaimFrame(log, length);
     }
@@ -125,7 +125,7 @@ export class ConcurrentPublication extends Publication {
   }
 
   /** Reads the flow-control limit. @returns 0 if a message may be appended, else the negative result of the offer. */
-  #refusal(length: number): number {
+  #checkLimit(length: number): number {
     if (this.closed) {
       return CLOSED;
     }
@@ -133,7 +133,7 @@ export class ConcurrentPublication extends Publication {
     // CPU never makes a store visible before its condition is known.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;
-    shutWindow(log);
+    closeWindow(log);
     const result = seekTail(log);
     // The position is computed inline, because V8 would allocate it on the heap if a call returned it.
     const position = ((log.termId - log.initialTermId) | 0) * log.termLength + log.tailOffset;
@@ -145,7 +145,7 @@ export class ConcurrentPublication extends Publication {
       openWindow(log, this.limit.value);
       return 0;
     }
-    this.windowWatch.want();
+    this.windowWatch.requestArm();
     return backPressureStatus(log, position, length);
   }
 }

@@ -30,7 +30,7 @@ export class DirectBufferVector {
     this.reset(buffer, offset, length === undefined ? rest : length);
   }
 
-  /** @cold See `refuseSecondCopy`. @internal */
+  /** @cold See `checkDuplicatePackage`. @internal */
   get [Symbol.for('aeron.class')](): string {
     return 'DirectBufferVector';
   }

@@ -11,13 +11,12 @@ import {
   backPressureStatus,
   checkMessageRange,
   checkPayloadLength,
+  closeWindow,
   DATA_HEADER_BLOCK_LENGTH,
   exclusivePosition,
   openExclusive,
   openWindow,
   prepareBlockExclusive,
-  shutWindow,
-  TRY_OTHERWISE,
   throwLength,
   tryAppendArrayExclusive,
   tryAppendBatchExclusive,
@@ -29,6 +28,7 @@ import {
   tryAppendShortPartsExclusive,
   tryClaimFrameExclusive,
   tryClaimShortExclusive,
+  USE_SLOW_PATH,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import { checkArgument, Expect } from '@aeron/core/internal';
@@ -103,12 +103,12 @@ export class ExclusivePublication extends Publication {
    * @returns the stream position after it, or a negative code.
    */
   appendPadding(length: number): number {
-    checkArgument('length', length, Expect.natural);
+    checkArgument('length', length, Expect.nonNegativeInteger);
     if (length > this.log.maxFramedLength) {
       throwLength('padding exceeds maxFramedLength', length, this.log.maxFramedLength);
     }
-    const refusal = this.#refusal(length, this.log.maxFramedLength);
-    return refusal < 0 ? refusal : this.signalled(appendPaddingExclusive(this.log, length));
+    const checkLimit = this.#checkLimit(length, this.log.maxFramedLength);
+    return checkLimit < 0 ? checkLimit : this.signalIfPublished(appendPaddingExclusive(this.log, length));
   }
 
   /**
@@ -129,8 +129,8 @@ export class ExclusivePublication extends Publication {
     if (exclusivePosition(log) >= log.maxPossiblePosition) {
       return MAX_POSITION_EXCEEDED;
     }
-    const refusal = this.#refusal(length, log.termLength);
-    return refusal < 0 ? refusal : this.signalled(appendBlockExclusive(log, buffer, offset, length));
+    const checkLimit = this.#checkLimit(length, log.termLength);
+    return checkLimit < 0 ? checkLimit : this.signalIfPublished(appendBlockExclusive(log, buffer, offset, length));
   }
 
   /** @internal */
@@ -151,12 +151,12 @@ export class ExclusivePublication extends Publication {
     supplier: ReservedValueSupplier | undefined,
   ): number {
     const { log } = this;
-    const result = supplier === undefined ? tryAppendFrameExclusive(log, source, offset, length) : TRY_OTHERWISE;
-    if (result !== TRY_OTHERWISE) {
+    const result = supplier === undefined ? tryAppendFrameExclusive(log, source, offset, length) : USE_SLOW_PATH;
+    if (result !== USE_SLOW_PATH) {
       return result;
     }
-    const refusal = this.#refusal(length);
-    return refusal < 0 ? refusal : tryAppendMessageExclusive(log, source, offset, length, supplier);
+    const checkLimit = this.#checkLimit(length);
+    return checkLimit < 0 ? checkLimit : tryAppendMessageExclusive(log, source, offset, length, supplier);
   }
 
   /** @internal */
@@ -166,12 +166,12 @@ export class ExclusivePublication extends Publication {
     supplier: ReservedValueSupplier | undefined,
   ): number {
     const { log } = this;
-    const result = supplier === undefined ? tryAppendShortPartsExclusive(log, vectors, length) : TRY_OTHERWISE;
-    if (result !== TRY_OTHERWISE) {
+    const result = supplier === undefined ? tryAppendShortPartsExclusive(log, vectors, length) : USE_SLOW_PATH;
+    if (result !== USE_SLOW_PATH) {
       return result;
     }
-    const refusal = this.#refusal(length);
-    return refusal < 0 ? refusal : tryAppendPartsExclusive(log, vectors, length, supplier);
+    const checkLimit = this.#checkLimit(length);
+    return checkLimit < 0 ? checkLimit : tryAppendPartsExclusive(log, vectors, length, supplier);
   }
 
   /** @internal */
@@ -189,10 +189,10 @@ export class ExclusivePublication extends Publication {
     const { log } = this;
     checkPayloadLength(log, length);
     let result = tryClaimShortExclusive(log, length);
-    if (result === TRY_OTHERWISE) {
-      const refusal = this.#refusal(length);
-      if (refusal < 0) {
-        return refusal;
+    if (result === USE_SLOW_PATH) {
+      const checkLimit = this.#checkLimit(length);
+      if (checkLimit < 0) {
+        return checkLimit;
       }
       result = tryClaimFrameExclusive(log, length);
     }
@@ -204,7 +204,7 @@ export class ExclusivePublication extends Publication {
   }
 
   /** Reads the flow-control limit. @returns 0 if a message may be appended, else the negative result of the offer. */
-  #refusal(length: number, maxLength = this.log.maxMessageLength): number {
+  #checkLimit(length: number, maxLength = this.log.maxMessageLength): number {
     if (this.closed) {
       return CLOSED;
     }
@@ -212,7 +212,7 @@ export class ExclusivePublication extends Publication {
     // CPU never makes a store visible before its condition is known.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;
-    shutWindow(log);
+    closeWindow(log);
     // The position is computed inline, because V8 would allocate it on the heap if a call returned it.
     const position = log.termBeginPosition + log.termOffset;
     this.limit.position[0] = position;
@@ -220,7 +220,7 @@ export class ExclusivePublication extends Publication {
       openWindow(log, this.limit.value);
       return 0;
     }
-    this.windowWatch.want();
+    this.windowWatch.requestArm();
     return backPressureStatus(log, position, length);
   }
 }

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Converts the parts of a message, and the messages of a batch, into the form that the append functions take. */
 
-import { checkMessageRange, isInside } from '@aeron/codecs/internal';
+import { checkMessageRange, isInBounds } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
-import { checkArgument, Expect, INT32_MAX, refuseArgument, refuseSecondCopy } from '@aeron/core/internal';
+import { checkArgument, checkDuplicatePackage, Expect, INT32_MAX, throwInvalidArgument } from '@aeron/core/internal';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
-import { MAX_UTF8_BYTES_PER_UNIT } from './message-text.ts';
+import { MAX_UTF8_BYTES_PER_UNIT } from './message-encoder.ts';
 
 const LENGTH = Expect.integer(0, INT32_MAX);
 
 /** Converts each part into a `DirectBufferVector`. @throws AeronError INVALID_ARGUMENT for an unsupported part. */
-export function vectorsOf(parts: MessageParts): readonly DirectBufferVector[] {
+export function toVectors(parts: MessageParts): readonly DirectBufferVector[] {
   for (let i = 0; i < parts.length; i++) {
     if (!(parts[i] instanceof DirectBufferVector)) {
-      return parts.map(vectorOf);
+      return parts.map(toVector);
     }
   }
   return parts as readonly DirectBufferVector[];
@@ -25,14 +25,14 @@ export function isValidMessage(message: unknown, maxLength: number): boolean {
     return message.length * MAX_UTF8_BYTES_PER_UNIT <= maxLength || Buffer.byteLength(message) <= maxLength;
   }
   if (message instanceof DirectBufferVector) {
-    return message.length <= maxLength && isInside(message.buffer, message.offset, message.length);
+    return message.length <= maxLength && isInBounds(message.buffer, message.offset, message.length);
   }
   const bytes = message instanceof AtomicBuffer ? message.bytes : message;
   return (bytes instanceof Uint8Array || bytes instanceof DataView) && bytes.byteLength <= maxLength;
 }
 
 /** Converts a part into a `DirectBufferVector`. @throws AeronError INVALID_ARGUMENT for an unsupported part. */
-export function vectorOf(part: DirectBufferVector | MessageBytes): DirectBufferVector {
+export function toVector(part: DirectBufferVector | MessageBytes): DirectBufferVector {
   if (part instanceof DirectBufferVector) {
     return part;
   }
@@ -45,21 +45,21 @@ export function vectorOf(part: DirectBufferVector | MessageBytes): DirectBufferV
   if (typeof part === 'string') {
     return new DirectBufferVector(Buffer.from(part));
   }
-  return refuseMessage('part', part);
+  return throwInvalidMessage('part', part);
 }
 
 /** @throws AeronError INVALID_ARGUMENT, always. */
-export function refuseMessage(name: 'message' | 'part' | 'second', value: unknown): never {
-  refuseSecondCopy(value, AtomicBuffer, DirectBufferVector);
-  return refuseArgument(name, value, { expected: 'bytes, or a string if no range is given' });
+export function throwInvalidMessage(name: 'message' | 'part' | 'second', value: unknown): never {
+  checkDuplicatePackage(value, AtomicBuffer, DirectBufferVector);
+  return throwInvalidArgument(name, value, { expected: 'bytes, or a string if no range is given' });
 }
 
 /** Checks the arguments of `offerBatch`, but not the messages. @throws AeronError INVALID_ARGUMENT. */
 export function checkBatch(messages: MessageParts, from: number): void {
   if (!Array.isArray(messages)) {
-    refuseArgument('messages', messages, { expected: 'an array' });
+    throwInvalidArgument('messages', messages, { expected: 'an array' });
   }
-  checkArgument('from', from, Expect.natural);
+  checkArgument('from', from, Expect.nonNegativeInteger);
 }
 
 /** @throws AeronError INVALID_ARGUMENT unless `buffer` holds `count` messages from `offset` on. */
@@ -73,8 +73,8 @@ export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength:
 /** @throws AeronError INVALID_ARGUMENT. */
 export function checkAtomicBuffer(buffer: AtomicBuffer): void {
   if (!(buffer instanceof AtomicBuffer)) {
-    refuseSecondCopy(buffer, AtomicBuffer);
-    refuseArgument('buffer', buffer, { expected: 'an AtomicBuffer, such as new AtomicBuffer(bytes)' });
+    checkDuplicatePackage(buffer, AtomicBuffer);
+    throwInvalidArgument('buffer', buffer, { expected: 'an AtomicBuffer, such as new AtomicBuffer(bytes)' });
   }
 }
 
@@ -90,11 +90,11 @@ export function checkMessage(message: unknown): void {
   if (Array.isArray(message)) {
     for (const part of message) {
       if (!isValidMessage(part, Number.POSITIVE_INFINITY)) {
-        refuseMessage('part', part);
+        throwInvalidMessage('part', part);
       }
     }
   } else if (message instanceof DirectBufferVector || !isValidMessage(message, Number.POSITIVE_INFINITY)) {
-    refuseMessage('message', message);
+    throwInvalidMessage('message', message);
   }
 }
 

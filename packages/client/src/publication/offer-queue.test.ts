@@ -15,7 +15,7 @@ describe('an awaited offer', () => {
   it('continues in the next term by itself', async () => {
     const fixture = new PublicationFixture({ position: TERM_LENGTH - 64 });
     const pending = fixture.concurrent().offerAsync('x'.repeat(100));
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     await expect(pending).resolves.toBe(TERM_LENGTH + 160);
   });
 
@@ -29,15 +29,15 @@ describe('an awaited offer', () => {
       await publication.offerAsync([new DirectBufferVector(Buffer.from(text))]);
       done.push(text);
     });
-    await fixture.loop.turn(5);
+    await fixture.loop.runIteration(5);
     fixture.isConnected = true;
-    await fixture.loop.turn(5);
+    await fixture.loop.runIteration(5);
     expect(done).toEqual([]);
     fixture.limit = 64;
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     expect(done).toEqual(['one']);
     fixture.limit = 1024;
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     await Promise.all(offers);
     expect(fixture.read().map(({ text }) => text)).toEqual(['one', 'two', 'three']);
     expect(fixture.loop.pendingCount).toBe(0);
@@ -54,7 +54,7 @@ describe('an awaited offer', () => {
       publication.offerAsync('last', { reservedValueSupplier: () => 7n }),
     ];
     fixture.limit = TERM_LENGTH / 2;
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     const positions = await Promise.all(offers);
     const messages = fixture.read();
     expect(messages.map(({ text }) => text)).toEqual([...texts, 'two parts', 'last']);
@@ -68,12 +68,12 @@ describe('an awaited offer', () => {
     fixture.limit = 0;
     const pending = fixture.concurrent().offerAsync('x');
     for (let i = 0; i < 99; i++) {
-      await fixture.loop.turn();
+      await fixture.loop.runIteration();
       expect(fixture.loop.pendingCount).toBe(1);
     }
     fixture.limit = 64;
-    await fixture.loop.turn(0);
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(0);
+    await fixture.loop.runIteration(1);
     await expect(pending).resolves.toBe(64);
   });
 
@@ -82,8 +82,8 @@ describe('an awaited offer', () => {
     fixture.limit = 0;
     const pending = fixture.concurrent().offerAsync('x', { timeoutMs: 10 });
     pending.catch(() => undefined);
-    await fixture.loop.turn(9);
-    await fixture.loop.turn(2);
+    await fixture.loop.runIteration(9);
+    await fixture.loop.runIteration(2);
     await expect(pending).rejects.toMatchObject({
       code: 'TIMEOUT',
       message: expect.stringContaining('BACK_PRESSURED'),
@@ -102,7 +102,7 @@ describe('an awaited offer', () => {
     await expect(first).rejects.toThrow('no more');
     await expect(publication.offerAsync('three', { signal: controller.signal })).rejects.toThrow('no more');
     fixture.limit = 64;
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     await expect(second).resolves.toBe(64);
     expect(fixture.read().map(({ text }) => text)).toEqual(['two']);
   });
@@ -130,7 +130,7 @@ describe('an awaited offer', () => {
     const pending = other.concurrent().offerAsync(Buffer.alloc(9000));
     const next = expect(pending).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
     other.limit = 64;
-    await other.loop.turn();
+    await other.loop.runIteration();
     await next;
   });
 });
@@ -142,9 +142,9 @@ describe('waiting for a subscriber', () => {
     fixture.limit = 0;
     const publication = fixture.concurrent();
     const offered = publication.waitForSubscriber().then(() => publication.offer('first'));
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     fixture.limit = limit;
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     expect(await offered).toBeGreaterThan(0);
   });
 
@@ -156,11 +156,11 @@ describe('waiting for a subscriber', () => {
     const inVain = publication.waitForSubscriber({ timeoutMs: 5 });
     inVain.catch(() => undefined);
     for (let i = 0; i < 20; i++) {
-      await fixture.loop.turn(1);
+      await fixture.loop.runIteration(1);
     }
     await expect(inVain).rejects.toMatchObject({ code: 'TIMEOUT' });
     fixture.isConnected = true;
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     await connected;
     publication.close();
     await expect(publication.waitForSubscriber()).rejects.toMatchObject({ code: 'CLOSED' });

@@ -18,14 +18,14 @@ import {
   WAIT_OPTIONS,
   withFields,
 } from '@aeron/core/internal';
-import { timeoutOf } from '../waiting/arguments.ts';
+import { timeoutOptionMs } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import type { ResourceConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { MessageBytes, MessageParts, ReservedValueSupplier } from './message-parts.ts';
-import { checkMessage, vectorOf } from './message-parts.ts';
+import { checkMessage, toVector } from './message-parts.ts';
 import {
   ADMIN_ACTION,
   errorString,
@@ -53,7 +53,7 @@ export const OFFER_OPTIONS: OptionKinds<OfferOptions> = { ...WAIT_OPTIONS, reser
 export type AwaitableMessage = MessageBytes | MessageParts;
 
 /** The target of the offers: a publication, or another object that sends in the same way. */
-export interface Offering {
+export interface OfferTarget {
   offer(message: AwaitableMessage, supplier?: ReservedValueSupplier): number;
   /** Absent if messages can't be published in batches. */
   readonly offerNext?: (messages: readonly DirectBufferVector[], from: number) => number;
@@ -83,18 +83,18 @@ interface Entry {
 export class OfferQueue {
   /** If set, the offers to a closed publication fail with this error instead of CLOSED. */
   failure: Error | undefined = undefined;
-  readonly #publication: Offering;
+  readonly #publication: OfferTarget;
   readonly #conductor: OfferQueuePlatform;
   readonly #entries: Entry[] = [];
   readonly #batch: DirectBufferVector[] = [];
-  readonly #onTurn = (): void => this.#run();
+  readonly #onScheduled = (): void => this.#run();
   readonly #waiter: Waiter;
   readonly #deadlines: DeadlineTimer;
   #nextSequence = 0;
 
   /** @param window is notified when an offer may succeed. */
-  constructor(publication: Offering, conductor: OfferQueuePlatform, window: WakeSource) {
-    this.#waiter = new Waiter(window, { eagerTurns: EAGER_ATTEMPTS });
+  constructor(publication: OfferTarget, conductor: OfferQueuePlatform, window: WakeSource) {
+    this.#waiter = new Waiter(window, { eagerPolls: EAGER_ATTEMPTS });
     this.#deadlines = new DeadlineTimer(conductor, (nowNs) => this.#expire(nowNs));
     this.#publication = publication;
     this.#conductor = conductor;
@@ -164,13 +164,13 @@ export class OfferQueue {
   #enqueue(message: AwaitableMessage, options: OfferOptions): Promise<number> {
     const { clock } = this.#conductor;
     const { signal, reservedValueSupplier: supplier } = options;
-    const timeoutMs = timeoutOf(options);
+    const timeoutMs = timeoutOptionMs(options);
     return new Promise((resolve, reject) => {
       const entry: Entry = {
         sequence: this.#nextSequence++,
         message,
         supplier,
-        vector: supplier === undefined && !isInParts(message) ? vectorOf(message) : undefined,
+        vector: supplier === undefined && !isMultipart(message) ? toVector(message) : undefined,
         deadlineNs: timeoutMs === undefined ? Number.POSITIVE_INFINITY : clock.nanoTime() + timeoutMs * NS_PER_MS,
         lastResult: 0,
         resolve,
@@ -178,10 +178,10 @@ export class OfferQueue {
         dispose: onAbort(signal, () => this.#fail(entry, signal?.reason)),
       };
       this.#entries.push(entry);
-      this.#deadlines.cover(entry.deadlineNs);
+      this.#deadlines.fireBy(entry.deadlineNs);
       if (this.#entries.length === 1) {
         this.#waiter.expectWork();
-        this.#waiter.yieldTurn(this.#onTurn);
+        this.#waiter.yieldToEventLoop(this.#onScheduled);
       }
     });
   }
@@ -190,8 +190,8 @@ export class OfferQueue {
     for (let entry = this.#entries[0]; entry !== undefined; entry = this.#entries[0]) {
       const isBatch = entry.vector !== undefined && this.#publication.offerNext !== undefined;
       if (isBatch ? this.#attemptBatch(entry) : this.#attempt(entry)) {
-        this.#waiter.worked(1);
-      } else if (!this.#waiter.idled(this.#onTurn, entry.lastResult === ADMIN_ACTION)) {
+        this.#waiter.recordWork(1);
+      } else if (!this.#waiter.onIdle(this.#onScheduled, entry.lastResult === ADMIN_ACTION)) {
         return;
       }
     }
@@ -207,7 +207,7 @@ export class OfferQueue {
       return true;
     }
     if (result < 0) {
-      return this.#onRefusal(entry, result);
+      return this.#onRejection(entry, result);
     }
     this.#remove(entry);
     entry.resolve(result);
@@ -237,7 +237,7 @@ export class OfferQueue {
       return true;
     }
     if (result < 0) {
-      return this.#onRefusal(first, result);
+      return this.#onRejection(first, result);
     }
     this.#resolveFirst(result);
     return true;
@@ -265,7 +265,7 @@ export class OfferQueue {
    * Handles a negative result of an offer.
    * @returns true if the result is final, so that the entry has been rejected.
    */
-  #onRefusal(entry: Entry, result: number): boolean {
+  #onRejection(entry: Entry, result: number): boolean {
     entry.lastResult = result;
     if (isRetryable(result)) {
       return false;
@@ -279,7 +279,7 @@ export class OfferQueue {
       if (nowNs >= entry.deadlineNs) {
         this.#fail(entry, this.#timeout(entry.lastResult));
       } else {
-        this.#deadlines.cover(entry.deadlineNs);
+        this.#deadlines.fireBy(entry.deadlineNs);
       }
     }
   }
@@ -322,7 +322,7 @@ export class OfferQueue {
   }
 }
 
-function isInParts(message: AwaitableMessage): message is MessageParts {
+function isMultipart(message: AwaitableMessage): message is MessageParts {
   return Array.isArray(message);
 }
 

@@ -11,7 +11,7 @@ import {
   MAX_POSITION_EXCEEDED,
   NOT_CONNECTED,
 } from '@aeron/codecs/internal';
-import { refuseArgument } from '@aeron/core/internal';
+import { throwInvalidArgument } from '@aeron/core/internal';
 
 export { ADMIN_ACTION, BACK_PRESSURED, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED };
 
@@ -86,6 +86,6 @@ export function isRetryable(position: number): boolean {
 /** @throws AeronError INVALID_ARGUMENT, as for the promise of `offerAsync`. */
 export function checkOfferResult(name: string, result: number): void {
   if (!(Number.isInteger(result) && result >= MAX_POSITION_EXCEEDED && result <= MAX_POSITION)) {
-    refuseArgument(name, result, { expected: 'the result of an offer' });
+    throwInvalidArgument(name, result, { expected: 'the result of an offer' });
   }
 }

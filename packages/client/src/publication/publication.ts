@@ -8,8 +8,10 @@
  */
 
 import {
+  bindLimit,
   checkedPartsLength,
   checkMessageRange,
+  closeWindow,
   connectionAdvice,
   isConnected,
   LOG_METADATA_WAIT_QUEUES_OFFSET,
@@ -17,20 +19,18 @@ import {
   logWaitQueue,
   PublicationLog,
   PublisherLimit,
-  positionBehind,
+  positionAfterClaim,
   positionBitsToShift,
   type ReservedValueSupplier,
-  shutWindow,
-  TRY_OTHERWISE,
-  watchLimit,
+  USE_SLOW_PATH,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, counterOffset } from '@aeron/core';
 import {
   checkOptions,
+  type EventLoopYielder,
   Expect,
   NO_WAIT_QUEUE,
-  refuseArgument,
-  type Turns,
+  throwInvalidArgument,
   WAIT_OPTIONS,
   WAIT_QUEUE_FLAGS,
   type WaitQueue,
@@ -43,9 +43,9 @@ import { WakeSource } from '../waiting/wait-schedule.ts';
 import { waitFor } from '../waiting/waiter.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
+import { MessageEncoder } from './message-encoder.ts';
 import type { MessageBytes, MessageParts, MessageRange } from './message-parts.ts';
-import { checkBatch, checkPacked, isValidMessage, refuseMessage, vectorOf, vectorsOf } from './message-parts.ts';
-import { MessageText } from './message-text.ts';
+import { checkBatch, checkPacked, isValidMessage, throwInvalidMessage, toVector, toVectors } from './message-parts.ts';
 import { OFFER_OPTIONS, type OfferOptions, OfferQueue } from './offer-queue.ts';
 import {
   ADMIN_ACTION,
@@ -57,7 +57,7 @@ import {
   offerAdvice,
 } from './offer-result.ts';
 
-/** See conductor/deliveries.ts. */
+/** See conductor/delivery-tracker.ts. */
 export interface DeliveryConductor {
   readonly ended: Promise<unknown> | undefined;
   flush(publication: Publication, options: WaitOptions): Promise<void>;
@@ -156,7 +156,7 @@ export abstract class Publication {
   /** @internal The last reason that a receiver has given for rejecting the stream. */
   rejection: string | undefined;
   /** @internal */
-  readonly turns: Turns;
+  readonly yielder: EventLoopYielder;
 
   /** @internal */
   protected readonly conductor: PublicationConductor;
@@ -171,7 +171,8 @@ export abstract class Publication {
   /** @internal */
   protected readonly dataWaitQueue: WaitQueue = NO_WAIT_QUEUE;
   /**
-   * Each refused offer calls `want` on this watch, so that the driver wakes this client when the limit moves. @internal
+   * Each refused offer calls `requestArm` on this watch, so that the driver wakes this client when the limit
+   * moves. @internal
    */
   protected readonly windowWatch: Watch;
   /** @internal */
@@ -179,7 +180,7 @@ export abstract class Publication {
   /** @internal */
   protected revokes = false;
 
-  readonly #texts = [new MessageText(), new MessageText()] as const;
+  readonly #encoder = [new MessageEncoder(), new MessageEncoder()] as const;
   readonly #pair: readonly [DirectBufferVector, DirectBufferVector] = [
     new DirectBufferVector(),
     new DirectBufferVector(),
@@ -209,9 +210,9 @@ export abstract class Publication {
     this.counterValues = parameters.counterValues;
     this.positionLimitOffset = counterOffset(parameters.positionLimitId);
     this.counterValues.boundsCheck(this.positionLimitOffset, 8);
-    watchLimit(log, this.counterValues, this.positionLimitOffset);
-    const { waits } = parameters.conductor;
-    this.turns = waits.turns;
+    bindLimit(log, this.counterValues, this.positionLimitOffset);
+    const { waitSchedule: waits } = parameters.conductor;
+    this.yielder = waits.yielder;
     this.dataWaitQueue = logWaitQueue(waits.file, log.metadata, 'data');
     this.limit = new PublisherLimit(log, logWaitQueue(waits.file, log.metadata, 'consumed'));
     this.#window = new WakeSource(waits);
@@ -243,7 +244,7 @@ export abstract class Publication {
    * The fast path for short messages: see codecs/logbuffer/short-message.ts.
    *
    * @param offset as given by the caller; it may not be a number.
-   * @returns as `offerRange`, or TRY_OTHERWISE if the message needs the slow path. Then nothing has changed.
+   * @returns as `offerRange`, or USE_SLOW_PATH if the message needs the slow path. Then nothing has changed.
    * @internal
    */
   protected abstract offerShort(source: AtomicBuffer, offset: unknown, length: number): number;
@@ -274,7 +275,7 @@ export abstract class Publication {
     supplier: ReservedValueSupplier | undefined,
   ): number;
 
-  /** @returns the number of appended messages, TRY_OTHERWISE, or a negative code. @internal */
+  /** @returns the number of appended messages, USE_SLOW_PATH, or a negative code. @internal */
   protected abstract appendBatch(messages: readonly unknown[], from: number): number;
 
   /** @returns as `appendBatch`. @internal */
@@ -301,8 +302,8 @@ export abstract class Publication {
   }
 
   /** Whether the driver has less memory for this stream than it needs. @internal */
-  get isShortOfMemory(): boolean {
-    return !this.closed && this.limit.booking.isShort;
+  get isMemoryStarved(): boolean {
+    return !this.closed && this.limit.reservation.isStarved;
   }
 
   /** Status of the channel endpoint: -1 errored, 0 initializing, 1 active, 2 closing. -1 after `close`. */
@@ -355,7 +356,7 @@ export abstract class Publication {
     supplier?: ReservedValueSupplier,
   ): number {
     const { log } = this;
-    let result = TRY_OTHERWISE;
+    let result = USE_SLOW_PATH;
     if (typeof length === 'number') {
       if (second === undefined && secondOffset === undefined && message instanceof AtomicBuffer) {
         result = this.offerShort(message, offset, length);
@@ -363,15 +364,15 @@ export abstract class Publication {
     } else if (offset === undefined && message instanceof Uint8Array) {
       result = this.offerArray(message);
     }
-    if (result === TRY_OTHERWISE) {
+    if (result === USE_SLOW_PATH) {
       result = this.#offer(message, offset, length, second, secondOffset, secondLength, supplier) | 0;
     }
     // This inlines the first check of `signal` by hand, because V8 inlines only a limited amount of code into the
     // caller's loop.
     if (((log.metadataWords[LOG_METADATA_WAIT_QUEUES_OFFSET >> 2] as number) & WAIT_QUEUE_FLAGS) !== 0) {
-      this.signalled(result);
+      this.signalIfPublished(result);
     }
-    // This is `positionBehind`, inlined by hand, because V8 allocates a number above 2^31 on the heap when a call
+    // This is `positionAfterClaim`, inlined by hand, because V8 allocates a number above 2^31 on the heap when a call
     // returns it. `offer` itself is small enough for V8 to inline, so its result is not allocated. The `| 0` above
     // tells the compiler that `result` is always an integer, which needs no allocation either.
     return result < 0 ? result : ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
@@ -419,7 +420,7 @@ export abstract class Publication {
     while (published < count) {
       const next = offset + published * messageLength;
       let result = this.appendPacked(buffer, next, messageLength, count - published);
-      if (result === TRY_OTHERWISE) {
+      if (result === USE_SLOW_PATH) {
         // On success this returns APPENDED, which is 1, so it also serves as the count of messages.
         result = this.offerRange(buffer, next, messageLength, undefined);
       }
@@ -439,11 +440,11 @@ export abstract class Publication {
    * @internal
    */
   offerNext(messages: MessageParts, from: number): number {
-    return this.signalled(this.#appendNext(messages, from));
+    return this.signalIfPublished(this.#appendNext(messages, from));
   }
 
   /** Wakes the consumers if something was published. @returns `result`. @internal */
-  protected signalled(result: number): number {
+  protected signalIfPublished(result: number): number {
     if (result > 0) {
       this.dataWaitQueue.signal();
     }
@@ -452,7 +453,7 @@ export abstract class Publication {
 
   #appendNext(messages: MessageParts, from: number): number {
     const result = this.appendBatch(messages, from);
-    if (result !== TRY_OTHERWISE) {
+    if (result !== USE_SLOW_PATH) {
       return result;
     }
     // A successful single offer returns APPENDED, which is 1, so it also serves as the count of messages.
@@ -460,13 +461,13 @@ export abstract class Publication {
     if (typeof message === 'string') {
       return this.#offerText(message, undefined);
     }
-    const { buffer, offset, length } = vectorOf(message);
+    const { buffer, offset, length } = toVector(message);
     return this.offerRange(buffer, offset, length, undefined);
   }
 
   /** Stream position after the last message that this object has published. @internal */
   get endPosition(): number {
-    return positionBehind(this.log);
+    return positionAfterClaim(this.log);
   }
 
   /**
@@ -477,7 +478,7 @@ export abstract class Publication {
    * @throws AeronError CLOSED, MAX_POSITION_EXCEEDED, or TIMEOUT after `timeoutMs`; the signal's reason when it fires.
    */
   offerAsync(message: MessageBytes | MessageParts, options?: OfferOptions): Promise<number> {
-    return this.turns.pass(this.#queue.offer(message, options, OFFER_OPTIONS));
+    return this.yielder.settleFairly(this.#queue.offer(message, options, OFFER_OPTIONS));
   }
 
   /** Whether a call of `offerAsync` is waiting. A call of `offer` would overtake it. @internal */
@@ -496,7 +497,7 @@ export abstract class Publication {
     const advice = offerAdvice(NOT_CONNECTED) + connectionAdvice(this.channel, 'publication');
     const probe = (): true | undefined => {
       this.#ensureOpen();
-      this.windowWatch.want();
+      this.windowWatch.requestArm();
       // Wait for the first limit too. A driver reports the connection a moment before it sets that limit, and an offer
       // in between would be back-pressured.
       return this.isConnected && this.positionLimit > 0 ? true : undefined;
@@ -513,7 +514,7 @@ export abstract class Publication {
    * @throws AeronError NOT_DELIVERED after the timeout, or if a receiver falls silent; CLOSED; the signal's reason.
    */
   flush(options: WaitOptions = {}): Promise<void> {
-    return this.turns.pass(this.conductor.deliveries.flush(this, options));
+    return this.yielder.settleFairly(this.conductor.deliveries.flush(this, options));
   }
 
   /** @internal See `OfferQueue.mark`. */
@@ -559,7 +560,9 @@ export abstract class Publication {
    * @throws RegistrationError when the driver refuses; DriverTimeoutError; AeronError CLOSED; the signal's reason.
    */
   addDestination(channel: string, options?: WaitOptions): Promise<number> {
-    return this.turns.pass(this.#changeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel], options));
+    return this.yielder.settleFairly(
+      this.#changeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel], options),
+    );
   }
 
   /**
@@ -569,7 +572,7 @@ export abstract class Publication {
    * @throws as `addDestination`.
    */
   async removeDestination(destination: string | number | bigint, options?: WaitOptions): Promise<void> {
-    await this.turns.pass(
+    await this.yielder.settleFairly(
       this.#changeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination], options),
     );
   }
@@ -598,7 +601,7 @@ export abstract class Publication {
   closeLocally(): void {
     this.closedPosition = this.closed ? this.closedPosition : this.position;
     this.closed = true;
-    shutWindow(this.log); // This blocks the fast path, which does not check `closed`.
+    closeWindow(this.log); // This blocks the fast path, which does not check `closed`.
     this.#queue.close();
     this.windowWatch.close();
     this.#window.notify();
@@ -643,14 +646,14 @@ export abstract class Publication {
     if (length === undefined && typeof offset !== 'number') {
       return this.#offerWhole(message, checkedSupplier(offset));
     }
-    const bytes = this.#bytesOf('message', message, this.#texts[0]);
+    const bytes = this.#bytesOf('message', message, this.#encoder[0]);
     if (secondOffset === undefined && secondLength === undefined) {
       checkMessageRange(bytes, offset as number, length as number);
       return this.offerRange(bytes, offset as number, length as number, checkedSupplier(second));
     }
     this.#pair[0].reset(bytes, offset as number, length as number);
     this.#pair[1].reset(
-      this.#bytesOf('second', second, this.#texts[1]),
+      this.#bytesOf('second', second, this.#encoder[1]),
       secondOffset as number,
       secondLength as number,
     );
@@ -665,28 +668,28 @@ export abstract class Publication {
     if (Array.isArray(message)) {
       return this.#offerParts(message, supplier);
     }
-    const bytes = this.#bytesOf('message', message, this.#texts[0]);
+    const bytes = this.#bytesOf('message', message, this.#encoder[0]);
     return this.offerRange(bytes, 0, bytes instanceof AtomicBuffer ? bytes.capacity : bytes.length, supplier);
   }
 
   #offerText(message: string, supplier: ReservedValueSupplier | undefined): number {
-    const length = this.#texts[0].encode(message);
-    const { buffer } = this.#texts[0]; // Read the buffer only now, because `encode` may have replaced it.
-    const result = supplier === undefined ? this.offerShort(buffer, 0, length) : TRY_OTHERWISE;
-    return result === TRY_OTHERWISE ? this.offerRange(buffer, 0, length, supplier) : result;
+    const length = this.#encoder[0].encode(message);
+    const { buffer } = this.#encoder[0]; // Read the buffer only now, because `encode` may have replaced it.
+    const result = supplier === undefined ? this.offerShort(buffer, 0, length) : USE_SLOW_PATH;
+    return result === USE_SLOW_PATH ? this.offerRange(buffer, 0, length, supplier) : result;
   }
 
   #offerParts(parts: MessageParts, supplier: ReservedValueSupplier | undefined): number {
-    const vectors = vectorsOf(parts);
+    const vectors = toVectors(parts);
     const totalLength = checkedPartsLength(vectors);
     return this.closed ? CLOSED : this.offerVectors(vectors, totalLength, supplier);
   }
 
-  #bytesOf(name: 'message' | 'second', source: unknown, text: MessageText): AtomicBuffer | Uint8Array {
+  #bytesOf(name: 'message' | 'second', source: unknown, text: MessageEncoder): AtomicBuffer | Uint8Array {
     if (source instanceof Uint8Array || source instanceof AtomicBuffer) {
       return source;
     }
-    return source instanceof DataView ? text.bytesOf(source) : refuseMessage(name, source);
+    return source instanceof DataView ? text.bytesOf(source) : throwInvalidMessage(name, source);
   }
 
   async #changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number> {
@@ -710,5 +713,5 @@ export abstract class Publication {
 function checkedSupplier(supplier: unknown): ReservedValueSupplier | undefined {
   return supplier === undefined || typeof supplier === 'function'
     ? (supplier as ReservedValueSupplier | undefined)
-    : refuseArgument('supplier', supplier, Expect.function);
+    : throwInvalidArgument('supplier', supplier, Expect.function);
 }

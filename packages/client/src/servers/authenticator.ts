@@ -123,13 +123,15 @@ export class SimpleAuthenticator implements Authenticator {
   constructor(principals: readonly SimplePrincipal[]) {
     checkArgument('principals', principals, Expect.listOf(Expect.record));
     this.#principals = principals.map(({ encodedPrincipal, encodedCredentials }) => ({
-      encodedPrincipal: copyOf('encodedPrincipal', encodedPrincipal),
-      encodedCredentials: copyOf('encodedCredentials', encodedCredentials),
+      encodedPrincipal: checkedCopy('encodedPrincipal', encodedPrincipal),
+      encodedCredentials: checkedCopy('encodedCredentials', encodedCredentials),
     }));
   }
 
   onConnectRequest(sessionId: number, encodedCredentials: Uint8Array): void {
-    const known = this.#principals.filter((principal) => isSame(principal.encodedCredentials, encodedCredentials));
+    const known = this.#principals.filter((principal) =>
+      constantTimeEquals(principal.encodedCredentials, encodedCredentials),
+    );
     if (known[0] === undefined) {
       this.#accepted.delete(sessionId); // a restarted server uses the ids of abandoned sessions again
     } else {
@@ -155,13 +157,13 @@ export class SimpleAuthenticator implements Authenticator {
 }
 
 /** Copies the bytes. It does not use `slice`, because the `slice` of a Buffer shares memory with the original. */
-function copyOf(name: string, bytes: Uint8Array): Uint8Array {
+function checkedCopy(name: string, bytes: Uint8Array): Uint8Array {
   checkArgument(name, bytes, Expect.bytes);
   return Uint8Array.from(bytes);
 }
 
 /** Compares in constant time, so that an attacker can't guess credentials byte by byte from the timing. */
-function isSame(expected: Uint8Array, given: Uint8Array): boolean {
+function constantTimeEquals(expected: Uint8Array, given: Uint8Array): boolean {
   let difference = expected.length ^ given.length;
   for (let i = 0; i < expected.length; i++) {
     difference |= (expected[i] as number) ^ (given[i] ?? 0);

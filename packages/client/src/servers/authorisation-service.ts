@@ -88,12 +88,12 @@ const RULE: OptionKinds<AuthorisationRule> = {
  */
 export class SimpleAuthorisationService implements AuthorisationService {
   readonly #rules: ReadonlyMap<string, boolean>;
-  readonly #otherwise: AuthorisationService;
+  readonly #defaultDecision: AuthorisationService;
 
-  /** @param otherwise the service that decides if no rule matches. */
-  constructor(rules: readonly AuthorisationRule[], otherwise: AuthorisationService = DENY_ALL) {
+  /** @param defaultDecision the service that decides if no rule matches. */
+  constructor(rules: readonly AuthorisationRule[], defaultDecision: AuthorisationService = DENY_ALL) {
     checkArgument('rules', rules, Expect.listOf(Expect.record));
-    checkArgument('otherwise', otherwise, ExpectObject.authorisationService);
+    checkArgument('otherwise', defaultDecision, ExpectObject.authorisationService);
     const decisions = new Map<string, boolean>();
     for (const rule of rules) {
       checkOptions('rule', rule, RULE);
@@ -108,7 +108,7 @@ export class SimpleAuthorisationService implements AuthorisationService {
       decisions.set(key, isAllowed || (type !== undefined && decisions.get(key) === true));
     }
     this.#rules = decisions;
-    this.#otherwise = otherwise;
+    this.#defaultDecision = defaultDecision;
   }
 
   isAuthorised(
@@ -121,7 +121,7 @@ export class SimpleAuthorisationService implements AuthorisationService {
     return (
       this.#decide(encodedPrincipal, protocolId, actionId, type) ??
       this.#decide(undefined, protocolId, actionId, type) ??
-      this.#otherwise.isAuthorised(protocolId, actionId, type, encodedPrincipal, subject)
+      this.#defaultDecision.isAuthorised(protocolId, actionId, type, encodedPrincipal, subject)
     );
   }
 
@@ -140,8 +140,8 @@ function ruleKey(
   actionId: number | undefined,
   type: unknown,
 ): string {
-  const who = principal === undefined ? 'all' : `[${principal.join()}]`;
-  return `${who}/${protocolId}/${actionId ?? 'all'}/${type === undefined ? 'all' : `${typeof type} ${String(type)}`}`;
+  const principalKey = principal === undefined ? 'all' : `[${principal.join()}]`;
+  return `${principalKey}/${protocolId}/${actionId ?? 'all'}/${type === undefined ? 'all' : `${typeof type} ${String(type)}`}`;
 }
 
 // Servers call authenticators and authorisation services only through this file. Any failure of theirs is a refusal.
@@ -180,7 +180,7 @@ export class Authentication {
   /** The authenticator gets this in place of the session. */
   readonly #proxy: SessionProxy;
   #principal: Uint8Array | undefined;
-  #isRefused = false;
+  #isRejected = false;
   #isChallenged = false;
   #isAwaitingResponse = false;
   #pendingCallCount = 0;
@@ -201,10 +201,10 @@ export class Authentication {
         if (this.#checkBytes('authenticate', bytes)) {
           this.#principal ??= bytes.length === 0 ? defaultPrincipal(identity) : Uint8Array.from(bytes);
         }
-        return !this.#isRefused;
+        return !this.#isRejected;
       },
       reject: () => {
-        this.#isRefused = true;
+        this.#isRejected = true;
       },
     };
   }
@@ -228,7 +228,7 @@ export class Authentication {
     if (!this.#isDecided && !this.#isAwaitingResponse && this.#pendingCallCount === 0) {
       this.#call(this.#isChallenged ? 'onChallengedSession' : 'onConnectedSession', this.#proxy);
     }
-    if (this.#isRefused) {
+    if (this.#isRejected) {
       this.#session.reject();
     } else if (this.#principal !== undefined && this.#pendingCallCount === 0) {
       this.#session.authenticate(this.#principal);
@@ -236,7 +236,7 @@ export class Authentication {
   }
 
   get #isDecided(): boolean {
-    return this.#isRefused || this.#principal !== undefined;
+    return this.#isRejected || this.#principal !== undefined;
   }
 
   #call(method: keyof Authenticator, ...given: [SessionProxy] | [number, Uint8Array]): void {
@@ -288,7 +288,7 @@ export class Authentication {
   }
 
   #fail(error: unknown): void {
-    this.#isRefused = true;
+    this.#isRejected = true;
     this.#dependencies.onError(toError(error));
   }
 }

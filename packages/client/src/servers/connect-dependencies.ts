@@ -5,15 +5,15 @@ import type { Logger } from '@aeron/core';
 import {
   type AgentInvoker,
   type ArgumentKind,
+  COMMON_OPTION_KINDS,
   ComponentLogger,
+  checkDuplicatePackage,
   consoleLogger,
   type ErrorHandler,
   ExpectObject,
   nodePlatform,
   type OptionKinds,
   type Platform,
-  PORT_KINDS,
-  refuseSecondCopy,
   resolveSettings,
   type SettingsConfig,
   type SettingsOptions,
@@ -60,7 +60,7 @@ export interface ConnectConfig<Settings> {
 }
 
 const DEPENDENCIES: OptionKinds<ConnectDependencies> = {
-  ...PORT_KINDS,
+  ...COMMON_OPTION_KINDS,
   aeron: ExpectObject.aeron,
   credentialsSupplier: ExpectObject.credentialsSupplier,
   agentInvoker: ExpectObject.agentInvoker,
@@ -85,7 +85,7 @@ export function resolveConnectOptions<Table extends SettingsTable>(
     ...ownKinds,
   });
   const { aeron, credentialsSupplier, errorHandler, logger, agentInvoker, properties = {} } = dependencies;
-  refuseSecondCopy(aeron, Aeron);
+  checkDuplicatePackage(aeron, Aeron);
   checkCredentialsSupplier(credentialsSupplier);
   const { platform = aeron?.platform ?? nodePlatform() } = dependencies;
   const { host } = platform;

@@ -4,7 +4,7 @@ import { type CountersReader, counterWaitQueue, type Job, NULL_COUNTER_ID, type 
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 
 interface Client {
-  readonly waits: Pick<WaitSchedule, 'file'>;
+  readonly waitSchedule: Pick<WaitSchedule, 'file'>;
   readonly countersReader: CountersReader;
 }
 
@@ -23,13 +23,13 @@ export class CounterWatch {
   /** Watches this counter instead of the last one; none for undefined or `NULL_COUNTER_ID`. Idempotent. */
   follow(counterId: number | undefined): void {
     if (counterId !== this.counterId) {
-      const { waits, countersReader } = this.#client;
+      const { waitSchedule, countersReader } = this.#client;
       this.counterId = counterId;
       this.#watch?.close();
       this.#watch =
         counterId === undefined || counterId === NULL_COUNTER_ID
           ? undefined
-          : this.#job?.watch(counterWaitQueue(waits.file, countersReader, counterId));
+          : this.#job?.watch(counterWaitQueue(waitSchedule.file, countersReader, counterId));
     }
   }
 

@@ -36,7 +36,7 @@ export type PeerWarner = (identity: string, create: () => Error) => void;
 
 export function peerWarner(quotas: PeerQuotas, clock: Pick<Clock, 'nanoTime'>, onError: ErrorHandler): PeerWarner {
   return (identity, create) => {
-    if (quotas.spend(identity, clock.nanoTime() / NS_PER_MS)) {
+    if (quotas.consume(identity, clock.nanoTime() / NS_PER_MS)) {
       onError(create());
     }
   };

@@ -13,7 +13,7 @@ function image(identity: string, waitingCount: number) {
     waitingCount,
     readCount: 0,
     pollCount: 0,
-    pollRuns: (_handler: unknown, limit: number): number => {
+    pollBatched: (_handler: unknown, limit: number): number => {
       const count = Math.min(limit, self.waitingCount);
       self.pollCount++;
       self.waitingCount -= count;

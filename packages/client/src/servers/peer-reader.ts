@@ -26,28 +26,29 @@ import type { Subscription } from '../subscription/subscription.ts';
 /**
  * Polls may skip an idle peer for a moment, which is called a rest. Only a peer with more images than this gets a rest.
  */
-const FEW_IMAGES = 16;
+const POLL_ALL_MAX_IMAGES = 16;
 /**
  * An idle peer is skipped for this time multiplied by the number of its images. The value is about 25 times the cost of
  * polling an empty image.
  */
-const REST_PER_IMAGE_NS = 5000;
-const MAX_REST_NS = 1_000_000;
+const SKIP_PER_IMAGE_NS = 5000;
+const MAX_SKIP_NS = 1_000_000;
 /** For this long after its last request, a peer counts as sending. */
-const SENDING_NS = 2_000_000;
+const ACTIVE_PERIOD_NS = 2_000_000;
 
 interface Peer {
   /** The peer's images that may have unread frames. */
   readonly images: Image[];
   /** The index of the image that is read first in the peer's next turn. */
   nextIndex: number;
-  readonly restEnd: Int64Cell;
+  readonly skipUntil: Int64Cell;
 }
 
 export class PeerReader {
   readonly #assembler: PeerAssembler;
   /**
-   * The job that polls this reader; see `wakes`. Undefined if signals are not used, so that each poll reads all images.
+   * The job that polls this reader; see `registerJob`. Undefined if signals are not used, so that each poll reads all
+   * images.
    */
   #job: Job | undefined;
   /** For each image, the job that its signals wake. */
@@ -59,7 +60,7 @@ export class PeerReader {
   #peers: Peer[] = [];
   #nextIndex = 0;
   #sender: Peer | undefined;
-  readonly #sendingEnd = new Int64Cell();
+  readonly #activeUntil = new Int64Cell();
 
   /**
    * @param handler receives whole messages.
@@ -75,8 +76,8 @@ export class PeerReader {
    * @param job the polling job. Its stage in the schedule must be above 0.
    * @cold
    */
-  wakes(job: Job, subscription: Subscription): void {
-    subscription.wakeSource.wakes(job);
+  registerJob(job: Job, subscription: Subscription): void {
+    subscription.wakeSource.registerJob(job);
     this.#job = job.schedule.watches?.isWoken === true ? job : undefined;
     this.#regroup(subscription.images);
   }
@@ -103,7 +104,7 @@ export class PeerReader {
     for (let i = 0; i < peers.length && count < fragmentLimit; i++) {
       const index = start + i < peers.length ? start + i : start + i - peers.length;
       const peer = peers[index] as Peer;
-      if (nowNs !== undefined && nowNs < peer.restEnd.value) {
+      if (nowNs !== undefined && nowNs < peer.skipUntil.value) {
         continue;
       }
       const peerCount = this.#pollPeer(peer, fragmentLimit - count);
@@ -115,7 +116,7 @@ export class PeerReader {
       }
       count += peerCount;
     }
-    if (this.#job !== undefined && this.#forgetIdle()) {
+    if (this.#job !== undefined && this.#removeIdle()) {
       if (count > 0) {
         this.#job.wake();
       } else {
@@ -129,7 +130,7 @@ export class PeerReader {
    * Removes the images and peers without unread frames from the lists to poll.
    * @returns whether any image has frames left.
    */
-  #forgetIdle(): boolean {
+  #removeIdle(): boolean {
     const peers = this.#peers;
     for (let i = peers.length - 1; i >= 0; i--) {
       const { images } = peers[i] as Peer;
@@ -148,9 +149,9 @@ export class PeerReader {
   #note(peer: Peer, fragmentCount: number, nowNs: number): void {
     if (fragmentCount > 0) {
       this.#sender = peer;
-      this.#sendingEnd.value = nowNs + SENDING_NS;
-    } else if (peer.images.length > FEW_IMAGES && peer !== this.#sender && nowNs < this.#sendingEnd.value) {
-      peer.restEnd.value = nowNs + Math.min(peer.images.length * REST_PER_IMAGE_NS, MAX_REST_NS);
+      this.#activeUntil.value = nowNs + ACTIVE_PERIOD_NS;
+    } else if (peer.images.length > POLL_ALL_MAX_IMAGES && peer !== this.#sender && nowNs < this.#activeUntil.value) {
+      peer.skipUntil.value = nowNs + Math.min(peer.images.length * SKIP_PER_IMAGE_NS, MAX_SKIP_NS);
     }
   }
 
@@ -164,7 +165,7 @@ export class PeerReader {
     let count = 0;
     for (let i = 0; i < images.length && count < fragmentLimit; i++) {
       const index = start + i < images.length ? start + i : start + i - images.length;
-      const imageCount = (images[index] as Image).pollRuns(onFragment, fragmentLimit - count);
+      const imageCount = (images[index] as Image).pollBatched(onFragment, fragmentLimit - count);
       if (count === 0 && imageCount > 0) {
         peer.nextIndex = index + 1;
       }
@@ -185,7 +186,7 @@ export class PeerReader {
       const peer = peers.get(identity) ?? {
         images: [],
         nextIndex: this.#peersByIdentity.get(identity)?.nextIndex ?? 0,
-        restEnd: new Int64Cell(),
+        skipUntil: new Int64Cell(),
       };
       if (unread.has(image) || !this.#listeners.has(image)) {
         peer.images.push(image);
@@ -194,7 +195,7 @@ export class PeerReader {
     }
     this.#images = images;
     this.#sender = undefined;
-    this.#sendingEnd.value = Number.NEGATIVE_INFINITY;
+    this.#activeUntil.value = Number.NEGATIVE_INFINITY;
     this.#peersByIdentity = peers;
     this.#peers = [...peers.values()].filter((peer) => peer.images.length > 0);
     this.#listen(new Set(images));
@@ -245,9 +246,9 @@ class PeerAssembler {
   readonly #onError: ErrorHandler;
   readonly #builders = new Map<Image, BufferBuilder>();
   /** For each identity, the one image that may exceed the identity's memory limit in order to complete its message. */
-  readonly #overdrawn = new Map<string, Image>();
+  readonly #overLimitImages = new Map<string, Image>();
   /** The images that have lost a message. No later message of these images may be delivered. */
-  readonly #broken = new Set<Image>();
+  readonly #lossyImages = new Set<Image>();
 
   /** @param quotas the per-peer limits against which the capacity of the assembly buffers is counted. */
   constructor(delegate: ControlledFragmentHandler, quotas: PeerQuotas, onError: ErrorHandler) {
@@ -256,9 +257,9 @@ class PeerAssembler {
     this.#onError = onError;
   }
 
-  /** Pass this function to `pollRuns`. */
+  /** Pass this function to `pollBatched`. */
   readonly onFragment: ControlledFragmentHandler = (buffer, offset, length, header) => {
-    if (this.#broken.size > 0 && this.#broken.has(header.context as Image)) {
+    if (this.#lossyImages.size > 0 && this.#lossyImages.has(header.context as Image)) {
       return ControlledAction.CONTINUE;
     }
     return (header.flags & UNFRAGMENTED) === UNFRAGMENTED
@@ -269,15 +270,15 @@ class PeerAssembler {
   /** Call it when the image has ended. @cold */
   remove(image: Image): void {
     this.#free(image);
-    this.#broken.delete(image);
+    this.#lossyImages.delete(image);
   }
 
   /** @cold */
   #free(image: Image): void {
     this.#quotas.release(image.identity, this.#builders.get(image)?.capacity ?? 0);
     this.#builders.delete(image);
-    if (this.#overdrawn.get(image.identity) === image) {
-      this.#overdrawn.delete(image.identity);
+    if (this.#overLimitImages.get(image.identity) === image) {
+      this.#overLimitImages.delete(image.identity);
     }
   }
 
@@ -291,7 +292,7 @@ class PeerAssembler {
     const { limit, capacity } = builder;
     const required = (isFirst ? 0 : limit) + length;
     if (required > computeMaxMessageLength(image.termBufferLength)) {
-      this.#refuseLong(image);
+      this.#rejectOversized(image);
       return ControlledAction.CONTINUE;
     }
     if (required > capacity && !this.#mayGrow(image, required - capacity)) {
@@ -302,11 +303,11 @@ class PeerAssembler {
     }
     const isComplete = !isFirst && continueMessage(builder, buffer, offset, length, header);
     if (builder.capacity !== capacity) {
-      this.#quotas.take(image.identity, builder.capacity - capacity);
+      this.#quotas.forceAcquire(image.identity, builder.capacity - capacity);
     }
     const action = isComplete ? this.#deliver(builder, limit, header) : ControlledAction.CONTINUE;
-    if (builder.capacity !== capacity && this.#quotas.total > this.#quotas.all) {
-      this.#makeRoom();
+    if (builder.capacity !== capacity && this.#quotas.total > this.#quotas.allPeers) {
+      this.#reclaimMemory();
     }
     return action;
   }
@@ -321,8 +322,8 @@ class PeerAssembler {
     if (action === ControlledAction.ABORT) {
       builder.limit = limit;
     } else if (
-      this.#overdrawn.get(image.identity) === image ||
-      this.#quotas.heldBy(image.identity) > this.#quotas.each / 2
+      this.#overLimitImages.get(image.identity) === image ||
+      this.#quotas.usedBy(image.identity) > this.#quotas.perPeer / 2
     ) {
       this.#free(image);
     } else {
@@ -342,21 +343,21 @@ class PeerAssembler {
   #mayGrow(image: Image, length: number): boolean {
     const { identity } = image;
     const quotas = this.#quotas;
-    const overdrawn = this.#overdrawn.get(identity);
-    if (overdrawn === image || quotas.heldBy(identity) + length <= quotas.each) {
+    const overLimitImages = this.#overLimitImages.get(identity);
+    if (overLimitImages === image || quotas.usedBy(identity) + length <= quotas.perPeer) {
       return true;
     }
-    if (overdrawn === undefined) {
-      quotas.count();
-      this.#overdrawn.set(identity, image);
+    if (overLimitImages === undefined) {
+      quotas.countRejection();
+      this.#overLimitImages.set(identity, image);
     }
-    return overdrawn === undefined;
+    return overLimitImages === undefined;
   }
 
   /** Refuses an image whose message is longer than any publication can send. @cold */
-  #refuseLong(image: Image): void {
+  #rejectOversized(image: Image): void {
     const maxLength = computeMaxMessageLength(image.termBufferLength);
-    this.#refuse(image, `a message is longer than its term length allows: maxMessageLength=${maxLength}`);
+    this.#reject(image, `a message is longer than its term length allows: maxMessageLength=${maxLength}`);
   }
 
   /**
@@ -364,7 +365,7 @@ class PeerAssembler {
    * Each time, it picks the peer that holds the most memory, and refuses that peer's image with the largest buffer.
    * @cold
    */
-  #makeRoom(): void {
+  #reclaimMemory(): void {
     const quotas = this.#quotas;
     for (const [image, { limit, nextTermOffset }] of this.#builders) {
       if (limit === 0 && nextTermOffset < 0) {
@@ -372,21 +373,21 @@ class PeerAssembler {
       }
     }
     let held = [...this.#builders].filter(([{ identity }]) => !isTrusted(identity));
-    while (held.reduce((sum, [, { capacity }]) => sum + capacity, 0) > quotas.all) {
+    while (held.reduce((sum, [, { capacity }]) => sum + capacity, 0) > quotas.allPeers) {
       const [image] = held.reduce((most, each) => {
-        const lead = quotas.heldBy(each[0].identity) - quotas.heldBy(most[0].identity);
+        const lead = quotas.usedBy(each[0].identity) - quotas.usedBy(most[0].identity);
         return (lead || each[1].capacity - most[1].capacity) > 0 ? each : most;
       });
-      this.#refuse(image, `the incomplete messages of all peers take too much memory: limit=${quotas.all}`);
+      this.#reject(image, `the incomplete messages of all peers take too much memory: limit=${quotas.allPeers}`);
       held = held.filter(([other]) => other !== image);
     }
   }
 
   /** @cold */
-  #refuse(image: Image, problem: string): void {
+  #reject(image: Image, problem: string): void {
     this.#free(image);
-    this.#broken.add(image);
-    this.#quotas.count();
+    this.#lossyImages.add(image);
+    this.#quotas.countRejection();
     image.reject(`${problem} identity=${image.identity}`).catch(this.#onError);
   }
 }

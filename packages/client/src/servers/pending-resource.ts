@@ -3,7 +3,7 @@
  * A publication, subscription or counter that was requested from the media driver, for code that polls and never waits.
  */
 
-import { asciiOf, ErrorCode } from '@aeron/codecs/internal';
+import { ErrorCode, toAscii } from '@aeron/codecs/internal';
 import type { Aeron, CounterDetails } from '../api/aeron.ts';
 import type { Counter } from '../conductor/counter.ts';
 import type { ImageHandlers } from '../conductor/registrations.ts';
@@ -74,7 +74,7 @@ export class PendingResource<R> {
 
 export function addPublication(aeron: Aeron, channel: string, streamId: number): PendingResource<ExclusivePublication> {
   return new PendingResource({
-    add: () => aeron.asyncAddExclusivePublication(asciiOf(channel), streamId),
+    add: () => aeron.asyncAddExclusivePublication(toAscii(channel), streamId),
     get: (registrationId) => aeron.getExclusivePublication(registrationId),
     remove: (registrationId) => aeron.asyncRemovePublication(registrationId),
   });
@@ -87,7 +87,7 @@ export function addSubscription(
   handlers: ImageHandlers = NO_HANDLERS,
 ): PendingResource<Subscription> {
   return new PendingResource({
-    add: () => aeron.asyncAddSubscription(asciiOf(channel), streamId, handlers),
+    add: () => aeron.asyncAddSubscription(toAscii(channel), streamId, handlers),
     get: (registrationId) => aeron.getSubscription(registrationId),
     remove: (registrationId) => aeron.asyncRemoveSubscription(registrationId),
   });

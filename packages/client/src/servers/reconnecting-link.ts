@@ -7,7 +7,7 @@
 import { toError } from '@aeron/core/internal';
 import { Aeron } from '../api/aeron.ts';
 import type { ConnectConfig } from './connect-dependencies.ts';
-import type { Connecting } from './session-runner.ts';
+import type { SessionConnector } from './session-runner.ts';
 
 /** Pause after an attempt that has failed at once, such as one with wrong credentials. */
 const RETRY_DELAY_NS = 1_000_000_000;
@@ -15,7 +15,7 @@ const RETRY_DELAY_NS = 1_000_000_000;
 type Config = ConnectConfig<{ readonly aeronDirectoryName: string | undefined; readonly clientName: string }>;
 
 /** One attempt to open a session. If its `poll` throws, the attempt has already closed itself. */
-export interface ConnectAttempt<Opened> extends Connecting<Opened> {
+export interface ConnectAttempt<Opened> extends SessionConnector<Opened> {
   close(): void;
 }
 
@@ -59,7 +59,7 @@ export abstract class ReconnectingLink<Opened> {
   }
 
   /** Starts an attempt to connect. If this method throws, that counts as a failed attempt. */
-  protected abstract beginAttempt(): ConnectAttempt<Opened>;
+  protected abstract startAttempt(): ConnectAttempt<Opened>;
 
   protected abstract onOpened(opened: Opened, nowNs: number): void;
 
@@ -67,7 +67,7 @@ export abstract class ReconnectingLink<Opened> {
   protected abstract onAttemptFailed(error: Error): void;
 
   /** Lets a subclass put off the next attempt. */
-  protected mayBeginAttempt(): boolean {
+  protected mayStartAttempt(): boolean {
     return true;
   }
 
@@ -79,14 +79,14 @@ export abstract class ReconnectingLink<Opened> {
   /** Takes one step towards a session. Call it while there is none. @returns the work count. */
   protected connect(): number {
     const nowNs = this.#config.platform.clock.nanoTime();
-    if (this.#isStopped || nowNs < this.retryAtNs || (this.#attempt === undefined && !this.mayBeginAttempt())) {
+    if (this.#isStopped || nowNs < this.retryAtNs || (this.#attempt === undefined && !this.mayStartAttempt())) {
       return 0;
     }
     const step = this.#attempt?.step;
     try {
       if (this.#attempt === undefined) {
         this.#renewAeron();
-        this.#attempt = this.beginAttempt();
+        this.#attempt = this.startAttempt();
       }
       const opened = this.#attempt.poll();
       if (opened !== undefined) {

@@ -14,14 +14,14 @@ import { Waiter, waitUntil } from '../waiting/waiter.ts';
  * If the client can't be woken, this many polls without work run in consecutive turns of the event loop before polling
  * slows down.
  */
-const EAGER_ROUNDS = 100;
+const EAGER_POLLS = 100;
 /** The interval between retries. A subscription whose publisher sends no wake-ups is also polled at this interval. */
 const RETRY_INTERVAL_MS = 20;
 /**
  * The longest pause between two polls. The application can make requests directly on a session, without telling the
  * runner. The deadlines of such requests are noticed at most this late.
  */
-const LONGEST_PAUSE_NS = 1_000_000_000;
+const MAX_POLL_DELAY_NS = 1_000_000_000;
 
 /**
  * A value for `nextPollNs` that asks for a poll after the retry interval. Use it if the reason for a retry can go away
@@ -36,7 +36,7 @@ export interface SessionRunnerConfig {
   readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
 }
 
-export interface Polled {
+export interface PollableSession {
   readonly aeron: Aeron;
   /** @returns the work count. */
   poll(): number;
@@ -65,16 +65,16 @@ export interface WaitLimits {
 export class SessionRunner {
   /** For each pending call of `until`, the function that tests its condition again. */
   readonly #conditions = new Set<() => void>();
-  readonly #polled: Polled;
+  readonly #polled: PollableSession;
   readonly #config: SessionRunnerConfig;
   readonly #run = (): void => this.#poll();
   readonly #waiter: Waiter;
   #isStopped = false;
 
-  constructor(polled: Polled, config: SessionRunnerConfig) {
+  constructor(polled: PollableSession, config: SessionRunnerConfig) {
     this.#polled = polled;
     this.#config = config;
-    this.#waiter = new Waiter(polled.aeron.waits.anything, { eagerTurns: EAGER_ROUNDS, keepAlive: false });
+    this.#waiter = new Waiter(polled.aeron.waitSchedule.anyEventSource, { eagerPolls: EAGER_POLLS, keepAlive: false });
     this.#waiter.pause(this.#run, 1);
   }
 
@@ -82,7 +82,7 @@ export class SessionRunner {
   wake(): void {
     if (!this.#isStopped) {
       this.#waiter.expectWork();
-      this.#waiter.yieldTurn(this.#run, true);
+      this.#waiter.yieldToEventLoop(this.#run, true);
     }
   }
 
@@ -99,7 +99,7 @@ export class SessionRunner {
     // The schedule does not run this wait as a separate job. Instead, `probe` is called only after each poll. So an
     // answer that has already arrived is always seen before the deadline is checked.
     const afterNextPoll = {
-      idled: (callback: () => void): boolean => {
+      onIdle: (callback: () => void): boolean => {
         probeAgain = callback;
         this.#conditions.add(callback);
         return false;
@@ -109,7 +109,7 @@ export class SessionRunner {
     };
     const result = waitUntil(afterNextPoll, probe, { signal, timeout });
     this.wake();
-    return this.#polled.aeron.waits.turns.pass(result);
+    return this.#polled.aeron.waitSchedule.yielder.settleFairly(result);
   }
 
   /** Ends the waits whose condition holds, or whose time is over. Each poll does so. */
@@ -156,13 +156,13 @@ export class SessionRunner {
     const workCount = polled.poll();
     this.checkConditions();
     if (workCount > 0) {
-      waiter.worked(workCount);
+      waiter.recordWork(workCount);
     }
     if (this.#isStopped || waiter.isScheduled) {
       return false;
     }
     if (workCount > 0) {
-      waiter.yieldTurn(this.#run, true);
+      waiter.yieldToEventLoop(this.#run, true);
       return false;
     }
     return this.#idle();
@@ -181,13 +181,13 @@ export class SessionRunner {
     const isAwaited = this.#isAwaited();
     const mustPoll = hasInvokedAgents(aeron, this.#config);
     const ownSource = awaitsOnlyMessages || !isAwaited ? subscription?.wakeSource : undefined;
-    waiter.source = ownSource ?? aeron.waits.anything;
+    waiter.source = ownSource ?? aeron.waitSchedule.anyEventSource;
     waiter.keepAlive = isAwaited;
     waiter.wakeAt(pollTimeNs(this.#config.platform.clock.nanoTime(), nextPollNs));
     if (isAwaited) {
-      return waiter.idled(this.#run, mustPoll);
+      return waiter.onIdle(this.#run, mustPoll);
     }
-    if (ownSource !== undefined && !mustPoll && aeron.waits.canBeWoken) {
+    if (ownSource !== undefined && !mustPoll && aeron.waitSchedule.canBeWoken) {
       return waiter.sleep(this.#run, RETRY_INTERVAL_MS);
     }
     waiter.pause(this.#run, RETRY_INTERVAL_MS);
@@ -197,7 +197,7 @@ export class SessionRunner {
 
 /** The time of the next poll if no wake-up comes. */
 function pollTimeNs(nowNs: number, nextPollNs: number): number {
-  return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_MS * NS_PER_MS : Math.min(nextPollNs, nowNs + LONGEST_PAUSE_NS);
+  return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_MS * NS_PER_MS : Math.min(nextPollNs, nowNs + MAX_POLL_DELAY_NS);
 }
 
 /** Whether this thread has agents that must be invoked. No wake-up announces their work, so the caller must poll. */
@@ -228,13 +228,13 @@ export function pollUntil<T>(
     invokeAgents(aeron, config);
     return step();
   };
-  return waitUntil(new Waiter(aeron.waits.anything, { eagerTurns: 0, mustPoll: true }), probe, { signal });
+  return waitUntil(new Waiter(aeron.waitSchedule.anyEventSource, { eagerPolls: 0, mustPoll: true }), probe, { signal });
 }
 
 /** Opens a session in steps. */
-export interface Connecting<Session> {
+export interface SessionConnector<Session> {
   readonly step: string;
-  /** See `Polled`. */
+  /** See `PollableSession`. */
   readonly nextPollNs: number;
   poll(): Session | undefined;
 }
@@ -246,10 +246,13 @@ export interface Connecting<Session> {
 export function untilConnected<Session>(
   aeron: Aeron,
   config: SessionRunnerConfig,
-  connecting: Connecting<Session>,
+  connecting: SessionConnector<Session>,
   signal?: AbortSignal,
 ): Promise<Session> {
-  const waiter = new Waiter(aeron.waits.anything, { eagerTurns: 0, mustPoll: hasInvokedAgents(aeron, config) });
+  const waiter = new Waiter(aeron.waitSchedule.anyEventSource, {
+    eagerPolls: 0,
+    mustPoll: hasInvokedAgents(aeron, config),
+  });
   const probe = (): Session | undefined => {
     invokeAgents(aeron, config);
     const { step } = connecting;

@@ -2,7 +2,7 @@
 /**
  * How fragments become messages, shared by all assemblers. The first fragment starts a new message. A later fragment
  * belongs to the message only if it starts where the previous one has ended. After a gap the incomplete message is
- * dropped silently. A run of fragments counts as one (see `Image.pollRuns`).
+ * dropped silently. A run of fragments counts as one (see `Image.pollBatched`).
  *
  * @hot
  */
@@ -21,7 +21,7 @@ export function beginMessage(
 ): void {
   builder.reset();
   builder.captureHeader(header);
-  builder.appendFragments(buffer, offset, length, header.runFragmentLength);
+  builder.appendFragments(buffer, offset, length, header.batchFragmentLength);
   builder.nextTermOffset = header.nextTermOffset;
 }
 
@@ -42,7 +42,7 @@ export function continueMessage(
     builder.reset();
     return false;
   }
-  builder.appendFragments(buffer, offset, length, header.runFragmentLength);
+  builder.appendFragments(buffer, offset, length, header.batchFragmentLength);
   if ((header.flags & DATA_HEADER_END_FLAG) !== 0) {
     return true;
   }

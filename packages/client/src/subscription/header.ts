@@ -33,12 +33,14 @@ export class Header {
   buffer: AtomicBuffer = NO_BUFFER;
   /** For an assembled message or a run: the bytes that its fragments occupy in the term. Otherwise -1. @internal */
   fragmentedFrameLength: number = NULL_LENGTH;
-  /** For a run of fragments: the payload length of each fragment. Otherwise 0. See `Image.pollRuns`. @internal */
-  runFragmentLength = 0;
-  /** The term offset before which the messages of a `MessageRun` must begin. It is 0 outside `pollRuns`. @internal */
-  runLimitOffset = 0;
+  /** For a run of fragments: the payload length of each fragment. Otherwise 0. See `Image.pollBatched`. @internal */
+  batchFragmentLength = 0;
+  /**
+   * The term offset before which the messages of a `MessageRun` must begin. It is 0 outside `pollBatched`. @internal
+   */
+  batchLimitOffset = 0;
   /** The bytes after this frame that the handler has consumed as a `MessageRun`. @internal */
-  consumedRunLength = 0;
+  consumedBatchLength = 0;
 
   /** @internal */
   constructor(initialTermId: number, positionBitsToShift: number, context?: unknown) {
@@ -103,9 +105,9 @@ export class Header {
     if (this.buffer.bytes.length === 0) {
       return 'Header{no frame}'; // not in use yet, or the log is unmapped
     }
-    const place = `termId=${this.termId} termOffset=${this.termOffset} position=${this.position}`;
+    const location = `termId=${this.termId} termOffset=${this.termOffset} position=${this.position}`;
     const { frameLength, flags, sessionId, streamId } = this;
-    return `Header{frameLength=${frameLength} flags=0x${flags.toString(16)} sessionId=${sessionId} streamId=${streamId} ${place}}`;
+    return `Header{frameLength=${frameLength} flags=0x${flags.toString(16)} sessionId=${sessionId} streamId=${streamId} ${location}}`;
   }
 
   /** Text for `console.log`. @cold */

@@ -142,11 +142,11 @@ export abstract class ImageState {
     this.counterOffset = counterOffset(parameters.subscriberPositionId);
     this.counterValues.boundsCheck(this.counterOffset, COUNTER_LENGTH);
     this.joinPosition = this.counterValues.getInt64Volatile(this.counterOffset);
-    const { waits } = parameters.conductor;
+    const { waitSchedule: waits } = parameters.conductor;
     this.dataWaitQueue = logWaitQueue(waits.file, logBuffers.metadata, 'data');
     this.consumedWaitQueue = logWaitQueue(waits.file, logBuffers.metadata, 'consumed');
     this.stepMask = waits.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
-    this.dataWatch = waits.watch(this.dataWaitQueue, 'standing', this.subscription.wakeSource);
+    this.dataWatch = waits.watch(this.dataWaitQueue, 'persistent', this.subscription.wakeSource);
   }
 
   /** Whether the image is gone, or its subscription or client was closed. Polls then return 0. */
@@ -281,7 +281,7 @@ function contiguousEnd(logBuffers: LogBuffers, position: number): number {
 // Errors for invalid data in shared memory. The image that reports one stops reading.
 
 /** The properties of an image that its errors contain. */
-export interface NamedImage {
+export interface ImageErrorInfo {
   readonly sessionId: number;
   readonly subscriberPositionId: number;
   readonly termBufferLength: number;
@@ -289,7 +289,7 @@ export interface NamedImage {
 }
 
 /** Creates the error for a frame that is shorter than its header, or longer than the rest of its term. */
-export function corruptFrame(image: NamedImage, termOffset: number, frameLength: number): AeronError {
+export function corruptFrameError(image: ImageErrorInfo, termOffset: number, frameLength: number): AeronError {
   return new AeronError(
     'LOG_BUFFER_CORRUPT',
     joinMessages([
@@ -302,7 +302,7 @@ export function corruptFrame(image: NamedImage, termOffset: number, frameLength:
 /**
  * Creates the error for a subscriber position that is negative, too large for the stream, or not aligned to a frame.
  */
-export function corruptPosition(image: NamedImage, position: number): AeronError {
+export function corruptPositionError(image: ImageErrorInfo, position: number): AeronError {
   return new AeronError(
     'LOG_BUFFER_CORRUPT',
     joinMessages([

@@ -29,7 +29,7 @@ function collector(): { received: Uint8Array[]; handler: FragmentHandler } {
   return { received, handler: (buffer, offset, length) => received.push(buffer.bytes.slice(offset, offset + length)) };
 }
 
-function answering(...actions: number[]): { offsets: number[]; handler: ControlledFragmentHandler } {
+function responding(...actions: number[]): { offsets: number[]; handler: ControlledFragmentHandler } {
   const offsets: number[] = [];
   const handler: ControlledFragmentHandler = (_buffer, offset) => {
     offsets.push(offset - 32);
@@ -327,7 +327,7 @@ describe('Image.controlledPoll', () => {
 
   it('continues after CONTINUE', () => {
     const { image } = threeFrames();
-    const { offsets, handler } = answering();
+    const { offsets, handler } = responding();
     expect(image.controlledPoll(handler, 10)).toBe(3);
     expect(offsets).toEqual([0, 64, 128]);
     expect(image.position).toBe(192);
@@ -340,7 +340,7 @@ describe('Image.controlledPoll', () => {
 
   it('delivers an aborted fragment again', () => {
     const { image } = threeFrames();
-    const { offsets, handler } = answering(CONTINUE, ABORT);
+    const { offsets, handler } = responding(CONTINUE, ABORT);
     expect(image.controlledPoll(handler, 10)).toBe(1);
     expect(image.position).toBe(64);
     expect(image.controlledPoll(handler, 10)).toBe(2);
@@ -349,7 +349,7 @@ describe('Image.controlledPoll', () => {
 
   it('stops after the fragment on BREAK', () => {
     const { image } = threeFrames();
-    const { offsets, handler } = answering(BREAK);
+    const { offsets, handler } = responding(BREAK);
     expect(image.controlledPoll(handler, 10)).toBe(1);
     expect(offsets).toEqual([0]);
     expect(image.position).toBe(64);
@@ -369,7 +369,7 @@ describe('Image.controlledPoll', () => {
 
   it('keeps what was committed when a later fragment is aborted', () => {
     const { image } = threeFrames();
-    const { handler } = answering(COMMIT, ABORT);
+    const { handler } = responding(COMMIT, ABORT);
     expect(image.controlledPoll(handler, 10)).toBe(1);
     expect(image.position).toBe(64);
   });
@@ -588,7 +588,7 @@ describe('Image.lag', () => {
   });
 });
 
-describe('Image.pollRuns', () => {
+describe('Image.pollBatched', () => {
   function imageWith(lengths: readonly number[]) {
     const { image, log } = new SubscriptionFixture().addImage();
     const writer = new PublicationLog(log.logBuffers);
@@ -599,7 +599,7 @@ describe('Image.pollRuns', () => {
   }
 
   it('counts the fragments of a long message as two', () => {
-    expect(imageWith([8000]).image.pollRuns(IGNORE as never, 100)).toBe(2);
+    expect(imageWith([8000]).image.pollBatched(IGNORE as never, 100)).toBe(2);
   });
 
   it('gives an assembler the same messages and positions, wherever limits and aborts cut them', () => {
@@ -619,7 +619,7 @@ describe('Image.pollRuns', () => {
         for (const { step, aborts } of [...polls, { step: TERM_LENGTH, aborts: false }]) {
           isAborting = aborts;
           limit += step;
-          image.pollRuns(onFragment, 100, limit);
+          image.pollBatched(onFragment, 100, limit);
           expect(image.position).toBeLessThan(limit + 1408);
         }
         expect(received).toEqual(messages.map((message, index) => [message, ends[index]]));

@@ -27,8 +27,8 @@ import { checkPoll } from '../waiting/arguments.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import { ControlledAction } from './handlers.ts';
 import { Header } from './header.ts';
-import { corruptFrame, corruptPosition, type ImageParameters, ImageState } from './image-state.ts';
-import { TERM_ID_WORD, WHOLE_MESSAGE } from './message-run.ts';
+import { corruptFrameError, corruptPositionError, type ImageParameters, ImageState } from './image-state.ts';
+import { TERM_ID_WORD, WHOLE_MESSAGE } from './message-batch-scanner.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 /** The second word of a frame holds version, flags and, in its upper half, the type. */
@@ -119,7 +119,7 @@ export class Image extends ImageState {
    *
    * @internal
    */
-  pollRuns(handler: ControlledFragmentHandler, fragmentLimit: number, limitPosition?: number): number {
+  pollBatched(handler: ControlledFragmentHandler, fragmentLimit: number, limitPosition?: number): number {
     const offsetLimit = limitPosition === undefined ? this.termBufferLength : this.#offsetLimit(limitPosition);
     return this.#readControlled(handler, offsetLimit, fragmentLimit, true);
   }
@@ -290,7 +290,7 @@ export class Image extends ImageState {
     handler: ControlledFragmentHandler,
     offsetLimit: number,
     fragmentLimit: number,
-    hasRuns: boolean,
+    isBatched: boolean,
   ): number {
     let publishedOffset = this.#unreadOffset() | 0;
     if (publishedOffset < 0) {
@@ -301,7 +301,7 @@ export class Image extends ImageState {
     const termId = this.#termId;
     const header = this.#header;
     const headerLength = DATA_HEADER_BLOCK_LENGTH;
-    header.runLimitOffset = hasRuns ? Math.max(offsetLimit, 0) | 0 : 0;
+    header.batchLimitOffset = isBatched ? Math.max(offsetLimit, 0) | 0 : 0;
     let offset = publishedOffset;
     let fragmentsRead = 0;
     try {
@@ -324,18 +324,18 @@ export class Image extends ImageState {
         fragmentsRead++;
         header.offset = frameOffset;
         let length = frameLength - headerLength;
-        if (hasRuns) {
+        if (isBatched) {
           const isLast = ((words[(frameOffset >> 2) + 1] as number) & ENDS_MESSAGE) !== 0;
-          const count = isLast ? 1 : this.#runCount(frameOffset, frameLength, offsetLimit);
-          header.runFragmentLength = count === 1 ? 0 : length;
+          const count = isLast ? 1 : this.#countBatchFragments(frameOffset, frameLength, offsetLimit);
+          header.batchFragmentLength = count === 1 ? 0 : length;
           header.fragmentedFrameLength = count === 1 ? -1 : count * frameLength;
           offset += (count - 1) * frameLength;
           length *= count;
         }
         const action = handler(termBuffer, frameOffset + headerLength, length, header);
-        if (hasRuns) {
-          offset += header.consumedRunLength;
-          header.consumedRunLength = 0;
+        if (isBatched) {
+          offset += header.consumedBatchLength;
+          header.consumedBatchLength = 0;
         }
         if (action === ControlledAction.COMMIT) {
           publishedOffset = offset;
@@ -351,10 +351,10 @@ export class Image extends ImageState {
     } catch (error) {
       this.#onError(error);
     } finally {
-      offset += header.consumedRunLength; // the handler may have thrown after it consumed a run
-      header.consumedRunLength = 0;
-      header.runLimitOffset = 0;
-      header.runFragmentLength = 0;
+      offset += header.consumedBatchLength; // the handler may have thrown after it consumed a run
+      header.consumedBatchLength = 0;
+      header.batchLimitOffset = 0;
+      header.batchFragmentLength = 0;
       header.fragmentedFrameLength = -1;
       if (offset > publishedOffset) {
         this.#publishInTerm(termId, offset);
@@ -367,7 +367,7 @@ export class Image extends ImageState {
    * Counts the fragments of a run, starting with the fragment at `frameOffset`. They all have the same length, follow
    * each other without a gap, and do not end the message.
    */
-  #runCount(frameOffset: number, frameLength: number, offsetLimit: number): number {
+  #countBatchFragments(frameOffset: number, frameLength: number, offsetLimit: number): number {
     const words = this.#termBuffer.int32;
     const limit = Math.min(offsetLimit, this.#readableLength - frameLength + 1);
     let count = 1;
@@ -408,7 +408,7 @@ export class Image extends ImageState {
     }
     const isPossible = position >= 0 && position < maxPosition;
     if (!isPossible || (position & ALIGNMENT_MASK) !== 0) {
-      return this.#stop(corruptPosition(this, position));
+      return this.#stop(corruptPositionError(this, position));
     }
     const offset = computeTermOffsetFromPosition(position, this.termBufferLength);
     const termBeginPosition = position - offset;
@@ -449,7 +449,7 @@ export class Image extends ImageState {
   #frameLengthAt(offset: number): number {
     const frameLength = this.#termBuffer.getInt32Volatile(offset);
     if (frameLength > 0 && (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > this.termBufferLength - offset)) {
-      return this.#stop(corruptFrame(this, offset, frameLength));
+      return this.#stop(corruptFrameError(this, offset, frameLength));
     }
     return this.#termBuffer.int32[(offset >> 2) + TERM_ID_WORD] === this.#termId ? frameLength : 0;
   }
@@ -494,7 +494,7 @@ export class Image extends ImageState {
 
   #throwCorruptFrame(termOffset: number, frameLength: number): never {
     this.#endReading();
-    throw corruptFrame(this, termOffset, frameLength);
+    throw corruptFrameError(this, termOffset, frameLength);
   }
 
   /** @cold */

@@ -23,11 +23,11 @@ describe('Subscription.batches', () => {
       }
     })();
     await settle();
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     expect(lengths).toEqual([150, 50]);
     first.log.append({ payload: Buffer.of(100) });
-    await fixture.loop.turn(1);
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
+    await fixture.loop.runIteration(1);
     await reading;
     const ofFirst = received.filter(({ image }) => image === first.image);
     expect(ofFirst.map(({ data }) => data[0])).toEqual(Array.from({ length: 101 }, (_, i) => i));
@@ -56,7 +56,7 @@ describe('Subscription.batches', () => {
     await settle();
     fixture.subscription.close();
     for (let i = 0; i < 20; i++) {
-      await fixture.loop.turn(1);
+      await fixture.loop.runIteration(1);
     }
     await expect(pending).resolves.toEqual({ done: true, value: undefined });
   });

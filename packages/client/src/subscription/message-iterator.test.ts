@@ -18,7 +18,7 @@ async function drive<T>(fixture: SubscriptionFixture, promise: Promise<T>, maxTu
   observed.catch(() => undefined);
   await settle();
   for (let turn = 0; turn < maxTurns && !isSettled; turn++) {
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
   }
   if (!isSettled) {
     throw new Error(`not settled after ${maxTurns} turns`);
@@ -113,10 +113,10 @@ describe('Subscription.messages', () => {
     const { log } = fixture.addImage();
     const waiting = fixture.subscription.messages().next();
     for (let i = 0; i < 20; i++) {
-      await fixture.loop.turn(0);
+      await fixture.loop.runIteration(0);
     }
     log.append({ payload: Uint8Array.of(7) });
-    await fixture.loop.turn(0);
+    await fixture.loop.runIteration(0);
     expect(firstByte((await waiting).value as Message)).toBe(7);
     expect(fixture.loop.pendingCount).toBe(0);
   });
@@ -124,7 +124,7 @@ describe('Subscription.messages', () => {
   it('notices new images while it waits', async () => {
     const fixture = new SubscriptionFixture();
     const waiting = fixture.subscription.messages().next();
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     const { log } = fixture.addImage();
     log.append({ payload: Uint8Array.of(7) });
     expect(firstByte((await drive(fixture, waiting)).value as Message)).toBe(7);
@@ -139,7 +139,7 @@ describe('Subscription.messages', () => {
     let count = 0;
     const reading = (async () => {
       for await (const message of fixture.subscription.messages()) {
-        fixture.loop.spend(100_000 * Math.sign(message.data.length));
+        fixture.loop.advanceBusy(100_000 * Math.sign(message.data.length));
         if (++count === 200) {
           break;
         }
@@ -205,7 +205,7 @@ describe('Subscription.messages', () => {
     log.append({ payload: bytes(32, 1), flags: BEGIN });
     const first = fixture.subscription.messages();
     const pending = first.next();
-    await fixture.loop.turn(0);
+    await fixture.loop.runIteration(0);
     await first.return();
     expect((await pending).done).toBe(true);
     log.append({ payload: bytes(32, 2), flags: END });
@@ -234,7 +234,7 @@ describe('Subscription.messages', () => {
     const asked = [iterator.next(), iterator.next(), iterator.next()];
     log.append({ payload: Uint8Array.of(1) });
     log.append({ payload: Uint8Array.of(2) });
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     expect(firstByte((await asked[0])?.value as Message)).toBe(1);
     expect(firstByte((await asked[1])?.value as Message)).toBe(2);
     await iterator.return();
@@ -254,7 +254,7 @@ describe('Subscription.messages', () => {
     fixture.addImage();
     const iterator = fixture.subscription.messages();
     const waiting = iterator.next();
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     close(fixture);
     expect(await drive(fixture, waiting)).toEqual({ done: true, value: undefined });
     expect((await iterator.next()).done).toBe(true);
@@ -305,14 +305,14 @@ describe('Subscription.messages', () => {
     const options: MessagesOptions = { endOnDisconnect: true };
     const iterator = fixture.subscription.messages(options);
     const waiting = iterator.next();
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     const one = fixture.addImage({ sessionId: 1 });
     const two = fixture.addImage({ sessionId: 2 });
     one.log.append({ payload: Uint8Array.of(1) });
     expect(firstByte((await drive(fixture, waiting)).value as Message)).toBe(1);
     putEndOfStreamPosition(one.log.logBuffers.metadata, one.log.writePosition);
     const next = iterator.next();
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     putEndOfStreamPosition(two.log.logBuffers.metadata, two.log.writePosition);
     fixture.subscription.removeImage(two.image.correlationId);
     expect((await drive(fixture, next)).done).toBe(true);

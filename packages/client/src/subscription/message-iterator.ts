@@ -75,7 +75,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   readonly #waiter: Waiter;
   readonly #signal: AbortSignal | undefined;
   readonly #endsOnDisconnect: boolean;
-  readonly #onTurn = (): void => this.#serve();
+  readonly #onScheduled = (): void => this.#serve();
   /** Pending calls of `next`, in order. Usually none or one. */
   readonly #requests: Request[] = [];
   #removeAbortListener: () => void = () => undefined;
@@ -116,9 +116,9 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
    */
   next(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted || this.#isDone) {
-      return this.#nextAtEdge();
+      return this.#nextAtStartOrEnd();
     }
-    const message = this.#readAtOnce();
+    const message = this.#readSync();
     if (message !== undefined) {
       return Promise.resolve({ value: message, done: false });
     }
@@ -150,14 +150,14 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
 
   /**
    * Serves `next` at the start of an iteration, and after its end. These calls count against the client's shared time
-   * budget, `turns`. Otherwise a loop over many short iterations would block the event loop, because no single iterator
-   * would use up its own budget.
+   * budget, `yielder`. Otherwise a loop over many short iterations would block the event loop, because no single
+   * iterator would use up its own budget.
    */
-  #nextAtEdge(): Promise<IteratorResult<Message, undefined>> {
+  #nextAtStartOrEnd(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted) {
       this.#start();
     }
-    return this.#conductor.waits.turns.pass(this.#request());
+    return this.#conductor.waitSchedule.yielder.settleFairly(this.#request());
   }
 
   #start(): void {
@@ -182,15 +182,15 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /** The fast path: a message is available and no other call of `next` is pending. */
-  #readAtOnce(): Message | undefined {
-    const { isTurnOver, isScheduled } = this.#waiter;
-    if (isTurnOver || isScheduled || this.#isDone || this.#requests.length > 0 || this.#isOver()) {
+  #readSync(): Message | undefined {
+    const { isSliceOver, isScheduled } = this.#waiter;
+    if (isSliceOver || isScheduled || this.#isDone || this.#requests.length > 0 || this.#hasEnded()) {
       return undefined;
     }
     try {
       const message = this.#reader.read(this.#mode);
       if (message !== undefined) {
-        this.#waiter.worked(this.#reader.fragmentsRead);
+        this.#waiter.recordWork(this.#reader.fragmentsRead);
       }
       return message;
     } catch (error) {
@@ -203,7 +203,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   #serve(): void {
     try {
       while (this.#requests.length > 0) {
-        if (this.#isDone || this.#isOver()) {
+        if (this.#isDone || this.#hasEnded()) {
           const reason = this.#isDone ? undefined : this.#conductor.closeReason;
           this.#failure ??= reason && { reason };
           this.#end();
@@ -218,14 +218,14 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
 
   /** Tries to answer the first request. @returns whether to continue in this turn of the event loop. */
   #step(): boolean {
-    if (this.#waiter.isTurnOver) {
-      this.#waiter.yieldTurn(this.#onTurn);
+    if (this.#waiter.isSliceOver) {
+      this.#waiter.yieldToEventLoop(this.#onScheduled);
       return false;
     }
     const message = this.#reader.read(this.#mode);
     const { fragmentsRead } = this.#reader;
     if (fragmentsRead > 0) {
-      this.#waiter.worked(fragmentsRead);
+      this.#waiter.recordWork(fragmentsRead);
       if (message !== undefined) {
         this.#requests.shift()?.resolve({ value: message, done: false });
       }
@@ -235,10 +235,10 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
       this.#end();
       return false;
     }
-    return this.#waiter.idled(this.#onTurn);
+    return this.#waiter.onIdle(this.#onScheduled);
   }
 
-  #isOver(): boolean {
+  #hasEnded(): boolean {
     return this.#subscription.isClosed || this.#conductor.isClosed;
   }
 
@@ -284,7 +284,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     this.#isDone = true;
     this.#waiter.cancel();
     this.#removeAbortListener();
-    this.#reader.surrender(this);
+    this.#reader.releaseReader(this);
   }
 }
 
@@ -315,7 +315,7 @@ export async function* messageBatches(
   reader.acquire(owner);
   const removeListener = onAbort(signal, () => waiter.wake());
   try {
-    await conductor.waits.turns.due();
+    await conductor.waitSchedule.yielder.yieldIfDue();
     while (!subscription.isClosed && !conductor.isClosed) {
       signal?.throwIfAborted();
       const batch = reader.readBatch(maxMessages);
@@ -331,6 +331,6 @@ export async function* messageBatches(
   } finally {
     waiter.cancel();
     removeListener();
-    reader.surrender(owner);
+    reader.releaseReader(owner);
   }
 }

@@ -41,7 +41,7 @@ export interface ReadMode {
 }
 
 /** Number of fragments that one image may add to a batch before the next one gets its turn. */
-const BATCH_TURN_FRAGMENTS = 64;
+const FRAGMENTS_PER_IMAGE = 64;
 
 export class MessageReader {
   /** Number of fragments that the last `read` has taken. 0 means that nothing was available. */
@@ -49,7 +49,7 @@ export class MessageReader {
   readonly #source: MessageSource;
   readonly #builders = new WeakMap<Image, BufferBuilder>();
   #imageIndex = 0;
-  #turnCount = 0;
+  #imageReadCount = 0;
   #heldImage: Image | undefined;
   #heldPosition = 0;
   #owner: object | undefined;
@@ -81,7 +81,7 @@ export class MessageReader {
   }
 
   /** Releases the reader and counts the last message as read. */
-  surrender(owner: object): void {
+  releaseReader(owner: object): void {
     if (this.#owner === owner) {
       this.#owner = undefined;
       this.#release();
@@ -91,7 +91,7 @@ export class MessageReader {
   /** Reads the next message and counts the previous one as read. @returns undefined when no message is complete. */
   read(mode: ReadMode): Message | undefined {
     const header =
-      this.#turnCount < mode.fragmentLimit && !mode.copy
+      this.#imageReadCount < mode.fragmentLimit && !mode.copy
         ? this.#heldImage?.advanceToMessage(this.#heldPosition)
         : undefined;
     if (header === undefined) {
@@ -102,7 +102,7 @@ export class MessageReader {
     const length = (buffer.int32[offset >> 2] as number) - DATA_HEADER_BLOCK_LENGTH;
     const position = this.#heldPosition + alignFrame(length + DATA_HEADER_BLOCK_LENGTH);
     this.#heldPosition = position;
-    this.#turnCount++;
+    this.#imageReadCount++;
     this.fragmentsRead = 1;
     return new Message(buffer.view, offset + DATA_HEADER_BLOCK_LENGTH, length, header, position);
   }
@@ -113,18 +113,18 @@ export class MessageReader {
     const { images } = this.#source;
     let emptyCount = 0;
     while (emptyCount < images.length && this.fragmentsRead < mode.fragmentLimit) {
-      if (this.#imageIndex >= images.length || this.#turnCount >= mode.fragmentLimit) {
-        this.#endTurn(images.length);
+      if (this.#imageIndex >= images.length || this.#imageReadCount >= mode.fragmentLimit) {
+        this.#advanceImage(images.length);
       }
       const image = images[this.#imageIndex] as Image;
       const header = image.peekFrame();
       if (header === undefined) {
         emptyCount++;
-        this.#endTurn(images.length);
+        this.#advanceImage(images.length);
         continue;
       }
       emptyCount = 0;
-      this.#turnCount++;
+      this.#imageReadCount++;
       this.fragmentsRead++;
       const message = this.#take(image, header, mode);
       if (message !== undefined) {
@@ -138,13 +138,13 @@ export class MessageReader {
   readBatch(limit: number): Message[] {
     const batch = this.#batch;
     const { images } = this.#source;
-    const fragmentLimit = Math.max(limit, BATCH_TURN_FRAGMENTS);
+    const fragmentLimit = Math.max(limit, FRAGMENTS_PER_IMAGE);
     let fragmentsRead = 0;
     let emptyCount = 0;
     while (emptyCount < images.length && batch.length < limit && fragmentsRead < fragmentLimit) {
-      this.#endTurn(images.length);
+      this.#advanceImage(images.length);
       const image = images[this.#imageIndex] as Image;
-      const count = image.poll(this.#addToBatch, Math.min(limit - batch.length, BATCH_TURN_FRAGMENTS));
+      const count = image.poll(this.#addToBatch, Math.min(limit - batch.length, FRAGMENTS_PER_IMAGE));
       emptyCount = count === 0 ? emptyCount + 1 : 0;
       fragmentsRead += count;
     }
@@ -158,12 +158,12 @@ export class MessageReader {
     const length = header.frameLength - DATA_HEADER_BLOCK_LENGTH;
     const message =
       !mode.assemble || (header.flags & UNFRAGMENTED) === UNFRAGMENTED
-        ? messageOf(header.buffer, offset, length, header, mode.copy)
+        ? createMessage(header.buffer, offset, length, header, mode.copy)
         : this.#assemble(offset, length, header, mode.copy);
     if (message === undefined) {
       image.advanceTo(header.position);
     } else {
-      this.#settle(image, message.position, mode.copy);
+      this.#markRead(image, message.position, mode.copy);
     }
     return message;
   }
@@ -174,7 +174,7 @@ export class MessageReader {
     if ((header.flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
       beginMessage(builder, header.buffer, offset, length, header);
     } else if (continueMessage(builder, header.buffer, offset, length, header)) {
-      const message = messageOf(builder.buffer, 0, builder.limit, builder.completeHeader(header), isCopy);
+      const message = createMessage(builder.buffer, 0, builder.limit, builder.completeHeader(header), isCopy);
       builder.reset();
       return message;
     }
@@ -182,7 +182,7 @@ export class MessageReader {
   }
 
   /** Marks a message as read. A copy counts as read at once. A view counts as read only with the next `read`. */
-  #settle(image: Image, position: number, isCopy: boolean): void {
+  #markRead(image: Image, position: number, isCopy: boolean): void {
     if (isCopy) {
       image.advanceTo(position);
     } else {
@@ -196,9 +196,9 @@ export class MessageReader {
     this.#heldImage = undefined;
   }
 
-  #endTurn(imageCount: number): void {
+  #advanceImage(imageCount: number): void {
     this.#imageIndex = this.#imageIndex + 1 < imageCount ? this.#imageIndex + 1 : 0;
-    this.#turnCount = 0;
+    this.#imageReadCount = 0;
   }
 
   #builderOf(image: Image): BufferBuilder {
@@ -211,7 +211,7 @@ export class MessageReader {
   }
 }
 
-function messageOf(buffer: AtomicBuffer, offset: number, length: number, header: Header, isCopy: boolean): Message {
+function createMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header, isCopy: boolean): Message {
   return isCopy
     ? copyMessage(buffer, offset, length, header)
     : new Message(buffer.view, offset, length, header, header.position);

@@ -152,20 +152,20 @@ export class Message {
    */
   #locate(offset: number, length: number): number {
     if (!(offset >>> 0 === offset && offset + length <= this.length)) {
-      throwOutside(offset, length, this.length);
+      throwOutOfBounds(offset, length, this.length);
     }
     return this.#offset + offset;
   }
 }
 
-function throwOutside(offset: number, length: number, messageLength: number): never {
+function throwOutOfBounds(offset: number, length: number, messageLength: number): never {
   throw new RangeError(
     `access outside of the message: offset=${offset} length=${length} messageLength=${messageLength}`,
   );
 }
 
 /** A copy of `length` bytes at `offset`. */
-function copyOf(buffer: AtomicBuffer, offset: number, length: number): Buffer {
+function copyPayloadBytes(buffer: AtomicBuffer, offset: number, length: number): Buffer {
   const copy = Buffer.allocUnsafe(length);
   buffer.getBytes(offset, copy, 0, length);
   return copy;
@@ -188,7 +188,7 @@ let blockOffset = 0;
 /** Copies the arguments of a fragment handler into a message that the application may keep. */
 export function copyMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): Message {
   if (length > MAX_SHARED_LENGTH) {
-    const copy = copyOf(buffer, offset, length);
+    const copy = copyPayloadBytes(buffer, offset, length);
     return new Message(new DataView(copy.buffer), copy.byteOffset, length, header, header.position);
   }
   if (blockOffset + length >= block.bytes.length) {

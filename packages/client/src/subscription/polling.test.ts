@@ -10,16 +10,16 @@ describe('Subscription.startPolling', () => {
     log.append({ payload: bytes(1) });
     const polling = fixture.subscription.startPolling((_buffer, _offset, length) => lengths.push(length));
     expect(lengths).toEqual([]);
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     expect(lengths).toEqual([1]);
     log.append({ payload: bytes(2) });
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     expect(lengths).toEqual([1, 2]);
     expect(polling.isRunning).toBe(true);
     polling.stop();
     polling[Symbol.dispose]();
     log.append({ payload: bytes(3) });
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     expect(lengths).toEqual([1, 2]);
     expect(polling.isRunning).toBe(false);
     expect(fixture.loop.pendingCount).toBe(0);
@@ -38,12 +38,12 @@ describe('Subscription.startPolling', () => {
       fragmentLimit: 2,
       idleStrategy,
     });
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     expect(published).toEqual([0, 0, 64, 64, 128]);
     log.append();
-    await fixture.loop.turn(4);
+    await fixture.loop.runIteration(4);
     expect(published).toHaveLength(5);
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     expect(published).toHaveLength(6);
   });
 
@@ -55,13 +55,13 @@ describe('Subscription.startPolling', () => {
     }
     let count = 0;
     fixture.subscription.startPolling(() => {
-      fixture.loop.spend(50_000);
+      fixture.loop.advanceBusy(50_000);
       count++;
     });
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     expect(count).toBeLessThanOrEqual(60);
     for (let i = 0; i < 60; i++) {
-      await fixture.loop.turn();
+      await fixture.loop.runIteration();
     }
     expect(count).toBe(1000);
   });
@@ -79,7 +79,7 @@ describe('Subscription.startPolling', () => {
       },
       { fragmentLimit: 1 },
     );
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     expect(count).toBe(1);
     expect(fixture.loop.pendingCount).toBe(0);
   });
@@ -88,7 +88,7 @@ describe('Subscription.startPolling', () => {
     const fixture = new SubscriptionFixture();
     const abort = new AbortController();
     const polling = fixture.subscription.startPolling(() => undefined, { signal: abort.signal });
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     abort.abort();
     await polling.finished;
     const late = fixture.subscription.startPolling(() => undefined, { signal: abort.signal });
@@ -99,13 +99,13 @@ describe('Subscription.startPolling', () => {
   it.each(['subscription', 'client'])('stops when the %s closes', async (what) => {
     const fixture = new SubscriptionFixture();
     const polling = fixture.subscription.startPolling(() => undefined);
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     if (what === 'client') {
       fixture.conductor.isClosed = true;
     } else {
       fixture.subscription.close();
     }
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
     await polling.finished;
     expect(polling.isRunning).toBe(false);
   });
@@ -120,7 +120,7 @@ describe('Subscription.startPolling', () => {
       count++;
       throw new Error('handler');
     });
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     expect(count).toBe(2);
     expect(fixture.errors).toHaveLength(2);
   });
@@ -136,7 +136,7 @@ describe('Subscription.startPolling', () => {
     const polling = fixture.subscription.startPolling(() => {
       throw failure;
     });
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     await expect(polling.finished).rejects.toBe(failure);
     expect(fixture.conductor.reported).toEqual([failure]);
     expect(polling.isRunning).toBe(false);
@@ -155,7 +155,7 @@ describe('Subscription.startPolling', () => {
       polling.stop();
       throw failure;
     });
-    await fixture.loop.turn();
+    await fixture.loop.runIteration();
     await polling.finished;
     expect(fixture.conductor.reported).toEqual([failure]);
   });

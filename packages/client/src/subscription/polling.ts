@@ -47,7 +47,7 @@ export class Polling {
   readonly #handler: FragmentHandler;
   readonly #fragmentLimit: number;
   readonly #waiter: Waiter;
-  readonly #run = (): void => this.#pollWhileTurnLasts();
+  readonly #run = (): void => this.#pollForTimeSlice();
   #resolve: () => void = () => undefined;
   #reject: (error: unknown) => void = () => undefined;
   #removeAbortListener: () => void = () => undefined;
@@ -83,7 +83,7 @@ export class Polling {
       this.stop();
     } else {
       this.#removeAbortListener = onAbort(options.signal, () => this.stop());
-      this.#waiter.yieldTurn(this.#run);
+      this.#waiter.yieldToEventLoop(this.#run);
     }
   }
 
@@ -116,7 +116,7 @@ export class Polling {
     this.stop();
   }
 
-  #pollWhileTurnLasts(): void {
+  #pollForTimeSlice(): void {
     try {
       while (this.#isRunning) {
         if (this.#pollable.isClosed || this.#conductor.isClosed) {
@@ -128,14 +128,14 @@ export class Polling {
         }
         const fragmentsRead = this.#pollable.poll(this.#handler, this.#fragmentLimit);
         if (fragmentsRead === 0) {
-          if (!this.#isRunning || !this.#waiter.idled(this.#run)) {
+          if (!this.#isRunning || !this.#waiter.onIdle(this.#run)) {
             return;
           }
           continue;
         }
-        this.#waiter.worked(fragmentsRead);
-        if (this.#isRunning && this.#waiter.isTurnOver) {
-          this.#waiter.yieldTurn(this.#run);
+        this.#waiter.recordWork(fragmentsRead);
+        if (this.#isRunning && this.#waiter.isSliceOver) {
+          this.#waiter.yieldToEventLoop(this.#run);
           return;
         }
       }

@@ -218,7 +218,7 @@ describe('Subscription.waitForImage', () => {
     };
     const waiting = fixture.subscription.waitForImage({ sessionId: 9 });
     for (let i = 0; i < 3; i++) {
-      await fixture.loop.turn(1);
+      await fixture.loop.runIteration(1);
     }
     expect((await waiting).sessionId).toBe(9);
     expect(fixture.loop.pendingCount).toBe(0);
@@ -239,8 +239,8 @@ describe('Subscription.waitForImage', () => {
     const fixture = new SubscriptionFixture();
     const waiting = fixture.subscription.waitForImage({ timeoutMs: 2, sessionId: 3 });
     const outcome = waiting.catch((error: unknown) => error);
-    await fixture.loop.turn(1);
-    await fixture.loop.turn(1);
+    await fixture.loop.runIteration(1);
+    await fixture.loop.runIteration(1);
     const error = await outcome;
     expect(isAeronError(error, 'TIMEOUT')).toBe(true);
     expect(String(error)).toContain('sessionId=3: timeoutMs=2');
@@ -250,9 +250,9 @@ describe('Subscription.waitForImage', () => {
     for (const close of [(f: SubscriptionFixture) => f.subscription.close(), closeClient]) {
       const fixture = new SubscriptionFixture();
       const outcome = fixture.subscription.waitForConnection().catch((error: unknown) => error);
-      await fixture.loop.turn(0);
+      await fixture.loop.runIteration(0);
       close(fixture);
-      await fixture.loop.turn(1);
+      await fixture.loop.runIteration(1);
       expect(isAeronError(await outcome, 'CLOSED')).toBe(true);
     }
   });

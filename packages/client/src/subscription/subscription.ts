@@ -89,7 +89,7 @@ export class Subscription {
   /** @internal */
   constructor(parameters: SubscriptionParameters) {
     this.#conductor = parameters.conductor;
-    this.wakeSource = new WakeSource(parameters.conductor.waits);
+    this.wakeSource = new WakeSource(parameters.conductor.waitSchedule);
     this.channel = parameters.channel;
     this.streamId = parameters.streamId;
     this.registrationId = parameters.registrationId;
@@ -137,7 +137,7 @@ export class Subscription {
    * @cold
    */
   imageAtIndex(index: number): Image {
-    checkArgument('index', index, Expect.natural);
+    checkArgument('index', index, Expect.nonNegativeInteger);
     const image = this.#images[index];
     if (image === undefined) {
       throw new AeronError(
@@ -373,7 +373,7 @@ export class Subscription {
    * @cold
    */
   async addDestination(channel: string, options?: WaitOptions): Promise<number> {
-    return await this.#conductor.waits.turns.pass(
+    return await this.#conductor.waitSchedule.yielder.settleFairly(
       this.#changeDestination(['ADD_RCV_DESTINATION', this.registrationId, channel], options),
     );
   }
@@ -385,7 +385,7 @@ export class Subscription {
    * @cold
    */
   async removeDestination(channel: string, options?: WaitOptions): Promise<void> {
-    await this.#conductor.waits.turns.pass(
+    await this.#conductor.waitSchedule.yielder.settleFairly(
       this.#changeDestination(['REMOVE_RCV_DESTINATION', this.registrationId, channel], options),
     );
   }
@@ -443,7 +443,7 @@ export class Subscription {
       image.closeLocally();
     }
     this.wakeSource.notify();
-    this.#conductor.waits.anything.notify();
+    this.#conductor.waitSchedule.anyEventSource.notify();
     return images;
   }
 

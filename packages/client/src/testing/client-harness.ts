@@ -36,7 +36,7 @@ export class ClientHarness {
   async advance(durationMs: number): Promise<void> {
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs++) {
       this.tick();
-      await turn();
+      await flushPromises();
     }
   }
 
@@ -52,7 +52,7 @@ export class ClientHarness {
         throw new Error(`not settled: limitMs=${limitMs}`);
       }
       this.tick();
-      await turn();
+      await flushPromises();
     }
     return promise;
   }
@@ -67,6 +67,6 @@ export class ClientHarness {
 }
 
 /** Lets settled promises run their callbacks. */
-function turn(): Promise<void> {
+function flushPromises(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -93,9 +93,9 @@ export class FakeDriver {
   readonly commands: ReceivedCommand[] = [];
   readonly streams = new Map<number, FakeStream>();
   /** Commands of these names get no answer. */
-  readonly silentOn = new Set<CommandName>();
+  readonly ignoredCommands = new Set<CommandName>();
   /** Commands of these names are refused with this code. */
-  readonly refuses = new Map<CommandName, number>();
+  readonly rejectedCommands = new Map<CommandName, number>();
   #nextSessionId = 900;
 
   constructor(world: SimulatedWorld = new SimulatedWorld(1), metadata: CncMetadata = FAKE_METADATA) {
@@ -156,7 +156,7 @@ export class FakeDriver {
     }, 100);
     for (const command of received) {
       this.commands.push(command);
-      this.#answer(command);
+      this.#respond(command);
     }
     return received;
   }
@@ -306,14 +306,14 @@ export class FakeDriver {
     this.transmitter.transmit(typeId, new AtomicBuffer(bytes.slice()), 0, bytes.length);
   }
 
-  #answer({ name, fields }: ReceivedCommand): void {
+  #respond({ name, fields }: ReceivedCommand): void {
     const correlationId = Number(fields['correlationId']);
-    const refusal = this.refuses.get(name);
-    if (this.silentOn.has(name) || name === 'CLIENT_CLOSE') {
+    const rejection = this.rejectedCommands.get(name);
+    if (this.ignoredCommands.has(name) || name === 'CLIENT_CLOSE') {
       return;
     }
-    if (refusal !== undefined) {
-      this.error(correlationId, refusal, `ERROR - ${name} refused`);
+    if (rejection !== undefined) {
+      this.error(correlationId, rejection, `ERROR - ${name} refused`);
       return;
     }
     switch (name) {

@@ -127,7 +127,7 @@ export class PublicationFixture {
       isClosed: false,
       clock: this.loop,
       scheduler: this.loop,
-      waits: new WaitSchedule({ clock: this.loop, scheduler: this.loop }),
+      waitSchedule: new WaitSchedule({ clock: this.loop, scheduler: this.loop }),
       reportError: unused,
       channelStatus: () => 1,
       localSocketAddresses: () => [],

@@ -54,12 +54,12 @@ export class ManualLoop implements Scheduler, Clock {
   }
 
   /** Advances the time without running callbacks, as busy code does. */
-  spend(durationNs: number): void {
+  advanceBusy(durationNs: number): void {
     this.#nowNs += durationNs;
   }
 
   /** Runs one turn of the event loop: the callbacks that are due, then the promises. */
-  async turn(advanceMs = 0): Promise<void> {
+  async runIteration(advanceMs = 0): Promise<void> {
     this.#nowNs += advanceMs * 1_000_000;
     const due = [...this.#entries].filter(([, entry]) => entry.dueNs <= this.#nowNs);
     for (const [handle, entry] of due) {
@@ -86,7 +86,7 @@ class FakeConductor implements SubscriptionConductor {
   isClosed = false;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  readonly waits: WaitSchedule;
+  readonly waitSchedule: WaitSchedule;
   readonly reported: unknown[] = [];
   readonly calls: unknown[][] = [];
   status = 1;
@@ -96,7 +96,7 @@ class FakeConductor implements SubscriptionConductor {
   constructor(clock: Clock, scheduler: Scheduler) {
     this.clock = clock;
     this.scheduler = scheduler;
-    this.waits = new WaitSchedule({ clock, scheduler });
+    this.waitSchedule = new WaitSchedule({ clock, scheduler });
   }
 
   reportError(error: unknown): void {

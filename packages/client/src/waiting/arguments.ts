@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The checks of arguments that several classes of the client share. `Expect` has the rule. */
-import { millisecondsOf } from '@aeron/core';
+import { toMilliseconds } from '@aeron/core';
 import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 import type { WaitOptions } from './resource-conductor.ts';
 
 const POLL_LIMIT = Expect.limit(0);
 
 /** The option `timeoutMs` in ms, if there is one. */
-export function timeoutOf(options: WaitOptions): number | undefined {
-  return millisecondsOf('timeoutMs', options.timeoutMs);
+export function timeoutOptionMs(options: WaitOptions): number | undefined {
+  return toMilliseconds('timeoutMs', options.timeoutMs);
 }
 
 /**
@@ -16,7 +16,7 @@ export function timeoutOf(options: WaitOptions): number | undefined {
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
-export function idOf(value: number | bigint, name: string): number {
+export function checkedId(value: number | bigint, name: string): number {
   checkArgument(name, value, Expect.int64);
   return Number(value);
 }
@@ -28,12 +28,12 @@ export function idOf(value: number | bigint, name: string): number {
  */
 export function checkPoll(handler: unknown, limitName: 'fragmentLimit' | 'blockLengthLimit', limit: number): void {
   if (typeof handler !== 'function' || typeof limit !== 'number' || limit >>> 0 !== limit) {
-    checkUnusualPoll(handler, limitName, limit);
+    checkPollSlowPath(handler, limitName, limit);
   }
   checkSynchronous('handler', handler);
 }
 
-function checkUnusualPoll(handler: unknown, limitName: string, limit: number): void {
+function checkPollSlowPath(handler: unknown, limitName: string, limit: number): void {
   checkArgument('handler', handler, Expect.function);
   checkArgument(limitName, limit, POLL_LIMIT);
 }

@@ -33,7 +33,7 @@ export interface ResourceConductor {
   readonly closeReason?: Error | undefined;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  readonly waits: WaitSchedule;
+  readonly waitSchedule: WaitSchedule;
   /** Whether the application runs the client's duty cycles. */
   readonly isInvoked?: boolean;
   /** Passes an error to the application's error handler. */

@@ -8,12 +8,12 @@
  */
 import {
   DeadlineTimer,
+  EventLoopYielder,
   type Job,
   NS_PER_MS,
   type Platform,
   Schedule,
   Sleeper,
-  Turns,
   type WaitQueue,
   type WakeFile,
   type Watch,
@@ -35,8 +35,8 @@ export class WaitSchedule {
    * The wake source for everything in this client. It is notified by each event of the driver, by new data in any
    * image, and by a new limit for any publication that has refused an offer.
    */
-  readonly anything: WakeSource;
-  readonly turns: Turns;
+  readonly anyEventSource: WakeSource;
+  readonly yielder: EventLoopYielder;
   readonly #sleeper = new Sleeper();
   readonly #watches = new WatchSet(this.#sleeper);
   /**
@@ -46,13 +46,13 @@ export class WaitSchedule {
   readonly #agentRoutes = new Set<(changed: WakeSource) => void>();
   readonly #timer: DeadlineTimer;
   /** The handle of the immediate (as in `setImmediate`) that runs the next pass. */
-  #turn: unknown;
-  #isTurnHeld = false;
+  #immediate: unknown;
+  #isImmediateRefed = false;
   /** Whether a job has asked, during this pass, that the process stay alive for the next pass. */
-  #wantsHeldTurn = false;
+  #wantsRefedImmediate = false;
   /** The number of sleeping waiters that keep the process alive. */
-  #holdCount = 0;
-  #isWakePipeHeld = false;
+  #keepAliveCount = 0;
+  #isWakePipeRefed = false;
   #isStarted = false;
   #isInPass = false;
   #hasYielded = false;
@@ -63,12 +63,12 @@ export class WaitSchedule {
     const { clock, wakePipes } = platform;
     this.platform = platform;
     this.file = file;
-    this.turns = new Turns(platform);
+    this.yielder = new EventLoopYielder(platform);
     this.#watches.isArming = true;
     this.schedule = new Schedule({ clock, wakePipes, watches: this.#watches });
-    this.schedule.onWake = () => this.#planNextPass();
+    this.schedule.onWake = () => this.#scheduleNextPass();
     this.#timer = new DeadlineTimer(platform, () => this.#runPass());
-    this.anything = new WakeSource(this);
+    this.anyEventSource = new WakeSource(this);
   }
 
   /** Whether other threads can wake this client. The first use claims the wake pipe. */
@@ -80,23 +80,23 @@ export class WaitSchedule {
   }
 
   /**
-   * Watches a wait queue. Its signals wake the waiters that sleep on `source` or on `anything`, and the agent that runs
-   * the client.
+   * Watches a wait queue. Its signals wake the waiters that sleep on `source` or on `anyEventSource`, and the agent
+   * that runs the client.
    */
   watch(waitQueue: WaitQueue, kind: WatchKind, source?: WakeSource): Watch {
     const own = source?.watch(waitQueue, kind);
-    const common = this.anything.watch(waitQueue, kind);
-    const ofAgent = this.#watchForAgent(waitQueue, kind, source);
+    const common = this.anyEventSource.watch(waitQueue, kind);
+    const agentWatch = this.#watchForAgent(waitQueue, kind, source);
     return {
-      want: () => {
-        own?.want();
-        common.want();
-        ofAgent.want();
+      requestArm: () => {
+        own?.requestArm();
+        common.requestArm();
+        agentWatch.requestArm();
       },
       close: () => {
         own?.close();
         common.close();
-        ofAgent.close();
+        agentWatch.close();
       },
     };
   }
@@ -113,17 +113,17 @@ export class WaitSchedule {
    *
    * @param keepAlive whether the process stays alive until the job has run. If not, the job can run a millisecond late.
    */
-  visitSoon(job: Job, keepAlive: boolean): void {
+  scheduleNow(job: Job, keepAlive: boolean): void {
     if (this.#isInPass) {
-      this.#wantsHeldTurn ||= keepAlive;
+      this.#wantsRefedImmediate ||= keepAlive;
     } else {
-      this.#requestTurn(keepAlive);
+      this.#requestImmediate(keepAlive);
     }
     job.wake();
   }
 
   /** Makes a job due after `delayMs`, which is a whole number of milliseconds. */
-  visitAfter(job: Job, delayMs: number): void {
+  scheduleAfter(job: Job, delayMs: number): void {
     // Subtract half a millisecond, because a timer can fire early. With the exact time, the job would then have to wait
     // for a second timer.
     job.wakeAt(this.platform.clock.nanoTime() + (delayMs - 0.5) * NS_PER_MS);
@@ -133,29 +133,29 @@ export class WaitSchedule {
   remove(job: Job): void {
     job.close();
     if (!this.schedule.isDue) {
-      this.#cancelTurn();
+      this.#cancelImmediate();
     }
     if (this.#nextDeadlineNs() === Number.POSITIVE_INFINITY) {
       this.#timer.clear();
     }
-    this.#planNextPass();
+    this.#scheduleNextPass();
   }
 
   /**
    * Offers the CPU core to other threads, at most once per pass. Otherwise 100 spinning loops would yield the core 100
    * times.
    */
-  yieldCore(): void {
+  yieldCpu(): void {
     if (!this.#hasYielded) {
       this.#hasYielded = true;
-      this.platform.wakePipes?.yieldCore();
+      this.platform.wakePipes?.yieldCpu();
     }
   }
 
   /** Counts the sleeping waiters that keep the process alive. */
-  hold(change: 1 | -1): void {
-    this.#holdCount += change;
-    this.#planNextPass();
+  adjustKeepAlive(change: 1 | -1): void {
+    this.#keepAliveCount += change;
+    this.#scheduleNextPass();
   }
 
   /** Releases the wake pipe. The remaining waiters poll from now on. */
@@ -163,25 +163,25 @@ export class WaitSchedule {
     this.#watches.isArming = false; // the memory of the wait queues is about to be unmapped
     this.#sleeper.fireAll();
     this.#sleeper.close();
-    this.anything.notify();
+    this.anyEventSource.notify();
     this.#timer.clear();
-    this.#planNextPass();
+    this.#scheduleNextPass();
     this.file?.close();
   }
 
   #watchForAgent(waitQueue: WaitQueue, kind: WatchKind, source?: WakeSource): Watch {
-    const add = (): Watch | undefined => (source?.agentJob ?? this.anything.agentJob)?.watch(waitQueue, kind);
+    const add = (): Watch | undefined => (source?.agentJob ?? this.anyEventSource.agentJob)?.watch(waitQueue, kind);
     let watch = add();
     const route = (changed: WakeSource): void => {
-      if (changed === source || (changed === this.anything && source?.agentJob === undefined)) {
+      if (changed === source || (changed === this.anyEventSource && source?.agentJob === undefined)) {
         watch?.close();
         watch = add();
-        watch?.want();
+        watch?.requestArm();
       }
     };
     this.#agentRoutes.add(route);
     return {
-      want: () => watch?.want(),
+      requestArm: () => watch?.requestArm(),
       close: () => {
         watch?.close();
         this.#agentRoutes.delete(route);
@@ -193,8 +193,8 @@ export class WaitSchedule {
     this.#isStarted = true;
     if (this.#sleeper.slotIn(this.file) >= 0) {
       this.#sleeper.listen(() => this.#runPass());
-      this.#requestTurn(true);
-      this.#planNextPass();
+      this.#requestImmediate(true);
+      this.#scheduleNextPass();
     }
   }
 
@@ -211,7 +211,7 @@ export class WaitSchedule {
     this.#hasYielded = false;
     // A pass after an exception only completes the pass that was cut short. Jobs that are due may need a further pass,
     // so keep the process alive for that.
-    this.#wantsHeldTurn = this.#hasThrown;
+    this.#wantsRefedImmediate = this.#hasThrown;
     this.#hasThrown = true;
     this.#isInPass = true;
     try {
@@ -221,10 +221,10 @@ export class WaitSchedule {
     } finally {
       // If a listener of the application has thrown, some jobs have not run. Another turn is requested for them below.
       this.#isInPass = false;
-      if ((this.#wantsHeldTurn || this.#hasThrown) && this.schedule.isDue) {
-        this.#requestTurn(true);
+      if ((this.#wantsRefedImmediate || this.#hasThrown) && this.schedule.isDue) {
+        this.#requestImmediate(true);
       }
-      this.#planNextPass();
+      this.#scheduleNextPass();
     }
   }
 
@@ -232,52 +232,52 @@ export class WaitSchedule {
    * Arranges the next pass. Either that pass follows at once, or the thread sleeps until the next signal, with the
    * timer set for the next deadline.
    */
-  #planNextPass(): void {
+  #scheduleNextPass(): void {
     if (this.#isInPass) {
       return;
     }
     const { wakePipe } = this.#sleeper;
-    const isHeld = this.#holdCount > 0;
-    if (isHeld !== this.#isWakePipeHeld && wakePipe !== undefined) {
-      this.#isWakePipeHeld = isHeld;
-      wakePipe.holdProcess(isHeld);
+    const isHeld = this.#keepAliveCount > 0;
+    if (isHeld !== this.#isWakePipeRefed && wakePipe !== undefined) {
+      this.#isWakePipeRefed = isHeld;
+      wakePipe.setKeepAlive(isHeld);
     }
-    if (this.#isTurnHeld) {
+    if (this.#isImmediateRefed) {
       return;
     }
-    if (!this.#sleeper.fallAsleep()) {
-      this.#requestTurn(true);
+    if (!this.#sleeper.prepareSleep()) {
+      this.#requestImmediate(true);
     } else if (this.schedule.isDue) {
-      this.#requestTurn(isHeld);
+      this.#requestImmediate(isHeld);
     } else {
-      this.#timer.cover(this.#nextDeadlineNs(), isHeld && wakePipe === undefined);
+      this.#timer.fireBy(this.#nextDeadlineNs(), isHeld && wakePipe === undefined);
     }
   }
 
-  #requestTurn(keepAlive: boolean): void {
-    if (this.#turn === undefined || (keepAlive && !this.#isTurnHeld)) {
-      this.#cancelTurn();
-      this.#isTurnHeld = keepAlive;
-      this.#turn = this.platform.scheduler.soon(this.#onTurn, keepAlive);
+  #requestImmediate(keepAlive: boolean): void {
+    if (this.#immediate === undefined || (keepAlive && !this.#isImmediateRefed)) {
+      this.#cancelImmediate();
+      this.#isImmediateRefed = keepAlive;
+      this.#immediate = this.platform.scheduler.soon(this.#onScheduled, keepAlive);
     }
   }
 
-  #cancelTurn(): void {
-    if (this.#turn !== undefined) {
-      this.platform.scheduler.cancel(this.#turn);
-      this.#turn = undefined;
-      this.#isTurnHeld = false;
+  #cancelImmediate(): void {
+    if (this.#immediate !== undefined) {
+      this.platform.scheduler.cancel(this.#immediate);
+      this.#immediate = undefined;
+      this.#isImmediateRefed = false;
     }
   }
 
-  readonly #onTurn = (): void => {
-    this.#turn = undefined;
-    this.#isTurnHeld = false;
+  readonly #onScheduled = (): void => {
+    this.#immediate = undefined;
+    this.#isImmediateRefed = false;
     this.#runPass();
   };
 }
 
-interface Sleeping {
+interface SleepingWaiter {
   wake(): void;
 }
 
@@ -287,33 +287,33 @@ interface Sleeping {
  * consumer that is busy or polls by itself.
  */
 export class WakeSource {
-  readonly waits: WaitSchedule;
-  /** See `wakes`. */
+  readonly waitSchedule: WaitSchedule;
+  /** See `registerJob`. */
   agentJob: Job | undefined = undefined;
   /** Changes with each `notify`. A waiter may sleep only if it has polled since the last change. */
   version = 0;
   /** Whether the source has a producer that sends no wake-ups. It is updated at each attempt to arm the wait queues. */
-  hasSilentProducer = false;
-  readonly #sleeping: Sleeping[] = [];
+  hasUnsignalledProducer = false;
+  readonly #sleeping: SleepingWaiter[] = [];
   /** Exists while the source has wait queues. */
   #job: Job | undefined;
 
   constructor(waits: WaitSchedule) {
-    this.waits = waits;
+    this.waitSchedule = waits;
   }
 
   /** Watches a wait queue. Its signals wake only the waiters that sleep on this source. */
-  watch(waitQueue: WaitQueue, kind: WatchKind = 'standing'): Watch {
+  watch(waitQueue: WaitQueue, kind: WatchKind = 'persistent'): Watch {
     const job = this.#job ?? this.#addJob();
     const watch = job.watch(waitQueue, kind);
     return {
-      want: () => watch.want(),
+      requestArm: () => watch.requestArm(),
       close: () => {
         watch.close();
         if (job === this.#job && job.watches.length === 0) {
           this.#job = undefined;
-          this.hasSilentProducer = false;
-          this.waits.remove(job);
+          this.hasUnsignalledProducer = false;
+          this.waitSchedule.remove(job);
           this.notify(); // A sleeping waiter may have relied on the removed job to wake it.
         }
       },
@@ -325,10 +325,10 @@ export class WakeSource {
    * set for `WaitSchedule.anything` is woken by the driver's events, and by the wait queues of all sources that have no
    * job of their own.
    */
-  wakes(job: Job | undefined): void {
+  registerJob(job: Job | undefined): void {
     this.agentJob = job;
     job?.wake();
-    this.waits.reroute(this);
+    this.waitSchedule.reroute(this);
   }
 
   /**
@@ -343,25 +343,25 @@ export class WakeSource {
       return;
     }
     job.isWatching = true;
-    if (this.hasSilentProducer) {
-      this.waits.visitAfter(job, pollIntervalMs);
-    } else if (job.hasUnarmed) {
-      this.waits.visitSoon(job, true);
+    if (this.hasUnsignalledProducer) {
+      this.waitSchedule.scheduleAfter(job, pollIntervalMs);
+    } else if (job.hasUnarmedQueue) {
+      this.waitSchedule.scheduleNow(job, true);
     }
   }
 
   /** Wakes `waiter` with the next `notify`. */
-  add(waiter: Sleeping): void {
+  add(waiter: SleepingWaiter): void {
     this.#sleeping.push(waiter);
   }
 
-  remove(waiter: Sleeping): void {
+  remove(waiter: SleepingWaiter): void {
     const sleeping = this.#sleeping;
     const index = sleeping.lastIndexOf(waiter);
     if (index >= 0) {
       // `copyWithin` is many times slower, which matters when hundreds of clients wait.
       for (let i = index + 1; i < sleeping.length; i++) {
-        sleeping[i - 1] = sleeping[i] as Sleeping;
+        sleeping[i - 1] = sleeping[i] as SleepingWaiter;
       }
       sleeping.pop();
     }
@@ -388,15 +388,15 @@ export class WakeSource {
     const doWork = (): number => {
       if (job.isWatching) {
         job.isWatching = false;
-        this.hasSilentProducer = job.hasUnarmed;
+        this.hasUnsignalledProducer = job.hasUnarmedQueue;
       }
       this.#wakeSleeping();
       return 0;
     };
-    const job = this.waits.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsResting: true });
+    const job = this.waitSchedule.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsIdle: true });
     // Read `canBeWoken` before arming. Arming would claim the wake pipe too, but only `canBeWoken` also starts
     // listening to it.
-    job.isWatching = this.#sleeping.length > 0 && this.waits.canBeWoken;
+    job.isWatching = this.#sleeping.length > 0 && this.waitSchedule.canBeWoken;
     this.#job = job;
     return job;
   }

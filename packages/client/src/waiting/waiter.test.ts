@@ -8,67 +8,67 @@ import { Waiter, waitUntil } from './waiter.ts';
 describe('Waiter', () => {
   it('polls directly, then once per turn, then once per millisecond', async () => {
     const loop = new ManualLoop();
-    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything);
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anyEventSource);
     let spins = 0;
-    while (waiter.idled(() => undefined)) {
+    while (waiter.onIdle(() => undefined)) {
       spins++;
     }
     expect(spins).toBe(10);
     // Each turn of the loop brings one more look, as long as turns without time do.
-    let turns = 0;
+    let yielder = 0;
     for (;;) {
-      await loop.turn(0);
+      await loop.runIteration(0);
       if (waiter.isScheduled) {
         break;
       }
-      turns++;
-      waiter.idled(() => undefined);
+      yielder++;
+      waiter.onIdle(() => undefined);
     }
-    expect(turns).toBe(1000);
-    await loop.turn(1);
+    expect(yielder).toBe(1000);
+    await loop.runIteration(1);
     expect(waiter.isScheduled).toBe(false);
   });
 
   it('starts again after work', () => {
     const loop = new ManualLoop();
-    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything);
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anyEventSource);
     const countSpins = (): number => {
       let spins = 0;
-      while (waiter.idled(() => undefined)) {
+      while (waiter.onIdle(() => undefined)) {
         spins++;
       }
       return spins;
     };
     countSpins();
     expect(countSpins()).toBe(0);
-    waiter.worked(1);
+    waiter.recordWork(1);
     expect(countSpins()).toBe(10);
   });
 
   it('ends the turn after a millisecond of work', async () => {
     const loop = new ManualLoop();
-    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything);
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anyEventSource);
     for (let i = 0; i < 100; i++) {
-      waiter.worked(1);
+      waiter.recordWork(1);
     }
-    expect(waiter.isTurnOver).toBe(false);
-    loop.spend(1_000_000);
+    expect(waiter.isSliceOver).toBe(false);
+    loop.advanceBusy(1_000_000);
     for (let i = 0; i < 16; i++) {
-      waiter.worked(1);
+      waiter.recordWork(1);
     }
-    expect(waiter.isTurnOver).toBe(true);
-    waiter.yieldTurn(() => undefined);
-    await loop.turn();
-    expect(waiter.isTurnOver).toBe(false);
+    expect(waiter.isSliceOver).toBe(true);
+    waiter.yieldToEventLoop(() => undefined);
+    await loop.runIteration();
+    expect(waiter.isSliceOver).toBe(false);
   });
 
   it('yields to the event loop even if the strategy never does', () => {
     const loop = new ManualLoop();
-    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, {
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anyEventSource, {
       idleStrategy: new FixedIdleStrategy('spin', IDLE_CONTINUE),
     });
     let spins = 0;
-    while (waiter.idled(() => undefined)) {
+    while (waiter.onIdle(() => undefined)) {
       spins++;
     }
     expect(spins).toBeLessThan(100);
@@ -78,12 +78,12 @@ describe('Waiter', () => {
   it('keeps the process alive unless told not to', async () => {
     for (const keepAlive of [true, false]) {
       const loop = new ManualLoop();
-      const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, { keepAlive });
-      waiter.yieldTurn(() => undefined);
+      const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anyEventSource, { keepAlive });
+      waiter.yieldToEventLoop(() => undefined);
       expect(loop.keepsAlive).toBe(keepAlive);
-      await loop.turn();
+      await loop.runIteration();
       for (let i = 0; i < 2000; i++) {
-        waiter.idled(() => undefined);
+        waiter.onIdle(() => undefined);
       }
       expect([loop.pendingCount, loop.keepsAlive]).toEqual([1, keepAlive]);
     }
@@ -91,37 +91,37 @@ describe('Waiter', () => {
 
   it('keeps the process alive for what is due after a callback has thrown', async () => {
     const loop = new ManualLoop();
-    const { anything } = new WaitSchedule({ clock: loop, scheduler: loop });
+    const { anyEventSource: anything } = new WaitSchedule({ clock: loop, scheduler: loop });
     const waiter = new Waiter(anything);
     let isResumed = false;
     const throwOnce = (): void => {
-      waiter.yieldTurn(() => {
+      waiter.yieldToEventLoop(() => {
         isResumed = true;
       });
       throw new Error('of a listener');
     };
-    waiter.yieldTurn(throwOnce);
-    await expect(loop.turn()).rejects.toThrow('of a listener');
+    waiter.yieldToEventLoop(throwOnce);
+    await expect(loop.runIteration()).rejects.toThrow('of a listener');
     while (!isResumed) {
       expect(loop.keepsAlive).toBe(true);
-      await loop.turn();
+      await loop.runIteration();
     }
   });
 
   it('calls nothing after cancel, and otherwise only the last callback', async () => {
     const loop = new ManualLoop();
-    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, {
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anyEventSource, {
       idleStrategy: new FixedIdleStrategy('yield', IDLE_YIELD),
     });
     const called: string[] = [];
-    waiter.idled(() => called.push('first'));
-    waiter.idled(() => called.push('second'));
-    await loop.turn();
+    waiter.onIdle(() => called.push('first'));
+    waiter.onIdle(() => called.push('second'));
+    await loop.runIteration();
     expect(called).toEqual(['second']);
-    waiter.idled(() => called.push('third'));
+    waiter.onIdle(() => called.push('third'));
     waiter.cancel();
     waiter.cancel();
-    await loop.turn();
+    await loop.runIteration();
     expect(called).toEqual(['second']);
   });
 });
@@ -129,14 +129,14 @@ describe('Waiter', () => {
 describe('waitUntil', () => {
   async function wait() {
     const loop = new ManualLoop();
-    const source = new WaitSchedule({ clock: loop, scheduler: loop }).anything;
+    const source = new WaitSchedule({ clock: loop, scheduler: loop }).anyEventSource;
     const abort = new AbortController();
     const probe = jest.fn((): string | undefined => undefined);
     const timeout = { clock: loop, deadlineNs: 5e6, error: () => new Error('too late') };
-    const result = waitUntil(new Waiter(source, { eagerTurns: 0 }), probe, { signal: abort.signal, timeout });
+    const result = waitUntil(new Waiter(source, { eagerPolls: 0 }), probe, { signal: abort.signal, timeout });
     const outcome = result.catch((error: Error) => error.message);
-    await loop.turn();
-    await loop.turn();
+    await loop.runIteration();
+    await loop.runIteration();
     return { loop, source, abort, probe, outcome };
   }
 
@@ -149,26 +149,26 @@ describe('waitUntil', () => {
     ['found', ({ probe }) => probe.mockReturnValue('found')],
     ['broken', ({ probe }) => probe.mockImplementation(fail)],
     ['aborted', ({ abort }) => abort.abort(new Error('aborted'))],
-    ['too late', ({ loop }) => loop.spend(5e6)],
+    ['too late', ({ loop }) => loop.advanceBusy(5e6)],
   ])('ends with "%s", and leaves nothing behind', async (expected, cause) => {
     const all = await wait();
     const { loop, source, abort, probe, outcome } = all;
     expect(loop.keepsAlive).toBe(true);
     cause(all);
     source.notify();
-    await loop.turn();
+    await loop.runIteration();
     expect(await outcome).toBe(expected);
     probe.mockClear();
     source.notify();
     expect([loop.pendingCount, getEventListeners(abort.signal, 'abort')]).toEqual([0, []]);
-    await loop.turn(10);
+    await loop.runIteration(10);
     expect(probe).not.toHaveBeenCalled();
   });
 
   it('prefers a result to the timeout', async () => {
     const { loop, probe, outcome } = await wait();
     probe.mockReturnValue('found');
-    await loop.turn(10);
+    await loop.runIteration(10);
     expect(await outcome).toBe('found');
   });
 });

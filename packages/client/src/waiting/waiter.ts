@@ -18,10 +18,10 @@ import {
   onAbort,
   realTime,
   Spin,
-  TURN_BUDGET_NS,
+  TIME_SLICE_NS,
   withFields,
 } from '@aeron/core/internal';
-import { timeoutOf } from './arguments.ts';
+import { timeoutOptionMs } from './arguments.ts';
 import { closedError } from './client-guard.ts';
 import type { ResourceConductor } from './resource-conductor.ts';
 import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
@@ -31,7 +31,7 @@ import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
  * spinning.
  */
 const MAX_IDLE_ROUNDS = 64;
-const SHORTEST_PAUSE_MS = 1;
+const MIN_POLL_DELAY_MS = 1;
 const NO_VERSION = -1;
 
 /**
@@ -54,7 +54,7 @@ export interface WaiterOptions {
    * If the loop can't be woken, it polls once per turn of the event loop for this many turns, and then once per
    * millisecond. Default 1000.
    */
-  readonly eagerTurns?: number;
+  readonly eagerPolls?: number;
   /** Whether the loop also waits for something that nobody signals. Default false. */
   readonly mustPoll?: boolean | undefined;
 }
@@ -91,12 +91,12 @@ export class Waiter {
   /** The clock is read after this many fragments. */
   #stride = 1;
   #lastReadNs: number;
-  #turnStartNs: number;
-  #isTurnOver = false;
+  #sliceStartNs: number;
+  #isSliceOver = false;
 
   constructor(source: WakeSource, options: WaiterOptions = {}) {
-    const { clock } = source.waits.platform;
-    const { idleStrategy, eagerTurns: maxYields = DEFAULT_LIMITS.maxYields } = options;
+    const { clock } = source.waitSchedule.platform;
+    const { idleStrategy, eagerPolls: maxYields = DEFAULT_LIMITS.maxYields } = options;
     this.#source = source;
     this.#version = source.version;
     this.#clock = clock;
@@ -105,9 +105,9 @@ export class Waiter {
       new BackoffIdleStrategy({ ...DEFAULT_LIMITS, maxSpins: Math.min(DEFAULT_LIMITS.maxSpins, maxYields), maxYields });
     this.#followsStrategy = idleStrategy !== undefined && idleStrategy.alias !== 'wake';
     this.#mustPoll = options.mustPoll ?? false;
-    this.#spin = new Spin(clock, { yieldCore: () => this.#source.waits.yieldCore() });
+    this.#spin = new Spin(clock, { yieldCpu: () => this.#source.waitSchedule.yieldCpu() });
     this.#keepAlive = options.keepAlive ?? true;
-    this.#turnStartNs = this.#lastReadNs = clock.nanoTime();
+    this.#sliceStartNs = this.#lastReadNs = clock.nanoTime();
   }
 
   /**
@@ -116,7 +116,7 @@ export class Waiter {
    */
   set source(source: WakeSource) {
     if (source !== this.#source) {
-      if (source.waits !== this.#source.waits) {
+      if (source.waitSchedule !== this.#source.waitSchedule) {
         this.cancel(); // The new source belongs to another client, so cancel the job in the old client's schedule.
       }
       this.#source = source;
@@ -129,14 +129,14 @@ export class Waiter {
     if (keepAlive !== this.#keepAlive) {
       this.#keepAlive = keepAlive;
       if (this.#state !== 'due') {
-        this.#source.waits.hold(keepAlive ? 1 : -1);
+        this.#source.waitSchedule.adjustKeepAlive(keepAlive ? 1 : -1);
       }
     }
   }
 
   /** Whether other work of the event loop should run before the next poll. */
-  get isTurnOver(): boolean {
-    return this.#isTurnOver;
+  get isSliceOver(): boolean {
+    return this.#isSliceOver;
   }
 
   /** Whether a callback is scheduled. */
@@ -145,7 +145,7 @@ export class Waiter {
   }
 
   /** Call this after a poll that found work. */
-  worked(workCount: number): void {
+  recordWork(workCount: number): void {
     this.#strategy.idle(workCount);
     this.#spin.onWork();
     this.#idleRounds = 0;
@@ -155,7 +155,7 @@ export class Waiter {
       this.#workCount = 0;
       this.#stride = nextStride(this.#stride, nowNs - this.#lastReadNs);
       this.#lastReadNs = nowNs;
-      this.#isTurnOver = nowNs - this.#turnStartNs >= TURN_BUDGET_NS;
+      this.#isSliceOver = nowNs - this.#sliceStartNs >= TIME_SLICE_NS;
     }
   }
 
@@ -165,29 +165,29 @@ export class Waiter {
    * @param mustPoll whether the caller also waits for something that nobody signals.
    * @returns true: poll again now. false: `callback` is scheduled for the next poll; `cancel` prevents it.
    */
-  idled(callback: () => void, mustPoll = this.#mustPoll): boolean {
+  onIdle(callback: () => void, mustPoll = this.#mustPoll): boolean {
     const source = this.#source;
-    if (this.#followsStrategy || mustPoll || !source.waits.canBeWoken) {
+    if (this.#followsStrategy || mustPoll || !source.waitSchedule.canBeWoken) {
       return this.#followStrategy(callback);
     }
-    if (source.hasSilentProducer) {
+    if (source.hasUnsignalledProducer) {
       // Keep trying to arm the wait queues, to find out when the silent producer has gone.
-      source.expectSignal(SHORTEST_PAUSE_MS);
+      source.expectSignal(MIN_POLL_DELAY_MS);
       return this.#followStrategy(callback);
     }
-    if ((this.#keepAlive || this.#wasKeptAlive) && this.#spin.goOn()) {
-      this.yieldTurn(callback);
+    if ((this.#keepAlive || this.#wasKeptAlive) && this.#spin.shouldContinue()) {
+      this.yieldToEventLoop(callback);
       return false;
     }
     return this.sleep(callback);
   }
 
   /**
-   * As `idled`, but sleeps at once, without a spin or an idle strategy. Call it only if the client can be woken.
+   * As `onIdle`, but sleeps at once, without a spin or an idle strategy. Call it only if the client can be woken.
    *
    * @param pollIntervalMs the longest sleep if a producer sends no wake-ups.
    */
-  sleep(callback: () => void, pollIntervalMs = SHORTEST_PAUSE_MS): boolean {
+  sleep(callback: () => void, pollIntervalMs = MIN_POLL_DELAY_MS): boolean {
     const source = this.#source;
     if (source.version !== this.#version) {
       this.#version = source.version;
@@ -204,12 +204,12 @@ export class Waiter {
    * of `wake` does.
    */
   pause(callback: () => void, delayMs: number): void {
-    this.#source.waits.visitAfter(this.#suspend(callback, 'polling'), delayMs);
+    this.#source.waitSchedule.scheduleAfter(this.#suspend(callback, 'polling'), delayMs);
   }
 
   /** Schedules `callback` for the next turn of the event loop; `cancel` prevents it. */
-  yieldTurn(callback: () => void, keepAlive = this.#keepAlive || this.#wasKeptAlive): void {
-    this.#source.waits.visitSoon(this.#job ?? this.#addJob(), keepAlive);
+  yieldToEventLoop(callback: () => void, keepAlive = this.#keepAlive || this.#wasKeptAlive): void {
+    this.#source.waitSchedule.scheduleNow(this.#job ?? this.#addJob(), keepAlive);
     this.#endSleep();
     this.#callback = callback;
   }
@@ -217,14 +217,14 @@ export class Waiter {
   /** Waits until the next poll is due. @param workCount what the last poll has found. */
   async untilNextPoll(workCount: number): Promise<void> {
     if (workCount > 0) {
-      this.worked(workCount);
-      if (this.isTurnOver) {
-        await new Promise<void>((resolve) => this.yieldTurn(resolve));
+      this.recordWork(workCount);
+      if (this.isSliceOver) {
+        await new Promise<void>((resolve) => this.yieldToEventLoop(resolve));
       }
       return;
     }
     await new Promise<void>((resolve) => {
-      if (this.idled(resolve)) {
+      if (this.onIdle(resolve)) {
         resolve();
       }
     });
@@ -233,7 +233,7 @@ export class Waiter {
   /** Ends a sleep: the scheduled callback runs in the next pass. */
   wake(): void {
     if (this.#callback !== undefined && this.#state !== 'due') {
-      this.yieldTurn(this.#callback);
+      this.yieldToEventLoop(this.#callback);
     }
   }
 
@@ -260,7 +260,7 @@ export class Waiter {
     const callback = this.#callback;
     this.#strategy.reset();
     if (callback !== undefined && this.#state !== 'sleeping') {
-      this.yieldTurn(callback);
+      this.yieldToEventLoop(callback);
     }
   }
 
@@ -274,7 +274,7 @@ export class Waiter {
     this.#job = undefined;
     this.#endSleep();
     if (job !== undefined) {
-      this.#source.waits.remove(job);
+      this.#source.waitSchedule.remove(job);
     }
   }
 
@@ -288,8 +288,8 @@ export class Waiter {
       this.#wasKeptAlive = this.#keepAlive;
       this.#idleRounds = 0;
       this.#workCount = 0;
-      this.#isTurnOver = false;
-      this.#turnStartNs = this.#lastReadNs = this.#clock.nanoTime();
+      this.#isSliceOver = false;
+      this.#sliceStartNs = this.#lastReadNs = this.#clock.nanoTime();
       callback();
     }
     return 0; // Report no work, because the callback itself has scheduled the next visit if it needs one.
@@ -301,11 +301,11 @@ export class Waiter {
       return true;
     }
     if (parkNs <= 0) {
-      this.yieldTurn(callback);
+      this.yieldToEventLoop(callback);
     } else if (this.#followsStrategy) {
       this.pause(callback, Math.max(1, Math.round(parkNs / NS_PER_MS)));
     } else {
-      this.pause(callback, SHORTEST_PAUSE_MS);
+      this.pause(callback, MIN_POLL_DELAY_MS);
       this.#source.add(this);
     }
     return false;
@@ -316,7 +316,7 @@ export class Waiter {
     this.#callback = callback;
     this.#state = state;
     if (this.#keepAlive) {
-      this.#source.waits.hold(1);
+      this.#source.waitSchedule.adjustKeepAlive(1);
     }
     return this.#job ?? this.#addJob();
   }
@@ -326,19 +326,19 @@ export class Waiter {
       this.#state = 'due';
       this.#source.remove(this);
       if (this.#keepAlive) {
-        this.#source.waits.hold(-1);
+        this.#source.waitSchedule.adjustKeepAlive(-1);
       }
     }
   }
 
   #addJob(): Job {
-    this.#job = this.#source.waits.schedule.add(this, { stage: WAITER_STAGE, startsResting: true });
+    this.#job = this.#source.waitSchedule.schedule.add(this, { stage: WAITER_STAGE, startsIdle: true });
     return this.#job;
   }
 }
 
 /** What ends a wait early. */
-export interface WaitEnds {
+export interface WaitBounds {
   readonly signal?: AbortSignal | undefined;
   /** The wait fails with `error()` if a probe at or after `deadlineNs` finds nothing. */
   readonly timeout?: { readonly clock: Pick<Clock, 'nanoTime'>; readonly deadlineNs: number; error(): Error };
@@ -352,9 +352,9 @@ export interface WaitEnds {
  * timeout.
  */
 export function waitUntil<T>(
-  waiter: Pick<Waiter, 'idled' | 'wakeAt' | 'cancel'>,
+  waiter: Pick<Waiter, 'onIdle' | 'wakeAt' | 'cancel'>,
   probe: () => T | undefined,
-  { signal, timeout }: WaitEnds = {},
+  { signal, timeout }: WaitBounds = {},
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -377,7 +377,7 @@ export function waitUntil<T>(
           end(reject, timeout.error());
         } else {
           waiter.wakeAt(timeout?.deadlineNs ?? Number.POSITIVE_INFINITY);
-          if (waiter.idled(attempt)) {
+          if (waiter.onIdle(attempt)) {
             // Probe again in a microtask, and not directly. A repeated probe may run the client's duty cycle, and the
             // caller may be inside one of the client's handlers.
             realTime.queueMicrotask(attempt);
@@ -404,7 +404,7 @@ export interface EventWaitOptions {
 }
 
 /** The awaited event. */
-export interface Awaited {
+export interface AwaitedEvent {
   /** Is notified when the condition may have changed. */
   readonly wakeSource: WakeSource;
   /** For error messages. */
@@ -420,15 +420,15 @@ export interface Awaited {
  */
 export function waitFor<T>(
   conductor: ResourceConductor,
-  { wakeSource, what, advice }: Awaited,
+  { wakeSource, what, advice }: AwaitedEvent,
   probe: () => T | undefined,
   options: EventWaitOptions = {},
 ): Promise<T> {
-  const { clock, waits, isInvoked } = conductor;
+  const { clock, waitSchedule: waits, isInvoked } = conductor;
   const { signal } = options;
   let timeoutMs: number;
   try {
-    timeoutMs = timeoutOf(options) ?? Number.POSITIVE_INFINITY;
+    timeoutMs = timeoutOptionMs(options) ?? Number.POSITIVE_INFINITY;
   } catch (error) {
     return Promise.reject(error);
   }
@@ -447,6 +447,6 @@ export function waitFor<T>(
   const error = () =>
     new AeronError('TIMEOUT', withFields`timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
   const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error };
-  const waiter = new Waiter(wakeSource, { eagerTurns: 0, mustPoll: isInvoked });
-  return waits.turns.pass(waitUntil(waiter, probeClient, { signal, timeout }));
+  const waiter = new Waiter(wakeSource, { eagerPolls: 0, mustPoll: isInvoked });
+  return waits.yielder.settleFairly(waitUntil(waiter, probeClient, { signal, timeout }));
 }

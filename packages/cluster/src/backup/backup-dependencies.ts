@@ -68,6 +68,6 @@ export interface BackupDependencies extends BackupPlan {
   readonly counters: Readonly<Record<'state' | 'logPosition' | 'queryDeadline' | 'snapshots', Counter>>;
   readonly emit: EventEmitter<ClusterBackupEvents>['emit'];
   /** Emits `recordingLogUpdated` if there are new entries, including those that a failed round has left. */
-  readonly announceEntries: () => void;
+  readonly emitNewEntries: () => void;
   readonly enter: (state: ClusterBackupState) => void;
 }

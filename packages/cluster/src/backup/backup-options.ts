@@ -8,6 +8,7 @@ import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-le
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
 import type { ServerDependencies } from '@aeron/core';
 import {
+  COMMON_OPTION_KINDS,
   ComponentLogger,
   ConfigurationError,
   choice,
@@ -20,7 +21,6 @@ import {
   list,
   nodePlatform,
   type OptionKinds,
-  PORT_KINDS,
   quietLogger,
   resolveSettings,
   type SettingsOptions,
@@ -49,7 +49,7 @@ export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'env
 }
 
 const DEPENDENCIES: OptionKinds<ClusterBackupDependencies> = {
-  ...PORT_KINDS,
+  ...COMMON_OPTION_KINDS,
   archive: Expect.record,
   clusterArchive: Expect.record,
   credentialsSupplier: ExpectObject.credentialsSupplier,

@@ -7,16 +7,15 @@ import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '
 import { Aeron } from '@aeron/client';
 import { addDescribedCounter, pollUntil } from '@aeron/client/internal';
 import type { ClusterCounterName } from '@aeron/codecs/internal';
-import { clusterEvents, findEvents, NULL_VALUE, ServedDirectory } from '@aeron/codecs/internal';
+import { clusterEvents, DirectoryRegistration, findEvents, NULL_VALUE } from '@aeron/codecs/internal';
 import {
   type Agent,
   AgentTerminationError,
+  checkNoNewerFiles,
   createIdleStrategy,
   isAeronError,
   type MarkFile,
-  polling,
   type RunningServer,
-  refuseNewerFiles,
   runServer,
   type Server,
   ServerErrors,
@@ -24,6 +23,7 @@ import {
   threadPlatform,
   toError,
   withFields,
+  withPolling,
 } from '@aeron/core/internal';
 import { AddressCheck, startChecked } from '../config/address-check.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
@@ -42,7 +42,7 @@ import {
   type ClusterBackupState,
 } from './backup-dependencies.ts';
 import { type BackupPlan, type ClusterBackupOptions, planBackup } from './backup-options.ts';
-import { BackupRound } from './backup-round.ts';
+import { BackupSession } from './backup-session.ts';
 
 /**
  * Copies the snapshots and the committed log of a cluster, and follows the log. It does not vote and runs no service.
@@ -79,7 +79,7 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
     const server = await startChecked(new AddressCheck(plan.endpoints, plan.platform), plan.logger, () =>
       assembleBackup({ ...plan, platform }, backup.emit.bind(backup)),
     );
-    backup.#running = await runServer(server, platform, 'guest');
+    backup.#running = await runServer(server, platform, 'cooperative');
     return backup;
   }
 
@@ -119,7 +119,7 @@ function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Pro
   const { config, logger, platform, properties } = plan;
   const { aeronDirectoryName, clusterDirectoryName, errorBufferLength } = config;
   const info = { component: 'BACKUP', serviceId: NULL_VALUE, markDirectory: config.markFileDirectoryName } as const;
-  refuseNewerFiles(platform.files, clusterDirectoryName);
+  checkNoNewerFiles(platform.files, clusterDirectoryName);
   platform.files.createDirectories(clusterDirectoryName);
   platform.files.createDirectories(info.markDirectory);
   const options = clusterMarkFileOptions({ ...info, errorBufferLength, filePageSize: FILE_PAGE_SIZE, logger });
@@ -129,7 +129,7 @@ function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Pro
     const { onError } = errors;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, { canRepair: false, onError });
     const { recordingLog } = memberFiles;
-    const servedDirectory = new ServedDirectory(platform);
+    const servedDirectory = new DirectoryRegistration(platform);
     let aeron: Aeron | undefined;
     const release = (): void => {
       servedDirectory.close();
@@ -169,7 +169,7 @@ function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Pro
 }
 
 async function createAgent(
-  dependencies: Omit<BackupDependencies, 'announceEntries' | 'counters' | 'enter' | 'subscription'>,
+  dependencies: Omit<BackupDependencies, 'emitNewEntries' | 'counters' | 'enter' | 'subscription'>,
   markFile: MarkFile,
 ): Promise<BackupAgent> {
   const { aeron, config, emit, platform } = dependencies;
@@ -187,7 +187,7 @@ async function createAgent(
   });
   const connecting = new AsyncConnect(aeron, archiveConfig);
   const archive = await pollUntil(aeron, archiveConfig, () => connecting.poll());
-  const protecting = polling(archive, protectRecordings(archive));
+  const protecting = withPolling(archive, protectRecordings(archive));
   await pollUntil(aeron, archiveConfig, () => protecting.next().done || undefined);
   const events = findEvents(clusterEvents, platform);
   let oldState: ClusterBackupState = 'BACKUP_QUERY';
@@ -208,13 +208,13 @@ async function createAgent(
   };
   writeHeader(dependencies, markFile, archiveConfig.settings.controlRequestStreamId);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
-  const announceEntries = entryAnnouncer(dependencies);
-  return new BackupAgent({ ...dependencies, announceEntries, counters, enter, subscription }, archive, () =>
+  const emitNewEntries = newEntryEmitter(dependencies);
+  return new BackupAgent({ ...dependencies, emitNewEntries, counters, enter, subscription }, archive, () =>
     markFile.updateActivity(platform.clock.epochMs()),
   );
 }
 
-function entryAnnouncer({ emit, recordingLog }: Pick<BackupDependencies, 'emit' | 'recordingLog'>): () => void {
+function newEntryEmitter({ emit, recordingLog }: Pick<BackupDependencies, 'emit' | 'recordingLog'>): () => void {
   let announced = [...recordingLog.entries];
   return () => {
     if (recordingLog.entries.length !== announced.length) {
@@ -262,7 +262,7 @@ class BackupAgent implements Agent {
   readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
   readonly #heartbeat: () => void;
-  #round: BackupRound | undefined;
+  #round: BackupSession | undefined;
   #roundCount = 0;
   #roundAtNs = 0;
   #heartbeatAtNs = 0;
@@ -286,7 +286,7 @@ class BackupAgent implements Agent {
     }
     try {
       if (nowNs >= this.#roundAtNs) {
-        this.#round ??= new BackupRound(this.#dependencies, this.#archive, this.#nextEndpoints());
+        this.#round ??= new BackupSession(this.#dependencies, this.#archive, this.#nextEndpoints());
         this.#round.poll();
       }
     } catch (error) {

@@ -22,12 +22,12 @@ import {
   toError,
   until,
   withFields,
-  within,
+  withTimeout,
 } from '@aeron/core/internal';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { initialMembersOf, type MemberConfiguration } from '../consensus/addresses.ts';
-import { configurationOf } from '../protocol/configuration-message.ts';
+import { decodeConfiguration } from '../protocol/configuration-message.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
@@ -57,7 +57,7 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
   const candidates = new Set(endpoints);
   for (const endpoint of candidates) {
     try {
-      const source = yield* askMember(dependencies, endpoint);
+      const source = yield* queryMember(dependencies, endpoint);
       const { memberId, leaderMemberId, clusterMembers } = source.response;
       const role = memberId === leaderMemberId ? 'LEADER' : 'FOLLOWER';
       if (sourceType === 'ANY' || sourceType === role) {
@@ -88,7 +88,7 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
  *
  * @param logPosition see `BackupQuery`.
  */
-export function* askMember(
+export function* queryMember(
   dependencies: QueryDependencies,
   endpoint: string,
   logPosition?: number,
@@ -184,7 +184,7 @@ function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
   const problem = withFields`the member did not answer the backup query: channel=${channel}`;
   try {
     const publication = yield* until('ADD_PUBLICATION', () => pending.poll(clock.nanoTime()));
-    return yield* within(clock, timeoutNs, problem, exchange(query, publication));
+    return yield* withTimeout(clock, timeoutNs, problem, exchange(query, publication));
   } finally {
     pending.cancel();
   }
@@ -204,29 +204,30 @@ function* exchange(query: BackupQuery, publication: Publication): Task<BackupRes
   };
   yield* until('SEND_QUERY', () => writer.send(publication, 'BackupQuery', fields) || undefined);
   for (;;) {
-    const answer = yield* nextAnswer(query, correlationId);
-    if (!('encodedChallenge' in answer)) {
-      return answer;
+    const reply = yield* nextResponse(query, correlationId);
+    if (!('encodedChallenge' in reply)) {
+      return reply;
     }
     correlationId = aeron.nextCorrelationId();
-    const encodedCredentials = credentialsSupplier.onChallenge(answer.encodedChallenge);
-    const response = { correlationId, clusterSessionId: answer.clusterSessionId, encodedCredentials };
-    yield* until('ANSWER_CHALLENGE', () => writer.send(publication, 'ChallengeResponse', response) || undefined);
+    const encodedCredentials = credentialsSupplier.onChallenge(reply.encodedChallenge);
+    const response = { correlationId, clusterSessionId: reply.clusterSessionId, encodedCredentials };
+    yield* until('RESPOND_TO_CHALLENGE', () => writer.send(publication, 'ChallengeResponse', response) || undefined);
   }
 }
 
-type Answer = BackupResponseFields | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
+type Response = BackupResponseFields | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
 
-function* nextAnswer(
+function* nextResponse(
   { channel, configurations, preface, subscription }: BackupQuery,
   correlationId: number,
-): Task<Answer> {
-  let answer: Answer | Error | undefined;
-  const take = (message: { readonly correlationId: number | bigint; toObject(): Answer }): void => {
-    answer = message.correlationId === correlationId ? message.toObject() : answer;
+): Task<Response> {
+  let response: Response | Error | undefined;
+  const take = (message: { readonly correlationId: number | bigint; toObject(): Response }): void => {
+    response = message.correlationId === correlationId ? message.toObject() : response;
   };
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, void>(CLUSTER_SCHEMA, {
-    MemberConfiguration: (message) => void configurations.set(message.memberId, configurationOf(message.toObject())),
+    MemberConfiguration: (message) =>
+      void configurations.set(message.memberId, decodeConfiguration(message.toObject())),
     BackupOrigin: (message) => {
       if (message.correlationId === correlationId) {
         const origin = message.toObject();
@@ -243,7 +244,7 @@ function* nextAnswer(
     SessionEvent: (event) => {
       if (event.correlationId === correlationId) {
         const reason = `${eventCodeName(event.code)}: ${event.detail}`;
-        answer = new AeronError(
+        response = new AeronError(
           'CLUSTER',
           withFields`the member refused the backup query: channel=${channel}: ${reason}`,
         );
@@ -254,12 +255,12 @@ function* nextAnswer(
     try {
       router.route(buffer, offset, length, undefined);
     } catch (error) {
-      answer ??= toError(error);
+      response ??= toError(error);
     }
   });
-  const result = yield* until('AWAIT_ANSWER', () => {
+  const result = yield* until('AWAIT_RESPONSE', () => {
     subscription.poll(assembler.onFragment, FRAGMENT_LIMIT);
-    return answer;
+    return response;
   });
   if (result instanceof Error) {
     throw result;

@@ -14,7 +14,7 @@ import {
   type Task,
   watchProgress,
   withFields,
-  within,
+  withTimeout,
 } from '@aeron/core/internal';
 import { describeRecording, recordedPosition, stopRecording } from '../recordings/archive-calls.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
@@ -39,7 +39,7 @@ export function* resumePosition(
 ): Task<number> {
   const { config, platform } = dependencies;
   const { archive, recordingId } = copy;
-  const end = yield* within(
+  const end = yield* withTimeout(
     platform.clock,
     config.progressTimeoutNs,
     'timed out waiting for the copy of the log to stop:',

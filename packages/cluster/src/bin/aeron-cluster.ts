@@ -20,17 +20,17 @@ import {
   text,
   withFields,
 } from '@aeron/core/internal';
-import { type ProgramCall, runProgram } from '@aeron/core/internal-program';
+import { type ProgramContext, runProgram } from '@aeron/core/internal-program';
 import { HEALTH_OPTION, healthSettings } from '@aeron/driver/internal-health';
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
 import { runDoctor } from '../launcher/container-support.ts';
 import { DevCluster, type DevClusterOptions } from '../launcher/dev-cluster.ts';
 import { trimWhenIdle } from '../launcher/idle-trimmer.ts';
-import { answerNodeProbes } from '../launcher/node-health.ts';
+import { serveNodeProbes } from '../launcher/node-health.ts';
 import { nodeSettings } from '../launcher/node-settings.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
-import { followReloads } from '../launcher/reloading.ts';
+import { handleReloads } from '../launcher/reloading.ts';
 import { forwardImports, isWatched } from '../launcher/service-imports.ts';
 import {
   DEFAULT_INSPECT_ADDRESS,
@@ -38,7 +38,7 @@ import {
   prepareInspectors,
   takeOverInspector,
 } from '../launcher/service-inspector.ts';
-import { optimiseEarly } from '../launcher/v8-options.ts';
+import { enableEarlyOptimisation } from '../launcher/v8-options.ts';
 import { WatchedCluster } from '../launcher/watched-cluster.ts';
 
 const settings = settingsTable({
@@ -88,7 +88,7 @@ const COMMANDS = {
   'config doctor': { group: 'Check', doc: 'Checks the settings of a node, and the machine for it.', run: runDoctor },
 };
 
-type Call = ProgramCall<typeof settings>;
+type Call = ProgramContext<typeof settings>;
 
 void runProgram({
   name: 'aeron-cluster',
@@ -140,7 +140,7 @@ async function runNode({
   programLogger,
 }: Call): Promise<number | undefined> {
   const { health, parts } = resolveOptions();
-  await answerNodeProbes(health, sources, programLogger);
+  await serveNodeProbes(health, sources, programLogger);
   if (parts.length === 0 || !parts.every((part) => NODE_PARTS.includes(part as NodePart))) {
     throw new ConfigurationError(
       `unknown parts of a node: --parts ${parts.join()} (expected some of ${NODE_PARTS.join()})`,
@@ -163,7 +163,7 @@ async function runNode({
     logger: programLogger,
     signal,
   });
-  optimiseEarly();
+  enableEarlyOptimisation();
   programLogger.log('STARTED', withFields`node is running: parts=${parts.join()}`);
   const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);
   const ended = node.closed.then(
@@ -171,7 +171,7 @@ async function runNode({
     () => EXIT_FAILURE,
   );
   try {
-    return await Promise.race([stopped, ended, ...(isWatched() ? [followReloads(node)] : [])]);
+    return await Promise.race([stopped, ended, ...(isWatched() ? [handleReloads(node)] : [])]);
   } finally {
     await node.close();
   }
@@ -213,10 +213,10 @@ async function runDevCluster({
         services.map((service) => resolve(service)),
       )
     : new DevCluster(options);
-  const revive = () => signal.aborted || cluster.revive();
-  process.on('SIGUSR2', revive);
+  const restartStopped = () => signal.aborted || cluster.restartStopped();
+  process.on('SIGUSR2', restartStopped);
   // Windows has no SIGUSR2, so a parent process can send 'revive' instead.
-  process.on('message', (message) => message === 'revive' && revive());
+  process.on('message', (message) => message === 'revive' && restartStopped());
   signal.addEventListener('abort', () => void cluster.close());
   return (await cluster.ended) || signal.aborted ? undefined : EXIT_FAILURE;
 }

@@ -3,7 +3,7 @@
  * The requests that a client sends to the leader itself, and not to a service: take a snapshot, and list or change the
  * members.
  */
-import { AeronError, type Clock, type Duration, millisecondsOf, NS_PER_MS, withFields } from '@aeron/core/internal';
+import { AeronError, type Clock, type Duration, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
@@ -13,7 +13,7 @@ import type { ClusterAdminResponse } from './egress-stream.ts';
  * change.
  */
 const MEMBERS_TIMEOUT_MS = 30_000;
-const REPEAT_INTERVAL_NS = 100_000_000;
+const RETRY_INTERVAL_NS = 100_000_000;
 
 interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
@@ -77,7 +77,7 @@ export class AdminRequests {
     const { memberId } = await this.members({ action: 'find', target, address: '' }, { signal, timeoutMs });
     const remainingMs = Math.max(
       0,
-      Math.round(millisecondsOf('timeoutMs', timeoutMs) - (clock.nanoTime() - startNs) / NS_PER_MS),
+      Math.round(toMilliseconds('timeoutMs', timeoutMs) - (clock.nanoTime() - startNs) / NS_PER_MS),
     );
     await this.members({ action: 'remove', target: String(memberId), address: '' }, { signal, timeoutMs: remainingMs });
   }
@@ -88,7 +88,7 @@ export class AdminRequests {
     { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions,
   ): Promise<MemberReport> {
     const { clock, session } = this.#dependencies;
-    let repeatAtNs = Number.NEGATIVE_INFINITY;
+    let retryAtNs = Number.NEGATIVE_INFINITY;
     let isSent = false;
     let reason = 'no leader answers; one that is a Java member never does';
     const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
@@ -96,9 +96,9 @@ export class AdminRequests {
         return response;
       }
       reason = response?.message ?? reason;
-      if (clock.nanoTime() >= repeatAtNs && session()?.sendMemberRequest(request, correlationId)) {
+      if (clock.nanoTime() >= retryAtNs && session()?.sendMemberRequest(request, correlationId)) {
         isSent = true;
-        repeatAtNs = clock.nanoTime() + REPEAT_INTERVAL_NS;
+        retryAtNs = clock.nanoTime() + RETRY_INTERVAL_NS;
       }
       return undefined;
     };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What Java's documentation and tests expect of a class with this name. */
-import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { AERON_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { BufferClaim, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/client';
 import { ScriptedMember } from '../testing/scripted-peers.ts';
 import { AeronCluster } from './aeron-cluster.ts';
@@ -10,7 +10,7 @@ const NEW_LEADER_TIMEOUT_MS = 300;
 const MESSAGE_TIMEOUT_MS = 1000;
 
 async function connected(listener: Partial<EgressListener> = {}, isAeronSupplied = false) {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const member = await ScriptedMember.open(stage, 0);
   const connecting = AeronCluster.connect(
     { onMessage: () => undefined, ...listener },
@@ -23,7 +23,7 @@ async function connected(listener: Partial<EgressListener> = {}, isAeronSupplied
       messageTimeoutNs: `${MESSAGE_TIMEOUT_MS}ms`,
     },
   );
-  await member.answer((await member.awaitConnectRequest()).correlationId, 'OK');
+  await member.respond((await member.awaitConnectRequest()).correlationId, 'OK');
   const cluster = await stage.settle(connecting);
   const untilWork = () => stage.until(() => cluster.pollEgress() > 0, 5000);
   const expectEndAfter = async (timeoutMs: number) => {
@@ -56,7 +56,7 @@ describe('an AeronCluster', () => {
         { onSessionEvent: ({ code }) => codes.push(code) },
         isSupplied,
       );
-      await member.answer(0, 'CLOSED');
+      await member.respond(0, 'CLOSED');
       await untilWork();
       expect([codes, cluster.isClosed, cluster.aeron.isClosed]).toEqual([['CLOSED'], true, !isSupplied]);
       expect([cluster.offer('late'), cluster.sendKeepAlive(), cluster.pollEgress()]).toEqual([CLOSED, false, 0]);

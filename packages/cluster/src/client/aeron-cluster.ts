@@ -49,12 +49,16 @@ import { MessageWriter } from '../protocol/message-writer.ts';
 import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { withoutIncarnationId } from '../state/session-owner.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
-import { type ClusterClientConfig, type ClusterClientOptions, resolveConnecting } from './cluster-client-options.ts';
+import {
+  type ClusterClientConfig,
+  type ClusterClientOptions,
+  resolveClusterConnect,
+} from './cluster-client-options.ts';
+import type { ClusterMetadata } from './cluster-metadata.ts';
 import type { ClusterSessionEvent, EgressListener, NewLeader, RelayListener } from './egress-stream.ts';
 import { checkEgressListener, EgressStream } from './egress-stream.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 import { IngressMembers } from './ingress-members.ts';
-import type { KnownCluster } from './known-cluster.ts';
 import { MemberIngress } from './member-ingress.ts';
 
 const STATES = {
@@ -71,12 +75,12 @@ export type AeronClusterState = 'CONNECTED' | 'AWAIT_NEW_LEADER' | 'AWAIT_NEW_LE
 
 const SEND_ATTEMPTS = 3;
 /** The interval at which a session without a leader sends a keep-alive to all members. */
-export const CALL_INTERVAL_NS = 250e6;
+export const BROADCAST_INTERVAL_NS = 250e6;
 /**
  * While there is no leader, one session sends keep-alives to all members on behalf of all sessions of its Aeron client.
  * If that session is not polled for this long, another session takes over.
  */
-const CALLER_TIMEOUT_NS = 2e9;
+const BROADCASTER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
 /**
@@ -94,21 +98,21 @@ interface EarlyClose {
  * The state shared by all sessions that one Aeron client has with the same cluster. See
  * docs/internals/consensus.md#client-sessions.
  */
-interface Siblings {
+interface SharedSessionState {
   /** The session that last sent a keep-alive to all members. */
   caller: AeronCluster | undefined;
   /** The last time at which a new leader contacted one of these sessions. */
   contactedNs: number;
 }
 
-const allSiblings = new WeakMap<Aeron, Map<string, Siblings>>();
+const sharedStates = new WeakMap<Aeron, Map<string, SharedSessionState>>();
 
-function siblingsOf(aeron: Aeron, { channels, settings }: ClusterClientConfig): Siblings {
+function sharedStateOf(aeron: Aeron, { channels, settings }: ClusterClientConfig): SharedSessionState {
   const cluster = `${channels.ingress} ${settings.ingressStreamId} ${settings.ingressEndpoints}`;
-  const byCluster = allSiblings.get(aeron) ?? new Map<string, Siblings>();
-  const siblings = byCluster.get(cluster) ?? { caller: undefined, contactedNs: Number.NEGATIVE_INFINITY };
-  allSiblings.set(aeron, byCluster.set(cluster, siblings));
-  return siblings;
+  const byCluster = sharedStates.get(aeron) ?? new Map<string, SharedSessionState>();
+  const shared = byCluster.get(cluster) ?? { caller: undefined, contactedNs: Number.NEGATIVE_INFINITY };
+  sharedStates.set(aeron, byCluster.set(cluster, shared));
+  return shared;
 }
 
 /**
@@ -128,8 +132,8 @@ export class AeronCluster {
   readonly #listener: EgressListener;
   readonly #egress: EgressStream;
   readonly #newLeaderTimeoutNs: number;
-  readonly #siblings: Siblings;
-  readonly #known: KnownCluster;
+  readonly #shared: SharedSessionState;
+  readonly #known: ClusterMetadata;
   readonly #paths: OpenedSession['paths'];
   readonly #header = newSessionHeader();
   readonly #state = new StateMachine<AeronClusterState>('cluster session', STATES, 'CONNECTED');
@@ -138,7 +142,7 @@ export class AeronCluster {
   #ingress: MemberIngress;
   /** The publications to all members, while the client has no leader. */
   #members: IngressMembers | undefined;
-  #callAtNs = 0;
+  #broadcastAtNs = 0;
   #leaderMemberId: number;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #closeReason: AeronError | undefined;
@@ -162,7 +166,7 @@ export class AeronCluster {
     this.#listener = listener;
     this.#known = session.known;
     this.#paths = session.paths;
-    this.#siblings = siblingsOf(aeron, config);
+    this.#shared = sharedStateOf(aeron, config);
     this.#egress = new EgressStream(
       session.subscription,
       clusterSessionId,
@@ -171,7 +175,7 @@ export class AeronCluster {
         onSessionEvent: (event, image) => this.#onSessionEvent(event, image),
         onNewLeader: (leader, image) => this.onNewLeader(leader, image),
       },
-      config.settings.readsStandby,
+      config.settings.readFromStandby,
     );
     this.#newLeaderTimeoutNs =
       config.settings.newLeaderTimeoutNs ??
@@ -195,7 +199,7 @@ export class AeronCluster {
     options: ClusterClientOptions & { readonly signal?: AbortSignal | undefined } = {},
   ): Promise<AeronCluster> {
     checkEgressListener(listener);
-    const config = resolveConnecting(options, { signal: Expect.signal });
+    const config = resolveClusterConnect(options, { signal: Expect.signal });
     const { signal } = options;
     const aeron =
       config.aeron ?? (await Aeron.connect({ ...ownAeronOptions(config, signal), subscriberErrorHandler: rethrow }));
@@ -264,7 +268,7 @@ export class AeronCluster {
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     checkMessageAndRange(message, offset, length);
-    if (this.config.settings.readsStandby) {
+    if (this.config.settings.readFromStandby) {
       throw onlyQueries();
     }
     return this.#offer((publication) => offerWithHeader(this.#header, publication, message, offset, length));
@@ -293,7 +297,7 @@ export class AeronCluster {
    * @throws AeronError INVALID_ARGUMENT for a length out of bounds.
    */
   tryClaim(length: number, claim: BufferClaim): number {
-    if (this.config.settings.readsStandby) {
+    if (this.config.settings.readFromStandby) {
       throw onlyQueries();
     }
     checkArgument('length', length, CLAIM_LENGTH);
@@ -328,7 +332,7 @@ export class AeronCluster {
     if (this.isClosed) {
       throw new AeronError('CLOSED', withFields`the session is closed: clusterSessionId=${this.clusterSessionId}`);
     }
-    if (this.config.settings.readsStandby) {
+    if (this.config.settings.readFromStandby) {
       throw onlyQueries();
     }
     const { leadershipTermId, clusterSessionId } = this;
@@ -343,7 +347,7 @@ export class AeronCluster {
    * @returns whether the request was sent.
    */
   sendMemberRequest(request: MemberRequest, correlationId: number): boolean {
-    if (this.config.settings.readsStandby) {
+    if (this.config.settings.readFromStandby) {
       throw onlyQueries();
     }
     const { leadershipTermId, clusterSessionId } = this;
@@ -422,8 +426,8 @@ export class AeronCluster {
       // A new leader contacts its clients one after the other. So the deadline is extended whenever the leader reaches
       // another session of this Aeron client. If this session gave up before its turn and connected again, the leader
       // would have to open its streams twice.
-      this.#deadlineNs = Math.max(this.#deadlineNs, this.#siblings.contactedNs + this.#newLeaderTimeoutNs);
-      this.#callAllMembers();
+      this.#deadlineNs = Math.max(this.#deadlineNs, this.#shared.contactedNs + this.#newLeaderTimeoutNs);
+      this.#broadcastKeepAlive();
     }
     if (from !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
       this.#end(
@@ -546,11 +550,11 @@ export class AeronCluster {
     const announced = parseEndpoints(leader.ingressEndpoints).get(leader.leaderMemberId);
     const endpoint = this.#known.ingressOf(announced, image.sourceIdentity);
     this.#enter('AWAIT_NEW_LEADER_CONNECTION', clock.nanoTime() + this.config.settings.messageTimeoutNs);
-    this.#siblings.contactedNs = clock.nanoTime();
+    this.#shared.contactedNs = clock.nanoTime();
     this.#egress.onLeaderReplaced(this.#egressImage);
     this.#egressImage = image;
     this.#leaderMemberId = leader.leaderMemberId;
-    this.#known.learnMembers(leader.ingressEndpoints);
+    this.#known.updateMembers(leader.ingressEndpoints);
     this.#paths.update();
     this.#header.leadershipTermId = leader.leadershipTermId;
     this.#ingress.close();
@@ -564,13 +568,13 @@ export class AeronCluster {
   }
 
   #awaitNewLeader(): void {
-    if (this.config.settings.readsStandby) {
+    if (this.config.settings.readFromStandby) {
       this.#end('the connection to the standby is lost'); // no other member knows the session
       return;
     }
     const nowNs = this.config.platform.clock.nanoTime();
     this.#ingress.close();
-    this.#callAtNs = nowNs + CALL_INTERVAL_NS;
+    this.#broadcastAtNs = nowNs + BROADCAST_INTERVAL_NS;
     this.#enter('AWAIT_NEW_LEADER', nowNs + this.#newLeaderTimeoutNs);
   }
 
@@ -579,10 +583,10 @@ export class AeronCluster {
    * its clients. Such a leader transfers leadership when it learns that clients reach its followers. The keep-alive
    * names no term, so it has no other effect.
    */
-  #callAllMembers(): void {
+  #broadcastKeepAlive(): void {
     const nowNs = this.config.platform.clock.nanoTime();
-    if (nowNs >= this.#callAtNs && this.config.channels.endpoints !== undefined && this.#tryBeCaller(nowNs)) {
-      this.#callAtNs = nowNs + CALL_INTERVAL_NS;
+    if (nowNs >= this.#broadcastAtNs && this.config.channels.endpoints !== undefined && this.#tryBeBroadcaster(nowNs)) {
+      this.#broadcastAtNs = nowNs + BROADCAST_INTERVAL_NS;
       this.#members ??= new IngressMembers(this.aeron, this.#known.config);
       const message = new SessionKeepAliveFlyweight().wrapAndApplyHeader(buffer, 0);
       message.set({ leadershipTermId: -1, clusterSessionId: this.clusterSessionId });
@@ -595,12 +599,12 @@ export class AeronCluster {
    * sessions that its Aeron client has with this cluster. Otherwise hundreds of sessions would fill the media driver
    * with their publications.
    */
-  #tryBeCaller(nowNs: number): boolean {
-    const other = this.#siblings.caller ?? this;
-    if (other !== this && other.#members !== undefined && nowNs < other.#callAtNs + CALLER_TIMEOUT_NS) {
+  #tryBeBroadcaster(nowNs: number): boolean {
+    const other = this.#shared.caller ?? this;
+    if (other !== this && other.#members !== undefined && nowNs < other.#broadcastAtNs + BROADCASTER_TIMEOUT_NS) {
       return false;
     }
-    this.#siblings.caller = this;
+    this.#shared.caller = this;
     return true;
   }
 
@@ -647,5 +651,5 @@ function rethrow(error: Error): never {
 }
 
 function onlyQueries(): AeronError {
-  return new AeronError('INVALID_ARGUMENT', 'a session with a standby takes only queries: readsStandby=true');
+  return new AeronError('INVALID_ARGUMENT', 'a session with a standby takes only queries: readFromStandby=true');
 }

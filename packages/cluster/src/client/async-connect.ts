@@ -25,17 +25,17 @@ import {
   NS_PER_MS,
   type Task,
   until,
-  widenTexts,
+  widenStrings,
   withFields,
 } from '@aeron/core/internal';
 import { withSecurity } from '../protocol/client-security.ts';
 import { isReaderId, newSessionSecret, type SessionName } from '../state/session-owner.ts';
 import { channelAdvice, responseChannelOf } from './cluster-channels.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
+import { ClusterMetadata } from './cluster-metadata.ts';
 import { EgressPaths, newEgressChannel } from './egress-paths.ts';
 import { type ClusterSessionEvent, sessionEventOf } from './egress-stream.ts';
 import { type ConnectedMember, IngressMembers } from './ingress-members.ts';
-import { KnownCluster } from './known-cluster.ts';
 import type { MemberIngress } from './member-ingress.ts';
 import { offerChallengeResponse, offerConnectRequest } from './session-request.ts';
 
@@ -49,7 +49,7 @@ const RESPONSE_TIMEOUT_NS = 3e9;
  * The pause after a redirect from a member of another incarnation. Such a member may be the only one that answers for a
  * long time, and the client should not keep asking it at full speed.
  */
-const STRANGER_PAUSE_NS = 250e6;
+const FOREIGN_RETRY_DELAY_NS = 250e6;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** A session as the cluster has opened it, for the constructor of `AeronCluster`. */
@@ -67,7 +67,7 @@ export interface OpenedSession {
   /** @internal */
   readonly ingress: MemberIngress;
   /** @internal */
-  readonly known: KnownCluster;
+  readonly known: ClusterMetadata;
   /** @internal */
   readonly paths: EgressPaths;
   /** The cluster's leader heartbeat timeout, or -1 if the cluster's version does not send it. */
@@ -75,7 +75,7 @@ export interface OpenedSession {
 }
 
 /** The cluster's answer to a connect request, or to the response to a challenge. */
-type Answer = { readonly member: ConnectedMember } & (
+type Response = { readonly member: ConnectedMember } & (
   | { readonly challenge: { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array } }
   | {
       readonly challenge?: undefined;
@@ -97,7 +97,7 @@ export class AsyncConnect {
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
   readonly #replaced: SessionName | undefined;
-  readonly #known: KnownCluster;
+  readonly #known: ClusterMetadata;
   readonly #members: IngressMembers;
   readonly #cancelSubscription: (() => void)[] = [];
   readonly #task: Task<OpenedSession, ConnectStep>;
@@ -122,7 +122,7 @@ export class AsyncConnect {
     replaced?: Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>,
     likelyLeader?: string,
     /** @internal What earlier sessions of this client have learnt. */
-    known?: KnownCluster,
+    known?: ClusterMetadata,
   ) {
     checkArgument('aeron', aeron, ExpectObject.aeron);
     checkArgument('config', config, ExpectObject.clientConfig);
@@ -132,7 +132,7 @@ export class AsyncConnect {
       Expect.optional(Expect.object('a session', 'clusterSessionId', 'correlationId')),
     );
     checkArgument('likelyLeader', likelyLeader, Expect.optional(Expect.text));
-    this.#known = known ?? new KnownCluster(config);
+    this.#known = known ?? new ClusterMetadata(config);
     this.#replaced = replaced;
     this.#aeron = aeron;
     this.#config = config;
@@ -201,37 +201,37 @@ export class AsyncConnect {
   *#run(): Task<OpenedSession, ConnectStep> {
     const subscription = yield* this.#subscribe();
     const egress = yield* until('ADD_EGRESS_SUBSCRIPTION', () => subscription.tryResolveChannelEndpointPort());
-    const answers = new AnswerReader(subscription);
+    const responses = new ResponseReader(subscription);
     const paths = new EgressPaths(subscription, this.#known);
-    let answer: Answer | undefined;
+    let response: Response | undefined;
     for (;;) {
       paths.update();
-      const namedIncarnation = this.#known.requiredIncarnationId !== undefined;
-      answer = answer?.challenge
-        ? yield* this.#answerChallenge(answer.member, answer.challenge, answers)
-        : yield* this.#requestSession(responseChannelOf(egress), answers);
-      if (answer === undefined || answer.challenge !== undefined || answer.event.code === 'CLOSED') {
+      const reportedIncarnation = this.#known.requiredIncarnationId !== undefined;
+      response = response?.challenge
+        ? yield* this.#respondToChallenge(response.member, response.challenge, responses)
+        : yield* this.#requestSession(responseChannelOf(egress), responses);
+      if (response === undefined || response.challenge !== undefined || response.event.code === 'CLOSED') {
         continue; // CLOSED comes from a member that takes part in an election, or whose first answer was lost
       }
-      const { event, image, leaderHeartbeatTimeoutNs, member } = answer;
+      const { event, image, leaderHeartbeatTimeoutNs, member } = response;
       const known = this.#known;
       if (event.code === 'REDIRECT') {
         const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
         // A client that wants a standby takes a redirect as proof that the member is a voter (see `isFromVoter`). But
         // even a standby redirects a request that names another incarnation. Such a redirect proves nothing, so the
         // client asks again.
-        if (!mayFollow || (namedIncarnation && known.isForeign(event.detail))) {
-          yield* this.#pause(mayFollow ? 0 : STRANGER_PAUSE_NS);
+        if (!mayFollow || (reportedIncarnation && known.isForeign(event.detail))) {
+          yield* this.#pause(mayFollow ? 0 : FOREIGN_RETRY_DELAY_NS);
           continue;
         }
-      } else if (namedIncarnation) {
+      } else if (reportedIncarnation) {
         // The member belongs to the client's incarnation, because any other member would have answered with a redirect.
-        known.onOwnMemberHeard(member.ingress.endpoint);
+        known.onMemberContact(member.ingress.endpoint);
       }
       // Only a voter redirects, or opens an ordinary session. A Java leader opens one even for a client that asks for a
       // standby's read-only session, because Java Aeron does not know such sessions.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
-      if (isFromVoter && this.#config.settings.readsStandby) {
+      if (isFromVoter && this.#config.settings.readFromStandby) {
         const text = 'the member is no standby, or its service has no onStandbyQuery';
         throw new AeronError('CLUSTER_NOT_STANDBY', withFields`${text}: ingress=${member.ingress.channel}`);
       }
@@ -274,49 +274,49 @@ export class AsyncConnect {
    *
    * @returns the first answer of any member; undefined if the member just asked has disconnected or is overdue.
    */
-  *#requestSession(responseChannel: string, answers: AnswerReader): Task<Answer | undefined, ConnectStep> {
-    const member = yield* until('AWAIT_INGRESS_CONNECTED', () => answers.poll() ?? this.#members.next());
+  *#requestSession(responseChannel: string, responses: ResponseReader): Task<Response | undefined, ConnectStep> {
+    const member = yield* until('AWAIT_INGRESS_CONNECTED', () => responses.poll() ?? this.#members.next());
     if ('member' in member) {
       return member;
     }
     // A repeated request keeps its correlation id, so that the member recognises a request that it is still working on.
-    const correlationId = answers.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
+    const correlationId = responses.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
     const incarnationId = this.#known.requiredIncarnationId;
     const request = { correlationId, responseChannel, replaced: this.#replaced, incarnationId };
-    answers.expect(correlationId, member);
+    responses.expect(correlationId, member);
     const offer = (): number => offerConnectRequest(member.publication, this.#config, request);
-    return yield* this.#exchange(['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'], member, offer, answers);
+    return yield* this.#exchange(['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'], member, offer, responses);
   }
 
-  *#answerChallenge(
+  *#respondToChallenge(
     member: ConnectedMember,
-    { clusterSessionId, encodedChallenge }: NonNullable<Answer['challenge']>,
-    answers: AnswerReader,
-  ): Task<Answer | undefined, ConnectStep> {
+    { clusterSessionId, encodedChallenge }: NonNullable<Response['challenge']>,
+    responses: ResponseReader,
+  ): Task<Response | undefined, ConnectStep> {
     const encodedCredentials = this.#config.credentialsSupplier.onChallenge(encodedChallenge);
     const correlationId = newSessionSecret(this.#config.platform.host, this.mayBlock);
-    answers.expect(correlationId, member);
+    responses.expect(correlationId, member);
     const offer = (): number =>
       offerChallengeResponse(member.publication, correlationId, { clusterSessionId, encodedCredentials });
-    return yield* this.#exchange(['SEND_CHALLENGE_RESPONSE', 'AWAIT_CHALLENGE_RESPONSE'], member, offer, answers);
+    return yield* this.#exchange(['SEND_CHALLENGE_RESPONSE', 'AWAIT_CHALLENGE_RESPONSE'], member, offer, responses);
   }
 
   *#exchange(
     [sendStep, awaitStep]: readonly [ConnectStep, ConnectStep],
     { publication }: ConnectedMember,
     offer: () => number,
-    answers: AnswerReader,
-  ): Task<Answer | undefined, ConnectStep> {
+    responses: ResponseReader,
+  ): Task<Response | undefined, ConnectStep> {
     const { clock } = this.#config.platform;
     this.#overdueNs = clock.nanoTime() + RESPONSE_TIMEOUT_NS;
     for (let isSent = false; ; yield isSent ? awaitStep : sendStep) {
       isSent ||= offer() > 0;
-      const answer = answers.poll();
-      if (answers.hasImage) {
+      const response = responses.poll();
+      if (responses.hasImage) {
         this.#reach('IMAGE');
       }
-      if (answer !== undefined || !publication.isConnected || clock.nanoTime() >= this.#overdueNs) {
-        return answer;
+      if (response !== undefined || !publication.isConnected || clock.nanoTime() >= this.#overdueNs) {
+        return response;
       }
     }
   }
@@ -341,7 +341,7 @@ export class AsyncConnect {
     const { settings, channels } = this.#config;
     const details = joinMessages([
       withFields`step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members}`,
-      withFields`ingressStreamId=${settings.ingressStreamId} egressChannel=${responseChannelOf(channels.egress)}${channelAdvice(channels)}${this.#known.strangersText}`,
+      withFields`ingressStreamId=${settings.ingressStreamId} egressChannel=${responseChannelOf(channels.egress)}${channelAdvice(channels)}${this.#known.foreignMembersText}`,
     ]);
     const error = new AeronError(
       'TIMEOUT',
@@ -356,12 +356,12 @@ export class AsyncConnect {
 }
 
 /** Reads the egress, and stops at the next message that answers a request of this connect attempt. */
-class AnswerReader {
+class ResponseReader {
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;
   /** The members that owe an answer, by correlation id. */
   readonly #pending = new Map<number | bigint, ConnectedMember>();
-  #answer: Answer | undefined;
+  #response: Response | undefined;
 
   constructor(subscription: Subscription) {
     this.#subscription = subscription;
@@ -369,23 +369,23 @@ class AnswerReader {
       SessionEvent: (message, image) => {
         const member = this.#take(message.correlationId);
         const { leaderHeartbeatTimeoutNs } = message;
-        this.#answer = member && { member, event: sessionEventOf(message), image, leaderHeartbeatTimeoutNs };
+        this.#response = member && { member, event: sessionEventOf(message), image, leaderHeartbeatTimeoutNs };
       },
       Challenge: ({ clusterSessionId, correlationId, encodedChallenge }) => {
         const member = this.#take(correlationId);
         const challenge = { clusterSessionId, encodedChallenge: encodedChallenge.slice() };
-        this.#answer = member && { member, challenge };
+        this.#response = member && { member, challenge };
       },
     });
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length, header) => {
-      if (this.#answer !== undefined) {
+      if (this.#response !== undefined) {
         // BREAK ended the poll of only one image, so the other images must be stopped here.
         return ControlledAction.ABORT;
       }
       if (CLUSTER_SCHEMA.header.schemaId(buffer, offset) === CLUSTER_SCHEMA.id) {
         router.route(buffer, offset, length, header.context as Image);
       }
-      return this.#answer === undefined ? ControlledAction.CONTINUE : ControlledAction.BREAK;
+      return this.#response === undefined ? ControlledAction.CONTINUE : ControlledAction.BREAK;
     });
   }
 
@@ -404,11 +404,11 @@ class AnswerReader {
   }
 
   /** Reads the subscription. @returns the next answer, if there is one. No answer is returned twice. */
-  poll(): Answer | undefined {
+  poll(): Response | undefined {
     this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
-    const answer = this.#answer;
-    this.#answer = undefined;
-    return answer;
+    const response = this.#response;
+    this.#response = undefined;
+    return response;
   }
 
   /**
@@ -425,7 +425,7 @@ class AnswerReader {
 // The steps of connecting to a cluster. The text says what is wrong if the step takes too long, and what to check.
 
 /** The steps of connecting, with the advice for a timeout in each. @source aeron-cluster/AeronCluster.AsyncConnect */
-export const CONNECT_STEPS = /* @__PURE__ */ widenTexts({
+export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
   ADD_EGRESS_SUBSCRIPTION: 'the media driver did not add the subscription to egressChannel',
   AWAIT_INGRESS_CONNECTED:
     'no member accepts messages: does the cluster run, does it have a leader, and are the ingress endpoints right? If it has keys, does it trust the key of this driver?',

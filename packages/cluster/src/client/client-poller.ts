@@ -22,11 +22,11 @@ import {
   type AtomicBuffer,
   isAeronError,
   type MessageText,
-  millisecondsOf,
   NS_PER_MS,
-  PendingRequests,
   type RequestKey,
   type RequestLimits,
+  RequestQueue,
+  toMilliseconds,
   withFields,
 } from '@aeron/core/internal';
 import { AdminRequests } from './admin-requests.ts';
@@ -39,7 +39,7 @@ import {
   type SessionLossCause,
   sessionInfo,
 } from './cluster-link.ts';
-import type { ConnectTurn } from './connect-turns.ts';
+import type { ConnectPermit } from './connect-limiter.ts';
 import { ConnectionStatus } from './connection-status.ts';
 import { ClusterMessage } from './egress-stream.ts';
 import { MessageQueues } from './message-queue.ts';
@@ -48,15 +48,15 @@ import { MessageQueues } from './message-queue.ts';
 type ClientEvents = Pick<EventEmitter<ClusterClientEvents>, 'emit' | 'listenerCount'>;
 
 /**
- * Supplies a client's permissions to connect: `turn` is for the first attempt, and `takeTurn` gets one for each later
- * attempt.
+ * Supplies a client's permissions to connect: `permit` is for the first attempt, and `acquirePermit` gets one for each
+ * later attempt.
  */
-export type ConnectTurnSource = { readonly turn: ConnectTurn } & Pick<ClusterLinkListener, 'takeTurn'>;
+export type ConnectPermitSource = { readonly permit: ConnectPermit } & Pick<ClusterLinkListener, 'acquirePermit'>;
 
 export class ClientPoller {
   readonly link: ClusterLink;
   readonly status: ConnectionStatus;
-  readonly requests: PendingRequests<MessageBytes | MessageParts, ClusterMessage>;
+  readonly requests: RequestQueue<MessageBytes | MessageParts, ClusterMessage>;
   readonly adminRequests: AdminRequests;
   readonly #config: ClusterClientConfig;
   readonly #events: ClientEvents;
@@ -64,7 +64,7 @@ export class ClientPoller {
   readonly #offers: OfferQueue;
   readonly #queues = new MessageQueues((result) => {
     this.#runner.wake();
-    return this.link.aeron.waits.turns.pass(result);
+    return this.link.aeron.waitSchedule.yielder.settleFairly(result);
   });
   /** Whether a request has already asked for the next poll. */
   #isPollDue = false;
@@ -78,8 +78,8 @@ export class ClientPoller {
   constructor(
     config: ClusterClientConfig,
     aeron: Aeron,
-    keyOf: ClusterConnectOptions['keyOf'],
-    { turn, takeTurn }: ConnectTurnSource,
+    correlationIdOf: ClusterConnectOptions['correlationIdOf'],
+    { permit, acquirePermit }: ConnectPermitSource,
     events: ClientEvents,
   ) {
     this.#config = config;
@@ -96,8 +96,8 @@ export class ClientPoller {
         this.requests.onSessionLost(reason, isClosedByService);
         this.#events.emit('sessionLost', reason);
       },
-      takeTurn: (signal) => {
-        const next = takeTurn(signal);
+      acquirePermit: (signal) => {
+        const next = acquirePermit(signal);
         if (next instanceof Promise) {
           next.then(
             () => this.#runner.wake(),
@@ -107,17 +107,17 @@ export class ClientPoller {
         return next;
       },
     };
-    this.link = new ClusterLink(aeron, config, listener, turn);
+    this.link = new ClusterLink(aeron, config, listener, permit);
     this.status = new ConnectionStatus(config, this.link, () => this.requests.stalledMs);
-    this.requests = new PendingRequests({
+    this.requests = new RequestQueue({
       clock: config.platform.clock,
-      keyOf,
+      correlationIdOf,
       onError: config.errorHandler,
       offer: (message, isQuery) => this.link.offer(message, isQuery),
       // A query that may have blocked a leader is not sent again. Such a query is recognised by how long it had waited
       // at `leaderSeenNs`. A query to a standby never runs on a leader, so it is always sent again.
-      leaderSeenNs: () => (config.settings.readsStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
-      obstacle: () => this.#obstacle(),
+      leaderSeenNs: () => (config.settings.readFromStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
+      describeStall: () => this.#unavailableReason(),
       maxLength: () => this.link.maxMessageLength,
     });
     this.adminRequests = new AdminRequests({
@@ -137,7 +137,7 @@ export class ClientPoller {
         streamId: config.settings.ingressStreamId,
       },
       config.platform,
-      new WakeSource(aeron.waits), // nothing signals this source, because each poll retries the offers
+      new WakeSource(aeron.waitSchedule), // nothing signals this source, because each poll retries the offers
     );
     this.#runner = new SessionRunner(this, config);
   }
@@ -194,26 +194,26 @@ export class ClientPoller {
     this.#offerCount++;
     this.#runner.wake();
     try {
-      await this.link.aeron.waits.turns.pass(this.#offers.offer(message, options));
+      await this.link.aeron.waitSchedule.yielder.settleFairly(this.#offers.offer(message, options));
     } finally {
       this.#offerCount--;
     }
   }
 
-  addRequest<Answer>(
+  addRequest<Response>(
     message: unknown,
     match: RequestKey | ((message: ClusterMessage) => boolean),
     limits: RequestLimits,
-  ): Promise<Answer> {
+  ): Promise<Response> {
     if (this.#isClosed) {
       return Promise.reject(closedError());
     }
-    const answer = this.requests.add<Answer>(message, match, limits);
+    const response = this.requests.add<Response>(message, match, limits);
     if (!this.#isPollDue && this.requests.size > 0) {
       this.#isPollDue = true;
       this.#runner.wake();
     }
-    return answer;
+    return response;
   }
 
   messages(signal: AbortSignal | undefined): AsyncIterableIterator<ClusterMessage, undefined> {
@@ -243,7 +243,7 @@ export class ClientPoller {
     this.requests.send();
     const ingress =
       this.status.isConnected && !this.link.aeron.isClosed ? this.link.session?.ingressPublication : undefined;
-    if (ingress !== undefined && (this.#hasOffered || this.requests.hasUnansweredCommands)) {
+    if (ingress !== undefined && (this.#hasOffered || this.requests.hasPendingCommands)) {
       deliveries.include(ingress);
     }
     this.#isClosed = true;
@@ -302,7 +302,7 @@ export class ClientPoller {
   }
 
   #onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
-    if (this.#isHeldBack()) {
+    if (this.#isThrottled()) {
       return ControlledAction.ABORT; // the message is delivered again when the loop has made room
     }
     if (this.#queues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
@@ -348,7 +348,7 @@ export class ClientPoller {
   }
 
   #onNewLeader(): void {
-    this.requests.repeat();
+    this.requests.requeueIdempotent();
     if (this.session !== undefined) {
       this.#events.emit('leaderChanged', this.session);
     }
@@ -358,16 +358,16 @@ export class ClientPoller {
    * Whether a loop over `messages()` has so many unread messages that the client must stop reading. While a request is
    * pending the limit is higher, because the loop may be waiting for an answer that comes after those messages.
    */
-  #isHeldBack(): boolean {
+  #isThrottled(): boolean {
     return this.#queues.isFull(this.requests.size > 0 || this.adminRequests.size > 0);
   }
 
   /** @returns why answers don't arrive, as the end of an error text. It is empty if the cause is unknown. */
-  #obstacle(): MessageText {
-    if (this.#isHeldBack()) {
+  #unavailableReason(): MessageText {
+    if (this.#isThrottled()) {
       return '; unread messages of a loop over messages() are in the way: read them, or do not await requests in the loop';
     }
-    return this.status.obstacle();
+    return this.status.unavailableReason();
   }
 
   /** Calls `probe` after each poll until it returns something. `what` describes the wait in the error of a timeout. */
@@ -376,7 +376,7 @@ export class ClientPoller {
     probe: () => T | undefined,
     { signal, timeoutMs }: ClusterWaitOptions,
   ): Promise<T> {
-    const limitMs = millisecondsOf('timeoutMs', timeoutMs) ?? this.#config.settings.messageTimeoutNs / NS_PER_MS;
+    const limitMs = toMilliseconds('timeoutMs', timeoutMs) ?? this.#config.settings.messageTimeoutNs / NS_PER_MS;
     return await this.#runner.until(
       () => {
         if (this.#isClosed) {

@@ -27,7 +27,7 @@ export type ClusterConnectOptions = ClusterClientOptions & {
    */
   readonly connectTimeoutMs?: Duration | undefined;
   /** Reads the key from an answer, for requests by key. It returns undefined for any other message. */
-  readonly keyOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
+  readonly correlationIdOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
 };
 
 /** The resolved options of a cluster client, frozen. */
@@ -41,11 +41,11 @@ export interface ClusterClientConfig extends ConnectConfig<ClusterClientSettings
  * @throws ConfigurationError with everything that is wrong.
  */
 export function resolveClusterClientOptions(options: ClusterClientOptions): ClusterClientConfig {
-  return resolveConnecting(options, {});
+  return resolveClusterConnect(options, {});
 }
 
 /** As `resolveClusterClientOptions`. @param ownKinds the further options of a `connect`. */
-export function resolveConnecting(
+export function resolveClusterConnect(
   options: ClusterClientOptions,
   ownKinds: Readonly<Record<string, ArgumentKind>>,
 ): ClusterClientConfig {
@@ -97,7 +97,7 @@ export interface ClusterRequestOptions extends ClusterWaitOptions {
    * leader or the session changes before the answer arrives. The default is false, and a message that was lost with the
    * old leader then ends in a TIMEOUT.
    */
-  readonly isRepeatable?: boolean | undefined;
+  readonly idempotent?: boolean | undefined;
   /**
    * Called each time the message has been sent. If a request fails and this callback was never called, the cluster has
    * certainly not handled the request.

@@ -57,7 +57,7 @@ export const clusterClientSettings = settingsTable(
         'Stream id of messages from the cluster. Unset: 102 if the client has a port of its own and no `replyEndpoints`, and otherwise a random id. ' +
         'Clients that share a channel and a stream id all wait for the slowest of them.',
     }),
-    readsStandby: boolean({
+    readFromStandby: boolean({
       default: false,
       doc: 'Whether the client has its session with the standby that `ingressEndpoints` names. Then it can only send queries.',
     }),

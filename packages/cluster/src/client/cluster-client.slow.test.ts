@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { variants } from '../../../../tests/support/variants.ts';
 import { ScriptedMember } from '../testing/scripted-peers.ts';
 import { ClusterClient } from './cluster-client.ts';
 import type { ClusterConnectOptions } from './cluster-client-options.ts';
 
 describe('a ClusterClient', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
   let members: ScriptedMember[];
 
   beforeEach(async () => {
-    stage = await ArchiveStage.open();
+    stage = await ArchiveFixture.open();
     members = [await ScriptedMember.open(stage, 0), await ScriptedMember.open(stage, 1)];
   });
 
@@ -36,16 +36,16 @@ describe('a ClusterClient', () => {
   const connected = async (options?: ClusterConnectOptions): Promise<ClusterClient> => {
     const client = connecting(options);
     const { correlationId } = await first().awaitConnectRequest();
-    await first().answer(correlationId, 'OK');
+    await first().respond(correlationId, 'OK');
     return await stage.settle(client);
   };
 
   it('goes to the leader that a follower names', async () => {
     const client = connecting();
     const { correlationId } = await first().awaitConnectRequest();
-    await first().answer(correlationId, 'REDIRECT', { leaderMemberId: 1, detail: endpoints() });
+    await first().respond(correlationId, 'REDIRECT', { leaderMemberId: 1, detail: endpoints() });
     const request = await second().awaitConnectRequest();
-    await second().answer(request.correlationId, 'OK', { clusterSessionId: 7 });
+    await second().respond(request.correlationId, 'OK', { clusterSessionId: 7 });
     expect((await stage.settle(client)).session).toEqual({
       clusterSessionId: 7,
       leaderMemberId: 1,
@@ -66,7 +66,7 @@ describe('a ClusterClient', () => {
     async (egressChannel, window) => {
       const client = connecting({ egressChannel });
       const { correlationId, responseChannel } = await first().awaitConnectRequest();
-      await first().answer(correlationId, 'OK');
+      await first().respond(correlationId, 'OK');
       const { hooks } = await stage.settle(client);
       expect(/rcv-wnd=(\w+)/.exec(String(hooks.session?.egressSubscription.channel))?.[1]).toBe(window);
       expect(responseChannel).not.toMatch(/rcv/);
@@ -91,18 +91,18 @@ describe('a ClusterClient', () => {
   it.each([
     ['ERROR', 'CLUSTER'],
     ['AUTHENTICATION_REJECTED', 'AUTHENTICATION_REJECTED'],
-  ] as const)('fails if the cluster answers %s, with its words', async (answer, code) => {
+  ] as const)('fails if the cluster answers %s, with its words', async (response, code) => {
     const client = connecting();
     client.catch(() => undefined);
     const { correlationId } = await first().awaitConnectRequest();
-    await first().answer(correlationId, answer, { detail: 'not you' });
+    await first().respond(correlationId, response, { detail: 'not you' });
     await expect(stage.settle(client)).rejects.toMatchObject({ code, message: expect.stringContaining('not you') });
   });
 
   it('follows the leader, with the same session', async () => {
     const opening = connecting();
     const request = await first().awaitConnectRequest();
-    await first().answer(request.correlationId, 'OK');
+    await first().respond(request.correlationId, 'OK');
     const client = await stage.settle(opening);
     const { session } = client;
     const leaders: number[] = [];
@@ -131,11 +131,11 @@ describe('a ClusterClient', () => {
     const request = client.request('lost', () => true);
     request.catch(() => undefined);
     await stage.until(() => first().texts.length === 1);
-    await first().answer(0, 'CLOSED', { detail: 'TIMEOUT' });
+    await first().respond(0, 'CLOSED', { detail: 'TIMEOUT' });
     await expect(stage.settle(request)).rejects.toMatchObject({ code: 'CLUSTER_SESSION_LOST' });
     const { clientInfo, correlationId } = await first().awaitConnectRequest();
     expect(clientInfo).toMatch(/ replaces session 1\/\d+$/);
-    await first().answer(correlationId, 'OK', { clusterSessionId: 2 });
+    await first().respond(correlationId, 'OK', { clusterSessionId: 2 });
     await stage.until(() => events.length === 2);
     expect(events).toEqual([expect.stringContaining('closed the session: TIMEOUT'), 'restored 2']);
   });
@@ -148,22 +148,22 @@ describe('a ClusterClient', () => {
   ])('says why it needed another session: %s', async (cause, detail, welcome) => {
     const client = await connected();
     const restored = new Promise((resolve) => client.on('sessionRestored', (_, found) => resolve(found)));
-    await first().answer(0, 'CLOSED', { detail });
-    await first().answer((await first().awaitConnectRequest()).correlationId, 'OK', welcome);
+    await first().respond(0, 'CLOSED', { detail });
+    await first().respond((await first().awaitConnectRequest()).correlationId, 'OK', welcome);
     expect(await stage.settle(restored)).toBe(cause);
   });
 
   const REACTIONS: [string, (correlationId: number | bigint) => unknown][] = [
     ['does not answer', () => undefined],
-    ['begins an election', (id) => first().answer(id, 'CLOSED', { detail: 'election' })],
-    ['names a dead leader', (id) => first().answer(id, 'REDIRECT', { leaderMemberId: 2, detail: '2=localhost:9' })],
+    ['begins an election', (id) => first().respond(id, 'CLOSED', { detail: 'election' })],
+    ['names a dead leader', (id) => first().respond(id, 'REDIRECT', { leaderMemberId: 2, detail: '2=localhost:9' })],
   ];
   const reactions = variants(REACTIONS, ([name]) => name === 'names a dead leader');
 
   it.each(reactions)('asks another member if the first one %s', async (_, react) => {
     const client = connecting();
     await react((await first().awaitConnectRequest()).correlationId);
-    await second().answer((await second().awaitConnectRequest()).correlationId, 'OK');
+    await second().respond((await second().awaitConnectRequest()).correlationId, 'OK');
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
@@ -171,7 +171,7 @@ describe('a ClusterClient', () => {
     const client = connecting();
     const { correlationId } = await first().awaitConnectRequest();
     await second().awaitConnectRequest();
-    await first().answer(correlationId, 'OK');
+    await first().respond(correlationId, 'OK');
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
   });
 
@@ -179,10 +179,10 @@ describe('a ClusterClient', () => {
     const client = connecting({ messageTimeoutNs: '500ms' });
     const { correlationId } = await first().awaitConnectRequest();
     await stage.advance(300);
-    await first().answer(correlationId, 'REDIRECT', { leaderMemberId: 1, detail: endpoints() });
+    await first().respond(correlationId, 'REDIRECT', { leaderMemberId: 1, detail: endpoints() });
     const request = await second().awaitConnectRequest();
     await stage.advance(300);
-    await second().answer(request.correlationId, 'OK');
+    await second().respond(request.correlationId, 'OK');
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
@@ -190,7 +190,7 @@ describe('a ClusterClient', () => {
     const client = connecting({ messageTimeoutNs: '300ms', connectTimeoutMs: 2000 });
     const { correlationId } = await first().awaitConnectRequest();
     await stage.advance(1000);
-    await first().answer(correlationId, 'OK');
+    await first().respond(correlationId, 'OK');
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
   });
 
@@ -205,7 +205,7 @@ describe('a ClusterClient', () => {
 
   it('sends requests in order, also under back pressure', async () => {
     const opening = connecting({ ingressChannel: 'aeron:udp?term-length=64k' });
-    await first().answer((await first().awaitConnectRequest()).correlationId, 'OK');
+    await first().respond((await first().awaitConnectRequest()).correlationId, 'OK');
     const client = await stage.settle(opening);
     const indexes = Array.from({ length: 30 }, (_, i) => i);
     for (const i of indexes) {
@@ -215,8 +215,8 @@ describe('a ClusterClient', () => {
     expect(first().texts.map(Number)).toEqual(indexes);
   });
 
-  const answersTo = async (requests: Promise<{ text(): string }>[], answers: string[]): Promise<string[]> => {
-    for (const text of answers) {
+  const responsesTo = async (requests: Promise<{ text(): string }>[], responses: string[]): Promise<string[]> => {
+    for (const text of responses) {
       await first().message(text);
     }
     return (await stage.settle(Promise.all(requests))).map((message) => message.text());
@@ -226,16 +226,16 @@ describe('a ClusterClient', () => {
     const client = await connected();
     let callCount = 0;
     const requests = [1, 2, 3].map(() => client.request('next', () => ++callCount > 0));
-    expect(await answersTo(requests, ['a', 'b', 'c'])).toEqual(['a', 'b', 'c']);
+    expect(await responsesTo(requests, ['a', 'b', 'c'])).toEqual(['a', 'b', 'c']);
     expect(callCount).toBe(3);
   });
 
   it('matches answers by key in any order, and refuses a key that is pending', async () => {
-    const client = await connected({ keyOf: (message) => message.text()[0] });
+    const client = await connected({ correlationIdOf: (message) => message.text()[0] });
     const requests = ['a', 'b', 'c'].map((key) => client.request(key, key));
     await expect(client.request('again', 'b')).rejects.toThrow('pending: key=b');
-    expect(await answersTo(requests, ['b1', 'event', 'b2', 'c3', 'a4'])).toEqual(['a4', 'b1', 'c3']);
-    expect(await answersTo([client.request('b', 'b')], ['b5'])).toEqual(['b5']);
+    expect(await responsesTo(requests, ['b1', 'event', 'b2', 'c3', 'a4'])).toEqual(['a4', 'b1', 'c3']);
+    expect(await responsesTo([client.request('b', 'b')], ['b5'])).toEqual(['b5']);
   });
 
   it.each([
@@ -243,8 +243,8 @@ describe('a ClusterClient', () => {
     [5n, Number],
     [2n ** 53n + 1n, BigInt],
   ])('matches the key %p by its value, whether the answer has a number or a bigint', async (key, read) => {
-    const client = await connected({ keyOf: (message) => read(message.text()) });
-    expect(await answersTo([client.request('', key)], [`${2 ** 53}`, `${key}`])).toEqual([`${key}`]);
+    const client = await connected({ correlationIdOf: (message) => read(message.text()) });
+    expect(await responsesTo([client.request('', key)], [`${2 ** 53}`, `${key}`])).toEqual([`${key}`]);
   });
 
   it('ends each request by its own timeout or signal, and the rest on close', async () => {
@@ -266,21 +266,21 @@ describe('a ClusterClient', () => {
     const client = await connected();
     client.messages();
     const request = client.request('', (message) => message.text() === 'answer');
-    expect(await answersTo([request], [...new Array(100).fill('event'), 'answer'])).toEqual(['answer']);
+    expect(await responsesTo([request], [...new Array(100).fill('event'), 'answer'])).toEqual(['answer']);
   });
 
   it('backs off while the service closes its sessions, and gives up the request that causes it', async () => {
     const client = await connected();
     const { clock } = client.config.platform;
-    const fatal = client.request('fatal', () => false, { isRepeatable: true }).catch(String);
-    client.request('harmless', () => false, { isRepeatable: true }).catch(() => undefined);
+    const fatal = client.request('fatal', () => false, { idempotent: true }).catch(String);
+    client.request('harmless', () => false, { idempotent: true }).catch(() => undefined);
     for (const [round, pauseNs] of [200e6, 400e6, 800e6].entries()) {
       await stage.until(() => first().texts.length === 2 * (round + 1));
       const closedNs = clock.nanoTime();
-      await first().answer(0, 'CLOSED', { detail: 'SERVICE_ACTION' });
+      await first().respond(0, 'CLOSED', { detail: 'SERVICE_ACTION' });
       const { correlationId } = await first().awaitConnectRequest();
       expect(clock.nanoTime() - closedNs).toBeGreaterThanOrEqual(pauseNs);
-      await first().answer(correlationId, 'OK');
+      await first().respond(correlationId, 'OK');
     }
     await stage.until(() => first().texts.length > 6);
     expect(first().texts.slice(6)).toEqual(['harmless']);

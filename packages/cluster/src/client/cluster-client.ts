@@ -15,30 +15,30 @@ import {
   checkOptions,
   Expect,
   INT32_MAX,
-  millisecondsOf,
   NS_PER_MS,
   type RequestKey,
   realTime,
-  rejecting,
+  rejectOnThrow,
+  toMilliseconds,
   WAIT_OPTIONS,
 } from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { ClientHooks } from './client-hooks.ts';
-import { ClientPoller, type ConnectTurnSource } from './client-poller.ts';
+import { ClientPoller, type ConnectPermitSource } from './client-poller.ts';
 import {
   type ClusterClientConfig,
   type ClusterConnectOptions,
   type ClusterRequestOptions,
   type ClusterWaitOptions,
-  resolveConnecting,
+  resolveClusterConnect,
   withEgressWindow,
 } from './cluster-client-options.ts';
 import type { ClusterClientEvents, ClusterSessionInfo } from './cluster-link.ts';
-import { connectTurnsOf } from './connect-turns.ts';
+import { connectLimiterOf } from './connect-limiter.ts';
 import type { ClusterMessage } from './egress-stream.ts';
 
-const CONNECT_OPTIONS = { signal: Expect.signal, connectTimeoutMs: Expect.timeout, keyOf: Expect.function };
-const REQUEST_OPTIONS = { ...WAIT_OPTIONS, isRepeatable: Expect.boolean, onSent: Expect.function };
+const CONNECT_OPTIONS = { signal: Expect.signal, connectTimeoutMs: Expect.timeout, correlationIdOf: Expect.function };
+const REQUEST_OPTIONS = { ...WAIT_OPTIONS, idempotent: Expect.boolean, onSent: Expect.function };
 const MATCH = Expect.either(Expect.int64, Expect.text, Expect.function);
 const ID_OR_ADDRESS = Expect.either(Expect.integer(0, INT32_MAX), Expect.name);
 
@@ -57,12 +57,12 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   private constructor(
     config: ClusterClientConfig,
     aeron: Aeron,
-    keyOf: ClusterConnectOptions['keyOf'],
-    turns: ConnectTurnSource,
+    correlationIdOf: ClusterConnectOptions['correlationIdOf'],
+    limiter: ConnectPermitSource,
   ) {
     super();
     this.config = config;
-    this.#poller = new ClientPoller(config, aeron, keyOf, turns, this);
+    this.#poller = new ClientPoller(config, aeron, correlationIdOf, limiter, this);
     this.hooks = new ClientHooks(this.#poller);
     // A `message` listener keeps the process alive, so the poller must notice new listeners. The wake-up is deferred,
     // because `newListener` fires before the listener is added.
@@ -80,23 +80,23 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * signal.
    */
   static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
-    const config = await withEgressWindow(resolveConnecting(options, CONNECT_OPTIONS), options);
-    const { signal, keyOf, connectTimeoutMs = 0 } = options;
+    const config = await withEgressWindow(resolveClusterConnect(options, CONNECT_OPTIONS), options);
+    const { signal, correlationIdOf, connectTimeoutMs = 0 } = options;
     const { clock } = config.platform;
-    const endNs = clock.nanoTime() + millisecondsOf('connectTimeoutMs', connectTimeoutMs) * NS_PER_MS;
+    const endNs = clock.nanoTime() + toMilliseconds('connectTimeoutMs', connectTimeoutMs) * NS_PER_MS;
     const isOverdue = (): boolean => clock.nanoTime() >= endNs;
-    const cluster = `${config.channels.ingress} ${config.settings.ingressEndpoints} ${config.settings.readsStandby}`;
-    const turns = connectTurnsOf(options.platform);
-    const turn = await turns.take(cluster, isOverdue, signal);
+    const cluster = `${config.channels.ingress} ${config.settings.ingressEndpoints} ${config.settings.readFromStandby}`;
+    const limiter = connectLimiterOf(options.platform);
+    const permit = await limiter.acquire(cluster, isOverdue, signal);
     let client: ClusterClient;
     try {
       const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
-      client = new ClusterClient(config, aeron, keyOf, {
-        turn,
-        takeTurn: (closed) => turns.take(cluster, () => false, closed),
+      client = new ClusterClient(config, aeron, correlationIdOf, {
+        permit,
+        acquirePermit: (closed) => limiter.acquire(cluster, () => false, closed),
       });
     } catch (error) {
-      turn.end();
+      permit.end();
       throw error;
     }
     try {
@@ -178,19 +178,19 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *     const client = await ClusterClient.connect({ ingressEndpoints, keyOf: ({ data }) => orderIdOf(data) });
    *     const answer = await client.request(order, orderId);
    *
-   * @param match the key that `keyOf` reads from the answer, or a function that recognises the answer. Each message is
-   * tried against the functions of all pending requests, oldest first. So keys are faster, unless the answers come
-   * in order.
+   * @param match the key that `correlationIdOf` reads from the answer, or a function that recognises the answer. Each
+   * message is tried against the functions of all pending requests, oldest first. So keys are faster, unless the
+   * answers come in order.
    * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_INCARNATION_CHANGED, CLOSED; the signal's reason. Then it
    * is unknown whether the cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without
-   * `keyOf`.
+   * `correlationIdOf`.
    */
   request(
     message: MessageBytes | MessageParts,
     match: RequestKey | ((message: ClusterMessage) => boolean),
     options: ClusterRequestOptions = {},
   ): Promise<ClusterMessage> {
-    return rejecting(() => this.#request(message, match, options, false));
+    return rejectOnThrow(() => this.#request(message, match, options, false));
   }
 
   /**
@@ -206,7 +206,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     match: RequestKey | ((message: ClusterMessage) => boolean),
     options: ClusterWaitOptions = {},
   ): Promise<ClusterMessage> {
-    return rejecting(() => this.#request(message, match, options, true));
+    return rejectOnThrow(() => this.#request(message, match, options, true));
   }
 
   #request(
@@ -221,13 +221,13 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     const {
       signal,
       onSent,
-      isRepeatable = isQuery,
+      idempotent = isQuery,
       timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS,
     } = options;
-    const limitMs = millisecondsOf('timeoutMs', timeoutMs);
-    const isPatient = options.timeoutMs === undefined;
-    const limits = { signal, timeoutMs: limitMs, isPatient, isRepeatable, isQuery, onSent, itemLength: 0 };
-    return this.#poller.aeron.waits.turns.pass(this.#poller.addRequest(message, match, limits));
+    const limitMs = toMilliseconds('timeoutMs', timeoutMs);
+    const extendsTimeoutOnProgress = options.timeoutMs === undefined;
+    const limits = { signal, timeoutMs: limitMs, extendsTimeoutOnProgress, idempotent, isQuery, onSent, itemLength: 0 };
+    return this.#poller.aeron.waitSchedule.yielder.settleFairly(this.#poller.addRequest(message, match, limits));
   }
 
   /**

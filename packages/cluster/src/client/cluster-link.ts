@@ -9,20 +9,20 @@ import type { AeronError } from '@aeron/core';
 import { incarnationChangedError } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { firstTermIdOf, type SessionName } from '../state/session-owner.ts';
-import { AeronCluster, CALL_INTERVAL_NS } from './aeron-cluster.ts';
+import { AeronCluster, BROADCAST_INTERVAL_NS } from './aeron-cluster.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
-import type { ConnectTurn } from './connect-turns.ts';
+import { ClusterMetadata } from './cluster-metadata.ts';
+import type { ConnectPermit } from './connect-limiter.ts';
 import type { ClusterMessage, EgressListener } from './egress-stream.ts';
-import { KnownCluster } from './known-cluster.ts';
 
 /**
  * The first pause before reconnecting after a service has closed the session. The pause doubles after each further
- * session that lasts less than `LONGEST_BACK_OFF_NS`.
+ * session that lasts less than `MAX_BACKOFF_NS`.
  */
-const FIRST_BACK_OFF_NS = 200_000_000;
-const LONGEST_BACK_OFF_NS = 10e9;
-const POLLS_PER_TURN = 16;
+const INITIAL_BACKOFF_NS = 200_000_000;
+const MAX_BACKOFF_NS = 10e9;
+const POLLS_PER_ITERATION = 16;
 
 /** A session with the leader of a cluster. */
 export interface ClusterSessionInfo {
@@ -69,7 +69,7 @@ export interface ClusterLinkListener extends EgressListener {
   onIncarnationChanged(error: AeronError): void;
   onSessionLost(reason: Error, isClosedByService: boolean): void;
   /** Asks for a turn to connect again. If the link has to wait, the listener triggers a poll when the turn comes. */
-  takeTurn(signal: AbortSignal): ConnectTurn | Promise<ConnectTurn>;
+  acquirePermit(signal: AbortSignal): ConnectPermit | Promise<ConnectPermit>;
 }
 
 export class ClusterLink extends ReconnectingLink<OpenedSession> {
@@ -77,12 +77,12 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   leaderSeenNs = 0;
   /** Whether the last poll has left the session without a leader. Then nothing can be sent until a message arrives. */
   awaitsLeader = false;
-  readonly known: KnownCluster;
+  readonly known: ClusterMetadata;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
   readonly #closed = new AbortController();
   /** This link's turn to connect. It ends when the attempt succeeds or fails, or earlier at a timeout. */
-  #turn: ConnectTurn | undefined;
+  #permit: ConnectPermit | undefined;
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
   #lastTermId = -1;
@@ -92,13 +92,13 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   #lastSentNs = 0;
   #hasSent = false;
   #openedNs = 0;
-  #backOffNs = 0;
+  #backoffNs = 0;
 
-  /** @param turn the permission for the first attempt to connect. */
-  constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, turn: ConnectTurn) {
+  /** @param permit the permission for the first attempt to connect. */
+  constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, permit: ConnectPermit) {
     super(aeron, config);
-    this.known = new KnownCluster(config);
-    this.#turn = turn;
+    this.known = new ClusterMetadata(config);
+    this.#permit = permit;
     this.#config = config;
     this.#listener = {
       onForeignMessage: () => undefined, // It may be meant for another client on the same egress channel.
@@ -120,10 +120,10 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   /** The longest message that fits both the log and this client's ingress. It is undefined while that is unknown. */
   get maxMessageLength(): number | undefined {
     const { known, session } = this;
-    const ownLength = session?.ingressPublication?.maxMessageLength;
-    return known.maxMessageLength === undefined || ownLength === undefined
+    const publicationLimit = session?.ingressPublication?.maxMessageLength;
+    return known.maxMessageLength === undefined || publicationLimit === undefined
       ? undefined
-      : Math.min(known.maxMessageLength, ownLength) - SESSION_HEADER_LENGTH;
+      : Math.min(known.maxMessageLength, publicationLimit) - SESSION_HEADER_LENGTH;
   }
 
   /** @returns as `Publication.offer`. A message also counts as a keep-alive. */
@@ -141,7 +141,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       return this.connect();
     }
     let workCount = 0;
-    for (let i = 0; i < POLLS_PER_TURN && !session.aeron.isClosed; i++) {
+    for (let i = 0; i < POLLS_PER_ITERATION && !session.aeron.isClosed; i++) {
       const polled = session.controlledPollEgress();
       workCount += polled;
       if (polled === 0) {
@@ -161,7 +161,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
 
   async close(): Promise<void> {
     this.#closed.abort();
-    this.#endTurn();
+    this.#releasePermit();
     this.stopConnecting();
     await this.#session?.close();
   }
@@ -172,7 +172,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       return this.nextConnectNs;
     }
     if (this.awaitsLeader) {
-      return this.#config.platform.clock.nanoTime() + CALL_INTERVAL_NS;
+      return this.#config.platform.clock.nanoTime() + BROADCAST_INTERVAL_NS;
     }
     const keepAliveNs = this.#lastSentNs + this.#config.settings.keepAliveIntervalNs;
     return this.#session.state === 'CONNECTED' ? keepAliveNs : RETRY_SOON;
@@ -185,9 +185,9 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     const isClosedByService = this.#knownCause === 'CLOSED_BY_SERVICE';
     if (isClosedByService) {
       const nowNs = this.#config.platform.clock.nanoTime();
-      const doubledNs = nowNs - this.#openedNs < LONGEST_BACK_OFF_NS ? 2 * this.#backOffNs : 0;
-      this.#backOffNs = Math.min(Math.max(doubledNs, FIRST_BACK_OFF_NS), LONGEST_BACK_OFF_NS);
-      this.retryAtNs = nowNs + this.#backOffNs;
+      const doubledNs = nowNs - this.#openedNs < MAX_BACKOFF_NS ? 2 * this.#backoffNs : 0;
+      this.#backoffNs = Math.min(Math.max(doubledNs, INITIAL_BACKOFF_NS), MAX_BACKOFF_NS);
+      this.retryAtNs = nowNs + this.#backoffNs;
     }
     this.#listener.onSessionLost(reason, isClosedByService);
   }
@@ -212,47 +212,47 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   }
 
   /** Returns whether the link has a turn to connect, and asks for one if not. Each attempt needs its own turn. */
-  protected override mayBeginAttempt(): boolean {
-    const turn = this.#turn ?? this.#listener.takeTurn(this.#closed.signal);
-    if (!(turn instanceof Promise)) {
-      this.#turn = turn;
+  protected override mayStartAttempt(): boolean {
+    const permit = this.#permit ?? this.#listener.acquirePermit(this.#closed.signal);
+    if (!(permit instanceof Promise)) {
+      this.#permit = permit;
       return true;
     }
     this.retryAtNs = Number.POSITIVE_INFINITY;
-    const onTurn = (given: ConnectTurn): void => {
-      this.#turn = given;
+    const onPermit = (given: ConnectPermit): void => {
+      this.#permit = given;
       this.retryAtNs = Number.NEGATIVE_INFINITY;
       if (this.#closed.signal.aborted) {
-        this.#endTurn();
+        this.#releasePermit();
       }
     };
-    turn.then(onTurn, () => undefined); // it rejects only if the link is closed
+    permit.then(onPermit, () => undefined); // it rejects only if the link is closed
     return false;
   }
 
-  #endTurn(leaderEndpoint?: string): void {
-    this.#turn?.end(leaderEndpoint);
-    this.#turn = undefined;
+  #releasePermit(leaderEndpoint?: string): void {
+    this.#permit?.end(leaderEndpoint);
+    this.#permit = undefined;
   }
 
   protected onAttemptFailed(error: Error): void {
-    this.#endTurn();
+    this.#releasePermit();
     this.#listener.onConnectError(error);
   }
 
-  protected beginAttempt(): AsyncConnect {
-    const leaderEndpoint = this.#turn?.leaderEndpoint;
+  protected startAttempt(): AsyncConnect {
+    const leaderEndpoint = this.#permit?.leaderEndpoint;
     const attempt = new AsyncConnect(this.aeron, this.#config, this.#lastSession, leaderEndpoint, this.known);
     attempt.mayBlock = this.#config.settings.isIngressExclusive;
     attempt.onTimeout = (error) => {
-      this.#turn?.onTimeout();
+      this.#permit?.onTimeout();
       this.#listener.onConnectError(error);
     };
     return attempt;
   }
 
   protected onOpened(opened: OpenedSession, nowNs: number): void {
-    this.#endTurn(opened.ingress.endpoint ?? '');
+    this.#releasePermit(opened.ingress.endpoint ?? '');
     const cause = this.#lastSession && (this.#knownCause ?? inferLossCause(this.#lastTermId, opened));
     this.#knownCause = undefined;
     this.#lastSession = opened;

@@ -11,7 +11,7 @@ export interface OutageListener {
   /** An outage has begun, or has a new cause. @param stalledMs how long requests have had no answer. */
   onLost(cause: Error, stalledMs: number): void;
   /** The leader takes messages again. */
-  onBack(): void;
+  onRecovered(): void;
   /** The client is being closed, so the present outage needs no report. */
   clear(): void;
 }
@@ -54,7 +54,7 @@ export class ConnectionStatus {
         this.#stalledMs(),
       );
     } else if (this.outageListener?.isLost && this.isConnected) {
-      this.outageListener.onBack();
+      this.outageListener.onRecovered();
     }
     this.awaitsLeader = link.awaitsLeader;
   }
@@ -83,12 +83,12 @@ export class ConnectionStatus {
   }
 
   /** @returns why the cluster can't answer, as the end of an error text. It is empty while the client is connected. */
-  obstacle(): MessageText {
+  unavailableReason(): MessageText {
     if (this.#link.session === undefined) {
       const reason = this.connectError ?? this.#lossReason;
       return isAeronError(this.connectError, 'TIMEOUT')
         ? `; ${reason?.message}`
-        : withFields`; there is no session: ${reason?.message}${this.#link.known.strangersText}`;
+        : withFields`; there is no session: ${reason?.message}${this.#link.known.foreignMembersText}`;
     }
     return this.isConnected ? '' : '; the client waits for a new leader';
   }

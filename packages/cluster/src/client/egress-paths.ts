@@ -8,7 +8,7 @@ import { ChannelUri, ErrorCode } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import { newSessionSecret } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
-import type { KnownCluster } from './known-cluster.ts';
+import type { ClusterMetadata } from './cluster-metadata.ts';
 
 /**
  * Builds the egress channel for one subscription. The path id is random, because without security keys only the secrecy
@@ -25,10 +25,10 @@ export function newEgressChannel({ channels, platform }: ClusterClientConfig): s
 
 export class EgressPaths {
   readonly #subscription: Subscription;
-  readonly #known: KnownCluster;
+  readonly #known: ClusterMetadata;
   #targets: ReadonlySet<string> = new Set();
 
-  constructor(subscription: Subscription, known: KnownCluster) {
+  constructor(subscription: Subscription, known: ClusterMetadata) {
     this.#subscription = subscription;
     this.#known = known;
   }

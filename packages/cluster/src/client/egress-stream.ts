@@ -51,7 +51,7 @@ export class EgressStream {
   readonly subscription: Subscription;
   readonly #clusterSessionId: number;
   readonly #listener: EgressListener;
-  readonly #readsStandby: boolean;
+  readonly #readFromStandby: boolean;
   /** The last image whose sender passed the identity check, so that the check need not run for each message. */
   #admitted: unknown;
   #isControlled = false;
@@ -65,9 +65,9 @@ export class EgressStream {
     clusterSessionId: number,
     listener: EgressListener,
     observer: SessionObserver,
-    readsStandby = false,
+    readFromStandby = false,
   ) {
-    this.#readsStandby = readsStandby;
+    this.#readFromStandby = readFromStandby;
     this.subscription = subscription;
     this.#clusterSessionId = clusterSessionId;
     this.#listener = listener;
@@ -110,7 +110,7 @@ export class EgressStream {
     const { images } = this.subscription;
     let count = 0;
     for (let i = 0; i < images.length; i++) {
-      count += (images[i] as Image).pollRuns(this.#assembler.onFragment, FRAGMENT_LIMIT);
+      count += (images[i] as Image).pollBatched(this.#assembler.onFragment, FRAGMENT_LIMIT);
     }
     return count;
   }
@@ -132,7 +132,7 @@ export class EgressStream {
     if (header.context !== this.#admitted) {
       // Messages from a peer with the role `replica` are ignored. A replica knows all sessions from the log, but must
       // not answer in place of the leader.
-      if (!this.#readsStandby && (header.context as Image).identity.startsWith('replica:')) {
+      if (!this.#readFromStandby && (header.context as Image).identity.startsWith('replica:')) {
         return ControlledAction.CONTINUE;
       }
       this.#admitted = header.context;

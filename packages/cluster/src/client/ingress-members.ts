@@ -18,14 +18,14 @@ const REDIRECT_TIMEOUT_NS = 2e9;
  * How long the client waits for the configured members to connect, before it tries an address that it knows only from a
  * redirect.
  */
-const GIVEN_FIRST_NS = 250e6;
+const CONFIGURED_GRACE_NS = 250e6;
 /**
  * A publication that does not connect within this time is replaced, because a member may refuse a stream for good once
  * the stream has timed out.
  */
 const RENEWAL_NS = 20e9;
 /** The renewal time of a publication that has been connected: it is replaced as soon as it loses its connection. */
-const AT_ONCE = Number.NEGATIVE_INFINITY;
+const IMMEDIATELY = Number.NEGATIVE_INFINITY;
 
 interface Candidate {
   ingress: MemberIngress;
@@ -53,7 +53,7 @@ export class IngressMembers {
    */
   #announced: { readonly endpoint: string; readonly untilNs: number } | undefined;
   /** The members that were asked since the client last followed a redirect. */
-  readonly #asked = new Set<Candidate>();
+  readonly #attempted = new Set<Candidate>();
   /** The members that get a publication only if the likely leader fails. */
   #spareEndpoints: string[] = [];
 
@@ -73,7 +73,7 @@ export class IngressMembers {
   /** The time at which `next` must be called even if no wake-up arrives. */
   get nextPollNs(): number {
     const times = this.#candidates.map(({ ingress, renewAtNs }) =>
-      Math.min(ingress.nextPollNs, renewAtNs === AT_ONCE ? Number.POSITIVE_INFINITY : renewAtNs),
+      Math.min(ingress.nextPollNs, renewAtNs === IMMEDIATELY ? Number.POSITIVE_INFINITY : renewAtNs),
     );
     return Math.min(this.#announced?.untilNs ?? this.#redirectEndNs, ...times);
   }
@@ -98,7 +98,7 @@ export class IngressMembers {
     if (chosen === undefined || publication === undefined) {
       return undefined;
     }
-    this.#asked.add(chosen);
+    this.#attempted.add(chosen);
     this.#endRedirect();
     this.#candidates = [...this.#candidates.filter((candidate) => candidate !== chosen), chosen];
     return { ingress: chosen.ingress, publication };
@@ -123,7 +123,7 @@ export class IngressMembers {
     const given = this.#config.channels.replyEndpoints;
     if (endpoint !== undefined && given.size > 0 && !given.has(endpoint)) {
       this.#endRedirect();
-      this.#announced = { endpoint, untilNs: this.#config.platform.clock.nanoTime() + GIVEN_FIRST_NS };
+      this.#announced = { endpoint, untilNs: this.#config.platform.clock.nanoTime() + CONFIGURED_GRACE_NS };
       return;
     }
     if (endpoint !== undefined) {
@@ -155,7 +155,7 @@ export class IngressMembers {
   #choose(connected: readonly Candidate[], nowNs: number): Candidate | undefined {
     if (this.#announced !== undefined) {
       const given = this.#config.channels.replyEndpoints;
-      const isLeft = (each: Candidate): boolean => given.has(each.ingress.endpoint ?? '') && !this.#asked.has(each);
+      const isLeft = (each: Candidate): boolean => given.has(each.ingress.endpoint ?? '') && !this.#attempted.has(each);
       const next = connected.find(isLeft);
       if (next !== undefined || (nowNs < this.#announced.untilNs && this.#candidates.some(isLeft))) {
         return next;
@@ -168,7 +168,7 @@ export class IngressMembers {
   /** @returns whether the member takes messages. */
   #poll(candidate: Candidate, nowNs: number): boolean {
     if (candidate.ingress.poll()?.isConnected) {
-      candidate.renewAtNs = AT_ONCE;
+      candidate.renewAtNs = IMMEDIATELY;
       return true;
     }
     if (nowNs >= candidate.renewAtNs) {
@@ -180,7 +180,7 @@ export class IngressMembers {
 
   #prefer(endpoint: string): void {
     this.#announced = undefined;
-    this.#asked.clear();
+    this.#attempted.clear();
     this.#leader = this.#include(endpoint);
     this.#redirectEndNs = this.#config.platform.clock.nanoTime() + REDIRECT_TIMEOUT_NS;
   }

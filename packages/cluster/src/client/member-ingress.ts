@@ -28,14 +28,14 @@ export class MemberIngress {
   #publication: Publication | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
   /** The session whose secret has not been sent to the member yet. */
-  #unproven: SessionName | undefined;
+  #unauthenticated: SessionName | undefined;
 
   /**
    * @param endpoint the member's ingress endpoint; undefined if the ingress channel alone reaches the member.
    * @param continued the existing session that continues with this member, if any.
    */
   constructor(aeron: Aeron, config: ClusterClientConfig, endpoint?: string, continued?: SessionName) {
-    this.#unproven = isSessionSecret(continued?.correlationId) ? continued : undefined;
+    this.#unauthenticated = isSessionSecret(continued?.correlationId) ? continued : undefined;
     this.#aeron = aeron;
     this.#config = config;
     this.endpoint = endpoint;
@@ -70,7 +70,7 @@ export class MemberIngress {
         this.#retryAtNs = nowNs + RETRY_DELAY_NS;
       }
     }
-    return this.#unproven === undefined ? this.#publication : this.#prove(this.#unproven);
+    return this.#unauthenticated === undefined ? this.#publication : this.#sendSecret(this.#unauthenticated);
   }
 
   /** Whether the media driver has not yet answered the first request for the publication. */
@@ -95,13 +95,13 @@ export class MemberIngress {
     this.#retryAtNs = Number.POSITIVE_INFINITY;
   }
 
-  #prove({ clusterSessionId, correlationId }: SessionName): Publication | undefined {
+  #sendSecret({ clusterSessionId, correlationId }: SessionName): Publication | undefined {
     const publication = this.#publication;
     const proof = { clusterSessionId, encodedCredentials: NO_CREDENTIALS };
     if (publication?.isConnected !== true || offerChallengeResponse(publication, correlationId, proof) < 0) {
       return undefined;
     }
-    this.#unproven = undefined;
+    this.#unauthenticated = undefined;
     return publication;
   }
 

@@ -28,10 +28,10 @@ export function offerConnectRequest(
   config: ClusterClientConfig,
   { correlationId, responseChannel, replaced, incarnationId }: ConnectInfo,
 ): number {
-  const { clientName, readsStandby } = config.settings;
+  const { clientName, readFromStandby } = config.settings;
   const encodedCredentials = config.credentialsSupplier.encodedCredentials();
   const description = withIncarnationId(`name=${clientName} version=${VERSION} commit=${COMMIT}`, incarnationId);
-  const info = readsStandby ? asReader(description) : description;
+  const info = readFromStandby ? asReader(description) : description;
   const clientInfo = replaced === undefined ? info : withReplacedSession(info, replaced);
   const length = SessionConnectRequestFlyweight.computeLength(
     responseChannel.length,

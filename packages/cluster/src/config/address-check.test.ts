@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ComponentLogger, loggerOf } from '@aeron/core/internal';
+import { ComponentLogger, loggerFromSink } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { AddressCheck, backupEndpoints, memberEndpoints, startChecked } from './address-check.ts';
 import { resolveConsensusModuleConfig } from './consensus-module-config.ts';
@@ -11,7 +11,7 @@ const members = (...hosts: string[]) => ({
   'aeron.cluster.members': hosts.map((host, id) => `${id},${endpointsAt(host, id)}`).join('|'),
 });
 const JOINER = { 'aeron.cluster.join': 'b:9103', 'aeron.cluster.member.endpoints': endpointsAt('a', 0) };
-const ON_LOOPBACK = /^warn WRONG_ADDRESS a is loopback.*address=127\.0\.1\.1.*\/etc\/hosts/;
+const ON_LOOPBACK = /^warn ADDRESS_MISCONFIGURED a is loopback.*address=127\.0\.1\.1.*\/etc\/hosts/;
 
 /** The machine a, beside b and c. */
 function scene() {
@@ -20,7 +20,7 @@ function scene() {
   world.host('b');
   world.host('c');
   const lines: string[] = [];
-  const target = loggerOf(({ level, code, message }) => lines.push(`${level} ${code} ${message}`));
+  const target = loggerFromSink(({ level, code, message }) => lines.push(`${level} ${code} ${message}`));
   const logger = new ComponentLogger('module', target, platform.clock);
   const checkOf = (properties: Record<string, string> | 'backup') =>
     new AddressCheck(
@@ -65,9 +65,9 @@ it.each([
 });
 
 it.each([
-  [members('a', '0.0.0.0', 'c'), /^warn WRONG_ADDRESS 0.0.0.0 is a wildcard/],
-  [members('localhost', 'b', 'c'), /^warn WRONG_ADDRESS localhost is loopback.*Use a name/],
-  [{ 'aeron.cluster.members': '0,a:1,a:2,a:2,a:4,a:5' }, /^warn WRONG_ADDRESS the log endpoint .* is also/],
+  [members('a', '0.0.0.0', 'c'), /^warn ADDRESS_MISCONFIGURED 0.0.0.0 is a wildcard/],
+  [members('localhost', 'b', 'c'), /^warn ADDRESS_MISCONFIGURED localhost is loopback.*Use a name/],
+  [{ 'aeron.cluster.members': '0,a:1,a:2,a:2,a:4,a:5' }, /^warn ADDRESS_MISCONFIGURED the log endpoint .* is also/],
   [members('own'), /^info SETTINGS own is loopback. Only this machine/],
 ])('finds the mistake in list %#', async (properties, expected) => {
   const { world, lines, start, pass } = scene();

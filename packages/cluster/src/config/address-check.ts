@@ -27,7 +27,7 @@ import type { ConsensusModuleConfig } from './consensus-module-config.ts';
 const FIRST_POLL_MS = 10;
 const MAX_POLL_MS = 10_000;
 
-type AddressDependencies = Pick<Platform, 'datagrams' | 'names' | 'scheduler'>;
+type AddressDependencies = Pick<Platform, 'datagrams' | 'dns' | 'scheduler'>;
 
 /** The endpoints in the settings of a member. One that joins knows only some addresses of the others. */
 export function memberEndpoints({ members, clusterMemberId, join }: ConsensusModuleConfig): Endpoint[] {
@@ -41,7 +41,7 @@ export function backupEndpoints(catchupEndpoint: string, consensusEndpoints: rea
 
 export class AddressCheck {
   /** The first mistake that was logged. It explains why the member can't reach others. */
-  mistake: MessageText | undefined;
+  firstError: MessageText | undefined;
   readonly #endpoints: readonly Endpoint[];
   readonly #platform: AddressDependencies;
   readonly #lookups = new Map<string, NameLookup>();
@@ -53,7 +53,7 @@ export class AddressCheck {
     this.#endpoints = endpoints;
     this.#platform = platform;
     for (const host of new Set(endpoints.map((each) => each.host))) {
-      this.#lookups.set(host, platform.names.lookup(host));
+      this.#lookups.set(host, platform.dns.lookup(host));
     }
   }
 
@@ -90,7 +90,7 @@ export class AddressCheck {
       const poll = (): void => this.watch(logger, Math.min(2 * pollMs, MAX_POLL_MS));
       this.#timer = this.#platform.scheduler.after(pollMs, poll, false);
       for (const [host, lookup] of this.#lookups) {
-        this.#lookups.set(host, isOpen && lookup.state === 'failed' ? this.#platform.names.lookup(host) : lookup);
+        this.#lookups.set(host, isOpen && lookup.state === 'failed' ? this.#platform.dns.lookup(host) : lookup);
       }
     } else if (
       loopback.level === 'warning' &&
@@ -134,8 +134,8 @@ export class AddressCheck {
     for (const { text } of findings.filter(({ level }) => level === 'error')) {
       if (!this.#logged.has(plainText(text))) {
         this.#logged.add(plainText(text));
-        this.mistake ??= text;
-        logger.log('WRONG_ADDRESS', text);
+        this.firstError ??= text;
+        logger.log('ADDRESS_MISCONFIGURED', text);
       }
     }
   }

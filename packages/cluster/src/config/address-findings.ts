@@ -48,16 +48,18 @@ export function checkNames({ endpoints, resolved, isLocal }: AddressView): Addre
   return [...new Set(endpoints.map(({ host }) => host))].map((host) => {
     const isOwn = endpoints.some((each) => each.host === host && each.isOwn);
     const found = resolved.find((each) => each.host === host);
-    return found === undefined ? unknownName(host, isOwn) : knownName(found, isOwn && !isLocal(found));
+    return found === undefined
+      ? unresolvedNameFinding(host, isOwn)
+      : checkResolvedName(found, isOwn && !isLocal(found));
   });
 }
 
-function unknownName(host: string, isOwn: boolean): AddressFinding {
+function unresolvedNameFinding(host: string, isOwn: boolean): AddressFinding {
   const consequence = isOwn ? "This member can't bind its endpoints." : 'The node starts anyway and keeps trying.';
   return { level: isOwn ? 'error' : 'warning', check: 'names', text: `${host} does not resolve. ${consequence}` };
 }
 
-function knownName({ host, address, memberId }: ResolvedEndpoint, isMisplaced: boolean): AddressFinding {
+function checkResolvedName({ host, address, memberId }: ResolvedEndpoint, isMisplaced: boolean): AddressFinding {
   if (isWildcard(address)) {
     const text = `${host} is a wildcard. List an address that the others can send to.`;
     return { level: 'error', check: 'names', text };

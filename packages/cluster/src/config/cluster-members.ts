@@ -83,7 +83,13 @@ export function formatEndpoints(member: ClusterMember): string {
 }
 
 /** The inverse of `formatEndpoints`. @throws ConfigurationError. */
-export function memberWith({ id, endpoints }: { readonly id: number; readonly endpoints: string }): ClusterMember {
+export function memberFromEndpoints({
+  id,
+  endpoints,
+}: {
+  readonly id: number;
+  readonly endpoints: string;
+}): ClusterMember {
   return parseMember(`${id},${endpoints}`);
 }
 
@@ -94,9 +100,9 @@ export function memberWith({ id, endpoints }: { readonly id: number; readonly en
  * its endpoints.
  * @throws ConfigurationError.
  */
-export function memberAt(id: number, address: string): ClusterMember {
+export function memberFromAddress(id: number, address: string): ClusterMember {
   if (address.includes(',')) {
-    return memberWith({ id, endpoints: address });
+    return memberFromEndpoints({ id, endpoints: address });
   }
   const [, host, port] = ENDPOINT.exec(address) ?? [];
   if (host === undefined || Number(port) + PORT_COUNT > MAX_PORT) {
@@ -105,16 +111,19 @@ export function memberAt(id: number, address: string): ClusterMember {
     );
   }
   // The order is ingress, consensus, log, catch-up, archive.
-  return memberWith({ id, endpoints: [2, 3, 4, 5, 1].map((offset) => `${host}:${Number(port) + offset}`).join() });
+  return memberFromEndpoints({
+    id,
+    endpoints: [2, 3, 4, 5, 1].map((offset) => `${host}:${Number(port) + offset}`).join(),
+  });
 }
 
-/** The inverse of `memberAt`. */
+/** The inverse of `memberFromAddress`. */
 export function addressOf(member: ClusterMember): string {
   const endpoints = formatEndpoints(member);
   const [, host, port] = ENDPOINT.exec(member.archiveEndpoint) ?? [];
   const address = `${host}:${Number(port) - 1}`;
   const isInRange = Number(port) >= 1 && Number(port) - 1 + PORT_COUNT <= MAX_PORT;
-  return isInRange && formatEndpoints(memberAt(member.id, address)) === endpoints ? address : endpoints;
+  return isInRange && formatEndpoints(memberFromAddress(member.id, address)) === endpoints ? address : endpoints;
 }
 
 /** The endpoints with a fixed port that this member binds, and that no other member can therefore use. */

@@ -5,7 +5,7 @@
  *
  * @source aeron-cluster/ConsensusModule.Context
  */
-import { allowedSpace, ChannelUri, defaultAeronDirectory, fittingTermLength } from '@aeron/codecs/internal';
+import { allowedSpace, ChannelUri, defaultAeronDirectory, scaledTermLength } from '@aeron/codecs/internal';
 import {
   ConfigurationError,
   createIdleStrategy,
@@ -63,7 +63,7 @@ export interface DerivedModuleSettings {
    * The shortest time after which members of this implementation give up on a silent leader. It equals the heartbeat
    * timeout if the user has set that timeout.
    */
-  readonly shortestLeaderTimeoutNs: number;
+  readonly minLeaderTimeoutNs: number;
   /** 60 s unless it is set. */
   readonly startupCanvassTimeoutNs: number;
   /**
@@ -92,8 +92,8 @@ const LOG_POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'] as co
 
 const JAVA_HEARTBEAT_TIMEOUT_NS = 10e9;
 const JAVA_CANVASS_TIMEOUT_NS = 60e9;
-const SHORTEST_TIMEOUT_NS = 1.5e9;
-const SHORTEST_TIMEOUT_INTERVALS = 7.5;
+const MIN_TIMEOUT_NS = 1.5e9;
+const MIN_TIMEOUT_INTERVALS = 7.5;
 
 const RULES: readonly SettingsRule<Settings>[] = [
   ['log channel', logChannelProblem],
@@ -119,7 +119,7 @@ export function resolveConsensusModuleConfig(
   const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
   // A memory limit counts too, because an election needs several logs of this length, which may all be full.
-  const termLength = fittingTermLength(allowedSpace(files, aeronDirectoryName));
+  const termLength = scaledTermLength(allowedSpace(files, aeronDirectoryName));
   if (termLength !== undefined) {
     properties['aeron.cluster.log.channel'] ??= `aeron:udp?term-length=${termLength}`;
   }
@@ -162,12 +162,12 @@ function electionTimeouts(settings: Omit<Settings, 'clusterMembers'>) {
     leaderHeartbeatTimeoutNs: heartbeatNs,
     startupCanvassTimeoutNs: canvassNs,
   } = settings;
-  const shortestNs = Math.max(SHORTEST_TIMEOUT_NS, SHORTEST_TIMEOUT_INTERVALS * leaderHeartbeatIntervalNs);
+  const minNs = Math.max(MIN_TIMEOUT_NS, MIN_TIMEOUT_INTERVALS * leaderHeartbeatIntervalNs);
   return {
     leaderHeartbeatTimeoutNs: heartbeatNs ?? JAVA_HEARTBEAT_TIMEOUT_NS,
-    shortestLeaderTimeoutNs: heartbeatNs ?? shortestNs,
+    minLeaderTimeoutNs: heartbeatNs ?? minNs,
     startupCanvassTimeoutNs: canvassNs ?? JAVA_CANVASS_TIMEOUT_NS,
-    restartCanvassTimeoutNs: canvassNs ?? (heartbeatNs === undefined ? 2 * shortestNs : JAVA_CANVASS_TIMEOUT_NS),
+    restartCanvassTimeoutNs: canvassNs ?? (heartbeatNs === undefined ? 2 * minNs : JAVA_CANVASS_TIMEOUT_NS),
   };
 }
 
@@ -241,9 +241,9 @@ function ipcProblem(name: string, channel: string): string | undefined {
 }
 
 /** Timeouts that may be this late share their wake-ups. */
-const LONGEST_PARK_NS = 100_000_000;
+const MAX_PARK_NS = 100_000_000;
 
 /** The longest time for which an idle member may sleep, and so the most by which its timers may be late. */
-export function longestParkNs({ leaderHeartbeatIntervalNs }: ConsensusModuleConfig): number {
-  return Math.min(LONGEST_PARK_NS, leaderHeartbeatIntervalNs / 2);
+export function maxParkNs({ leaderHeartbeatIntervalNs }: ConsensusModuleConfig): number {
+  return Math.min(MAX_PARK_NS, leaderHeartbeatIntervalNs / 2);
 }

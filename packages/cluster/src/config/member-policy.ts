@@ -8,7 +8,7 @@ import { joinMessages, type MessageText, withFields } from '@aeron/core/internal
 const AUTHENTICATORS = ['none', 'custom'] as const;
 const AUTHORISATIONS = ['ALLOW_BACKUP_AND_STANDBY', 'ALLOW_ALL', 'DENY_ALL', 'custom'] as const;
 
-interface PolicyRow {
+interface PolicySetting {
   readonly what: string;
   readonly property: string;
   /** The names of the values, if they are codes. */
@@ -19,7 +19,7 @@ interface PolicyRow {
  * The settings that members compare. Messages between members carry each row as an int32, in this order. Custom code
  * can't be compared, so a row says only whether there is such code.
  */
-export const POLICY_ROWS = {
+export const POLICY_SETTINGS = {
   authenticator: { what: 'authenticator', property: 'aeron.cluster.authenticator.supplier', names: AUTHENTICATORS },
   authorisation: {
     what: 'authorisation service',
@@ -28,11 +28,11 @@ export const POLICY_ROWS = {
   },
   maxSessions: { what: 'session limit', property: 'aeron.cluster.max.sessions' },
   peerMaxSessions: { what: 'session limit for a peer', property: 'aeron.cluster.peer.max.sessions', names: ['unset'] },
-} as const satisfies Record<string, PolicyRow>;
+} as const satisfies Record<string, PolicySetting>;
 
-export type MemberPolicy = Readonly<Record<keyof typeof POLICY_ROWS, number>>;
+export type MemberPolicy = Readonly<Record<keyof typeof POLICY_SETTINGS, number>>;
 
-export const POLICY_NAMES = Object.keys(POLICY_ROWS) as readonly (keyof MemberPolicy)[];
+export const POLICY_NAMES = Object.keys(POLICY_SETTINGS) as readonly (keyof MemberPolicy)[];
 
 interface PolicyInfo {
   readonly hasAuthenticator: boolean;
@@ -55,7 +55,7 @@ export function policyOf(info: PolicyInfo): MemberPolicy {
 /** @returns all differences, or undefined. */
 export function policyDifference(own: MemberPolicy, found: MemberPolicy): MessageText | undefined {
   const differences = POLICY_NAMES.filter((name) => own[name] !== found[name]).map((name) => {
-    const { what, property, names = [] }: PolicyRow = POLICY_ROWS[name];
+    const { what, property, names = [] }: PolicySetting = POLICY_SETTINGS[name];
     return withFields`another ${what} (${property}): found=${names[found[name]] ?? found[name]} own=${names[own[name]] ?? own[name]}`;
   });
   return differences.length === 0 ? undefined : joinMessages(differences, ', and ');
@@ -65,7 +65,7 @@ export function policyDifference(own: MemberPolicy, found: MemberPolicy): Messag
  * Tells whether the policy has an authenticator, and whether it has an authorisation service that restricts clients. A
  * member stores both answers, so that it can't be restarted without one of these guards by accident.
  */
-export function guardsOf({
+export function accessChecksOf({
   authenticator,
   authorisation,
 }: MemberPolicy): Record<'authenticator' | 'authorisation', boolean> {

@@ -9,8 +9,8 @@ import { consensusModuleSettings } from './consensus-module-config.ts';
 
 const TABLES: readonly SettingsTable[] = [driverSettings, archiveSettings, consensusModuleSettings, containerSettings];
 
-function javaPreset(folder: string): Record<string, string> {
-  const path = join(__dirname, '..', '..', '..', folder, 'presets', 'java.properties');
+function javaPreset(directory: string): Record<string, string> {
+  const path = join(__dirname, '..', '..', '..', directory, 'presets', 'java.properties');
   return parseProperties(readFileSync(path, 'utf8'), path);
 }
 

@@ -9,7 +9,7 @@ import {
   type ComponentLogger,
   joinMessages,
   printable,
-  synchronous,
+  requireSyncResult,
   withFields,
 } from '@aeron/core/internal';
 import { directorySettings } from './directory-settings.ts';
@@ -19,7 +19,7 @@ import { directorySettings } from './directory-settings.ts';
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
-export function versionOf(name: string, given: unknown): number {
+export function parseVersion(name: string, given: unknown): number {
   const { appVersion } = directorySettings.rows;
   const parsed = typeof given === 'string' ? appVersion.parse(given) : appVersion.accept(given as number);
   if (parsed.problem !== undefined) {
@@ -63,8 +63,8 @@ export function declaredVersions(appVersion: number, owner: SnapshotOwner | unde
   if (declared === undefined) {
     return { appVersion, minReaderVersion: appVersion };
   }
-  const given = typeof declared === 'function' ? synchronous('minReaderVersion', declared.call(owner)) : declared;
-  const minReaderVersion = versionOf('minReaderVersion', given);
+  const given = typeof declared === 'function' ? requireSyncResult('minReaderVersion', declared.call(owner)) : declared;
+  const minReaderVersion = parseVersion('minReaderVersion', given);
   if (minReaderVersion > appVersion) {
     throw new AeronError(
       'INVALID_ARGUMENT',

@@ -11,7 +11,7 @@ const MAX_WINDOW_LENGTH = 1024 ** 2;
 const MAX_RECEIVE_BUFFER_LENGTH = 4 * MAX_WINDOW_LENGTH;
 const DRIVER_WINDOW_LENGTH = 128 * 1024;
 /** Matches the settings and channel parameters with which a user sets the receive buffer or the window. */
-const OWN_SOCKETS = /so[-_]rcvbuf|rcv[._]initial[._]window/i;
+const USER_SOCKET_SETTINGS = /so[-_]rcvbuf|rcv[._]initial[._]window/i;
 
 /**
  * Chooses a receive buffer and a window that are as large as the system allows, up to the limits above.
@@ -24,7 +24,7 @@ export async function receiveLengths(
   given: readonly Properties[],
 ): Promise<{ readonly bufferLength: number; readonly windowLength: number } | undefined> {
   const { maxReceive } = settableLimits(await datagrams.bufferLimits(), host.operatingSystem);
-  const isOwn = given.some((each) => Object.entries(each).some((entry) => OWN_SOCKETS.test(entry.join())));
+  const isOwn = given.some((each) => Object.entries(each).some((entry) => USER_SOCKET_SETTINGS.test(entry.join())));
   return isOwn || maxReceive <= DRIVER_WINDOW_LENGTH
     ? undefined
     : {

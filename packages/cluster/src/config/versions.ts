@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The versions that members and clients compare: the application version and the protocol versions. */
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
-import { createConfigured, type MessageText, synchronous, withFields } from '@aeron/core/internal';
+import { createConfigured, type MessageText, requireSyncResult, withFields } from '@aeron/core/internal';
 
 // The compatibility of application versions.
 
@@ -23,7 +23,7 @@ export function acceptsAppVersion(
   { appVersion, appVersionValidator = haveSameMajor }: AppVersionRule,
   foundVersion: number,
 ): boolean {
-  return synchronous('appVersionValidator', appVersionValidator(appVersion, foundVersion)) === true;
+  return requireSyncResult('appVersionValidator', appVersionValidator(appVersion, foundVersion)) === true;
 }
 
 /** Completes "… has": both versions and what to do, for a version that `acceptsAppVersion` rejects. */
@@ -43,7 +43,7 @@ export function incompatibleVersionText(
  * Whether `foundVersion` may give other results than this member's version for the same log entries. Only versions that
  * differ just in their patch number promise the same results. An application's own validator overrides this rule.
  */
-export function hasOtherRules(
+export function mayGiveOtherResults(
   { appVersion, appVersionValidator, isAppVersionStrict }: AppVersionRule,
   foundVersion: number,
 ): boolean {

@@ -6,7 +6,7 @@
  * No quorum depends on an address, so a member can move to another address without a leader. If two addresses of a
  * member conflict, the one with the higher move count wins.
  */
-import { type ClusterMember, formatEndpoints, memberWith } from '../config/cluster-members.ts';
+import { type ClusterMember, formatEndpoints, memberFromEndpoints } from '../config/cluster-members.ts';
 import { type Configuration, type ConfiguredMember, initialConfiguration } from './configuration.ts';
 import { NULL_VALUE } from './messages.ts';
 
@@ -36,8 +36,8 @@ export function isFixed({ changeTermId, members }: MemberConfiguration): boolean
 }
 
 /** Finds the listed member that has the same consensus endpoint as the given member. */
-export function memberLike(members: readonly ListedMember[], { consensusEndpoint }: ClusterMember) {
-  return members.find((each) => memberWith(each).consensusEndpoint === consensusEndpoint);
+export function findByEndpoint(members: readonly ListedMember[], { consensusEndpoint }: ClusterMember) {
+  return members.find((each) => memberFromEndpoints(each).consensusEndpoint === consensusEndpoint);
 }
 
 /**
@@ -50,7 +50,7 @@ export function memberLike(members: readonly ListedMember[], { consensusEndpoint
  *
  * @param ownerId the member that has stored `other`.
  */
-export function withMovesOf(
+export function mergeAddresses(
   base: MemberConfiguration,
   other: MemberConfiguration,
   ownerId: number,
@@ -66,7 +66,7 @@ export function withMovesOf(
 }
 
 /** Returns the configuration with `member` moved to its new endpoints. Nothing changes if it already has them. */
-export function withMove(configuration: MemberConfiguration, member: ClusterMember): MemberConfiguration {
+export function withNewAddress(configuration: MemberConfiguration, member: ClusterMember): MemberConfiguration {
   const endpoints = formatEndpoints(member);
   const members = configuration.members.map((each) =>
     each.id === member.id && each.endpoints !== endpoints

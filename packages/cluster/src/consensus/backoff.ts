@@ -2,8 +2,8 @@
 /** A member's recent failures and the speed of its disk, which decide how long it waits in an election. */
 import type { ConsensusSettings } from './member-setup.ts';
 
-export const MOST_BALLOT_DOUBLINGS = 3;
-const MOST_PAUSE_DOUBLINGS = 16;
+export const MAX_BALLOT_DOUBLINGS = 3;
+const MAX_PAUSE_DOUBLINGS = 16;
 /** After a leader has failed, it stays the last choice for leadership for this many heartbeat timeouts. */
 const DEGRADED_TIMEOUTS = 6;
 /**
@@ -18,7 +18,7 @@ const SYNCS_PER_STEP = 4;
 export function ballotLimitMs(
   settings: Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs'>,
 ): number {
-  return Math.max(settings.leaderHeartbeatTimeoutMs, (2 ** MOST_BALLOT_DOUBLINGS + 1) * settings.electionTimeoutMs);
+  return Math.max(settings.leaderHeartbeatTimeoutMs, (2 ** MAX_BALLOT_DOUBLINGS + 1) * settings.electionTimeoutMs);
 }
 
 export class Backoff {
@@ -49,14 +49,14 @@ export class Backoff {
    * slow. The first expired ballot does not count, because it is usually a split vote.
    */
   get electionTimeoutMs(): number {
-    const doublings = Math.min(Math.max(this.#expiredBallotCount - 1, 0), MOST_BALLOT_DOUBLINGS);
+    const doublings = Math.min(Math.max(this.#expiredBallotCount - 1, 0), MAX_BALLOT_DOUBLINGS);
     return this.#settings.electionTimeoutMs * 2 ** doublings;
   }
 
   /** The time that a ballot may take. */
   get ballotTimeoutMs(): number {
-    const longestMs = ballotLimitMs(this.#settings) - this.#settings.electionTimeoutMs;
-    return Math.min(this.electionTimeoutMs + this.diskWaitMs, longestMs);
+    const maxMs = ballotLimitMs(this.#settings) - this.#settings.electionTimeoutMs;
+    return Math.min(this.electionTimeoutMs + this.diskWaitMs, maxMs);
   }
 
   /** A disk that is slower than the heartbeat timeout can't commit, so nobody waits that long for it. */
@@ -86,7 +86,7 @@ export class Backoff {
   }
 
   /** The leader transfers leadership to this member. */
-  onChosen(nowMs: number): void {
+  onTransferReceived(nowMs: number): void {
     const durationMs = LAST_RESORT_TIMEOUTS * this.#settings.leaderHeartbeatTimeoutMs;
     this.#lastResortUntilMs = nowMs + (this.hasFailedAsLeader(nowMs) ? durationMs : 0);
   }
@@ -97,7 +97,7 @@ export class Backoff {
    */
   onFailure(nowMs: number): void {
     const { electionStatusIntervalMs, leaderHeartbeatTimeoutMs } = this.#settings;
-    const doublings = Math.min(this.#failureCount++, MOST_PAUSE_DOUBLINGS);
+    const doublings = Math.min(this.#failureCount++, MAX_PAUSE_DOUBLINGS);
     const pauseMs = doublings === 0 ? 0 : electionStatusIntervalMs * 2 ** (doublings - 1);
     this.#pausedUntilMs = nowMs + Math.min(pauseMs, leaderHeartbeatTimeoutMs);
   }
@@ -106,7 +106,7 @@ export class Backoff {
     this.#degradedUntilMs = nowMs + DEGRADED_TIMEOUTS * this.#settings.leaderHeartbeatTimeoutMs;
   }
 
-  forgetFailures(): void {
+  resetFailures(): void {
     this.#failureCount = 0;
     this.endPause();
   }

@@ -52,7 +52,7 @@ it.each<[string, Side, number, Side, string, string]>([
       senderId: 1,
       configuration: configuration(...heard),
       isCommitted: flag === 'committed',
-      isProven: flag !== 'unproven',
+      isVerified: flag !== 'unproven',
     },
   );
   expect(`${choice.action} ${choice.configuration.members.map(({ endpoints }) => endpoints).join('')}`).toBe(expected);

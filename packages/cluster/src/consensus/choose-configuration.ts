@@ -3,10 +3,10 @@
  * Decides what a member does when it receives the configuration of another member. See
  * docs/internals/consensus.md#membership-changes.
  */
-import { type MemberConfiguration, withMovesOf } from './addresses.ts';
+import { type MemberConfiguration, mergeAddresses } from './addresses.ts';
 import { replaces, votersOf } from './configuration.ts';
 
-export interface Hearer {
+export interface LocalConfiguration {
   readonly memberId: number;
   readonly configuration: MemberConfiguration;
   /** The latest term that has an entry which this member has committed, or -1. */
@@ -15,7 +15,7 @@ export interface Hearer {
   isAt(endpoints: string): boolean;
 }
 
-export interface Heard {
+export interface ReceivedConfiguration {
   readonly senderId: number;
   readonly configuration: MemberConfiguration;
   readonly isCommitted: boolean;
@@ -23,10 +23,10 @@ export interface Heard {
    * Whether the sender's configuration is known to belong to this cluster. If not, only the sender's own address is
    * taken from it.
    */
-  readonly isProven: boolean;
+  readonly isVerified: boolean;
 }
 
-export interface Choice {
+export interface ConfigurationDecision {
   /**
    * What the member does:
    *
@@ -39,16 +39,16 @@ export interface Choice {
   readonly configuration: MemberConfiguration;
 }
 
-export function chooseConfiguration(own: Hearer, heard: Heard): Choice {
-  const action = heard.isProven ? compareChanges(own, heard) : 'keep';
-  const isSameChange = heard.configuration.changeTermId === own.configuration.changeTermId;
-  const members = heard.configuration.members.filter(
-    ({ id }) => heard.isProven || (isSameChange && id === heard.senderId),
+export function chooseConfiguration(own: LocalConfiguration, received: ReceivedConfiguration): ConfigurationDecision {
+  const action = received.isVerified ? compareChanges(own, received) : 'keep';
+  const isSameChange = received.configuration.changeTermId === own.configuration.changeTermId;
+  const members = received.configuration.members.filter(
+    ({ id }) => received.isVerified || (isSameChange && id === received.senderId),
   );
   const configuration =
     action === 'keep'
-      ? withMovesOf(own.configuration, { ...heard.configuration, members }, heard.senderId)
-      : withMovesOf(heard.configuration, own.configuration, own.memberId);
+      ? mergeAddresses(own.configuration, { ...received.configuration, members }, received.senderId)
+      : mergeAddresses(received.configuration, own.configuration, own.memberId);
   const entry = configuration.members.find(({ id }) => id === own.memberId);
   if (entry !== undefined && own.isAt(entry.endpoints)) {
     return { action, configuration };
@@ -56,18 +56,21 @@ export function chooseConfiguration(own: Hearer, heard: Heard): Choice {
   // The configuration removes or moves this member. If that comes with a new change of the members that is not
   // committed yet, the member ignores it, because the next leader may undo the change. A move without a new change
   // can't be undone, and so takes effect at once.
-  if (action === 'adopt' && !heard.isCommitted) {
+  if (action === 'adopt' && !received.isCommitted) {
     return { action: 'keep', configuration: own.configuration };
   }
   return { action: entry === undefined ? 'removed' : 'moved', configuration };
 }
 
-function compareChanges(own: Hearer, { configuration: heard, isCommitted }: Heard): 'keep' | 'adopt' | 'fork' {
+function compareChanges(
+  own: LocalConfiguration,
+  { configuration: received, isCommitted }: ReceivedConfiguration,
+): 'keep' | 'adopt' | 'fork' {
   const { committedTermId, configuration, memberId } = own;
-  const isLater = heard.changeTermId > configuration.changeTermId;
+  const isLater = received.changeTermId > configuration.changeTermId;
   const isFinal = configuration.changeTermId < committedTermId;
   // Member ids are never reused, so a sender with a lower next id has forgotten a committed change.
-  if (isFinal && heard.nextMemberId < configuration.nextMemberId) {
+  if (isFinal && received.nextMemberId < configuration.nextMemberId) {
     return 'keep';
   }
   // A sole voter makes every change of the members itself. So if it hears of a later change, it must have forgotten
@@ -79,8 +82,8 @@ function compareChanges(own: Hearer, { configuration: heard, isCommitted }: Hear
   // This member has committed an entry in a term after the sender's change. So this member's configuration is final,
   // and is normally kept. But if the sender's change is newer than that configuration and is committed, this member
   // must once have known the change. In that case, this member's disk has reverted to an older state.
-  if (isFinal && heard.changeTermId < committedTermId) {
+  if (isFinal && received.changeTermId < committedTermId) {
     return isLater && isCommitted ? 'fork' : 'keep';
   }
-  return replaces(heard, configuration) ? 'adopt' : 'keep';
+  return replaces(received, configuration) ? 'adopt' : 'keep';
 }

@@ -49,7 +49,7 @@ export function compareWithLeader(
   const commonEnd = later?.termBaseLogPosition ?? appendPosition;
   // The message shows only that the leader has no terms between the two that it names. It says nothing about the
   // member's terms outside that range.
-  if (terms.lastTermId >= nextLeadershipTermId || beginAtDifferentPoints(terms, leader)) {
+  if (terms.lastTermId >= nextLeadershipTermId || haveDifferentStarts(terms, leader)) {
     return UNKNOWN;
   }
   if (!terms.has(logLeadershipTermId)) {
@@ -70,7 +70,7 @@ export function compareWithLeader(
  * Whether the two logs begin at different points. A member that started from another member's snapshot does not know
  * the terms before that snapshot. These missing terms do not mean that the logs conflict.
  */
-function beginAtDifferentPoints(
+function haveDifferentStarts(
   terms: ReadonlyLogTerms,
   { logLeadershipTermId, nextTermBaseLogPosition }: NewLeadershipTerm,
 ): boolean {

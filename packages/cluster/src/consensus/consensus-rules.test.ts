@@ -6,20 +6,20 @@ import {
   commitPosition,
   JAVA_PROTOCOL_VERSION,
   LOG_POSITION,
-  LoneMember,
   leaderOf,
+  MemberHarness,
   newLeadershipTerm,
   OWN_VERSION,
   requestVote,
   SETTINGS,
   vote,
-} from '../testing/lone-member.ts';
+} from '../testing/member-harness.ts';
 
 describe('a follower that has heard of a leadership transfer', () => {
   const logPosition = LOG_POSITION + 96;
   const ofLeader = canvass({ logLeadershipTermId: 3, leadershipTermId: 3, logPosition });
   const follower = () =>
-    new LoneMember()
+    new MemberHarness()
       .step(newLeadershipTerm)
       .step({ type: 'logJoined' })
       .step({ type: 'LeadershipTransfer', leadershipTermId: 3, logPosition, leaderMemberId: 1, transfereeMemberId: 2 });
@@ -38,7 +38,7 @@ describe('a follower that has heard of a leadership transfer', () => {
 });
 
 it('uses progress that was reported before it had a use for it', () => {
-  const member = new LoneMember().winElection(JAVA_PROTOCOL_VERSION).step({ type: 'tick' });
+  const member = new MemberHarness().winElection(JAVA_PROTOCOL_VERSION).step({ type: 'tick' });
   expect(member.rules.electionState).toBe('LEADER_READY');
   const recordedPosition = LOG_POSITION + 96;
   member.step({ type: 'logProgress', recordedPosition, polledPosition: 0 });
@@ -48,7 +48,7 @@ it('uses progress that was reported before it had a use for it', () => {
 });
 
 it('waits longer after each failure in a row', () => {
-  const member = new LoneMember();
+  const member = new MemberHarness();
   const pausesMs: number[] = [];
   for (let count = 0; count < 9; count++) {
     const startMs = member.nowMs;
@@ -62,7 +62,7 @@ it('waits longer after each failure in a row', () => {
 });
 
 it('takes a suspension back that was not committed', () => {
-  const member = new LoneMember().winElection(JAVA_PROTOCOL_VERSION);
+  const member = new MemberHarness().winElection(JAVA_PROTOCOL_VERSION);
   for (let count = 0; count < 5; count++) {
     member.step({ type: 'tick' }, 300);
   }
@@ -77,7 +77,7 @@ it('takes a suspension back that was not committed', () => {
 });
 
 it('waits longer for votes while ballots keep expiring', () => {
-  const member = new LoneMember();
+  const member = new MemberHarness();
   const durationsMs = Array.from({ length: 6 }, () => {
     member.step(canvass({ followerMemberId: 1 })).step(canvass({ followerMemberId: 2 }));
     const startMs = member.step({ type: 'tick' }).step({ type: 'tick' }).nowMs;
@@ -90,7 +90,7 @@ it('waits longer for votes while ballots keep expiring', () => {
 });
 
 it('keeps the sessions if it is elected while it catches up after a restart', () => {
-  const member = new LoneMember()
+  const member = new MemberHarness()
     .step({
       ...newLeadershipTerm,
       leadershipTermId: 2,
@@ -110,7 +110,7 @@ it('keeps the sessions if it is elected while it catches up after a restart', ()
 });
 
 it('a leader reports once that the members it still hears have less than is committed', () => {
-  const member = new LoneMember().winElection(OWN_VERSION);
+  const member = new MemberHarness().winElection(OWN_VERSION);
   const commitPosition = LOG_POSITION + 96;
   const confirm = (followerMemberId: number, logPosition: number) =>
     member.step({ type: 'AppendPosition', leadershipTermId: 3, logPosition, followerMemberId, flags: 0 });
@@ -121,7 +121,7 @@ it('a leader reports once that the members it still hears have less than is comm
       }
       member.step({ type: 'tick' }, 200);
     }
-    return member.effects.filter(({ type }) => type === 'quorumFellBehind');
+    return member.effects.filter(({ type }) => type === 'quorumLagging');
   };
   confirm(1, LOG_POSITION).step({ type: 'logProgress', recordedPosition: commitPosition, polledPosition: 0 });
   expect(reportsAfter(2000, [1, 2])).toEqual([]);
@@ -131,14 +131,14 @@ it('a leader reports once that the members it still hears have less than is comm
 
 describe('a returning member', () => {
   it('makes neither a leader nor a follower leave its term', () => {
-    for (const member of [new LoneMember().winElection(OWN_VERSION), new LoneMember().step(newLeadershipTerm)]) {
+    for (const member of [new MemberHarness().winElection(OWN_VERSION), new MemberHarness().step(newLeadershipTerm)]) {
       member.step(requestVote({ candidateTermId: 9, candidateMemberId: 2 }));
       expect(member.rules.leaderMemberId).not.toBe(-1);
     }
   });
 
   it('does not campaign with the support of a member that has stopped canvassing', () => {
-    const member = new LoneMember().step(canvass({})).step({ type: 'tick' }, SETTINGS.startupCanvassTimeoutMs);
+    const member = new MemberHarness().step(canvass({})).step({ type: 'tick' }, SETTINGS.startupCanvassTimeoutMs);
     expect(member.rules.electionState).toBe('CANVASS');
     expect(member.step(canvass({})).step({ type: 'tick' }).rules.electionState).toBe('NOMINATE');
   });
@@ -150,7 +150,7 @@ it.each([
   { when: 'long after them', gapsMs: [1000, ...Array(200).fill(200)], isFromJava: false, expectedMs: 1500 },
   { when: 'if it is a Java member', gapsMs: [200], isFromJava: true, expectedMs: 10_000 },
 ])('gives up a silent leader after $expectedMs ms $when', ({ expectedMs, gapsMs, isFromJava }) => {
-  const member = new LoneMember({}, { ...SETTINGS, shortestLeaderTimeoutMs: 1500 });
+  const member = new MemberHarness({}, { ...SETTINGS, minLeaderTimeoutMs: 1500 });
   member.step({ ...newLeadershipTerm, isFromJava }).step({ type: 'logJoined' });
   for (const gapMs of gapsMs) {
     member.step(newLeadershipTerm, gapMs);
@@ -160,15 +160,17 @@ it.each([
 });
 
 it('a winner announces and commits nothing before its log publication is open', () => {
-  const member = new LoneMember().campaign();
+  const member = new MemberHarness().campaign();
   member.rules.step(0, vote({})); // leaves `openLogPublication` unanswered
-  member.saidTo(1);
-  expect(member.step(appendPosition(1, LOG_POSITION)).tick().saidTo(1)).toEqual([]);
+  member.sentTo(1);
+  expect(member.step(appendPosition(1, LOG_POSITION)).tick().sentTo(1)).toEqual([]);
   expect(member.rules.electionState).toBe('LEADER_LOG_REPLICATION');
 });
 
 it('a winner names the term that a member has reported in this ballot, or else the term before its own', () => {
-  const member = new LoneMember().step(canvass({ followerMemberId: 2, logLeadershipTermId: 0 })).step(requestVote({}));
+  const member = new MemberHarness()
+    .step(canvass({ followerMemberId: 2, logLeadershipTermId: 0 }))
+    .step(requestVote({}));
   member.tick(SETTINGS.electionTimeoutMs).step(canvass({})).tick().tick();
   member.step(vote({ candidateTermId: 4, logLeadershipTermId: 0 }));
   expect(member.effectsOf('send').slice(-2)).toMatchObject([
@@ -179,53 +181,53 @@ it('a winner names the term that a member has reported in this ballot, or else t
 
 it('a leader stops the catch-up of a member that canvasses, and no longer counts it as caught up', () => {
   const request = { leadershipTermId: 3, logPosition: LOG_POSITION, followerMemberId: 1, catchupEndpoint: 'a:1' };
-  const member = new LoneMember()
+  const member = new MemberHarness()
     .lead()
     .step({ type: 'CatchupPosition', ...request })
     .step(canvass({}));
   expect(member.effectsOf('stopCatchupReplay')).toMatchObject([{ memberId: 1 }]);
-  expect(member.rules.followerIdsInStep).toEqual([2]);
+  expect(member.rules.inSyncFollowerIds).toEqual([2]);
 });
 
 it('a deposed leader campaigns after the term that has deposed it', () => {
-  const member = new LoneMember()
+  const member = new MemberHarness()
     .lead()
     .step(canvass({ logLeadershipTermId: 7 }))
     .campaign();
-  expect(member.saidTo(1).at(-1)).toMatchObject({ type: 'RequestVote', candidateTermId: 8 });
+  expect(member.sentTo(1).at(-1)).toMatchObject({ type: 'RequestVote', candidateTermId: 8 });
 });
 
 it('a candidate canvasses again if the message of a leader is for another log', () => {
-  const member = new LoneMember().campaign().step({ ...leaderOf(5), logLeadershipTermId: 3 });
+  const member = new MemberHarness().campaign().step({ ...leaderOf(5), logLeadershipTermId: 3 });
   expect(member.rules.electionState).toBe('CANVASS');
 });
 
 it('a candidate does not make an earlier leader step down', () => {
-  const member = new LoneMember().campaign();
-  member.saidTo(1);
-  expect(member.step(leaderOf(2)).saidTo(1)).toEqual([]);
+  const member = new MemberHarness().campaign();
+  member.sentTo(1);
+  expect(member.step(leaderOf(2)).sentTo(1)).toEqual([]);
 });
 
 it('a follower that has failed to join the live log catches up by a replay', () => {
-  const member = new LoneMember()
+  const member = new MemberHarness()
     .step(leaderOf(3))
     .step({ type: 'logFailed', reason: 'no image', isEndOfStream: false });
   expect(member.step(leaderOf(3)).rules.electionState).toBe('FOLLOWER_CATCHUP_INIT');
 });
 
 it('a follower that has missed the start of the live log catches up by a replay', () => {
-  const member = new LoneMember().step(leaderOf(3)).step({ type: 'liveLogMissed' });
+  const member = new MemberHarness().step(leaderOf(3)).step({ type: 'liveLogMissed' });
   expect(member.rules.electionState).toBe('FOLLOWER_CATCHUP_INIT');
 });
 
 it('a leader whose log has failed steps down', () => {
-  const member = new LoneMember().lead().step({ type: 'logFailed', reason: 'no disk', isEndOfStream: false });
+  const member = new MemberHarness().lead().step({ type: 'logFailed', reason: 'no disk', isEndOfStream: false });
   expect(member.rules.role).toBe('FOLLOWER');
 });
 
 it('a candidate repeats its request only in the term that it has stored', () => {
-  const member = new LoneMember().campaign().step(commitPosition(0, 7)).tick(SETTINGS.electionStatusIntervalMs);
-  expect(member.saidTo(1).slice(-2)).toMatchObject([{ candidateTermId: 3 }, { candidateTermId: 3 }]);
+  const member = new MemberHarness().campaign().step(commitPosition(0, 7)).tick(SETTINGS.electionStatusIntervalMs);
+  expect(member.sentTo(1).slice(-2)).toMatchObject([{ candidateTermId: 3 }, { candidateTermId: 3 }]);
 });
 
 it.each([
@@ -233,7 +235,9 @@ it.each([
   [-1, 0],
 ])('a set of snapshots needs that of each service: the recording id %i gives %i', (id, count) => {
   const entry = { leadershipTermId: 3, logPosition: LOG_POSITION };
-  const member = new LoneMember().lead().step({ type: 'clusterActionLogged', action: 'SNAPSHOT', flags: 0, ...entry });
+  const member = new MemberHarness()
+    .lead()
+    .step({ type: 'clusterActionLogged', action: 'SNAPSHOT', flags: 0, ...entry });
   member.step({ type: 'servicesAcknowledged', logPosition: LOG_POSITION, snapshotRecordingIds: [7, id] });
   expect(member.effectsOf('takeSnapshot')).toMatchObject(Array(count).fill(entry));
 });
@@ -241,7 +245,7 @@ it.each([
 describe('a follower that is told to terminate', () => {
   const logPosition = LOG_POSITION + 32;
   const told = (leadershipTermId: number) =>
-    new LoneMember().follow().step({ type: 'TerminationPosition', leadershipTermId, logPosition });
+    new MemberHarness().follow().step({ type: 'TerminationPosition', leadershipTermId, logPosition });
 
   it.each([2, 3, 4])('in term %i does so only for its own term, when it has applied the position', (termId) => {
     const member = told(termId).step(commitPosition(logPosition)).record(logPosition);

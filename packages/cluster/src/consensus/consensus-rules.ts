@@ -23,9 +23,9 @@ import {
 import { FOLLOWING } from './following.ts';
 import type { Input, LogProgress } from './inputs.ts';
 import { identifyPeer } from './java-peers.ts';
-import { type Problem, problemOf } from './leader-progress.ts';
+import { findLeaderProblem, type Problem } from './leader-progress.ts';
 import { LEADER_INIT, LEADER_LOG_REPLICATION, LEADER_READY, LEADER_REPLAY } from './leader-states.ts';
-import { followerDisks, followersInStep, leadershipTransferRules } from './leadership-transfer.ts';
+import { followerDisks, inSyncFollowers, leadershipTransferRules } from './leadership-transfer.ts';
 import { LEADING } from './leading.ts';
 import { Member } from './member.ts';
 import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
@@ -60,21 +60,21 @@ export interface ConsensusView {
    */
   readonly isConfigurationCommitted: boolean;
   /** On a leader: the followers that it has heard lately, and that have caught up. */
-  readonly followerIdsInStep: readonly number[];
+  readonly inSyncFollowerIds: readonly number[];
   /**
    * On a leader: the recorded position of the slowest voter that reads the live log. It is Infinity if there is no such
    * voter.
    */
   readonly slowestVoterPosition: number;
   /**
-   * On a leader: the disk levels of the voters in `followerIdsInStep`, and of active voters that are behind and low on
+   * On a leader: the disk levels of the voters in `inSyncFollowerIds`, and of active voters that are behind and low on
    * disk space.
    */
   readonly followerDisks: readonly MemberDisk[];
   /** For how long this member has led or followed; 0 during an election. */
   readonly settledMs: number;
   /** When another member was last heard, on the clock of `step`. */
-  lastHeardMs(memberId: number): number;
+  lastContactMs(memberId: number): number;
   /** Applies one input. @returns the effects, which are valid until the next step. */
   step(nowMs: number, input: Input): readonly Effect[];
 }
@@ -173,7 +173,7 @@ export class ConsensusRules implements ConsensusView {
   }
 
   get problem(): Problem | undefined {
-    return problemOf(this.#member);
+    return findLeaderProblem(this.#member);
   }
 
   get voters(): Voters {
@@ -189,15 +189,15 @@ export class ConsensusRules implements ConsensusView {
     return electionState === 'CLOSED' && hasTerm && log.quorumPosition > lastBasePosition;
   }
 
-  get followerIdsInStep(): readonly number[] {
-    return this.role === 'LEADER' ? followersInStep(this.#member).map(({ memberId }) => memberId) : [];
+  get inSyncFollowerIds(): readonly number[] {
+    return this.role === 'LEADER' ? inSyncFollowers(this.#member).map(({ memberId }) => memberId) : [];
   }
 
   get slowestVoterPosition(): number {
     const { role } = this.#member;
     let position = Number.POSITIVE_INFINITY;
-    for (const { confirmedPosition, hasJoined, isCatchingUp } of role.name === 'LEADER' ? role.voters : []) {
-      position = hasJoined && !isCatchingUp ? Math.min(position, confirmedPosition) : position;
+    for (const { ackedPosition, hasJoined, isCatchingUp } of role.name === 'LEADER' ? role.voters : []) {
+      position = hasJoined && !isCatchingUp ? Math.min(position, ackedPosition) : position;
     }
     return position;
   }
@@ -210,8 +210,8 @@ export class ConsensusRules implements ConsensusView {
     return this.electionState === 'CLOSED' ? this.#member.timeInStateMs : 0;
   }
 
-  lastHeardMs(memberId: number): number {
-    return this.#member.peers.get(memberId).lastHeardMs;
+  lastContactMs(memberId: number): number {
+    return this.#member.peers.get(memberId).lastContactMs;
   }
 
   step(nowMs: number, input: Input): readonly Effect[] {
@@ -269,25 +269,25 @@ function observe(member: Member, input: Input): void {
     case 'CanvassPosition':
     case 'AppendPosition':
     case 'CatchupPosition':
-      peers.get(input.followerMemberId).lastHeardMs = nowMs;
+      peers.get(input.followerMemberId).lastContactMs = nowMs;
       break;
     case 'Vote':
-      peers.get(input.followerMemberId).lastHeardMs = nowMs;
+      peers.get(input.followerMemberId).lastContactMs = nowMs;
       votes.observe(input.candidateTermId);
       break;
     case 'RequestVote':
-      peers.get(input.candidateMemberId).lastHeardMs = nowMs;
+      peers.get(input.candidateMemberId).lastContactMs = nowMs;
       votes.observe(input.candidateTermId);
       break;
     case 'TerminationAck':
-      peers.get(input.memberId).lastHeardMs = nowMs;
+      peers.get(input.memberId).lastContactMs = nowMs;
       break;
     case 'NewLeadershipTerm':
     case 'CommitPosition':
     case 'TerminationPosition':
       votes.observe(input.leadershipTermId);
       if (input.leadershipTermId >= member.leadershipTermId) {
-        member.detector.onLeaderHeard(nowMs, input.leadershipTermId);
+        member.detector.onLeaderContact(nowMs, input.leadershipTermId);
       }
       break;
   }
@@ -301,7 +301,7 @@ function observe(member: Member, input: Input): void {
  * stops before it does harm.
  */
 function checkInvariants(member: Member): void {
-  const invariant = brokenInvariant(member);
+  const invariant = violatedInvariant(member);
   if (invariant !== undefined) {
     const { electionState, log, votes } = member;
     fail(
@@ -312,7 +312,7 @@ function checkInvariants(member: Member): void {
   }
 }
 
-function brokenInvariant(member: Member): string | undefined {
+function violatedInvariant(member: Member): string | undefined {
   const { electionState, log, role, votes } = member;
   if (!(log.commitPosition <= log.quorumPosition)) {
     return 'only committed entries are applied';
@@ -330,12 +330,12 @@ function brokenInvariant(member: Member): string | undefined {
     return 'a member takes no part in an election while its log closes';
   }
   if (role.name === 'ELECTOR') {
-    return brokenByElector(member);
+    return electorViolation(member);
   }
-  return role.name === 'LEADER' ? brokenByLeader(member, role) : brokenByFollower(member, role);
+  return role.name === 'LEADER' ? leaderViolation(member, role) : followerViolation(member, role);
 }
 
-function brokenByElector({ electionState, log, memberId, votes }: Member): string | undefined {
+function electorViolation({ electionState, log, memberId, votes }: Member): string | undefined {
   if (electionState !== 'CANDIDATE_BALLOT') {
     return electionState === 'CLOSED' ? 'an election ends with a leader' : undefined;
   }
@@ -345,7 +345,7 @@ function brokenByElector({ electionState, log, memberId, votes }: Member): strin
   return votes.termId > log.terms.lastTermId ? undefined : 'a candidate campaigns in a new term';
 }
 
-function brokenByLeader(member: Member, { termBaseLogPosition }: Leader): string | undefined {
+function leaderViolation(member: Member, { termBaseLogPosition }: Leader): string | undefined {
   const { electionState, leadershipTermId, log, memberId, votes } = member;
   if (votes.termId !== leadershipTermId || votes.memberId !== memberId) {
     return 'a leader has given no later vote';
@@ -357,8 +357,8 @@ function brokenByLeader(member: Member, { termBaseLogPosition }: Leader): string
   return mayServe ? undefined : 'a leader serves only after it has applied all earlier terms';
 }
 
-function brokenByFollower({ electionState, log, votes }: Member, { leader }: Follower): string | undefined {
-  if (!(leader.leadershipTermId >= votes.promisedTermId)) {
+function followerViolation({ electionState, log, votes }: Member, { leader }: Follower): string | undefined {
+  if (!(leader.leadershipTermId >= votes.bindingTermId)) {
     return 'a follower keeps the promise of its vote';
   }
   const isInOrder =

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { DISK_EXHAUSTED, DISK_LOW, DISK_OK, diskLevelOf, majorityLevelOf } from './disk-levels.ts';
+import { DISK_EXHAUSTED, DISK_LOW, DISK_OK, diskLevelOf, majorityDiskLevel } from './disk-levels.ts';
 import { mayDiscardEarly } from './plan-rejoin.ts';
 
 it.each([
@@ -20,7 +20,7 @@ it.each([
   [[DISK_LOW], undefined],
 ] as const)('if %j of three members record, the cluster has the level %s', (levels, expected) => {
   const disks = levels.map((level, memberId) => ({ memberId, level }));
-  expect(majorityLevelOf(disks, 2)).toBe(expected);
+  expect(majorityDiskLevel(disks, 2)).toBe(expected);
 });
 
 it.each([
@@ -32,7 +32,7 @@ it.each([
   const settings = { memberIds: [0, 1, 2], electionTimeoutMs: 1, leaderHeartbeatTimeoutMs: 1 };
   const disk = { logLeadershipTermId: 0, candidateTermId: 0, hasLostData: false, isRejoining: false };
   const disks = otherPositions.map((logPosition) => ({ ...disk, logPosition, logStartPosition: 0, snapshots: [] }));
-  const probeResult = { disks, waitedMs: 0, leadershipTermId: 0, hasJavaMember: false };
+  const probeResult = { probeReplies: disks, waitedMs: 0, leadershipTermId: 0, hasJavaMember: false };
   const logEnd = { logLeadershipTermId: 0, logPosition: endPosition };
   const plan = { isRejoining: false, candidateTermId: 0, logPosition: 100 };
   const own = { kind: 'OUTDATED', logEnd, commitPosition: endPosition } as const;

@@ -45,6 +45,6 @@ export function diskLevelOf(usableBytes: number, reserveBytes: number, previous:
  * its free space does not help to commit anything.
  * @returns undefined if these voters are not a majority.
  */
-export function majorityLevelOf(disks: readonly MemberDisk[], quorum: number): DiskLevel | undefined {
+export function majorityDiskLevel(disks: readonly MemberDisk[], quorum: number): DiskLevel | undefined {
   return disks.map(({ level }) => level).sort()[quorum - 1];
 }

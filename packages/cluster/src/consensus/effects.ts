@@ -274,7 +274,7 @@ export interface LeadershipTransferFailed {
  * An alarm: the leader lacks entries that this member knows to be committed. The member keeps the entries, and does not
  * follow that leader.
  */
-export interface TruncationRefused {
+export interface TruncationRejected {
   readonly type: 'truncationRefused';
   /** The leader's log has other entries from here on. */
   readonly commonPosition: number;
@@ -285,15 +285,15 @@ export interface TruncationRefused {
  * The quorum of members that the leader still hears has confirmed less than the commit position. Further commits must
  * wait until a lagging member has caught up.
  */
-export interface QuorumFellBehind {
-  readonly type: 'quorumFellBehind';
+export interface QuorumLagging {
+  readonly type: 'quorumLagging';
   readonly commitPosition: number;
   readonly quorumPosition: number;
 }
 
 export type Effect =
-  | QuorumFellBehind
-  | TruncationRefused
+  | QuorumLagging
+  | TruncationRejected
   | LeadershipTransferFailed
   | Send
   | StoreCandidateTerm

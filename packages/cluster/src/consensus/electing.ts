@@ -6,7 +6,7 @@
 import { joinMessages, withFields } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ConflictingSuffix, compareWithLeader } from './compare-with-leader.ts';
-import { skipFiller, withoutSkipped } from './java-peers.ts';
+import { skipEmptyTerm, withoutSkipped } from './java-peers.ts';
 import { defersToOthers } from './leader-progress.ts';
 import { announceTransfer, defersToTransferee, statusIntervalMs, transfereeId } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
@@ -17,7 +17,7 @@ import { Follower } from './roles.ts';
 import { startElection } from './start-election.ts';
 import type { StateRules } from './state-rules.ts';
 
-const comparing: StateRules = {
+const canvassRules: StateRules = {
   CanvassPosition: (member, message) => {
     // A member that has just joined the election has missed all earlier messages.
     if (member.peers.get(message.followerMemberId).log === undefined) {
@@ -26,7 +26,7 @@ const comparing: StateRules = {
     onCanvassPosition(member, message);
   },
   RequestVote: onRequestVote,
-  NewLeadershipTerm: meetLeader,
+  NewLeadershipTerm: acceptLeader,
 };
 
 export const INIT: StateRules = {
@@ -42,8 +42,8 @@ export const INIT: StateRules = {
 };
 
 export const CANVASS: StateRules = {
-  ...comparing,
-  enter: (member) => member.peers.forgetElection(),
+  ...canvassRules,
+  enter: (member) => member.peers.resetElection(),
   tick: (member) => {
     canvass(member);
     if (!member.isPaused && canCampaign(member)) {
@@ -53,7 +53,7 @@ export const CANVASS: StateRules = {
 };
 
 export const NOMINATE: StateRules = {
-  ...comparing,
+  ...canvassRules,
   enter: (member) => {
     member.asElector.randomDelayMs = (member.settings.random() * member.backoff.electionTimeoutMs) / 2;
   },
@@ -72,7 +72,7 @@ export const NOMINATE: StateRules = {
 };
 
 export const CANDIDATE_BALLOT: StateRules = {
-  ...comparing,
+  ...canvassRules,
   enter: (member) => {
     member.campaign();
     requestVotes(member);
@@ -89,7 +89,7 @@ export const CANDIDATE_BALLOT: StateRules = {
 };
 
 export const FOLLOWER_BALLOT: StateRules = {
-  ...comparing,
+  ...canvassRules,
   // A member that pauses after failures does not follow any leader. Voting ends that pause, because the next leader
   // needs its voters to follow, and the failures may have been the last leader's fault.
   enter: (member) => member.backoff.endPause(),
@@ -108,10 +108,10 @@ export const FOLLOWER_BALLOT: StateRules = {
  * further member waits for two more syncs. Java members keep no such order, and it may have failed if a ballot expires.
  */
 function nominationDelayMs({ asElector, backoff, log, memberId, peers, settings }: Member): number {
-  const rivals = peers.voters.filter(
-    (peer) => peer.memberId !== asElector.departedLeaderId && settings.appointedLeaderId === NULL_VALUE,
+  const competitors = peers.voters.filter(
+    (peer) => peer.memberId !== asElector.stoppedLeaderId && settings.appointedLeaderId === NULL_VALUE,
   );
-  const rank = rivals.filter(
+  const rank = competitors.filter(
     (peer) => peer.log !== undefined && (compareLogs(log.end, peer.log) || peer.memberId - memberId) < 0,
   ).length;
   const delayMs = asElector.randomDelayMs + 2 * rank * backoff.syncMs;
@@ -121,7 +121,7 @@ function nominationDelayMs({ asElector, backoff, log, memberId, peers, settings 
   if (rank > 0) {
     return settings.electionTimeoutMs / 2 + delayMs;
   }
-  return rivals.every((peer) => peer.log !== undefined) ? 0 : settings.electionStatusIntervalMs;
+  return competitors.every((peer) => peer.log !== undefined) ? 0 : settings.electionStatusIntervalMs;
 }
 
 function begin(member: Member): void {
@@ -162,10 +162,10 @@ function canCampaign(member: Member): boolean {
     return false;
   }
   const isUnanimous = peers.voters.every(
-    (peer) => peer.memberId === asElector.departedLeaderId || supports(member, peer),
+    (peer) => peer.memberId === asElector.stoppedLeaderId || wouldVote(member, peer),
   );
   const hasWaited =
-    detector.isLeaderSilent(nowMs) && (!member.isFirstCanvass || member.hasBeenInStateFor(firstCanvassMs(member)));
+    detector.isLeaderTimedOut(nowMs) && (!member.isFirstCanvass || member.hasBeenInStateFor(firstCanvassMs(member)));
   return transfereeId(member) === memberId || ((isUnanimous || hasWaited) && !defersToOthers(member));
 }
 
@@ -178,15 +178,15 @@ function firstCanvassMs({ log, peers, settings }: Member): number {
  * Raft's pre-vote: the member starts a new term only if a quorum has no leader and would vote for this member's log.
  */
 function hasPreVotes(member: Member): boolean {
-  return member.peers.voters.filter((peer) => supports(member, peer)).length + 1 >= member.voters.quorum;
+  return member.peers.voters.filter((peer) => wouldVote(member, peer)).length + 1 >= member.voters.quorum;
 }
 
 /**
  * Whether a peer would vote for this member. The support expires if the peer falls silent, because a peer stops
  * canvassing when it has found a leader.
  */
-function supports({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
-  const isRecent = nowMs - peer.lastHeardMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
+function wouldVote({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
+  const isRecent = nowMs - peer.lastContactMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
   return isRecent && peer.log !== undefined && compareLogs(peer.log, log.end) <= 0;
 }
 
@@ -196,11 +196,11 @@ function supports({ backoff, log, nowMs, settings }: Member, peer: Peer): boolea
  * position is damaged, and gets no vote whatever its term.
  */
 function canVoteFor({ isRejoining, log, peers }: Member, end: LogEnd): boolean {
-  const isCovered = (other: LogEnd | undefined): boolean => other !== undefined && compareLogs(other, end) <= 0;
+  const isUpToDate = (other: LogEnd | undefined): boolean => other !== undefined && compareLogs(other, end) <= 0;
   return (
-    isCovered(log.end) &&
+    isUpToDate(log.end) &&
     end.logPosition >= log.quorumPosition &&
-    (!isRejoining || peers.voters.every(({ lastLog }) => isCovered(lastLog)))
+    (!isRejoining || peers.voters.every(({ lastLog }) => isUpToDate(lastLog)))
   );
 }
 
@@ -223,8 +223,9 @@ function requestVotes(member: Member): void {
 
 function onVote(member: Member, message: Vote): void {
   const peer = member.peers.get(message.followerMemberId);
-  const isForThis = message.candidateTermId === member.votes.termId && message.candidateMemberId === member.memberId;
-  if (!isForThis) {
+  const isForThisElection =
+    message.candidateTermId === member.votes.termId && message.candidateMemberId === member.memberId;
+  if (!isForThisElection) {
     return;
   }
   // A granted vote is kept, because Java members refuse a repeated request even if they have granted the first.
@@ -241,12 +242,12 @@ function onVote(member: Member, message: Vote): void {
 /** Grants one vote per term. A candidate whose log is behind this one gets none: it may lack committed entries. */
 function onRequestVote(member: Member, request: RequestVote): void {
   const { candidateMemberId, candidateTermId } = request;
-  const isRepeated = candidateTermId === member.votes.termId && candidateMemberId === member.votes.memberId;
+  const isDuplicate = candidateTermId === member.votes.termId && candidateMemberId === member.votes.memberId;
   const isFree = candidateTermId > member.votes.termId && candidateTermId > member.log.terms.lastTermId;
-  const vote = isRepeated || (isFree && member.voters.includesSelf && canVoteFor(member, request));
-  if (vote && !isRepeated) {
+  const vote = isDuplicate || (isFree && member.voters.includesSelf && canVoteFor(member, request));
+  if (vote && !isDuplicate) {
     member.votes.cast(candidateTermId, candidateMemberId, member.log.appendPosition);
-    member.votes.promise();
+    member.votes.makeBinding();
   }
   member.send(candidateMemberId, {
     type: 'Vote',
@@ -256,7 +257,7 @@ function onRequestVote(member: Member, request: RequestVote): void {
     followerMemberId: member.memberId,
     vote,
   });
-  if (vote && !isRepeated) {
+  if (vote && !isDuplicate) {
     member.enter('FOLLOWER_BALLOT', `voted for member ${candidateMemberId}`);
   }
 }
@@ -264,7 +265,7 @@ function onRequestVote(member: Member, request: RequestVote): void {
 // The rules for a member that has no leader and receives a message from a leader. They decide whether the member may
 // follow, and how its log must change first.
 
-function meetLeader(member: Member, message: NewLeadershipTerm): void {
+function acceptLeader(member: Member, message: NewLeadershipTerm): void {
   const { leadershipTermId, leaderMemberId } = message;
   const { log } = member;
   if (member.isPaused) {
@@ -293,7 +294,7 @@ function meetLeader(member: Member, message: NewLeadershipTerm): void {
       if (difference.term.leadershipTermId === leadershipTermId) {
         member.storeCurrentTerm(difference.term);
         member.follow(new Follower(message));
-      } else if (difference.stopPosition !== NULL_VALUE && !skipFiller(member, message)) {
+      } else if (difference.stopPosition !== NULL_VALUE && !skipEmptyTerm(member, message)) {
         log.storeTerm(difference.term);
         member.follow(new Follower(message, difference.stopPosition));
       }
@@ -313,7 +314,7 @@ function meetLeader(member: Member, message: NewLeadershipTerm): void {
  * earlier term. Its vote for itself counts only while it may still win that ballot.
  */
 function earliestTerm({ electionState, log, votes }: Member): number {
-  return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.promisedTermId);
+  return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.bindingTermId);
 }
 
 /**
@@ -341,12 +342,12 @@ function truncate(member: Member, message: NewLeadershipTerm, suffix: Conflictin
   if (suffix.position >= log.quorumPosition) {
     elector.skipped = undefined;
     startElection(member, `has entries that member ${leaderMemberId} does not have`, suffix);
-  } else if (elector.refusal?.leadershipTermId !== leadershipTermId) {
+  } else if (elector.rejection?.leadershipTermId !== leadershipTermId) {
     const reason = joinMessages([
       withFields`the leader lacks committed entries, which this member keeps: leaderMemberId=${leaderMemberId}`,
       withFields`leadershipTermId=${leadershipTermId} commonPosition=${suffix.position} commitPosition=${log.quorumPosition}`,
     ]);
-    elector.refusal = { leadershipTermId, reason };
+    elector.rejection = { leadershipTermId, reason };
     effects.push({ type: 'truncationRefused', commonPosition: suffix.position, reason });
   }
 }

@@ -16,15 +16,15 @@ export interface ElectionInfo {
   readonly leaderId: number;
   readonly appointedLeaderId: number;
   /** Whether any leader was heard lately. */
-  readonly hearsLeader: boolean;
+  readonly hasLeaderContact: boolean;
   /** The voters from which no message of any kind has arrived lately. */
-  readonly silentIds: readonly number[];
+  readonly unreachableIds: readonly number[];
   /** The reachable voters that are starting or have lost their data. They may include this member. */
   readonly rejoiningIds: readonly number[];
   /** Why this member rejects the messages of a peer, if one has arrived lately. */
   readonly rejection: MessageText | undefined;
   /** A mistake that this member has found in its addresses. */
-  readonly addressMistake: MessageText | undefined;
+  readonly addressError: MessageText | undefined;
   /** Whether this member has led or followed since its start. If so, its own settings and addresses work. */
   readonly hasServed: boolean;
 }
@@ -32,16 +32,16 @@ export interface ElectionInfo {
 export interface ElectionWait {
   /** With `WAITING`, there is a leader, and each step has its own timeout. */
   readonly code:
-    | 'CLUSTER_PEER_REFUSED'
-    | 'WRONG_ADDRESS'
-    | 'NO_QUORUM_HEARD'
+    | 'CLUSTER_PEER_REJECTED'
+    | 'ADDRESS_MISCONFIGURED'
+    | 'QUORUM_UNREACHABLE'
     | 'WAITING_FOR_MEMBERS'
     | 'NO_LEADER'
     | 'WAITING';
   readonly text: MessageText;
 }
 
-const SILENCE_CAUSES = 'They may be down or cut off, or may follow a leader that this member does not hear';
+const UNREACHABLE_CAUSES = 'They may be down or cut off, or may follow a leader that this member does not hear';
 
 /** What a member with a leader waits for in each state. The states without a leader are undefined. */
 const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined>> = {
@@ -66,47 +66,47 @@ const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined
 
 /** The text contains no value that changes while the cause lasts. */
 export function explainElection(info: ElectionInfo): ElectionWait {
-  const { addressMistake, electionState, hasServed, hearsLeader, leaderId, rejection, silentIds } = info;
+  const { addressError, electionState, hasServed, hasLeaderContact, leaderId, rejection, unreachableIds } = info;
   const awaited = AWAITED[electionState];
   if (awaited !== undefined) {
     const leader = leaderId === NULL_VALUE ? '' : withFields`: leaderId=${leaderId}`;
     return { code: 'WAITING', text: withFields`it waits for ${awaited}${leader}` };
   }
-  if (hearsLeader) {
+  if (hasLeaderContact) {
     return { code: 'WAITING', text: 'it hears a leader, and waits for its next attempt to follow it' };
   }
   if (!hasServed && rejection !== undefined) {
-    return { code: 'CLUSTER_PEER_REFUSED', text: rejection };
+    return { code: 'CLUSTER_PEER_REJECTED', text: rejection };
   }
-  if (!hasServed && addressMistake !== undefined && silentIds.length > 0) {
-    return { code: 'WRONG_ADDRESS', text: addressMistake };
+  if (!hasServed && addressError !== undefined && unreachableIds.length > 0) {
+    return { code: 'ADDRESS_MISCONFIGURED', text: addressError };
   }
   const wait = explainMissingVotes(info);
   if (rejection === undefined || wait.code === 'NO_LEADER') {
     return wait;
   }
   // The rejected peer may be no member at all, so the text also names the members whose votes are missing.
-  const text = withFields`it lacks votes (memberIds=${silentIds}), and ${rejection}`;
-  return { code: 'CLUSTER_PEER_REFUSED', text };
+  const text = withFields`it lacks votes (memberIds=${unreachableIds}), and ${rejection}`;
+  return { code: 'CLUSTER_PEER_REJECTED', text };
 }
 
-function explainMissingVotes({ appointedLeaderId, rejoiningIds, silentIds, voters }: ElectionInfo): ElectionWait {
-  const reachableCount = voters.ids.length - silentIds.length;
+function explainMissingVotes({ appointedLeaderId, rejoiningIds, unreachableIds, voters }: ElectionInfo): ElectionWait {
+  const reachableCount = voters.ids.length - unreachableIds.length;
   if (reachableCount < voters.quorum) {
-    const details = withFields`voterIds=${voters.ids} silentIds=${silentIds}`;
+    const details = withFields`voterIds=${voters.ids} unreachableIds=${unreachableIds}`;
     return {
-      code: 'NO_QUORUM_HEARD',
-      text: withFields`the member hears no leader and no majority of the voters: ${details}. ${SILENCE_CAUSES}`,
+      code: 'QUORUM_UNREACHABLE',
+      text: withFields`the member hears no leader and no majority of the voters: ${details}. ${UNREACHABLE_CAUSES}`,
     };
   }
-  const waits = withFields`the election waits for unreachable members: memberIds=${silentIds}`;
-  if (silentIds.includes(appointedLeaderId)) {
+  const waits = withFields`the election waits for unreachable members: memberIds=${unreachableIds}`;
+  if (unreachableIds.includes(appointedLeaderId)) {
     const text = withFields`${waits}. Only member ${appointedLeaderId} may lead (aeron.cluster.appointed.leader.id)`;
     return { code: 'WAITING_FOR_MEMBERS', text };
   }
   if (reachableCount - rejoiningIds.length < voters.quorum) {
     const rejoining = withFields`members that are starting or have lost their data: rejoiningIds=${rejoiningIds}`;
-    return silentIds.length > 0
+    return unreachableIds.length > 0
       ? {
           code: 'WAITING_FOR_MEMBERS',
           text: withFields`${waits}. They may have committed entries, and the rest is a majority only with ${rejoining}`,
@@ -118,8 +118,8 @@ function explainMissingVotes({ appointedLeaderId, rejoiningIds, silentIds, voter
   return {
     code: 'NO_LEADER',
     text:
-      silentIds.length > 0
-        ? withFields`it hears a majority, but no leader: silentIds=${silentIds}. ${causes}`
+      unreachableIds.length > 0
+        ? withFields`it hears a majority, but no leader: unreachableIds=${unreachableIds}. ${causes}`
         : 'it hears all voters, and waits for a candidate to win a majority of the votes',
   };
 }

@@ -5,18 +5,18 @@
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import type { Voters } from './configuration.ts';
-import type { DiskReport } from './messages.ts';
+import type { LogStateReport } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
 import { incarnationText, NO_INCARNATION } from './plan-rejoin.ts';
-import type { StartRow } from './plan-start.ts';
+import type { StartRule } from './plan-start.ts';
 
 export interface WaitInfo {
   readonly memberId: number;
   readonly voters: Voters;
   /** The answers to the last recovery probe. */
-  readonly disks: readonly DiskReport[];
+  readonly probeReplies: readonly LogStateReport[];
   /** The row of `planStart` that made the last decision. */
-  readonly row: StartRow | undefined;
+  readonly row: StartRule | undefined;
   readonly repairCause: RepairCause | undefined;
   /** Identifies the backup, if the member was restored and has not begun its incarnation yet. */
   readonly sourceId: number | undefined;
@@ -25,15 +25,15 @@ export interface WaitInfo {
   /** Why this member has rejected the messages of a peer during the last probe, if it has. */
   readonly rejection?: MessageText | undefined;
   /** A mistake that this member has found in its addresses. */
-  readonly addressMistake?: MessageText | undefined;
+  readonly addressError?: MessageText | undefined;
 }
 
 export interface Wait {
   readonly code:
     | 'WAITING_FOR_MEMBERS'
     | 'WAITING_FOR_RESTORE'
-    | 'CLUSTER_PEER_REFUSED'
-    | 'WRONG_ADDRESS'
+    | 'CLUSTER_PEER_REJECTED'
+    | 'ADDRESS_MISCONFIGURED'
     | 'MAJORITY_LOST'
     | 'RESTORE_MISMATCH'
     | 'NO_INTACT_COPY';
@@ -41,32 +41,35 @@ export interface Wait {
 }
 
 export function explainWait(info: WaitInfo): Wait {
-  const { disks, hasLeader, memberId, rejection, repairCause, row, sourceId, voters } = info;
-  const silentIds = voters.otherIds.filter((id) => !disks.some((disk) => disk.memberId === id));
-  const incarnationIds = new Set(disks.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION));
-  if (rejection !== undefined && silentIds.length > 0) {
-    return { code: 'CLUSTER_PEER_REFUSED', text: rejection };
+  const { probeReplies, hasLeader, memberId, rejection, repairCause, row, sourceId, voters } = info;
+  const unreachableIds = voters.otherIds.filter((id) => !probeReplies.some((disk) => disk.memberId === id));
+  const incarnationIds = new Set(probeReplies.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION));
+  if (rejection !== undefined && unreachableIds.length > 0) {
+    return { code: 'CLUSTER_PEER_REJECTED', text: rejection };
   }
-  if (info.addressMistake !== undefined && silentIds.length > 0) {
-    return { code: 'WRONG_ADDRESS', text: info.addressMistake };
+  if (info.addressError !== undefined && unreachableIds.length > 0) {
+    return { code: 'ADDRESS_MISCONFIGURED', text: info.addressError };
   }
   if (sourceId !== undefined) {
-    return explainRestore(info, silentIds);
+    return explainRestore(info, unreachableIds);
   }
-  if (row === 'MAJORITY_LOST' && (silentIds.length === 0 || isLossProven(info))) {
-    const lostIds = [memberId, ...idsOf(disks, (disk) => disk.incarnationId === NO_INCARNATION || disk.hasLostData)];
-    const details = withFields`lostIds=${lostIds}${silentIds.length > 0 ? withFields` silentIds=${silentIds}` : ''}`;
+  if (row === 'MAJORITY_LOST' && (unreachableIds.length === 0 || isLossProven(info))) {
+    const lostIds = [
+      memberId,
+      ...idsOf(probeReplies, (disk) => disk.incarnationId === NO_INCARNATION || disk.hasLostData),
+    ];
+    const details = withFields`lostIds=${lostIds}${unreachableIds.length > 0 ? withFields` unreachableIds=${unreachableIds}` : ''}`;
     const text = withFields`a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: ${details}`;
     return { code: 'MAJORITY_LOST', text };
   }
   if (incarnationIds.size > 1) {
     const text = withFields`the others belong to different clusters: incarnationIds=${[...incarnationIds].map(incarnationText).sort()}`;
-    return { code: 'CLUSTER_PEER_REFUSED', text };
+    return { code: 'CLUSTER_PEER_REJECTED', text };
   }
-  const startingIds = idsOf(disks, (disk) => disk.isRejoining);
-  const awaited = withFields`other members: memberIds=${[silentIds, startingIds, voters.otherIds].find((ids) => ids.length > 0)}`;
+  const startingIds = idsOf(probeReplies, (disk) => disk.isRejoining);
+  const awaited = withFields`other members: memberIds=${[unreachableIds, startingIds, voters.otherIds].find((ids) => ids.length > 0)}`;
   if (repairCause === undefined || repairCause.kind === 'EMPTY') {
-    const restored = withFields`a majority of restored members: restoredIds=${idsOf(disks, (disk) => disk.sourceId !== 0)}`;
+    const restored = withFields`a majority of restored members: restoredIds=${idsOf(probeReplies, (disk) => disk.sourceId !== 0)}`;
     const subject = `member ${memberId} has ${repairCause ? 'an empty' : 'an imported'} directory`;
     return {
       code: 'WAITING_FOR_MEMBERS',
@@ -74,10 +77,10 @@ export function explainWait(info: WaitInfo): Wait {
     };
   }
   // A member that has its data offers it only after its start.
-  const mayOfferLater = disks.some(
+  const mayOfferLater = probeReplies.some(
     (disk) => disk.isBootstrapping || (disk.isRejoining && !disk.hasLostData && disk.incarnationId !== NO_INCARNATION),
   );
-  return silentIds.length > 0 || mayOfferLater || hasLeader
+  return unreachableIds.length > 0 || mayOfferLater || hasLeader
     ? { code: 'WAITING_FOR_MEMBERS', text: withFields`its repair waits for ${awaited}: ${repairCause.reason}` }
     : { code: 'NO_INTACT_COPY', text: `no member is known to have an intact copy: ${repairCause.reason}` };
 }
@@ -86,13 +89,13 @@ export function explainWait(info: WaitInfo): Wait {
  * Whether a majority has lost its disks, whatever the silent members would say. A majority of empty disks is no proof,
  * because that is also how a new cluster begins. But once a term has begun, a majority had stored the incarnation id.
  */
-function isLossProven({ disks, voters }: WaitInfo): boolean {
-  const emptyCount = 1 + idsOf(disks, (disk) => disk.incarnationId === NO_INCARNATION).length;
-  return emptyCount >= voters.quorum && disks.some((disk) => disk.candidateTermId >= 0);
+function isLossProven({ probeReplies, voters }: WaitInfo): boolean {
+  const emptyCount = 1 + idsOf(probeReplies, (disk) => disk.incarnationId === NO_INCARNATION).length;
+  return emptyCount >= voters.quorum && probeReplies.some((disk) => disk.candidateTermId >= 0);
 }
 
-function explainRestore({ disks, sourceId, voters }: WaitInfo, silentIds: readonly number[]): Wait {
-  const otherIds = idsOf(disks, (disk) => disk.sourceId !== sourceId);
+function explainRestore({ probeReplies, sourceId, voters }: WaitInfo, unreachableIds: readonly number[]): Wait {
+  const otherIds = idsOf(probeReplies, (disk) => disk.sourceId !== sourceId);
   const others = otherIds.length > 0 ? withFields` withoutThisBackupIds=${otherIds}` : '';
   if (voters.ids.length - otherIds.length < voters.quorum) {
     return {
@@ -100,7 +103,7 @@ function explainRestore({ disks, sourceId, voters }: WaitInfo, silentIds: readon
       text: withFields`this member was restored, but too many voters run without this backup:${others}`,
     };
   }
-  const details = withFields`memberIds=${silentIds.length > 0 ? silentIds : voters.otherIds}${others}`;
+  const details = withFields`memberIds=${unreachableIds.length > 0 ? unreachableIds : voters.otherIds}${others}`;
   return {
     code: 'WAITING_FOR_RESTORE',
     text: withFields`this member was restored, and waits for other members: ${details}`,
@@ -108,8 +111,8 @@ function explainRestore({ disks, sourceId, voters }: WaitInfo, silentIds: readon
 }
 
 /** The ids are sorted, so that a text does not depend on the order of the answers. */
-function idsOf(disks: readonly DiskReport[], condition: (disk: DiskReport) => boolean): number[] {
-  return disks
+function idsOf(probeReplies: readonly LogStateReport[], condition: (disk: LogStateReport) => boolean): number[] {
+  return probeReplies
     .filter(condition)
     .map(({ memberId }) => memberId)
     .sort((a, b) => a - b);

@@ -7,17 +7,18 @@ import type { ConsensusSettings } from './member-setup.ts';
 import type { Peers } from './peers.ts';
 
 const TIMEOUT_PER_DELAY = 3;
-const MEMORY_MS = 20_000;
+const DELAY_WINDOW_MS = 20_000;
 /** A delay that lasts longer than this many timeouts was an outage. It says nothing about load, so it is ignored. */
 const OUTAGE_TIMEOUTS = 2;
 
 export class FailureDetector {
   readonly #settings: ConsensusSettings;
   readonly #peers: Peers;
-  #heardMs = Number.NEGATIVE_INFINITY;
-  #heardTermId: number | undefined;
+  #lastContactMs = Number.NEGATIVE_INFINITY;
+  #contactTermId: number | undefined;
   /**
-   * The longest delay in the current period of `MEMORY_MS`. `#earlierDelayMs` is the longest in the previous period.
+   * The longest delay in the current period of `DELAY_WINDOW_MS`. `#earlierDelayMs` is the longest in the previous
+   * period.
    */
   #delayMs = 0;
   #earlierDelayMs = 0;
@@ -29,21 +30,21 @@ export class FailureDetector {
   }
 
   get timeoutMs(): number {
-    const { leaderHeartbeatTimeoutMs: longestMs, shortestLeaderTimeoutMs = longestMs } = this.#settings;
+    const { leaderHeartbeatTimeoutMs: maxMs, minLeaderTimeoutMs = maxMs } = this.#settings;
     const neededMs = TIMEOUT_PER_DELAY * Math.max(this.#delayMs, this.#earlierDelayMs);
-    return this.#peers.hasJava ? longestMs : Math.min(longestMs, Math.max(shortestLeaderTimeoutMs, neededMs));
+    return this.#peers.hasJava ? maxMs : Math.min(maxMs, Math.max(minLeaderTimeoutMs, neededMs));
   }
 
-  isLeaderSilent(nowMs: number): boolean {
-    return nowMs - this.#heardMs >= this.timeoutMs;
+  isLeaderTimedOut(nowMs: number): boolean {
+    return nowMs - this.#lastContactMs >= this.timeoutMs;
   }
 
-  onLeaderHeard(nowMs: number, leadershipTermId: number): void {
-    if (leadershipTermId === this.#heardTermId) {
-      this.onDelay(nowMs, nowMs - this.#heardMs);
+  onLeaderContact(nowMs: number, leadershipTermId: number): void {
+    if (leadershipTermId === this.#contactTermId) {
+      this.onDelay(nowMs, nowMs - this.#lastContactMs);
     }
-    this.#heardMs = nowMs;
-    this.#heardTermId = leadershipTermId;
+    this.#lastContactMs = nowMs;
+    this.#contactTermId = leadershipTermId;
   }
 
   /**
@@ -52,7 +53,7 @@ export class FailureDetector {
    * @param delayMs the time between two heartbeats, or between two duty cycles of this member.
    */
   onDelay(nowMs: number, delayMs: number): void {
-    if (nowMs - this.#periodStartMs >= MEMORY_MS) {
+    if (nowMs - this.#periodStartMs >= DELAY_WINDOW_MS) {
       this.#periodStartMs = nowMs;
       this.#earlierDelayMs = this.#delayMs;
       this.#delayMs = 0;

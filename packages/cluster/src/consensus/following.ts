@@ -6,9 +6,9 @@ import { isFinishingTerm } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
 import {
   APPEND_POSITION_BUSY,
+  APPEND_POSITION_CLIENT_CONTACT,
   APPEND_POSITION_DEGRADED,
   APPEND_POSITION_DISK_SHIFT,
-  APPEND_POSITION_HEARD_CLIENT,
   APPEND_POSITION_NOT_JOINED,
   type CommitPosition,
   type LeadershipTransfer,
@@ -26,14 +26,14 @@ export const following: StateRules = {
     const { leaderMemberId, leadershipTermId } = member.asFollower.leader;
     if (followerMemberId === leaderMemberId && logLeadershipTermId >= leadershipTermId && !isFinishingTerm(member)) {
       startElection(member, `member ${leaderMemberId} has given up its leadership`);
-      onDeparted(member, leaderMemberId);
+      onLeaderStopped(member, leaderMemberId);
     }
   },
   logFailed: (member, { isEndOfStream, reason }) => {
     const { leaderMemberId } = member.asFollower.leader;
     failElection(member, reason);
     if (isEndOfStream) {
-      onDeparted(member, leaderMemberId);
+      onLeaderStopped(member, leaderMemberId);
     }
   },
 };
@@ -49,8 +49,8 @@ export const FOLLOWING: StateRules = {
       reportPosition(member, 0);
     }
   },
-  localStatus: ({ asFollower }, { hasHeardClient }) => {
-    asFollower.hasHeardClient ||= hasHeardClient;
+  localStatus: ({ asFollower }, { hasClientContact }) => {
+    asFollower.hasClientContact ||= hasClientContact;
   },
   logProgress: (member, { polledPosition, recordedPosition }) => {
     member.log.commitTo(polledPosition);
@@ -61,7 +61,7 @@ export const FOLLOWING: StateRules = {
 /** @returns whether there still is a leader. */
 export function checkLeader(member: Member): boolean {
   const { detector, nowMs, termStartMs } = member;
-  if (!detector.isLeaderSilent(nowMs - termStartMs)) {
+  if (!detector.isLeaderTimedOut(nowMs - termStartMs)) {
     return true;
   }
   startElection(member, `the leader was silent for ${Math.round(detector.timeoutMs + termStartMs)} ms`);
@@ -74,7 +74,7 @@ export function checkLeader(member: Member): boolean {
  */
 export function onRecorded(member: Member, position: number, flags: number): void {
   if (member.log.recordTo(position)) {
-    member.log.confirmTo(member.asFollower.leaderCommitPosition);
+    member.log.ackTo(member.asFollower.leaderCommitPosition);
     member.onProgress();
     reportPosition(member, flags, 0);
   }
@@ -92,9 +92,9 @@ export function reportPosition(
   if (!member.isSendDue(intervalMs)) {
     return;
   }
-  const { hasHeardClient, isReplaying, leader } = member.asFollower;
+  const { hasClientContact, isReplaying, leader } = member.asFollower;
   const isBusy = isReplaying || !member.module.isReading;
-  member.asFollower.hasHeardClient = false;
+  member.asFollower.hasClientContact = false;
   member.send(leader.leaderMemberId, {
     type: 'AppendPosition',
     leadershipTermId: termToReport(member, flags !== APPEND_POSITION_NOT_JOINED),
@@ -104,7 +104,7 @@ export function reportPosition(
       flags |
       (isBusy ? APPEND_POSITION_BUSY : 0) |
       (member.isDegraded ? APPEND_POSITION_DEGRADED | (member.diskLevel << APPEND_POSITION_DISK_SHIFT) : 0) |
-      (hasHeardClient ? APPEND_POSITION_HEARD_CLIENT : 0),
+      (hasClientContact ? APPEND_POSITION_CLIENT_CONTACT : 0),
   });
 }
 
@@ -122,12 +122,12 @@ function onLeaderPosition(
   follower.leaderCommitPosition = Math.max(follower.leaderCommitPosition, commitPosition);
   follower.leaderPosition = Math.max(follower.leaderPosition, logPosition, commitPosition);
   if (log.terms.lastTermId === leadershipTermId) {
-    log.confirmTo(commitPosition);
+    log.ackTo(commitPosition);
   }
 }
 
-function onDeparted({ role }: Member, leaderMemberId: number): void {
+function onLeaderStopped({ role }: Member, leaderMemberId: number): void {
   if (role.name === 'ELECTOR') {
-    role.departedLeaderId = leaderMemberId;
+    role.stoppedLeaderId = leaderMemberId;
   }
 }

@@ -46,7 +46,7 @@ export interface LocalStatus {
   readonly syncMs: number;
   readonly diskLevel: DiskLevel;
   /** A client has sent this member a message since the last status. */
-  readonly hasHeardClient: boolean;
+  readonly hasClientContact: boolean;
   /** More of a snapshot was recorded or read back since the last status. */
   readonly hasSnapshotAdvanced: boolean;
   /** End of what a leader has appended. Its archive may not have all of it yet. */
@@ -201,14 +201,14 @@ export interface ChangeMembers {
 }
 
 /** Another member has this configuration, which includes this member. */
-export interface ConfigurationHeard {
-  readonly type: 'configurationHeard';
+export interface ConfigurationReceived {
+  readonly type: 'configurationReceived';
   readonly configuration: Configuration;
 }
 
 export type LocalInput =
   | ChangeMembers
-  | ConfigurationHeard
+  | ConfigurationReceived
   | TransferLeadership
   | Tick
   | LocalStatus

@@ -5,20 +5,20 @@ import {
   configurationOf,
   JAVA_PROTOCOL_VERSION,
   LOG_POSITION,
-  LoneMember,
   leaderOf,
+  MemberHarness,
   newLeadershipTerm,
   OWN_VERSION,
   requestVote,
   vote,
-} from '../testing/lone-member.ts';
+} from '../testing/member-harness.ts';
 import type { MemberMessage } from './messages.ts';
 
 describe('with Java members, the member', () => {
   it('leads as soon as their logs are equal; they store a term only after they have joined it', () => {
-    const ofJava = new LoneMember().winElection(JAVA_PROTOCOL_VERSION).step({ type: 'tick' });
+    const ofJava = new MemberHarness().winElection(JAVA_PROTOCOL_VERSION).step({ type: 'tick' });
     expect(ofJava.rules.electionState).not.toBe('LEADER_LOG_REPLICATION');
-    const ofThis = new LoneMember().winElection(OWN_VERSION).step({ type: 'tick' });
+    const ofThis = new MemberHarness().winElection(OWN_VERSION).step({ type: 'tick' });
     expect(ofThis.rules.electionState).toBe('LEADER_LOG_REPLICATION');
     ofThis.step({
       type: 'AppendPosition',
@@ -34,34 +34,36 @@ describe('with Java members, the member', () => {
     [2, JAVA_PROTOCOL_VERSION, [{ type: 'CanvassPosition', logLeadershipTermId: 3 }]],
     [3, JAVA_PROTOCOL_VERSION, []],
     [2, OWN_VERSION, []],
-  ])('deposes only a Java leader of an earlier term: termId=%i version=%i', (termId, version, answers) => {
-    const member = new LoneMember().winElection(version);
-    member.saidTo(1);
-    expect(member.step(leaderOf(termId)).saidTo(1)).toMatchObject(answers);
+  ])('deposes only a Java leader of an earlier term: termId=%i version=%i', (termId, version, responses) => {
+    const member = new MemberHarness().winElection(version);
+    member.sentTo(1);
+    expect(member.step(leaderOf(termId)).sentTo(1)).toMatchObject(responses);
   });
 
   it('answers about the last term of their own log, also if it does not have that term', () => {
-    const member = new LoneMember().winElection(JAVA_PROTOCOL_VERSION);
-    member.saidTo(1);
+    const member = new MemberHarness().winElection(JAVA_PROTOCOL_VERSION);
+    member.sentTo(1);
     const log = { logLeadershipTermId: 1, logPosition: 640 };
     member.step(canvass({ ...log, protocolVersion: JAVA_PROTOCOL_VERSION }));
     const next = { nextLeadershipTermId: 2, nextTermBaseLogPosition: 320, nextLogPosition: LOG_POSITION };
-    expect(member.saidTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 1, ...next }]);
+    expect(member.sentTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 1, ...next }]);
     member.step(canvass({ ...log, protocolVersion: OWN_VERSION }));
-    expect(member.saidTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 0, ...next }]);
+    expect(member.sentTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 0, ...next }]);
   });
 
   it('stores none of their empty terms, because those may be fillers', () => {
     const leader = { ...newLeadershipTerm, leadershipTermId: 4, isFromJava: true };
-    const member = new LoneMember().step({ ...leader, nextLogPosition: LOG_POSITION });
+    const member = new MemberHarness().step({ ...leader, nextLogPosition: LOG_POSITION });
     expect(member.effects.at(-1)).toMatchObject({ message: { type: 'CanvassPosition', logLeadershipTermId: 3 } });
     member.step({ ...leader, logLeadershipTermId: 3, nextLeadershipTermId: 4 });
     expect(member.effects.filter(({ type }) => type === 'storeTerm')).toMatchObject([{ leadershipTermId: 4 }]);
   });
 
   it('reports no position in the term of such a leader before it has joined the log', () => {
-    const member = new LoneMember().step(canvass({ protocolVersion: JAVA_PROTOCOL_VERSION })).step(newLeadershipTerm);
-    const reported = (): MemberMessage[] => member.saidTo(1).filter(({ type }) => type === 'AppendPosition');
+    const member = new MemberHarness()
+      .step(canvass({ protocolVersion: JAVA_PROTOCOL_VERSION }))
+      .step(newLeadershipTerm);
+    const reported = (): MemberMessage[] => member.sentTo(1).filter(({ type }) => type === 'AppendPosition');
     expect(reported()).toMatchObject([{ leadershipTermId: 2, logPosition: LOG_POSITION }]);
     member.step({ type: 'logJoined' });
     expect(reported()).toMatchObject([{ leadershipTermId: 3, logPosition: LOG_POSITION, flags: 0 }]);
@@ -79,7 +81,7 @@ describe('a Java member', () => {
     { logLeadershipTermId: 3, logPosition: LOG_POSITION, isCounted: false },
     { logLeadershipTermId: 4, logPosition: LOG_POSITION, isCounted: true },
   ])('counts for a commit only if its log is a prefix of the log of the leader: %j', ({ isCounted, ...end }) => {
-    const leader = new LoneMember({ candidateTermId: 3, commitPosition: 0 })
+    const leader = new MemberHarness({ candidateTermId: 3, commitPosition: 0 })
       .campaign()
       .step(vote({ candidateTermId: 4 }));
     expect(leader.step(canvass({ ...JAVA, ...end })).tick().rules.pollLimit).toBe(isCounted ? LOG_POSITION : 0);
@@ -88,13 +90,15 @@ describe('a Java member', () => {
   it.each(['lead', 'follow'] as const)(
     'ends the term of a member after %s() by campaigning in a later one',
     (begin) => {
-      const member = new LoneMember()[begin]().step(requestVote({ ...JAVA, candidateTermId: 4, candidateMemberId: 2 }));
+      const member = new MemberHarness()
+        [begin]()
+        .step(requestVote({ ...JAVA, candidateTermId: 4, candidateMemberId: 2 }));
       expect(member.rules.electionState).toBe('CANVASS');
     },
   );
 
   it('does not take back its vote by refusing a repeated request', () => {
-    const member = new LoneMember({ configuration: configurationOf(5) })
+    const member = new MemberHarness({ configuration: configurationOf(5) })
       .campaign()
       .step(vote({}))
       .step(vote({ vote: false }));
@@ -109,7 +113,7 @@ describe('a Java member', () => {
   ])(
     'that leads term 7 has term 4 skipped only for its own answer, not for that of leader %i about term %i',
     (termId, logLeadershipTermId) => {
-      const member = new LoneMember().step({
+      const member = new MemberHarness().step({
         ...leaderOf(4),
         leadershipTermId: 7,
         nextLogPosition: LOG_POSITION,
@@ -120,7 +124,7 @@ describe('a Java member', () => {
   );
 
   it.each([32, -32])('has only empty terms skipped, and none with a length of %i', (length) => {
-    const member = new LoneMember().step({
+    const member = new MemberHarness().step({
       ...leaderOf(4),
       leadershipTermId: 7,
       nextLogPosition: LOG_POSITION + length,
@@ -130,16 +134,16 @@ describe('a Java member', () => {
   });
 
   it('is asked about the last of its empty terms, also after a late answer about an earlier one', () => {
-    const member = new LoneMember().step({ ...commitPosition(0, 7), isFromJava: true });
+    const member = new MemberHarness().step({ ...commitPosition(0, 7), isFromJava: true });
     for (const termId of [3, 4, 3]) {
       member.step({ ...leaderOf(termId), leadershipTermId: 7, nextLogPosition: LOG_POSITION });
     }
-    expect(member.saidTo(1)).toMatchObject([3, 4, 4].map((logLeadershipTermId) => ({ logLeadershipTermId })));
+    expect(member.sentTo(1)).toMatchObject([3, 4, 4].map((logLeadershipTermId) => ({ logLeadershipTermId })));
   });
 
   it('is asked anew after a truncation, because its empty terms followed the old end of the log', () => {
     const leader = { ...leaderOf(4), leadershipTermId: 7, nextLogPosition: LOG_POSITION, isFromJava: true };
-    const member = new LoneMember({ commitPosition: 0 })
+    const member = new MemberHarness({ commitPosition: 0 })
       .step(leader)
       .step({ ...leaderOf(7, 320), logLeadershipTermId: 0 });
     expect(member.step({ ...leaderOf(7, 320), logLeadershipTermId: 4 }).effectsOf('storeTerm')).toEqual([]);
@@ -150,12 +154,12 @@ describe('a Java member', () => {
       leadershipTermId,
       termBaseLogPosition,
     }));
-    const leader = new LoneMember({ terms }).winElection().step(canvass({ ...JAVA, logLeadershipTermId: 0 }));
-    expect(leader.saidTo(1).at(-1)).toMatchObject({ logLeadershipTermId: 0, nextLeadershipTermId: 2 });
+    const leader = new MemberHarness({ terms }).winElection().step(canvass({ ...JAVA, logLeadershipTermId: 0 }));
+    expect(leader.sentTo(1).at(-1)).toMatchObject({ logLeadershipTermId: 0, nextLeadershipTermId: 2 });
   });
 
   it('that leads a term before the last vote is not followed, and is deposed by a campaign', () => {
-    const member = new LoneMember({ candidateTermId: 4 }).step({ ...leaderOf(3), isFromJava: true }, 1000);
-    expect(member.saidTo(1)).toMatchObject([{ type: 'RequestVote', candidateTermId: 5 }]);
+    const member = new MemberHarness({ candidateTermId: 4 }).step({ ...leaderOf(3), isFromJava: true }, 1000);
+    expect(member.sentTo(1)).toMatchObject([{ type: 'RequestVote', candidateTermId: 5 }]);
   });
 });

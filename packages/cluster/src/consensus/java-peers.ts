@@ -61,7 +61,11 @@ export function countsForQuorum({ leadershipTermId, log }: Member, peer: Peer, e
  * Chooses the two terms that a leader names in its NewLeadershipTerm to a peer: the term to compare, and the next term.
  * For a Java peer, the first must be the peer's own last term, and the next term must not be empty.
  */
-export function termsToName(terms: ReadonlyLogTerms, peer: Peer, peerTermId: number): [number, LogTerm | undefined] {
+export function termsToAnnounce(
+  terms: ReadonlyLogTerms,
+  peer: Peer,
+  peerTermId: number,
+): [number, LogTerm | undefined] {
   let next = terms.next(peerTermId);
   if (!peer.isJava) {
     return [terms.lastUpTo(peerTermId), next];
@@ -89,7 +93,7 @@ export function termToReport({ asFollower, log, peers }: Member, hasJoined: bool
  *
  * @returns whether the term that the message names as `nextLeadershipTermId` was skipped.
  */
-export function skipFiller(member: Member, message: NewLeadershipTerm): boolean {
+export function skipEmptyTerm(member: Member, message: NewLeadershipTerm): boolean {
   const { leaderMemberId, leadershipTermId, nextLeadershipTermId: termId } = message;
   if (!member.peers.get(leaderMemberId).isJava || message.nextLogPosition !== message.nextTermBaseLogPosition) {
     return false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { DiskRace } from './roles.ts';
+import { DiskLatencyTracker } from './roles.ts';
 
 const BURST_LENGTH = 1000;
 const OWN_MS = 2000;
@@ -8,7 +8,7 @@ it.each([
   [50, true],
   [OWN_MS, false],
 ])('others that get only a part of each burst, and record it in %i ms, win the race: %s', (othersMs, isLost) => {
-  const race = new DiskRace();
+  const race = new DiskLatencyTracker();
   for (let burst = 1; burst <= 6; burst++) {
     const [nowMs, endPosition] = [burst * OWN_MS, burst * BURST_LENGTH];
     race.onAppended(nowMs, endPosition);

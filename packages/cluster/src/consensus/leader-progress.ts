@@ -12,31 +12,31 @@
 import { type MessageText, withFields } from '@aeron/core/internal';
 import { DISK_OK } from './disk-levels.ts';
 import type { LocalStatus } from './inputs.ts';
-import { transferTimeoutMs, transferToFitFollower } from './leadership-transfer.ts';
+import { transferTimeoutMs, transferToHealthyFollower } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
 import { NULL_VALUE } from './messages.ts';
 import { compareLogs, quorumPosition } from './quorum.ts';
-import type { Progress } from './roles.ts';
+import type { FollowerProgress } from './roles.ts';
 import { failElection } from './start-election.ts';
 
 /**
  * How long clients may fail to reach the leader before it transfers leadership. The unit is the failure detector's
  * timeout, which grows on slow machines.
  */
-const MISSED_CLIENTS_TIMEOUTS = 2;
+const CLIENT_ISOLATION_TIMEOUTS = 2;
 
-export function watchLeadership(member: Member, { hasHeardClient, publishedPosition }: LocalStatus): void {
+export function watchLeadership(member: Member, { hasClientContact, publishedPosition }: LocalStatus): void {
   const { asLeader: leader, log, module, nowMs, settings } = member;
   if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
     member.onProgress();
   }
   // Only an active leader reads the messages of clients. In any other state, it means nothing that the leader hears no
   // client.
-  if (hasHeardClient || module.state !== 'ACTIVE') {
-    leader.missedClients.reset();
+  if (hasClientContact || module.state !== 'ACTIVE') {
+    leader.clientIsolation.reset();
   }
-  const weakness = weaknessOf(member);
-  if (weakness === undefined) {
+  const transferReason = findTransferReason(member);
+  if (transferReason === undefined) {
     leader.transferAtMs = undefined;
   } else if (leader.transferAtMs === undefined) {
     // The leader waits before it transfers leadership. Disks often fill up together, so the followers need time to
@@ -46,35 +46,35 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
     leader.transferAtMs = nowMs + 2 * transferTimeoutMs(member);
     // If clients have reached only followers for a whole heartbeat timeout, a follower that they reach may take over,
     // even a degraded one. Slow service is better than none.
-    const { durationMs, followerId } = leader.missedClients;
+    const { durationMs, followerId } = leader.clientIsolation;
     const transfereeId = durationMs >= settings.leaderHeartbeatTimeoutMs ? followerId : NULL_VALUE;
-    transferToFitFollower(member, publishedPosition, weakness, transfereeId);
+    transferToHealthyFollower(member, publishedPosition, transferReason, transfereeId);
   }
   stepDownIfStalled(member);
 }
 
 /** Returns the reason why another member would be a better leader, or undefined if there is none. */
-function weaknessOf({ asLeader, backoff, detector, diskLevel, nowMs, peers }: Member): MessageText | undefined {
+function findTransferReason({ asLeader, backoff, detector, diskLevel, nowMs, peers }: Member): MessageText | undefined {
   if (diskLevel !== DISK_OK) {
     return 'its disk is nearly full';
   }
   // Disks are not compared in a cluster with Java members. Java Aeron does not sync by default, so it would seem faster
   // on any disk.
-  if (asLeader.diskRace.isLost && !peers.hasJava && !backoff.isLastResort(nowMs)) {
-    return withFields`its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskRace.ownMs)}`;
+  if (asLeader.diskLatency.isLost && !peers.hasJava && !backoff.isLastResort(nowMs)) {
+    return withFields`its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskLatency.ownMs)}`;
   }
-  const isHidden = asLeader.missedClients.durationMs >= MISSED_CLIENTS_TIMEOUTS * detector.timeoutMs;
-  return isHidden ? 'clients reach only the other members' : undefined;
+  const isIsolatedFromClients = asLeader.clientIsolation.durationMs >= CLIENT_ISOLATION_TIMEOUTS * detector.timeoutMs;
+  return isIsolatedFromClients ? 'clients reach only the other members' : undefined;
 }
 
 /**
  * Compares the speed of the leader's disk with the followers' disks. Call it when the leader or a follower has recorded
  * more of the log.
  */
-export function timeDisks({ asLeader: { diskRace, voters }, log, nowMs }: Member): void {
-  if (diskRace.isRunning) {
-    const withoutLeader = [NULL_VALUE, ...voters.map(({ confirmedPosition }) => confirmedPosition)];
-    diskRace.onRecorded(nowMs, log.appendPosition, quorumPosition(withoutLeader));
+export function compareDiskLatency({ asLeader: { diskLatency, voters }, log, nowMs }: Member): void {
+  if (diskLatency.isRunning) {
+    const withoutLeader = [NULL_VALUE, ...voters.map(({ ackedPosition }) => ackedPosition)];
+    diskLatency.onRecorded(nowMs, log.appendPosition, quorumPosition(withoutLeader));
   }
 }
 
@@ -99,9 +99,14 @@ export function stepDownIfStalled(member: Member): void {
  * Notes a follower's report. A follower that the quorum needs may be far behind, which is not the leader's failure. So
  * while that follower advances or is busy, the leader does not count as stalled.
  */
-export function onFollowerPosition(member: Member, follower: Progress, position: number, isBusy: boolean): void {
+export function onFollowerPosition(
+  member: Member,
+  follower: FollowerProgress,
+  position: number,
+  isBusy: boolean,
+): void {
   const isAwaited =
-    follower.isVoter && follower.confirmedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
+    follower.isVoter && follower.ackedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
   if (isAwaited && (isBusy || position !== follower.reportedPosition) && !lagsInSnapshot(member)) {
     member.onProgress();
   }
@@ -118,21 +123,21 @@ export function defersToOthers(member: Member): boolean {
   if (!member.isDegraded || settings.appointedLeaderId !== NULL_VALUE) {
     return false;
   }
-  const hasRival = peers.voters.some((peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0);
-  const patienceMs = 2 * (detector.timeoutMs + settings.electionTimeoutMs);
-  return nowMs - asElector.sinceMs < patienceMs && (hasRival || haveOthersQuorum(member));
+  const hasCompetitor = peers.voters.some((peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0);
+  const maxWaitMs = 2 * (detector.timeoutMs + settings.electionTimeoutMs);
+  return nowMs - asElector.sinceMs < maxWaitMs && (hasCompetitor || haveOthersQuorum(member));
 }
 
 export interface Problem {
-  readonly code: 'LEADER_LACKS_ENTRIES' | 'STORAGE_SPACE' | 'LOG_STALLED';
+  readonly code: 'LEADER_MISSING_ENTRIES' | 'STORAGE_SPACE' | 'LOG_STALLED';
   readonly text: MessageText;
 }
 
 /** See `ConsensusView.problem`. The text stays the same while the problem lasts. */
-export function problemOf(member: Member): Problem | undefined {
+export function findLeaderProblem(member: Member): Problem | undefined {
   const { electionState, role, settings } = member;
-  if (role.name === 'ELECTOR' && role.refusal !== undefined) {
-    return { code: 'LEADER_LACKS_ENTRIES', text: role.refusal.reason };
+  if (role.name === 'ELECTOR' && role.rejection !== undefined) {
+    return { code: 'LEADER_MISSING_ENTRIES', text: role.rejection.reason };
   }
   if (member.diskLevel !== DISK_OK && electionState !== 'CLOSED') {
     const text = `member ${member.memberId} is low on disk space (aeron.cluster.storage.reserve.bytes), which may keep it from joining a leader. Add disk space`;
@@ -164,8 +169,8 @@ function lagsInSnapshot({ asLeader, electionState, log, module, peers, voters }:
   if (module.state !== 'SNAPSHOT' || !isAllCommitted) {
     return false;
   }
-  const isDone = ({ confirmedPosition, hasJoined, isBusy, memberId }: Progress): boolean =>
-    hasJoined && !isBusy && confirmedPosition >= log.appendPosition && !peers.get(memberId).isJava;
+  const isDone = ({ ackedPosition, hasJoined, isBusy, memberId }: FollowerProgress): boolean =>
+    hasJoined && !isBusy && ackedPosition >= log.appendPosition && !peers.get(memberId).isJava;
   return asLeader.voters.filter(isDone).length >= voters.quorum;
 }
 
@@ -173,13 +178,12 @@ function awaitsOwnArchive({ asLeader, electionState, log }: Member): boolean {
   return (
     electionState === 'CLOSED' &&
     log.appendPosition === log.quorumPosition &&
-    (asLeader.voters.length === 0 || asLeader.voters.some((each) => each.confirmedPosition > log.appendPosition))
+    (asLeader.voters.length === 0 || asLeader.voters.some((each) => each.ackedPosition > log.appendPosition))
   );
 }
 
 function haveOthersQuorum({ detector, nowMs, peers, settings, voters }: Member): boolean {
   return (
-    settings.appointedLeaderId === NULL_VALUE &&
-    peers.countVotersHeardAfter(nowMs - detector.timeoutMs) >= voters.quorum
+    settings.appointedLeaderId === NULL_VALUE && peers.countVotersSeenAfter(nowMs - detector.timeoutMs) >= voters.quorum
   );
 }

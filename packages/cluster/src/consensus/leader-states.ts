@@ -9,7 +9,7 @@
  */
 
 import { stepDownIfStalled, watchReplay } from './leader-progress.ts';
-import { announceTerm, checkQuorum, confirmedByQuorum, countLog, leading } from './leading.ts';
+import { ackedByQuorum, announceTerm, checkQuorum, leading, recordFollowerLog } from './leading.ts';
 import type { Member } from './member.ts';
 import { failElection } from './start-election.ts';
 import type { StateRules } from './state-rules.ts';
@@ -18,7 +18,7 @@ export const LEADER_LOG_REPLICATION: StateRules = {
   ...leading,
   enter: (member) => {
     for (const follower of member.asLeader.followers) {
-      countLog(member, follower);
+      recordFollowerLog(member, follower);
     }
     member.effects.push({ type: 'openLogPublication', position: member.log.appendPosition });
   },
@@ -30,8 +30,8 @@ export const LEADER_LOG_REPLICATION: StateRules = {
     if (!keepLeading(member) || member.asLeader.logSessionId === undefined) {
       return;
     }
-    if (confirmedByQuorum(member) >= member.asLeader.termBaseLogPosition) {
-      member.log.confirmTo(member.asLeader.termBaseLogPosition);
+    if (ackedByQuorum(member) >= member.asLeader.termBaseLogPosition) {
+      member.log.ackTo(member.asLeader.termBaseLogPosition);
       member.enter('LEADER_REPLAY', 'a quorum has the log');
     } else {
       stepDownIfStalled(member);
@@ -127,7 +127,7 @@ function appendTermEvent(member: Member): void {
   if (member.asLeader.isAppendingTerm) {
     return;
   }
-  const following = voters.filter(({ confirmedPosition }) => confirmedPosition >= termBaseLogPosition);
+  const following = voters.filter(({ ackedPosition }) => ackedPosition >= termBaseLogPosition);
   const joinedCount = following.filter(({ hasJoined }) => hasJoined).length;
   const hasQuorum = joinedCount + 1 >= member.voters.quorum && member.hasBeenInStateFor(electionStatusIntervalMs);
   if (joinedCount === following.length || hasQuorum || member.hasBeenInStateFor(electionTimeoutMs)) {

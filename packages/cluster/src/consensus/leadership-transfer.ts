@@ -14,10 +14,10 @@
 import { assert, type MessageText, withFields } from '@aeron/core/internal';
 import { replaces, votersOf } from './configuration.ts';
 import { DISK_OK, type MemberDisk } from './disk-levels.ts';
-import type { ChangeMembers, ConfigurationHeard, TransferLeadership } from './inputs.ts';
+import type { ChangeMembers, ConfigurationReceived, TransferLeadership } from './inputs.ts';
 import type { Member } from './member.ts';
 import { type LeadershipTransfer, NULL_VALUE } from './messages.ts';
-import type { Progress } from './roles.ts';
+import type { FollowerProgress } from './roles.ts';
 import { startElection } from './start-election.ts';
 import type { Handlers } from './state-rules.ts';
 
@@ -36,17 +36,17 @@ export const MISSED_HEARTBEATS_MAX = 3;
 export const leadershipTransferRules: Handlers = {
   transferLeadership,
   changeMembers,
-  configurationHeard,
+  configurationReceived,
   LeadershipTransfer: (member, message) => {
     onLeadershipTransfer(member, message);
-    leaveEndedTerm(member);
+    leaveFinishedTerm(member);
   },
-  // `leaveEndedTerm` runs on log progress as well as on ticks, because the ticks of a follower in a steady term can be
-  // 100 ms apart.
-  logProgress: leaveEndedTerm,
+  // `leaveFinishedTerm` runs on log progress as well as on ticks, because the ticks of a follower in a steady term can
+  // be 100 ms apart.
+  logProgress: leaveFinishedTerm,
   tick: (member) => {
     awaitTransferee(member);
-    leaveEndedTerm(member);
+    leaveFinishedTerm(member);
   },
 };
 
@@ -98,16 +98,16 @@ export function announceTransfer(member: Member): void {
  *
  * @param transfereeId a follower that counts as better even if it is degraded, or -1.
  */
-export function transferToFitFollower(
+export function transferToHealthyFollower(
   member: Member,
   logPosition: number,
-  weakness: MessageText,
+  transferReason: MessageText,
   transfereeId: number,
 ): void {
   const request = { type: 'transferLeadership', transfereeId, logPosition } as const;
-  const isBetter = ({ isDegraded, memberId }: Progress): boolean => !isDegraded || memberId === transfereeId;
-  if (refusal(member, request) === undefined && candidates(member, request).some(isBetter)) {
-    transferLeadership(member, request, weakness);
+  const isBetter = ({ isDegraded, memberId }: FollowerProgress): boolean => !isDegraded || memberId === transfereeId;
+  if (rejection(member, request) === undefined && candidates(member, request).some(isBetter)) {
+    transferLeadership(member, request, transferReason);
   }
 }
 
@@ -116,13 +116,17 @@ export function transferToFitFollower(
  * the leader's disk: one that is already running, and then their own.
  */
 export function transferTimeoutMs({ asLeader, settings }: Member): number {
-  return settings.electionTimeoutMs + 2 * asLeader.diskRace.ownMs;
+  return settings.electionTimeoutMs + 2 * asLeader.diskLatency.ownMs;
 }
 
-function transferLeadership(member: Member, request: TransferLeadership, weakness?: MessageText): void {
-  const reason = refusal(member, request);
+function transferLeadership(member: Member, request: TransferLeadership, transferReason?: MessageText): void {
+  const reason = rejection(member, request);
   if (reason === undefined) {
-    member.asLeader.pendingTransfer ??= { ...request, weakness, deadlineMs: member.nowMs + transferTimeoutMs(member) };
+    member.asLeader.pendingTransfer ??= {
+      ...request,
+      transferReason,
+      deadlineMs: member.nowMs + transferTimeoutMs(member),
+    };
   } else {
     member.effects.push({ type: 'leadershipTransferFailed', reason });
   }
@@ -142,7 +146,7 @@ function changeMembers(member: Member, { configuration, leadershipTermId, logPos
     type: 'transferLeadership',
     transfereeId,
     logPosition,
-    weakness: undefined,
+    transferReason: undefined,
     deadlineMs: member.nowMs + transferTimeoutMs(member),
     configuration: { ...configuration, termId: leadershipTermId, changeTermId: leadershipTermId },
   };
@@ -152,7 +156,7 @@ function changeMembers(member: Member, { configuration, leadershipTermId, logPos
  * Adopts a newer configuration from another member. The member then leaves its role, because votes and confirmations
  * count only in the configuration in which they were given.
  */
-function configurationHeard(member: Member, { configuration }: ConfigurationHeard): void {
+function configurationReceived(member: Member, { configuration }: ConfigurationReceived): void {
   if (!replaces(configuration, member.configuration)) {
     return;
   }
@@ -179,29 +183,29 @@ function configurationHeard(member: Member, { configuration }: ConfigurationHear
 }
 
 /** The followers that read the live log, are near its end, and were heard lately. */
-export function followersInStep(member: Member): Progress[] {
+export function inSyncFollowers(member: Member): FollowerProgress[] {
   const { asLeader, log, settings } = member;
   return asLeader.followers.filter(
     (follower) =>
       isActive(member, follower) &&
       !follower.isCatchingUp &&
-      follower.confirmedPosition >= log.commitPosition - settings.liveLogWindow,
+      follower.ackedPosition >= log.commitPosition - settings.liveLogWindow,
   );
 }
 
 export function followerDisks(member: Member): MemberDisk[] {
-  const inStep = followersInStep(member);
+  const inSync = inSyncFollowers(member);
   return member.asLeader.voters
-    .filter((follower) => inStep.includes(follower) || (follower.diskLevel !== DISK_OK && isActive(member, follower)))
+    .filter((follower) => inSync.includes(follower) || (follower.diskLevel !== DISK_OK && isActive(member, follower)))
     .map(({ memberId, diskLevel }) => ({ memberId, level: diskLevel }));
 }
 
-function isActive({ nowMs, peers, settings }: Member, { hasJoined, memberId }: Progress): boolean {
-  const silentMs = nowMs - peers.get(memberId).lastHeardMs;
-  return hasJoined && silentMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs;
+function isActive({ nowMs, peers, settings }: Member, { hasJoined, memberId }: FollowerProgress): boolean {
+  const lastContactAgeMs = nowMs - peers.get(memberId).lastContactMs;
+  return hasJoined && lastContactAgeMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs;
 }
 
-function refusal(member: Member, request: TransferLeadership): MessageText | undefined {
+function rejection(member: Member, request: TransferLeadership): MessageText | undefined {
   if (member.role.name !== 'LEADER' || member.electionState !== 'CLOSED') {
     return 'this member does not lead';
   }
@@ -223,7 +227,7 @@ function refusal(member: Member, request: TransferLeadership): MessageText | und
  * The followers to which leadership may be transferred. Healthy members of this implementation are the first choice.
  * Java members are the second, because they ignore a LeadershipTransfer. Degraded members are the last.
  */
-function candidates(member: Member, { transfereeId }: TransferLeadership): Progress[] {
+function candidates(member: Member, { transfereeId }: TransferLeadership): FollowerProgress[] {
   const { asLeader, peers } = member;
   const active = asLeader.voters.filter(
     (follower) => isActive(member, follower) && (transfereeId === NULL_VALUE || transfereeId === follower.memberId),
@@ -239,10 +243,10 @@ function awaitTransferee(member: Member): void {
     return;
   }
   const { pendingTransfer } = role;
-  const { configuration, logPosition, weakness } = pendingTransfer;
+  const { configuration, logPosition, transferReason } = pendingTransfer;
   const [transferee] = candidates(member, pendingTransfer)
-    .filter(({ confirmedPosition }) => confirmedPosition >= logPosition)
-    .sort((left, right) => peers.get(right.memberId).lastHeardMs - peers.get(left.memberId).lastHeardMs);
+    .filter(({ ackedPosition }) => ackedPosition >= logPosition)
+    .sort((left, right) => peers.get(right.memberId).lastContactMs - peers.get(left.memberId).lastContactMs);
   const transfereeMemberId = configuration === undefined ? transferee?.memberId : leaderMemberId;
   if (transfereeMemberId !== undefined && member.log.commitPosition >= logPosition) {
     onLeadershipTransfer(member, {
@@ -258,10 +262,10 @@ function awaitTransferee(member: Member): void {
       startElection(member, 'changes the members');
       return;
     }
-    if (weakness !== undefined) {
+    if (transferReason !== undefined) {
       member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not return leadership
     }
-    const cause = weakness === undefined ? '' : withFields`, because ${weakness}`;
+    const cause = transferReason === undefined ? '' : withFields`, because ${transferReason}`;
     startElection(member, withFields`transfers leadership to member ${transfereeMemberId}${cause}`);
   } else if (member.nowMs >= pendingTransfer.deadlineMs) {
     role.pendingTransfer = undefined;
@@ -278,9 +282,9 @@ function onLeadershipTransfer(member: Member, message: LeadershipTransfer): void
     leadershipTermId === member.leadershipTermId &&
     leadershipTermId !== member.announcedTransfer?.message.leadershipTermId
   ) {
-    member.backoff.forgetFailures(); // the log ends with the transfer, which is not a failure
+    member.backoff.resetFailures(); // the log ends with the transfer, which is not a failure
     if (message.transfereeMemberId === member.memberId) {
-      member.backoff.onChosen(member.nowMs);
+      member.backoff.onTransferReceived(member.nowMs);
     }
     member.announcedTransfer = {
       message: { ...message },
@@ -300,7 +304,7 @@ export function isFinishingTerm(member: Member): boolean {
  * Starts an election on a follower once it has read an ended term to its last entry. Reading to the end first saves a
  * replay from the archive.
  */
-function leaveEndedTerm(member: Member): void {
+function leaveFinishedTerm(member: Member): void {
   const message = member.announcedTransfer?.message;
   if (
     message !== undefined &&

@@ -7,15 +7,15 @@
 
 import { DISK_EXHAUSTED, type DiskLevel } from './disk-levels.ts';
 import type { LogAppended } from './inputs.ts';
-import { countsForQuorum, deposeJavaLeader, joinMixedBallot, termsToName } from './java-peers.ts';
-import { onFollowerPosition, timeDisks, watchLeadership } from './leader-progress.ts';
+import { countsForQuorum, deposeJavaLeader, joinMixedBallot, termsToAnnounce } from './java-peers.ts';
+import { compareDiskLatency, onFollowerPosition, watchLeadership } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import {
   APPEND_POSITION_BUSY,
   APPEND_POSITION_CATCHUP,
+  APPEND_POSITION_CLIENT_CONTACT,
   APPEND_POSITION_DEGRADED,
   APPEND_POSITION_DISK_SHIFT,
-  APPEND_POSITION_HEARD_CLIENT,
   APPEND_POSITION_NOT_JOINED,
   type AppendPosition,
   type CanvassPosition,
@@ -26,7 +26,7 @@ import {
 import { announceTermination } from './module-rules.ts';
 import type { Peer } from './peers.ts';
 import { quorumPosition } from './quorum.ts';
-import type { Progress } from './roles.ts';
+import type { FollowerProgress } from './roles.ts';
 import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
 import type { StateRules } from './state-rules.ts';
 
@@ -72,7 +72,7 @@ export const LEADING: StateRules = {
   localStatus: watchLeadership,
   logAppended: (member, input) => {
     onLogAppended(member, input);
-    member.asLeader.diskRace.onAppended(member.nowMs, input.publishedPosition);
+    member.asLeader.diskLatency.onAppended(member.nowMs, input.publishedPosition);
   },
   logProgress: (member, { recordedPosition }) => {
     member.log.recordTo(recordedPosition);
@@ -98,7 +98,7 @@ export function announceTerm(member: Member): void {
 export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
   const { nowMs, peers, termStartMs, voters } = member;
   const timeoutMs = usualTimeoutMs + termStartMs;
-  if (!member.hasBeenInStateFor(timeoutMs) || peers.countVotersHeardAfter(nowMs - timeoutMs) + 1 >= voters.quorum) {
+  if (!member.hasBeenInStateFor(timeoutMs) || peers.countVotersSeenAfter(nowMs - timeoutMs) + 1 >= voters.quorum) {
     return true;
   }
   startElection(member, 'lost contact with the quorum');
@@ -109,10 +109,10 @@ export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
  * The position that a quorum has confirmed in this term, but at most the position that the leader's own archive has
  * recorded. It is -1 if there is none.
  */
-export function confirmedByQuorum({ asLeader, log }: Member): number {
+export function ackedByQuorum({ asLeader, log }: Member): number {
   const positions = [log.appendPosition];
-  for (const { confirmedPosition } of asLeader.voters) {
-    positions.push(confirmedPosition);
+  for (const { ackedPosition } of asLeader.voters) {
+    positions.push(ackedPosition);
   }
   return Math.min(log.appendPosition, quorumPosition(positions));
 }
@@ -123,13 +123,13 @@ export function confirmedByQuorum({ asLeader, log }: Member): number {
  */
 function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
   const { commitPosition } = log;
-  const positions = asLeader.voters.map(({ confirmedPosition, memberId }) =>
-    peers.get(memberId).lastHeardMs > nowMs - timeoutMs ? Math.max(confirmedPosition, 0) : 0,
+  const positions = asLeader.voters.map(({ ackedPosition, memberId }) =>
+    peers.get(memberId).lastContactMs > nowMs - timeoutMs ? Math.max(ackedPosition, 0) : 0,
   );
   const position = quorumPosition([log.appendPosition, ...positions]);
   if (position < commitPosition && commitPosition > asLeader.reportedCommitPosition) {
     asLeader.reportedCommitPosition = commitPosition;
-    effects.push({ type: 'quorumFellBehind', commitPosition, quorumPosition: position });
+    effects.push({ type: 'quorumLagging', commitPosition, quorumPosition: position });
   }
 }
 
@@ -139,10 +139,10 @@ function onLogAppended({ asLeader }: Member, { publishedPosition }: LogAppended)
 
 function advanceCommit(member: Member): void {
   const { log, module } = member;
-  const position = confirmedByQuorum(member);
-  timeDisks(member);
+  const position = ackedByQuorum(member);
+  compareDiskLatency(member);
   if (position > log.commitPosition) {
-    log.confirmTo(position);
+    log.ackTo(position);
     log.commitTo(position);
     module.onCommit(position);
     member.onProgress();
@@ -163,7 +163,7 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
     return;
   }
   const peerTermId = peer.log?.logLeadershipTermId ?? log.terms.lastUpTo(leadershipTermId - 1);
-  const [logLeadershipTermId, next] = termsToName(log.terms, peer, peerTermId);
+  const [logLeadershipTermId, next] = termsToAnnounce(log.terms, peer, peerTermId);
   const afterNext = next && log.terms.next(next.leadershipTermId);
   // A rejoining member catches up to here. It may have confirmed entries that the leader has not recorded yet.
   const logPosition = Math.max(log.appendPosition, publishedPosition);
@@ -208,7 +208,7 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
     peer.log = { logLeadershipTermId, logPosition };
     follower.hasJoined = false;
     stopCatchup(member, follower);
-    countLog(member, follower);
+    recordFollowerLog(member, follower);
     sendNewLeadershipTerm(member, peer);
   }
 }
@@ -217,10 +217,10 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
  * Sets a follower's confirmed position to the log position that it has reported in the election. Its earlier
  * confirmations no longer count, because it may have lost them with its disk.
  */
-export function countLog(member: Member, follower: Progress): void {
+export function recordFollowerLog(member: Member, follower: FollowerProgress): void {
   const peer = member.peers.get(follower.memberId);
   const { log } = peer;
-  follower.confirmedPosition = log !== undefined && countsForQuorum(member, peer, log) ? log.logPosition : NULL_VALUE;
+  follower.ackedPosition = log !== undefined && countsForQuorum(member, peer, log) ? log.logPosition : NULL_VALUE;
 }
 
 /** A position counts only in the term for which it was reported: in another term it may refer to another log. */
@@ -234,18 +234,18 @@ function onAppendPosition(member: Member, message: AppendPosition): void {
   if (leadershipTermId !== member.leadershipTermId) {
     return;
   }
-  follower.confirmedPosition = logPosition;
+  follower.ackedPosition = logPosition;
   onFollowerStatus(member, follower, message);
 }
 
 /** Notes the flags of a report in this term, and ends a catch-up that is no longer needed. */
-function onFollowerStatus(member: Member, follower: Progress, message: AppendPosition): void {
+function onFollowerStatus(member: Member, follower: FollowerProgress, message: AppendPosition): void {
   const { flags, followerMemberId, leadershipTermId, logPosition } = message;
   follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
   follower.isDegraded = (flags & APPEND_POSITION_DEGRADED) !== 0;
   follower.diskLevel = Math.min((flags >> APPEND_POSITION_DISK_SHIFT) & 3, DISK_EXHAUSTED) as DiskLevel;
-  if ((flags & APPEND_POSITION_HEARD_CLIENT) !== 0 && follower.isVoter) {
-    member.asLeader.missedClients.onHeardByFollower(member.nowMs, followerMemberId);
+  if ((flags & APPEND_POSITION_CLIENT_CONTACT) !== 0 && follower.isVoter) {
+    member.asLeader.clientIsolation.onFollowerClientContact(member.nowMs, followerMemberId);
   }
   const isCatchingUp = (flags & APPEND_POSITION_CATCHUP) !== 0;
   follower.isCatchingUp = isCatchingUp;
@@ -271,7 +271,7 @@ function onCatchupPosition(member: Member, message: CatchupPosition): void {
   }
 }
 
-function stopCatchup({ effects }: Member, follower: Progress): void {
+function stopCatchup({ effects }: Member, follower: FollowerProgress): void {
   if (follower.catchup !== undefined) {
     follower.catchup = undefined;
     effects.push({ type: 'stopCatchupReplay', memberId: follower.memberId });

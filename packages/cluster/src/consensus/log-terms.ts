@@ -18,7 +18,7 @@ export type ReadonlyLogTerms = Readonly<Omit<LogTerms, 'add' | 'removeAfter'>>;
  *
  * @param terms the terms, in order.
  */
-export function withoutFillers(terms: readonly (LogTerm & { readonly timestamp: number })[]): LogTerm[] {
+export function withoutEmptyTerms(terms: readonly (LogTerm & { readonly timestamp: number })[]): LogTerm[] {
   return terms
     .filter(({ termBaseLogPosition, timestamp }, index) => {
       const next = terms[index + 1];
@@ -29,7 +29,7 @@ export function withoutFillers(terms: readonly (LogTerm & { readonly timestamp: 
 
 /**
  * The timestamp for a new term. It always differs from the last term's timestamp. Otherwise the last term would look
- * like a filler (see `withoutFillers`).
+ * like a filler (see `withoutEmptyTerms`).
  */
 export function termTimestamp(time: number, lastTimestamp: number | undefined): number {
   // The increment grows with the time, because a time in nanoseconds exceeds 2^53, and adding 1 would not change such a

@@ -20,7 +20,7 @@ export interface ConsensusSettings {
    * The timeout for a silent leader while nothing is slow and no peer runs Java Aeron. If it is unset,
    * `leaderHeartbeatTimeoutMs` always applies.
    */
-  readonly shortestLeaderTimeoutMs?: number;
+  readonly minLeaderTimeoutMs?: number;
   readonly leaderHeartbeatIntervalMs: number;
   readonly terminationTimeoutMs: number;
   /** How long the copy of a missed term may take to begin, and how long it may then go without progress. */

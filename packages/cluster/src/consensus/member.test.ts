@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The checks that stop a member if one of its rules is wrong. No input reaches them, so the tests change its state. */
-import { configurationOf, LOG_POSITION, leaderOf, RECOVERED, SETTINGS } from '../testing/lone-member.ts';
+import { configurationOf, LOG_POSITION, leaderOf, RECOVERED, SETTINGS } from '../testing/member-harness.ts';
 import { ConsensusRules } from './consensus-rules.ts';
 import { LogTerms } from './log-terms.ts';
 import { Member } from './member.ts';
@@ -45,7 +45,7 @@ const STEPS = {
   copy: (member) => member.follow(new Follower(leaderOf(3), 2 * LOG_POSITION)),
   hearLaterTerm: ({ votes }) => votes.observe(9),
   vote: ({ votes }) => votes.cast(4, 1, LOG_POSITION),
-  promise: ({ votes }) => votes.promise(),
+  promise: ({ votes }) => votes.makeBinding(),
   storeTerm: ({ log }) => log.storeTerm(term(log.terms.lastTermId + 1)),
   close: ({ log }) => log.close(),
 } satisfies Record<string, Case[1]>;

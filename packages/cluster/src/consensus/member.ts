@@ -20,7 +20,7 @@ import { type CanvassPosition, type LeadershipTransfer, type MemberMessage, NULL
 import { ModuleStatus } from './module-status.ts';
 import { Peers } from './peers.ts';
 import type { LogEnd } from './quorum.ts';
-import { Elector, type Follower, Leader, Progress } from './roles.ts';
+import { Elector, type Follower, FollowerProgress, Leader } from './roles.ts';
 import { type ElectionState, electionStates } from './states.ts';
 
 export class Member {
@@ -187,10 +187,12 @@ export class Member {
 
   lead(reason: string): void {
     const termBaseLogPosition = this.log.appendPosition;
-    const followers = this.peers.all.map(({ memberId }) => new Progress(memberId, this.#voters.ids.includes(memberId)));
+    const followers = this.peers.all.map(
+      ({ memberId }) => new FollowerProgress(memberId, this.#voters.ids.includes(memberId)),
+    );
     this.#change({ role: new Leader(termBaseLogPosition, this.#isStartup, followers) });
     this.#leadershipTermId = this.votes.termId;
-    this.votes.promise();
+    this.votes.makeBinding();
     this.enter('LEADER_LOG_REPLICATION', reason);
     this.storeCurrentTerm({ leadershipTermId: this.#leadershipTermId, termBaseLogPosition });
   }
@@ -213,10 +215,10 @@ export class Member {
   follow(role: Follower): void {
     const { leaderMemberId, leadershipTermId } = role.leader;
     this.#change({ role });
-    this.detector.onLeaderHeard(this.#nowMs, leadershipTermId);
+    this.detector.onLeaderContact(this.#nowMs, leadershipTermId);
     if (role.copyStopPosition === NULL_VALUE) {
       this.#leadershipTermId = leadershipTermId;
-      this.log.confirmTo(role.leaderCommitPosition);
+      this.log.ackTo(role.leaderCommitPosition);
       this.enter('FOLLOWER_REPLAY', `follows member ${leaderMemberId}`);
     } else {
       this.enter('FOLLOWER_LOG_REPLICATION', `copies the log of member ${leaderMemberId}`);
@@ -322,7 +324,7 @@ export class Votes {
   readonly #effects: Effect[];
   #termId: number;
   #memberId = NULL_VALUE;
-  #promisedTermId: number;
+  #bindingTermId: number;
   #latestTermId: number;
 
   /**
@@ -332,7 +334,7 @@ export class Votes {
   constructor(termId: number, effects: Effect[]) {
     this.#effects = effects;
     this.#termId = termId;
-    this.#promisedTermId = termId;
+    this.#bindingTermId = termId;
     this.#latestTermId = termId;
   }
 
@@ -347,8 +349,8 @@ export class Votes {
   }
 
   /** The member has promised not to follow a leader of any term before this one. */
-  get promisedTermId(): number {
-    return this.#promisedTermId;
+  get bindingTermId(): number {
+    return this.#bindingTermId;
   }
 
   /** Latest term that anybody has mentioned. */
@@ -373,8 +375,8 @@ export class Votes {
    * Makes the last vote binding, because it may have elected a leader. The only vote that is not binding is the
    * member's vote for itself in a ballot that it has lost.
    */
-  promise(): void {
-    this.#promisedTermId = this.#termId;
+  makeBinding(): void {
+    this.#bindingTermId = this.#termId;
   }
 }
 
@@ -421,7 +423,7 @@ class LogState {
   /**
    * Notes that a quorum has the leader's log up to `position`. This member's log must be a prefix of the leader's log.
    */
-  confirmTo(position: number): void {
+  ackTo(position: number): void {
     this.quorumPosition = Math.max(this.quorumPosition, Math.min(position, this.appendPosition));
   }
 

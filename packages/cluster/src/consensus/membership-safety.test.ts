@@ -9,11 +9,11 @@ import {
   commitPosition,
   configurationOf,
   LOG_POSITION as END,
-  LoneMember,
   leaderOf,
+  MemberHarness,
   SETTINGS,
   vote,
-} from '../testing/lone-member.ts';
+} from '../testing/member-harness.ts';
 import { type Configuration, replaces } from './configuration.ts';
 import { DISK_OK } from './disk-levels.ts';
 import type { ChangeMembers, Input, LocalStatus } from './inputs.ts';
@@ -24,12 +24,12 @@ describe.each(['learner', 'standby'] as const)('a %s', (role) => {
 
   it('neither votes nor campaigns', () => {
     const members = configuration.members.map((each) => (each.id === 0 ? { ...each, role } : each));
-    const member = new LoneMember({ configuration: { ...configuration, members } });
+    const member = new MemberHarness({ configuration: { ...configuration, members } });
     expect([member.grants(), member.campaign().rules.electionState]).toEqual([false, 'CANVASS']);
   });
 
   it('counts for no canvass', () => {
-    const member = new LoneMember({ configuration }).tick(SETTINGS.startupCanvassTimeoutMs);
+    const member = new MemberHarness({ configuration }).tick(SETTINGS.startupCanvassTimeoutMs);
     const states = [3, 4, 1].map(
       (followerMemberId) => member.step(canvass({ followerMemberId })).tick().rules.electionState,
     );
@@ -37,36 +37,36 @@ describe.each(['learner', 'standby'] as const)('a %s', (role) => {
   });
 
   it('counts for no ballot', () => {
-    const member = new LoneMember({ configuration }).campaign();
+    const member = new MemberHarness({ configuration }).campaign();
     const roles = [3, 4, 1].map((followerMemberId) => member.step(vote({ followerMemberId })).rules.role);
     expect(roles).toEqual(['CANDIDATE', 'CANDIDATE', 'LEADER']);
   });
 
   it('counts for no commit', () => {
-    const member = new LoneMember({ configuration }).lead().record(END + 32);
+    const member = new MemberHarness({ configuration }).lead().record(END + 32);
     const positions = [3, 4, 1].map((id) => member.step(appendPosition(id, END + 32)).rules.commitPosition);
     expect(positions).toEqual([END, END, END + 32]);
   });
 
   it('counts for no read index', () => {
-    expect(new LoneMember({ configuration }).rules.voters.otherIds).toEqual([1, 2]);
+    expect(new MemberHarness({ configuration }).rules.voters.otherIds).toEqual([1, 2]);
   });
 
   it('does not keep a leader from stepping down', () => {
-    const member = new LoneMember({ configuration }).lead();
+    const member = new MemberHarness({ configuration }).lead();
     const roleAfter = (id: number) =>
       member.step(appendPosition(id, END), SETTINGS.leaderHeartbeatTimeoutMs).tick().rules.role;
     expect([roleAfter(1), roleAfter(3)]).toEqual(['LEADER', 'FOLLOWER']);
   });
 
   it('is not offered the leadership', () => {
-    const member = new LoneMember({ configuration }).lead().step(appendPosition(3, END));
+    const member = new MemberHarness({ configuration }).lead().step(appendPosition(3, END));
     member.step({ type: 'transferLeadership', transfereeId: 3, logPosition: END });
     expect(member.effectsOf('leadershipTransferFailed')).toHaveLength(1);
   });
 
   it('does not hold up a single voter', () => {
-    expect(new LoneMember({ configuration: configurationOf(1, role) }).rules.role).toBe('LEADER');
+    expect(new MemberHarness({ configuration: configurationOf(1, role) }).rules.role).toBe('LEADER');
   });
 });
 
@@ -78,14 +78,14 @@ describe('a change of the members', () => {
     logPosition: END + 32,
   };
   const changedIn = (changeTermId: number, termId = changeTermId) => ({ ...configurationOf(4), termId, changeTermId });
-  const heard = (configuration: Configuration): Input => ({ type: 'configurationHeard', configuration });
+  const heard = (configuration: Configuration): Input => ({ type: 'configurationReceived', configuration });
 
-  it.each<[string, () => LoneMember, number]>([
-    ['until a quorum has stored the term of the leader', () => new LoneMember().winElection(), 3],
-    ['by a follower', () => new LoneMember().follow(), 3],
-    ['during another change', () => new LoneMember().lead().step(CHANGE), 3],
-    ['if it was planned in an earlier term', () => new LoneMember().lead(), 2],
-    ['if it was planned in a later term', () => new LoneMember().lead(), 4],
+  it.each<[string, () => MemberHarness, number]>([
+    ['until a quorum has stored the term of the leader', () => new MemberHarness().winElection(), 3],
+    ['by a follower', () => new MemberHarness().follow(), 3],
+    ['during another change', () => new MemberHarness().lead().step(CHANGE), 3],
+    ['if it was planned in an earlier term', () => new MemberHarness().lead(), 2],
+    ['if it was planned in a later term', () => new MemberHarness().lead(), 4],
   ])('is refused %s', (_, create, leadershipTermId) => {
     expect(
       create()
@@ -98,12 +98,12 @@ describe('a change of the members', () => {
     'adds or removes at most one voter other than the leader, so it never leads to $ids',
     ({ ids }) => {
       const configuration = { ...configurationOf(5), members: ids.map((id) => ({ id, role: 'voter' as const })) };
-      expect(() => new LoneMember().lead().step({ ...CHANGE, configuration })).toThrow('at most one other voter');
+      expect(() => new MemberHarness().lead().step({ ...CHANGE, configuration })).toThrow('at most one other voter');
     },
   );
 
   it('is stored when the log is committed, and ends the term', () => {
-    const member = new LoneMember()
+    const member = new MemberHarness()
       .lead()
       .step(CHANGE)
       .record(END + 32)
@@ -118,7 +118,7 @@ describe('a change of the members', () => {
   });
 
   it.each(['tick', 'campaign', 'lead', 'follow'] as const)('ends all that a member has begun by %s()', (begin) => {
-    const member = new LoneMember()[begin]().step(heard(changedIn(3)));
+    const member = new MemberHarness()[begin]().step(heard(changedIn(3)));
     expect(member.effectsOf('storeConfiguration')).toMatchObject([{ configuration: changedIn(3) }]);
     expect(member.effectsOf('closeLog')).toHaveLength(begin === 'lead' || begin === 'follow' ? 1 : 0);
     expect(member.rules).toMatchObject({ electionState: 'CANVASS', voters: { quorum: 3 } });
@@ -126,31 +126,31 @@ describe('a change of the members', () => {
 
   it.each([2, 3, 4])('lets a follower read on only if its leader has announced it: term %i', (termId) => {
     const transfer = { leadershipTermId: 3, logPosition: END + 32, leaderMemberId: 1, transfereeMemberId: 1 };
-    const member = new LoneMember().follow().step({ type: 'LeadershipTransfer', ...transfer });
+    const member = new MemberHarness().follow().step({ type: 'LeadershipTransfer', ...transfer });
     expect(member.step(heard(changedIn(termId, 4))).rules.leaderMemberId).toBe(termId === 3 ? 1 : -1);
   });
 
   it('lets no follower read on because an earlier leader has announced it', () => {
     const transfer = { leadershipTermId: 2, logPosition: END, leaderMemberId: 2, transfereeMemberId: 2 };
-    const member = new LoneMember().step({ type: 'LeadershipTransfer', ...transfer }).step(leaderOf(3));
+    const member = new MemberHarness().step({ type: 'LeadershipTransfer', ...transfer }).step(leaderOf(3));
     expect(member.step(heard(changedIn(2, 4))).rules.leaderMemberId).toBe(-1);
   });
 
   it('lets no member canvass while its log closes', () => {
-    const member = new LoneMember().follow();
+    const member = new MemberHarness().follow();
     member.rules.step(0, leaderOf(4)); // leaves `closeLog` unanswered
     expect(member.step(heard(changedIn(3))).rules.electionState).toBe('INIT');
   });
 
   it.each(['winElection', 'follow'] as const)('of an earlier term is not accepted after %s()', (begin) => {
-    const member = new LoneMember()[begin]().step(heard(changedIn(2)));
+    const member = new MemberHarness()[begin]().step(heard(changedIn(2)));
     expect(member.effectsOf('storeTerm', 'storeConfiguration')).toMatchObject([
       { type: 'storeTerm', configuration: { termId: 3, changeTermId: -1, nextMemberId: 3 } },
     ]);
   });
 
   it.each([1, 2, 3])('of term %i records the term of the leader, also if that came with a snapshot', (termId) => {
-    const member = new LoneMember({ configuration: changedIn(termId) }).step(leaderOf(2));
+    const member = new MemberHarness({ configuration: changedIn(termId) }).step(leaderOf(2));
     expect(member.rules.leaderMemberId).toBe(1);
     expect(member.effectsOf('storeConfiguration')).toMatchObject(
       termId < 2 ? [{ configuration: changedIn(1, 2) }] : [],
@@ -158,7 +158,7 @@ describe('a change of the members', () => {
   });
 
   it('is followed by an election in a later term', () => {
-    const member = new LoneMember().step(heard(changedIn(7))).campaign();
+    const member = new MemberHarness().step(heard(changedIn(7))).campaign();
     expect(member.effectsOf('storeCandidateTerm')).toMatchObject([{ candidateTermId: 8 }]);
   });
 
@@ -173,14 +173,14 @@ describe('a change of the members', () => {
   });
 
   it('is committed by the first commit of a later term', () => {
-    const follower = (configuration: Configuration) => new LoneMember({ configuration }).follow().record(END + 32);
+    const follower = (configuration: Configuration) => new MemberHarness({ configuration }).follow().record(END + 32);
     const committed = (configuration: Configuration) => follower(configuration).step(commitPosition(END + 32));
     expect(committed(changedIn(2)).rules.isConfigurationCommitted).toBe(true);
     const others = [
       follower(changedIn(2)),
       committed(changedIn(3)),
       committed(changedIn(2, 4)),
-      new LoneMember({ configuration: changedIn(1, 2) }),
+      new MemberHarness({ configuration: changedIn(1, 2) }),
     ];
     expect(others.map(({ rules }) => rules.isConfigurationCommitted)).toEqual([false, false, false, false]);
   });
@@ -195,20 +195,20 @@ describe('a member that has lost its disk', () => {
     syncMs: 0,
     intervalMs: 0,
     diskLevel: DISK_OK,
-    hasHeardClient: false,
+    hasClientContact: false,
     hasSnapshotAdvanced: false,
     publishedPosition: 0,
     receivesLiveLog: true,
   };
   const LEADER_END = END + 2 * SETTINGS.liveLogWindow;
   const catchingUp = () =>
-    new LoneMember(REJOINING)
+    new MemberHarness(REJOINING)
       .step({ ...leaderOf(3), logPosition: LEADER_END })
       .step({ type: 'catchupEndpointReady', catchupEndpoint: 'a:1' })
       .step({ type: 'logJoined' });
 
   it('votes only when it knows the logs of all other voters', () => {
-    const member = new LoneMember(REJOINING);
+    const member = new MemberHarness(REJOINING);
     expect([1, 2].map((followerMemberId) => member.step(canvass({ followerMemberId })).grants())).toEqual([
       false,
       true,
@@ -216,7 +216,7 @@ describe('a member that has lost its disk', () => {
   });
 
   it('votes only for a log that is as new as those of all other voters', () => {
-    const member = new LoneMember(REJOINING)
+    const member = new MemberHarness(REJOINING)
       .step(canvass({}))
       .step(canvass({ followerMemberId: 2 }))
       .step(LONGER_LOG);
@@ -224,12 +224,15 @@ describe('a member that has lost its disk', () => {
   });
 
   it('does not campaign while another voter has a newer log', () => {
-    const member = new LoneMember(REJOINING).tick(SETTINGS.startupCanvassTimeoutMs).step(canvass({})).step(LONGER_LOG);
+    const member = new MemberHarness(REJOINING)
+      .tick(SETTINGS.startupCanvassTimeoutMs)
+      .step(canvass({}))
+      .step(LONGER_LOG);
     expect(member.tick().rules.electionState).toBe('CANVASS');
   });
 
   it('does not count its own vote once it has heard of a newer log', () => {
-    expect(new LoneMember(REJOINING).campaign().step(LONGER_LOG).step(vote({})).rules.role).toBe('CANDIDATE');
+    expect(new MemberHarness(REJOINING).campaign().step(LONGER_LOG).step(vote({})).rules.role).toBe('CANDIDATE');
   });
 
   it.each([STOP, LIVE])('catches up until it has all that the leader had, despite a $type', (input) => {
@@ -264,36 +267,36 @@ describe('a member that has lost its disk', () => {
   });
 
   it('must catch up with what the leader has sent, because its old confirmation of that may still arrive', () => {
-    const leader = new LoneMember().lead().step({ type: 'logAppended', publishedPosition: END + 32 });
-    const answer = leader
+    const leader = new MemberHarness().lead().step({ type: 'logAppended', publishedPosition: END + 32 });
+    const response = leader
       .step(canvass({ logLeadershipTermId: -1, logPosition: 0 }))
-      .saidTo(1)
+      .sentTo(1)
       .at(-1);
-    expect(answer).toMatchObject({ type: 'NewLeadershipTerm', logPosition: END + 32 });
+    expect(response).toMatchObject({ type: 'NewLeadershipTerm', logPosition: END + 32 });
   });
 
   it('keeps its replay up to the announced position, although the archive of the leader lags', () => {
-    const leader = new LoneMember().lead().step({ type: 'logAppended', publishedPosition: END + 2048 });
+    const leader = new MemberHarness().lead().step({ type: 'logAppended', publishedPosition: END + 2048 });
     leader.step(canvass({})).step({ type: 'logAppended', publishedPosition: END + 4096 });
     const stopsAt = (position: number) =>
       leader
         .record(position)
         .step({ ...appendPosition(1, position), flags: APPEND_POSITION_CATCHUP })
-        .saidTo(1)
+        .sentTo(1)
         .some(({ type }) => type === 'StopCatchup');
     expect([END + 32, END + 2048].map(stopsAt)).toEqual([false, true]);
   });
 
   it('votes by its own log only after it has caught up', () => {
     const request = { candidateTermId: 4, logLeadershipTermId: 3, logPosition: LEADER_END };
-    const grants = (member: LoneMember) => member.tick(SETTINGS.leaderHeartbeatTimeoutMs).grants(request);
+    const grants = (member: MemberHarness) => member.tick(SETTINGS.leaderHeartbeatTimeoutMs).grants(request);
     expect([grants(catchingUp()), grants(catchingUp().record(LEADER_END).step(STOP))]).toEqual([false, true]);
   });
 
   it.each([canvass({ logLeadershipTermId: -1, logPosition: 0 }), appendPosition(1, END)])(
     'no longer counts for what it had confirmed, once the leader has its $type',
     (message) => {
-      const leader = new LoneMember()
+      const leader = new MemberHarness()
         .lead()
         .step(appendPosition(1, END + 32))
         .step(message);

@@ -26,7 +26,7 @@ export const APPEND_POSITION_BUSY = 4;
 export const APPEND_POSITION_DEGRADED = 8;
 
 /** Flag of an AppendPosition: a client has sent the member a message since its last report. */
-export const APPEND_POSITION_HEARD_CLIENT = 16;
+export const APPEND_POSITION_CLIENT_CONTACT = 16;
 
 /** The position of the two bits in the flags of an AppendPosition that hold the member's disk level. */
 export const APPEND_POSITION_DISK_SHIFT = 5;
@@ -152,8 +152,8 @@ export interface LeadershipTransfer {
 }
 
 /** "What do you have on your disk?" Java Aeron does not answer. */
-export interface DiskQuery {
-  readonly type: 'DiskQuery';
+export interface LogStateQuery {
+  readonly type: 'LogStateQuery';
   /**
    * Whether the sender is low on disk space. A member that has no room to follow the log can tell the leader only in
    * this way.
@@ -163,8 +163,8 @@ export interface DiskQuery {
   readonly memberId: number;
 }
 
-export interface DiskReport {
-  readonly type: 'DiskReport';
+export interface LogStateReport {
+  readonly type: 'LogStateReport';
   readonly correlationId: number;
   readonly memberId: number;
   /** See `MemberRecord`. `diskId` and `incarnationId` are 0 if the sender has no such record. */
@@ -219,7 +219,7 @@ export interface ReadPosition extends Omit<ReadMessage, 'type'> {
   readonly logPosition: number;
 }
 
-export type RecoveryProbeMessage = DiskQuery | DiskReport;
+export type RecoveryProbeMessage = LogStateQuery | LogStateReport;
 
 /** The messages that elect leaders and replicate the log. */
 export type MemberMessage =

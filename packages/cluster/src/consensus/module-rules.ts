@@ -11,7 +11,7 @@
 import type { ClusterActionLogged, ClusterActionName, Control, ControlAction, ServicesAcknowledged } from './inputs.ts';
 import type { Member } from './member.ts';
 import { NULL_VALUE, type TerminationAck, type TerminationPosition } from './messages.ts';
-import type { Progress } from './roles.ts';
+import type { FollowerProgress } from './roles.ts';
 import type { Handlers } from './state-rules.ts';
 import type { ModuleState } from './states.ts';
 
@@ -188,8 +188,8 @@ function checkTermination(member: Member): void {
     return;
   }
   const isLate = member.nowMs >= module.terminationDeadlineMs;
-  const isAwaited = ({ hasTerminated, isVoter, memberId }: Progress): boolean =>
-    !hasTerminated && (isVoter || member.nowMs - member.peers.get(memberId).lastHeardMs < member.detector.timeoutMs);
+  const isAwaited = ({ hasTerminated, isVoter, memberId }: FollowerProgress): boolean =>
+    !hasTerminated && (isVoter || member.nowMs - member.peers.get(memberId).lastContactMs < member.detector.timeoutMs);
   const havePeersEnded = !isLeader || !member.asLeader.followers.some(isAwaited);
   if (isLate || (module.haveServicesTerminated && havePeersEnded)) {
     end(member);

@@ -13,7 +13,7 @@ export class Peer {
   isJava = false;
   /** Its answer to this member's candidacy. */
   vote: boolean | undefined;
-  lastHeardMs = Number.NEGATIVE_INFINITY;
+  lastContactMs = Number.NEGATIVE_INFINITY;
 
   constructor(memberId: number) {
     this.memberId = memberId;
@@ -42,12 +42,12 @@ export class Peers {
     return peer;
   }
 
-  countVotersHeardAfter(timeMs: number): number {
-    return this.voters.reduce((count, { lastHeardMs }) => count + (lastHeardMs > timeMs ? 1 : 0), 0);
+  countVotersSeenAfter(timeMs: number): number {
+    return this.voters.reduce((count, { lastContactMs }) => count + (lastContactMs > timeMs ? 1 : 0), 0);
   }
 
   /** Prepares a new canvass: logs may have changed, and the last ballot is over. */
-  forgetElection(): void {
+  resetElection(): void {
     for (const peer of this.all) {
       peer.log = undefined;
       peer.vote = undefined;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { termTimestamp } from './log-terms.ts';
 import {
+  assessDisk,
+  type DiskAssessment,
   type DiskInfo,
   EMPTY_LOG,
-  judgeDisk,
   planRecovery,
   type RecoveryEntry,
   recoveryBases,
   snapshotServiceCount,
-  type Verdict,
 } from './plan-recovery.ts';
 
 const LOG_RECORDING_ID = 1;
@@ -148,18 +148,18 @@ describe('the verdict on a disk', () => {
   const unread = { base: undefined, terms: [] };
   const reason = 'a reason';
   /** For each row: details that lead to it, and what the member then lacks. The type demands all rows. */
-  const cases: Record<Verdict['row'], readonly [Partial<DiskInfo>, string | undefined][]> = {
+  const cases: Record<DiskAssessment['row'], readonly [Partial<DiskInfo>, string | undefined][]> = {
     LOG_FOREIGN: [[{ logOrigins: { stored: '5/1', found: '5/2' } }, 'LOST']],
     LOG_MISSING: [[{ ...unread, log: undefined }, 'LOST']],
     LOG_SHORT: [[{ commitPosition: LOG.stopPosition + 32, repairCause: { kind: 'OUTDATED', reason } }, 'LOST']],
-    RECORDED: [[{ repairCause: { kind: 'LOST', reason }, logDamage: { reason, isEndKnown: true } }, 'LOST']],
+    RECORDED: [[{ repairCause: { kind: 'LOST', reason }, logCorruption: { reason, isEndKnown: true } }, 'LOST']],
     EMPTY: [
       [{ entries: [], log: EMPTY_LOG, commitPosition: 0, terms: [] }, 'EMPTY'],
       [{ entries: [STANDBY_SNAPSHOT] }, 'EMPTY'],
     ],
-    LOG_DAMAGED: [
-      [{ logDamage: { reason, isEndKnown: true } }, 'DAMAGED'],
-      [{ logDamage: { reason, isEndKnown: false }, repairCause: { kind: 'DAMAGED', reason } }, 'LOST'],
+    LOG_CORRUPT: [
+      [{ logCorruption: { reason, isEndKnown: true } }, 'CORRUPT'],
+      [{ logCorruption: { reason, isEndKnown: false }, repairCause: { kind: 'CORRUPT', reason } }, 'LOST'],
     ],
     TERM_MISSING: [[{ terms: [{ stored, logged: undefined }] }, 'LOST']],
     TERM_DIFFERS: [
@@ -167,7 +167,7 @@ describe('the verdict on a disk', () => {
       [{ terms: [{ stored: later, logged: stored }], commitPosition: 0 }, 'LOST'],
       [{ terms: [{ stored, logged: { ...later, leadershipTermId: 1026 } }], commitPosition: 0 }, 'LOST'],
     ],
-    NO_BASE: [[unread, 'DAMAGED']],
+    NO_BASE: [[unread, 'CORRUPT']],
     TERM_UNSTORED: [
       [
         {
@@ -183,9 +183,9 @@ describe('the verdict on a disk', () => {
       [{ terms: [{ stored, logged: later }], commitPosition: 0 }, undefined],
     ],
     REQUESTED: [
-      [{ repairCause: { kind: 'DAMAGED', reason }, entries: [] }, 'DAMAGED'],
-      [{ repairCause: { kind: 'DAMAGED', reason }, terms: [{ stored, logged: later }], commitPosition: 0 }, 'DAMAGED'],
-      [{ repairCause: { kind: 'DAMAGED', reason } }, 'DAMAGED'],
+      [{ repairCause: { kind: 'CORRUPT', reason }, entries: [] }, 'CORRUPT'],
+      [{ repairCause: { kind: 'CORRUPT', reason }, terms: [{ stored, logged: later }], commitPosition: 0 }, 'CORRUPT'],
+      [{ repairCause: { kind: 'CORRUPT', reason } }, 'CORRUPT'],
       [{ repairCause: { kind: 'OUTDATED', reason } }, 'OUTDATED'],
     ],
     IMPORTED: [[{ isImported: true }, undefined]],
@@ -193,7 +193,7 @@ describe('the verdict on a disk', () => {
       [{ unusable: [{ logPosition: 400, reason }] }, 'OUTDATED'],
       [{ lostSnapshotPosition: 400 }, 'OUTDATED'],
     ],
-    WHOLE: [
+    INTACT: [
       [{ commitPosition: LOG.stopPosition }, undefined],
       [{ logOrigins: { stored: '5/1', found: '5/1' } }, undefined],
       [{ lostSnapshotPosition: 400, base: { logPosition: 400, recordingIds: [5] } }, undefined],
@@ -202,24 +202,28 @@ describe('the verdict on a disk', () => {
 
   it.each(Object.entries(cases))('has the row %s', (row, examples) => {
     for (const [info, kind] of examples) {
-      const verdict = judgeDisk({ ...whole, ...info });
-      const isUnproven = row === 'IMPORTED' || row === 'TERM_UNSTORED' || undefined;
-      expect([verdict.row, verdict.repairCause?.kind, verdict.isUnproven]).toEqual([row, kind, isUnproven]);
-      expect(verdict.repairCause?.isForeign).toBe(row === 'LOG_FOREIGN' || undefined);
+      const assessment = assessDisk({ ...whole, ...info });
+      const isUnverified = row === 'IMPORTED' || row === 'TERM_UNSTORED' || undefined;
+      expect([assessment.row, assessment.repairCause?.kind, assessment.isUnverified]).toEqual([
+        row,
+        kind,
+        isUnverified,
+      ]);
+      expect(assessment.repairCause?.isForeign).toBe(row === 'LOG_FOREIGN' || undefined);
     }
   });
 
   it.each<[string, Partial<DiskInfo>]>([
     ['base without a log', { log: undefined }],
     ['base beyond the log', { base: { logPosition: 5000, recordingIds: [5] } }],
-    ['damage without a base', { ...unread, logDamage: { reason, isEndKnown: true } }],
+    ['damage without a base', { ...unread, logCorruption: { reason, isEndKnown: true } }],
     ['term without a base', { base: undefined }],
   ])('asserts that there is no %s', (_, info) => {
-    expect(() => judgeDisk({ ...whole, ...info })).toThrow(expect.objectContaining({ name: 'AssertionError' }));
+    expect(() => assessDisk({ ...whole, ...info })).toThrow(expect.objectContaining({ name: 'AssertionError' }));
   });
 
   it.each([{}, unread])('says why snapshots are unusable', (info) => {
-    const { repairCause } = judgeDisk({ ...whole, ...info, unusable: [{ logPosition: 400, reason }] });
+    const { repairCause } = assessDisk({ ...whole, ...info, unusable: [{ logPosition: 400, reason }] });
     expect(repairCause?.reason).toContain(reason);
   });
 });

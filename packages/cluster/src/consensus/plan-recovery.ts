@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Judges the data on a member's disk: whether something is missing, and if not, what the member loads. The first row of
- * `ROWS` that applies gives the verdict. See docs/internals/recovery.md#the-start.
+ * `RULES` that applies gives the verdict. See docs/internals/recovery.md#the-start.
  */
 import { assert } from '@aeron/core/internal';
-import { type LogTerm, withoutFillers } from './log-terms.ts';
+import { type LogTerm, withoutEmptyTerms } from './log-terms.ts';
 import type { RecoveredState } from './member-setup.ts';
 import { NULL_VALUE } from './messages.ts';
 
@@ -57,7 +57,7 @@ export interface RepairCause {
    * - `DAMAGED`: the end of the log is known, and covers all entries that the member has confirmed.
    * - `OUTDATED`: like `DAMAGED`, but the member can start from this disk if no other member has better data.
    */
-  readonly kind: 'EMPTY' | 'LOST' | 'DAMAGED' | 'OUTDATED';
+  readonly kind: 'EMPTY' | 'LOST' | 'CORRUPT' | 'OUTDATED';
   /** The recordings may belong to another cluster or member, so the repair does not delete them. */
   readonly isForeign?: true;
 }
@@ -86,7 +86,7 @@ export interface DiskInfo {
   readonly base: RecoveryBase | undefined;
   /** The starting points that are newer than `base`, each with the reason why it is unusable. */
   readonly unusable: readonly { readonly logPosition: number; readonly reason: string }[];
-  readonly logDamage?: { readonly reason: string; readonly isEndKnown: boolean } | undefined;
+  readonly logCorruption?: { readonly reason: string; readonly isEndKnown: boolean } | undefined;
   /**
    * Pairs each term that the record has `stored` with the term that the log itself shows at that position. `logged` is
    * undefined if no term begins there in the log.
@@ -101,12 +101,12 @@ export interface RecoveryBase {
   readonly recordingIds: readonly number[];
 }
 
-export interface Verdict {
-  readonly row: keyof typeof ROWS;
+export interface DiskAssessment {
+  readonly row: keyof typeof RULES;
   /** Undefined if the member has all that it needs. */
   readonly repairCause?: RepairCause;
   /** The disk is usable, but nothing proves that it has all that the member has confirmed. */
-  readonly isUnproven?: true;
+  readonly isUnverified?: true;
   /**
    * A term that the log contains, but that the member has not stored. The member must act as if it had voted in this
    * term.
@@ -122,9 +122,9 @@ const MAX_UNSTORED_TERMS = 1024;
 
 export const NO_LOG_REASON = 'the archive does not have the log';
 
-const lacks = (kind: RepairCause['kind'], reason: string) => ({ repairCause: { kind, reason } });
+const needsRepair = (kind: RepairCause['kind'], reason: string) => ({ repairCause: { kind, reason } });
 
-const ROWS = {
+const RULES = {
   RECORDED: ({ repairCause }) => repairCause?.kind === 'LOST' && { repairCause },
   // A log from another cluster could pass all other rows, because every archive numbers its recordings from 0, and
   // every cluster numbers its terms from 0.
@@ -132,63 +132,65 @@ const ROWS = {
     const reason = `the archive has another log than this member has written: found=${found} expected=${stored}`;
     return stored !== found && { repairCause: { kind: 'LOST', reason, isForeign: true } };
   },
-  LOG_MISSING: ({ log }) => log === undefined && lacks('LOST', NO_LOG_REASON),
+  LOG_MISSING: ({ log }) => log === undefined && needsRepair('LOST', NO_LOG_REASON),
   LOG_SHORT: ({ log: { stopPosition } = EMPTY_LOG, commitPosition }) =>
     stopPosition < commitPosition &&
-    lacks('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),
+    needsRepair('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),
   // The disk counts as empty even if it has a stored vote. A vote does not prove that the log was always empty: it may
   // be all that is left of a member that once confirmed entries.
   EMPTY: ({ entries, repairCause }) =>
     repairCause === undefined &&
     entries.every(({ type }) => type === 'STANDBY_SNAPSHOT') &&
-    lacks('EMPTY', 'the directory is empty'),
-  LOG_DAMAGED: ({ logDamage }) =>
-    logDamage !== undefined && lacks(logDamage.isEndKnown ? 'DAMAGED' : 'LOST', logDamage.reason),
+    needsRepair('EMPTY', 'the directory is empty'),
+  LOG_CORRUPT: ({ logCorruption }) =>
+    logCorruption !== undefined && needsRepair(logCorruption.isEndKnown ? 'CORRUPT' : 'LOST', logCorruption.reason),
   // A stored term can be missing from the log if the archive's files have reverted to an older state. That brings back
   // entries that the member had cut off. See docs/internals/recovery.md#the-start.
   TERM_MISSING: ({ terms }) => {
     const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
     const details = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;
-    return stored && lacks('LOST', `the log does not begin the leadership term that recording.log names: ${details}`);
+    return (
+      stored && needsRepair('LOST', `the log does not begin the leadership term that recording.log names: ${details}`)
+    );
   },
   TERM_DIFFERS: (info) => {
-    const { stored, logged } = otherTerms(info).find(({ mayBeUnstored }) => !mayBeUnstored) ?? {};
+    const { stored, logged } = differingTerms(info).find(({ mayBeUnstored }) => !mayBeUnstored) ?? {};
     const text = `position=${logged?.termBaseLogPosition} stored=${stored?.leadershipTermId} logged=${logged?.leadershipTermId}`;
-    return stored && lacks('LOST', `recording.log and the log name different leadership terms: ${text}`);
+    return stored && needsRepair('LOST', `recording.log and the log name different leadership terms: ${text}`);
   },
   NO_BASE: ({ base, log: { startPosition, stopPosition } = EMPTY_LOG, unusable }) => {
     const missing = `the log from ${startPosition} to ${stopPosition} has no intact set of snapshots to begin with`;
-    return base === undefined && lacks('DAMAGED', [missing, ...unusable.map(({ reason }) => reason)].join('; '));
+    return base === undefined && needsRepair('CORRUPT', [missing, ...unusable.map(({ reason }) => reason)].join('; '));
   },
   // The log has a later term than the member has stored. The member must remember that term. Otherwise it could follow
   // a deposed leader, which would mistake the later term's entries for its own and count them as confirmed.
   TERM_UNSTORED: (info) => {
-    const unstoredTerm = info.repairCause?.kind === 'DAMAGED' ? undefined : otherTerms(info).at(-1)?.logged;
-    return unstoredTerm && { isUnproven: true, unstoredTerm };
+    const unstoredTerm = info.repairCause?.kind === 'CORRUPT' ? undefined : differingTerms(info).at(-1)?.logged;
+    return unstoredTerm && { isUnverified: true, unstoredTerm };
   },
   REQUESTED: ({ repairCause }) => repairCause && { repairCause },
-  IMPORTED: ({ isImported }) => isImported && { isUnproven: true },
+  IMPORTED: ({ isImported }) => isImported && { isUnverified: true },
   // If the newest snapshot is lost, the member prefers to copy another member's. Its own older snapshot is only a last
   // resort, because the services may be unable to load it, or to apply the log after it.
   SNAPSHOT_LOST: ({ base, lostSnapshotPosition = -1, unusable: [newest] }) =>
     (newest !== undefined || (base?.logPosition ?? 0) < lostSnapshotPosition) &&
-    lacks('OUTDATED', newest?.reason ?? `the newest snapshots are damaged: logPosition=${lostSnapshotPosition}`),
-  WHOLE: () => ({}),
-} satisfies Record<string, (info: DiskInfo) => Omit<Verdict, 'row'> | false | undefined>;
+    needsRepair('OUTDATED', newest?.reason ?? `the newest snapshots are damaged: logPosition=${lostSnapshotPosition}`),
+  INTACT: () => ({}),
+} satisfies Record<string, (info: DiskInfo) => Omit<DiskAssessment, 'row'> | false | undefined>;
 
 export const EMPTY_LOG: LogExtent = { startPosition: 0, stopPosition: 0 };
 
-export function judgeDisk(info: DiskInfo): Verdict {
-  const { base, log, logDamage, terms } = info;
-  assert(base !== undefined || (logDamage === undefined && terms.length === 0), 'a log is read only after a base');
+export function assessDisk(info: DiskInfo): DiskAssessment {
+  const { base, log, logCorruption, terms } = info;
+  assert(base !== undefined || (logCorruption === undefined && terms.length === 0), 'a log is read only after a base');
   assert(
     base === undefined || (log !== undefined && isWithin(log, base.logPosition)),
     `the log must go on from its base: logPosition=${base?.logPosition}`,
   );
-  for (const [row, judge] of Object.entries(ROWS)) {
-    const verdict = judge(info);
-    if (verdict) {
-      return { row, ...verdict } as Verdict;
+  for (const [row, evaluate] of Object.entries(RULES)) {
+    const assessment = evaluate(info);
+    if (assessment) {
+      return { row, ...assessment } as DiskAssessment;
     }
   }
   assert(false, 'the last row always applies');
@@ -199,7 +201,7 @@ export function judgeDisk(info: DiskInfo): Verdict {
  * yet. That happens in backups and Java members, because they copy the log before they store its terms. Their disks can
  * be recognised by the missing commit position.
  */
-function otherTerms({ commitPosition, terms }: DiskInfo) {
+function differingTerms({ commitPosition, terms }: DiskInfo) {
   return terms.flatMap(({ stored, logged = stored }) => {
     const distance = logged.leadershipTermId - stored.leadershipTermId;
     const mayBeUnstored = commitPosition === 0 && distance > 0 && distance <= MAX_UNSTORED_TERMS;
@@ -268,7 +270,7 @@ export function planRecovery(
   );
   const commitPosition = snapshots?.logPosition ?? 0;
   const appendPosition = log?.stopPosition ?? commitPosition;
-  const terms = withoutFillers(
+  const terms = withoutEmptyTerms(
     valid
       .filter(({ termBaseLogPosition, type }) => type === 'TERM' && termBaseLogPosition <= appendPosition)
       .sort((left, right) => left.leadershipTermId - right.leadershipTermId),

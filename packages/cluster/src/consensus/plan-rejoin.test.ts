@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReportedSnapshot } from './messages.ts';
 import {
-  canLeaveForRepair,
+  canStartRepair,
   chooseIncarnation,
-  findOutOfReach,
-  isTurnToLeave,
+  findPurgedGap,
+  isRepairSlot,
+  type LocalLogState,
   mayDiscardEarly,
-  type OwnDisk,
-  type PeerDisk,
+  type PeerLogState,
   type ProbeResult,
   planRejoin,
   seededIncarnation,
 } from './plan-rejoin.ts';
 
 const SETTINGS = { memberIds: [0, 1, 2], electionTimeoutMs: 1000, leaderHeartbeatTimeoutMs: 10_000 };
-const PEER: PeerDisk = {
+const PEER: PeerLogState = {
   candidateTermId: 5,
   isRejoining: false,
   hasLostData: false,
@@ -28,16 +28,17 @@ const end = (logLeadershipTermId: number, logPosition: number) => ({ logLeadersh
 it('a cluster in which a member has stored a term is not new, even if all logs are empty', () => {
   const isRejoining = (termId: number) => {
     const disks = [termId, -1].map((id) => ({ ...PEER, ...end(id, 0), logStartPosition: 0, snapshots: [] }));
-    return planRejoin(SETTINGS, { disks, waitedMs: 0, leadershipTermId: -1, hasJavaMember: false })?.isRejoining;
+    return planRejoin(SETTINGS, { probeReplies: disks, waitedMs: 0, leadershipTermId: -1, hasJavaMember: false })
+      ?.isRejoining;
   };
   expect([-1, 0].map(isRejoining)).toEqual([false, true]);
 });
 
 describe('the snapshots to install', () => {
-  const plan = (peerCount: number, own: Partial<OwnDisk>, hasJavaMember = false) =>
+  const plan = (peerCount: number, own: Partial<LocalLogState>, hasJavaMember = false) =>
     planRejoin(
       SETTINGS,
-      { disks: Array(peerCount).fill(PEER), waitedMs: 0, leadershipTermId: -1, hasJavaMember },
+      { probeReplies: Array(peerCount).fill(PEER), waitedMs: 0, leadershipTermId: -1, hasJavaMember },
       { kind: 'OUTDATED', logEnd: undefined, commitPosition: 0, ...own },
     );
 
@@ -53,7 +54,7 @@ describe('the snapshots to install', () => {
     },
   );
 
-  it.each<Partial<OwnDisk>>([{ logEnd: end(3, 700) }, { kind: 'LOST' }, { kind: 'EMPTY' }])(
+  it.each<Partial<LocalLogState>>([{ logEnd: end(3, 700) }, { kind: 'LOST' }, { kind: 'EMPTY' }])(
     'need both other members otherwise: %j',
     (own) => {
       expect(plan(1, own)).toBeUndefined();
@@ -62,7 +63,7 @@ describe('the snapshots to install', () => {
   );
 
   it('never replace committed entries that the others lack', () => {
-    expect(plan(2, { kind: 'DAMAGED', logEnd: end(2, 1000), commitPosition: 1000 })).toBeUndefined();
+    expect(plan(2, { kind: 'CORRUPT', logEnd: end(2, 1000), commitPosition: 1000 })).toBeUndefined();
   });
 
   it('are the oldest ones beside a Java member', () => {
@@ -74,14 +75,14 @@ describe('the snapshots to install', () => {
   it('are needed if the other log lacks the entries or the terms after this one', () => {
     const ends = [end(3, 300), end(2, 800), end(3, 400)];
     const noLeader = { leaderMemberId: -1, leadershipTermId: -1 };
-    expect(findOutOfReach([{ ...follower, logStartPosition: 0 }], end(2, 300), noLeader)).toBeUndefined();
-    expect(ends.map((each) => findOutOfReach([follower], each, noLeader))).toEqual([follower, follower, undefined]);
+    expect(findPurgedGap([{ ...follower, logStartPosition: 0 }], end(2, 300), noLeader)).toBeUndefined();
+    expect(ends.map((each) => findPurgedGap([follower], each, noLeader))).toEqual([follower, follower, undefined]);
   });
 
   it('are not needed while the leader of the latest term has the log, although a follower has deleted it', () => {
     const leader = { ...follower, memberId: 2, candidateTermId: 4, logStartPosition: 0 };
     const find = (leadershipTermId: number) =>
-      findOutOfReach([follower, leader], end(3, 300), { leaderMemberId: leader.memberId, leadershipTermId });
+      findPurgedGap([follower, leader], end(3, 300), { leaderMemberId: leader.memberId, leadershipTermId });
     expect([find(follower.candidateTermId), find(follower.candidateTermId - 1)]).toEqual([undefined, follower]);
   });
 });
@@ -90,10 +91,10 @@ describe('a member that may have forgotten votes and entries', () => {
   const FIVE = { ...SETTINGS, memberIds: [0, 1, 2, 3, 4] };
   const REJOINING = { ...PEER, isRejoining: true };
   const NEW = { ...PEER, ...end(-1, 0), candidateTermId: -1, logStartPosition: 0, snapshots: [] };
-  const LOST: OwnDisk = { kind: 'LOST', logEnd: undefined, commitPosition: 0 };
-  const DAMAGED: OwnDisk = { kind: 'DAMAGED', logEnd: end(4, 900), commitPosition: 900 };
-  const heard = (disks: PeerDisk[], more: Partial<ProbeResult> = {}): ProbeResult => ({
-    disks,
+  const LOST: LocalLogState = { kind: 'LOST', logEnd: undefined, commitPosition: 0 };
+  const CORRUPT: LocalLogState = { kind: 'CORRUPT', logEnd: end(4, 900), commitPosition: 900 };
+  const heard = (disks: PeerLogState[], more: Partial<ProbeResult> = {}): ProbeResult => ({
+    probeReplies: disks,
     waitedMs: 60_000,
     leadershipTermId: -1,
     hasJavaMember: false,
@@ -107,10 +108,10 @@ describe('a member that may have forgotten votes and entries', () => {
     [2000, 18_000],
   ])(
     'waits for all others during the longest ballot: a timeout of %i ms makes that %i ms',
-    (electionTimeoutMs, longestMs) => {
+    (electionTimeoutMs, maxMs) => {
       const plan = (waitedMs: number) =>
         planRejoin({ ...FIVE, electionTimeoutMs }, heard([PEER, PEER, PEER], { waitedMs }));
-      expect([plan(longestMs - 1), plan(longestMs)?.isRejoining]).toEqual([undefined, true]);
+      expect([plan(maxMs - 1), plan(maxMs)?.isRejoining]).toEqual([undefined, true]);
     },
   );
 
@@ -143,8 +144,8 @@ describe('a member that may have forgotten votes and entries', () => {
 
   it('keeps its log until an intact member has all that it may have confirmed', () => {
     const disks = [PEER, { ...PEER, logPosition: 700 }, REJOINING, REJOINING];
-    const plan = (own: OwnDisk) => planRejoin(FIVE, heard(disks, { leadershipTermId: 4 }), own)?.logPosition;
-    expect([LOST, { ...DAMAGED, logEnd: end(4, 932) }, DAMAGED].map(plan)).toEqual([undefined, undefined, 600]);
+    const plan = (own: LocalLogState) => planRejoin(FIVE, heard(disks, { leadershipTermId: 4 }), own)?.logPosition;
+    expect([LOST, { ...CORRUPT, logEnd: end(4, 932) }, CORRUPT].map(plan)).toEqual([undefined, undefined, 600]);
   });
 
   it('relies on a leader beside Java members, which never answer', () => {
@@ -154,8 +155,8 @@ describe('a member that may have forgotten votes and entries', () => {
   });
 
   it('gives up a usable disk only if a quorum of the others, or all of them, are intact', () => {
-    expect(planRejoin(SETTINGS, heard([PEER, REJOINING]), { ...DAMAGED, kind: 'OUTDATED' })).toBeUndefined();
-    expect([canLeaveForRepair(2, [PEER]), canLeaveForRepair(5, [PEER, PEER, PEER])]).toEqual([true, true]);
+    expect(planRejoin(SETTINGS, heard([PEER, REJOINING]), { ...CORRUPT, kind: 'OUTDATED' })).toBeUndefined();
+    expect([canStartRepair(2, [PEER]), canStartRepair(5, [PEER, PEER, PEER])]).toEqual([true, true]);
   });
 
   it('installs only snapshots from which the logs of all others continue', () => {
@@ -172,9 +173,9 @@ describe('a member that may have forgotten votes and entries', () => {
     ]);
   });
 
-  it.each<[PeerDisk, OwnDisk, boolean]>([
-    [PEER, DAMAGED, true],
-    [{ ...PEER, logPosition: 868 }, DAMAGED, false],
+  it.each<[PeerLogState, LocalLogState, boolean]>([
+    [PEER, CORRUPT, true],
+    [{ ...PEER, logPosition: 868 }, CORRUPT, false],
     [{ ...PEER, logPosition: 568 }, LOST, false],
     [REJOINING, { ...LOST, logEnd: end(3, 600) }, false],
     [REJOINING, { ...LOST, logEnd: end(3, 568) }, true],
@@ -238,13 +239,13 @@ describe('the incarnation of a member with disk id 1', () => {
     ],
   ])('%s', (_, own, peers, hasJavaMember, expected) => {
     const disks = peers.map(([diskId, incarnationId]) => ({ diskId, incarnationId }));
-    expect(chooseIncarnation({ diskId: 1, ...own }, 3, { disks, hasJavaMember })).toBe(expected);
+    expect(chooseIncarnation({ diskId: 1, ...own }, 3, { probeReplies: disks, hasJavaMember })).toBe(expected);
   });
 });
 
 it('members that want a repair never ask at the same time, and each gets a turn', () => {
   const turns = Array.from({ length: 90 }, (_, step) =>
-    [0, 1, 2].filter((index) => [0, 1000].some((laterMs) => isTurnToLeave(index, 3, 100 * step + laterMs))),
+    [0, 1, 2].filter((index) => [0, 1000].some((laterMs) => isRepairSlot(index, 3, 100 * step + laterMs))),
   );
   expect(turns.filter(({ length }) => length > 1)).toEqual([]);
   expect(new Set(turns.flat()).size).toBe(3);

@@ -8,19 +8,19 @@
 
 import { ballotLimitMs } from './backoff.ts';
 import type { ConsensusSettings } from './member-setup.ts';
-import { type DiskReport, NULL_VALUE } from './messages.ts';
+import { type LogStateReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
 import { compareLogs, type LogEnd, quorumSize } from './quorum.ts';
 
 /** The incarnation id of a member that runs beside Java members, which have none. */
 export const NO_INCARNATION = 0;
 
-export type PeerDisk = LogEnd &
-  Pick<DiskReport, 'candidateTermId' | 'hasLostData' | 'isRejoining' | 'logStartPosition' | 'snapshots'>;
+export type PeerLogState = LogEnd &
+  Pick<LogStateReport, 'candidateTermId' | 'hasLostData' | 'isRejoining' | 'logStartPosition' | 'snapshots'>;
 
-export interface ProbeResult<Disk = PeerDisk> {
+export interface ProbeResult<Disk = PeerLogState> {
   /** One for each other member that has answered the last recovery probe. */
-  readonly disks: readonly Disk[];
+  readonly probeReplies: readonly Disk[];
   readonly waitedMs: number;
   /** Latest term whose leader was heard, or -1. */
   readonly leadershipTermId: number;
@@ -29,7 +29,7 @@ export interface ProbeResult<Disk = PeerDisk> {
 }
 
 /** What the member knows about itself. */
-export interface OwnDisk {
+export interface LocalLogState {
   readonly kind: RepairCause['kind'];
   /**
    * The end of the member's log, which covers all entries that it has confirmed. It is undefined if that end is
@@ -50,14 +50,14 @@ export interface RejoinPlan {
 }
 
 type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs' | 'memberIds'>;
-type Identity = Pick<DiskReport, 'diskId' | 'incarnationId'>;
+type Identity = Pick<LogStateReport, 'diskId' | 'incarnationId'>;
 
-const EMPTY: OwnDisk = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
+const EMPTY: LocalLogState = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
 /**
- * The length of one turn of `isTurnToLeave`. A member checks periodically whether it is its turn. The turn is longer
+ * The length of one turn of `isRepairSlot`. A member checks periodically whether it is its turn. The turn is longer
  * than the time between two such checks, so that no member misses its turn.
  */
-const TURN_MS = 1500;
+const REPAIR_SLOT_MS = 1500;
 const ID_LIMIT = 2 ** 48;
 
 /**
@@ -70,18 +70,18 @@ const ID_LIMIT = 2 ** 48;
 export function chooseIncarnation(
   own: { readonly diskId: number; readonly incarnationId?: number | undefined },
   memberCount: number,
-  { disks, hasJavaMember }: Pick<ProbeResult<Identity>, 'disks' | 'hasJavaMember'>,
+  { probeReplies, hasJavaMember }: Pick<ProbeResult<Identity>, 'probeReplies' | 'hasJavaMember'>,
 ): number | undefined {
   if (own.incarnationId !== undefined && own.incarnationId !== NO_INCARNATION) {
     return own.incarnationId;
   }
-  const ids = disks.map(({ incarnationId }) => incarnationId).filter((id) => id !== NO_INCARNATION);
+  const ids = probeReplies.map(({ incarnationId }) => incarnationId).filter((id) => id !== NO_INCARNATION);
   if (ids.length > 0) {
     const needed = Math.min(ids.length, quorumSize(memberCount));
     return ids.find((id) => ids.filter((each) => each === id).length >= needed) ?? own.incarnationId;
   }
-  if ([own, ...disks].filter(({ diskId }) => diskId !== 0).length === memberCount) {
-    return disks.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
+  if ([own, ...probeReplies].filter(({ diskId }) => diskId !== 0).length === memberCount) {
+    return probeReplies.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
   }
   return hasJavaMember ? NO_INCARNATION : own.incarnationId;
 }
@@ -105,31 +105,31 @@ export function incarnationText(incarnationId: number): string {
  * @returns undefined while the member must keep its own data and wait for more answers.
  */
 export function planRejoin(settings: Settings, probeResult: ProbeResult, own = EMPTY): RejoinPlan | undefined {
-  const { disks, leadershipTermId } = probeResult;
+  const { probeReplies, leadershipTermId } = probeResult;
   const logPosition = chooseStart(probeResult);
   if (logPosition === undefined) {
     return undefined;
   }
   // Snapshots hold only committed state. If they cover the member's whole log, it forgets no entry by installing them,
   // so the answer of one other member is enough.
-  if (own.logEnd !== undefined && logPosition >= own.commitPosition && covers(disks, logPosition, own.logEnd)) {
+  if (own.logEnd !== undefined && logPosition >= own.commitPosition && covers(probeReplies, logPosition, own.logEnd)) {
     return { isRejoining: false, candidateTermId: own.logEnd.logLeadershipTermId, logPosition };
   }
-  const isComplete = disks.length === settings.memberIds.length - 1;
+  const isComplete = probeReplies.length === settings.memberIds.length - 1;
   // A stored term counts even if all logs are empty, because a follower can confirm an entry before its leader has it.
   const isRejoining =
     own.kind !== 'EMPTY' ||
     leadershipTermId !== NULL_VALUE ||
-    disks.some((disk) => disk.logLeadershipTermId !== NULL_VALUE || disk.logPosition > 0 || disk.hasLostData);
+    probeReplies.some((disk) => disk.logLeadershipTermId !== NULL_VALUE || disk.logPosition > 0 || disk.hasLostData);
   // If the cluster looks new, all members must answer, because a silent member may have the data. That happens, for
   // example, when a cluster grows.
-  const knowsPromises = isComplete || (isRejoining && knowsLatestTerm(settings, probeResult));
+  const knowsVotes = isComplete || (isRejoining && knowsLatestTerm(settings, probeResult));
   const mayDiscard =
     own.kind === 'OUTDATED'
-      ? canLeaveForRepair(settings.memberIds.length, disks) && hasIntactCopy(settings, probeResult, own)
+      ? canStartRepair(settings.memberIds.length, probeReplies) && hasIntactCopy(settings, probeResult, own)
       : own.kind === 'EMPTY' || hasIntactCopy(settings, probeResult, own);
-  const candidateTermId = Math.max(leadershipTermId, ...disks.map((disk) => disk.candidateTermId));
-  return knowsPromises && mayDiscard ? { isRejoining, candidateTermId, logPosition } : undefined;
+  const candidateTermId = Math.max(leadershipTermId, ...probeReplies.map((disk) => disk.candidateTermId));
+  return knowsVotes && mayDiscard ? { isRejoining, candidateTermId, logPosition } : undefined;
 }
 
 /**
@@ -139,22 +139,27 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
  */
 export function mayDiscardEarly(
   { memberIds }: Settings,
-  { disks }: ProbeResult,
-  own: OwnDisk,
+  { probeReplies }: ProbeResult,
+  own: LocalLogState,
   plan: RejoinPlan,
 ): boolean {
   const neededPosition = Math.max(own.commitPosition, plan.logPosition);
-  const holders = disks.filter(({ isRejoining, logPosition }) => !isRejoining && logPosition >= neededPosition);
-  const isOvertaken = own.logEnd !== undefined && plan.logPosition > own.logEnd.logPosition;
-  return isOvertaken || holders.length >= quorumSize(memberIds.length);
+  const holders = probeReplies.filter(({ isRejoining, logPosition }) => !isRejoining && logPosition >= neededPosition);
+  const isBehindSnapshot = own.logEnd !== undefined && plan.logPosition > own.logEnd.logPosition;
+  return isBehindSnapshot || holders.length >= quorumSize(memberIds.length);
 }
 
 /**
  * Whether a member may begin a repair that is not urgent. It may if the other members that have answered, and are not
  * rejoining themselves, form a quorum or are all the other members.
  */
-export function canLeaveForRepair(memberCount: number, disks: readonly Pick<PeerDisk, 'isRejoining'>[]): boolean {
-  return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);
+export function canStartRepair(
+  memberCount: number,
+  probeReplies: readonly Pick<PeerLogState, 'isRejoining'>[],
+): boolean {
+  return (
+    probeReplies.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1)
+  );
 }
 
 /**
@@ -162,15 +167,15 @@ export function canLeaveForRepair(memberCount: number, disks: readonly Pick<Peer
  * intact. Two members that asked at the same time would count on each other and both leave, so members take turns.
  * After each turn there is a pause in which the answers can arrive.
  */
-export function isTurnToLeave(memberIndex: number, memberCount: number, clusterTimeMs: number): boolean {
-  return Math.floor(clusterTimeMs / TURN_MS) % (2 * memberCount) === 2 * memberIndex;
+export function isRepairSlot(memberIndex: number, memberCount: number, clusterTimeMs: number): boolean {
+  return Math.floor(clusterTimeMs / REPAIR_SLOT_MS) % (2 * memberCount) === 2 * memberIndex;
 }
 
 /**
  * Whether a member whose log ends at `end` is unable to follow the given peer, because the peer has deleted entries or
  * terms that the member still needs.
  */
-function isOutOfReach({ logStartPosition, snapshots: [oldest] }: PeerDisk, end: LogEnd): boolean {
+function hasPurgedNeededLog({ logStartPosition, snapshots: [oldest] }: PeerLogState, end: LogEnd): boolean {
   const isMissingTerms = logStartPosition > 0 && (oldest?.leadershipTermId ?? NULL_VALUE) > end.logLeadershipTermId;
   return logStartPosition > end.logPosition || isMissingTerms;
 }
@@ -180,22 +185,24 @@ function isOutOfReach({ logStartPosition, snapshots: [oldest] }: PeerDisk, end: 
  * leader's log counts, because only the leader sends the log. A follower may delete a part that the leader still keeps
  * for this member.
  */
-export function findOutOfReach<Disk extends PeerDisk & Pick<DiskReport, 'memberId'>>(
-  disks: readonly Disk[],
+export function findPurgedGap<Disk extends PeerLogState & Pick<LogStateReport, 'memberId'>>(
+  probeReplies: readonly Disk[],
   end: LogEnd,
   { leaderMemberId, leadershipTermId }: { readonly leaderMemberId: number; readonly leadershipTermId: number },
 ): Disk | undefined {
-  const isLatest = disks.every(({ candidateTermId }) => candidateTermId <= leadershipTermId);
-  const leaders = disks.filter(({ memberId }) => isLatest && memberId === leaderMemberId);
-  return (leaders.length > 0 ? leaders : disks).find((disk) => isOutOfReach(disk, end));
+  const isLatest = probeReplies.every(({ candidateTermId }) => candidateTermId <= leadershipTermId);
+  const leaders = probeReplies.filter(({ memberId }) => isLatest && memberId === leaderMemberId);
+  return (leaders.length > 0 ? leaders : probeReplies).find((disk) => hasPurgedNeededLog(disk, end));
 }
 
 /**
  * Whether the snapshot at `position` contains all committed entries of a log that ends at `end`. A snapshot of a later
  * term always does, because entries of an earlier term that lie beyond it were never committed.
  */
-function covers(disks: readonly PeerDisk[], position: number, end: LogEnd): boolean {
-  const snapshot = disks.flatMap(({ snapshots }) => snapshots).find(({ logPosition }) => logPosition === position);
+function covers(probeReplies: readonly PeerLogState[], position: number, end: LogEnd): boolean {
+  const snapshot = probeReplies
+    .flatMap(({ snapshots }) => snapshots)
+    .find(({ logPosition }) => logPosition === position);
   return snapshot !== undefined && (position >= end.logPosition || snapshot.leadershipTermId > end.logLeadershipTermId);
 }
 
@@ -206,14 +213,14 @@ function covers(disks: readonly PeerDisk[], position: number, end: LogEnd): bool
 function hasIntactCopy(
   { memberIds }: Settings,
   probeResult: ProbeResult,
-  { commitPosition, logEnd }: OwnDisk,
+  { commitPosition, logEnd }: LocalLogState,
 ): boolean {
-  const intact = probeResult.disks.filter(({ isRejoining }) => !isRejoining);
-  const hasConfirmed =
+  const intact = probeResult.probeReplies.filter(({ isRejoining }) => !isRejoining);
+  const hasAcked =
     intact.length > memberIds.length - quorumSize(memberIds.length) ||
     (logEnd !== undefined && intact.some((disk) => compareLogs(disk, logEnd) >= 0));
   return (
-    (hasConfirmed && intact.some(({ logPosition }) => logPosition >= commitPosition)) ||
+    (hasAcked && intact.some(({ logPosition }) => logPosition >= commitPosition)) ||
     (probeResult.hasJavaMember && probeResult.leadershipTermId !== NULL_VALUE)
   );
 }
@@ -223,12 +230,12 @@ function hasIntactCopy(
  * hold. The member must have waited until every ballot in which it may have voted has ended. And so many intact members
  * must have answered that every quorum with this member also contains one of them.
  */
-function knowsLatestTerm(settings: Settings, { disks, hasJavaMember, waitedMs }: ProbeResult): boolean {
+function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, waitedMs }: ProbeResult): boolean {
   const { memberIds } = settings;
-  const witnessCount = disks.filter(({ isRejoining }) => !isRejoining).length;
+  const intactCount = probeReplies.filter(({ isRejoining }) => !isRejoining).length;
   return (
     waitedMs >= ballotLimitMs(settings) &&
-    (hasJavaMember || witnessCount > memberIds.length - quorumSize(memberIds.length))
+    (hasJavaMember || intactCount > memberIds.length - quorumSize(memberIds.length))
   );
 }
 
@@ -237,9 +244,9 @@ function knowsLatestTerm(settings: Settings, { disks, hasJavaMember, waitedMs }:
  * position on, and normally the newest are chosen. In a cluster with Java members, the oldest are chosen. Java members
  * can't install snapshots, so this member must have the log that they need in case it leads later.
  */
-function chooseStart({ disks, hasJavaMember }: ProbeResult): number | undefined {
-  const earliest = Math.max(0, ...disks.map(({ logStartPosition }) => logStartPosition));
-  return [0, ...disks.flatMap(({ snapshots }) => snapshots.map(({ logPosition }) => logPosition))]
+function chooseStart({ probeReplies, hasJavaMember }: ProbeResult): number | undefined {
+  const earliest = Math.max(0, ...probeReplies.map(({ logStartPosition }) => logStartPosition));
+  return [0, ...probeReplies.flatMap(({ snapshots }) => snapshots.map(({ logPosition }) => logPosition))]
     .filter((position) => position >= earliest)
     .sort((left, right) => left - right)
     .at(hasJavaMember ? 0 : -1);

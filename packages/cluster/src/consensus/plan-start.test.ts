@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-import { memberAt } from '../config/cluster-members.ts';
-import { initialMembersOf, withMove } from './addresses.ts';
+import { memberFromAddress } from '../config/cluster-members.ts';
+import { initialMembersOf, withNewAddress } from './addresses.ts';
 import {
-  type HeardDisk,
   identify,
   mayBootstrap,
+  type ProbedLogState,
   planStart,
   type StartInfo,
   type StartRecord,
-  type StartRow,
+  type StartRule,
   type StartSettings,
 } from './plan-start.ts';
 
-const membersAt = (hosts: string) => [...hosts].map((host, id) => memberAt(id, `${host}:9000`));
+const membersAt = (hosts: string) => [...hosts].map((host, id) => memberFromAddress(id, `${host}:9000`));
 const initialMembers = (hosts: string) => initialMembersOf(membersAt(hosts));
 const changed = (hosts: string) => ({ ...initialMembers(hosts), termId: 5, changeTermId: 4 });
 const ORIGIN = { sourceId: 77, initialDiskIds: [] };
@@ -27,7 +27,7 @@ describe('which member starts', () => {
   const JOIN = { join: ['x:9002'] };
   const used = { incarnationId: 9, memberId: 1 };
   const abc = { configuration: initialMembers('abc') };
-  const moved = { configuration: withMove(abc.configuration, memberAt(2, 'm:9000')) };
+  const moved = { configuration: withNewAddress(abc.configuration, memberFromAddress(2, 'm:9000')) };
   const alone = { ...used, memberId: 0, configuration: initialMembers('a') };
   const restored = { ...abc, origin: ORIGIN };
 
@@ -55,7 +55,7 @@ describe('which member starts', () => {
     ['other peers after a change', settings('xBy'), { ...used, configuration: changed('abc') }, '1 of a,b,c'],
     [
       'peers with other ids',
-      settings('aB', { members: [memberAt(3, 'x:9000'), ...membersAt('abc').slice(1)] }),
+      settings('aB', { members: [memberFromAddress(3, 'x:9000'), ...membersAt('abc').slice(1)] }),
       { ...used, ...abc },
       '1 of a,b,c',
     ],
@@ -100,19 +100,19 @@ describe('which member starts', () => {
   });
 
   it('an initial member at a new address counts a move', () => {
-    const configuration = withMove(abc.configuration, memberAt(1, 'x:9000'));
+    const configuration = withNewAddress(abc.configuration, memberFromAddress(1, 'x:9000'));
     expect(identify(settings('aXc'), { ...used, ...abc })).toMatchObject({ membership: { configuration } });
   });
 
   it('a restored member does not take the id of another', () => {
-    const configuration = withMove(moved.configuration, memberAt(1, 'n:9000'));
-    const refusal = identify(settings('aMn'), { origin: ORIGIN, configuration });
-    expect(JSON.stringify(refusal)).toMatch(/NOT_IN_BACKUP.*a:9000 n:9000 m:9000/);
+    const configuration = withNewAddress(moved.configuration, memberFromAddress(1, 'n:9000'));
+    const rejection = identify(settings('aMn'), { origin: ORIGIN, configuration });
+    expect(JSON.stringify(rejection)).toMatch(/NOT_IN_BACKUP.*a:9000 n:9000 m:9000/);
   });
 });
 
 describe('what member 1 with the disk id 10 does', () => {
-  const disk = (memberId: number, more: Partial<HeardDisk> = {}): HeardDisk => ({
+  const disk = (memberId: number, more: Partial<ProbedLogState> = {}): ProbedLogState => ({
     memberId,
     diskId: 100 * (memberId + 1),
     incarnationId: 0,
@@ -128,12 +128,12 @@ describe('what member 1 with the disk id 10 does', () => {
     disk(memberId, { sourceId: 77, incarnationId: 8, initialMembers: diskIds.map((diskId) => ({ diskId })) });
   const ALONE = { memberId: 0, configuration: initialMembers('a') };
   const EMPTY = { missingData: 'EMPTY' } as const;
-  const DAMAGED = { missingData: 'DAMAGED' } as const;
+  const CORRUPT = { missingData: 'CORRUPT' } as const;
   const RESTORED = { origin: ORIGIN };
-  const STRANGER = { stranger: 'x:1' };
+  const FOREIGN_MEMBER = { foreignMemberAddress: 'x:1' };
   const ONE_IN_REPAIR = {
     ...EMPTY,
-    disks: [disk(0, { incarnationId: 9 }), disk(2, { incarnationId: 9, hasLostData: true })],
+    probeReplies: [disk(0, { incarnationId: 9 }), disk(2, { incarnationId: 9, hasLostData: true })],
   };
   const asStandby = (hosts: string) => {
     const configuration = changed(hosts);
@@ -141,64 +141,72 @@ describe('what member 1 with the disk id 10 does', () => {
     return { configuration: { ...configuration, members } };
   };
 
-  it.each<[StartRow, Partial<StartInfo>, string]>([
+  it.each<[StartRule, Partial<StartInfo>, string]>([
     ['ALONE', { ...ALONE, incarnationId: 9, hasListened: false }, 'wait'],
     ['OWN_INCARNATION', { ...ALONE, incarnationId: 9 }, 'goOn 9'],
     ['OWN_INCARNATION', { incarnationId: 9, hasListened: false }, 'goOn 9'],
-    ['OWN_INCARNATION', { incarnationId: 9, missingData: 'DAMAGED' }, 'repair 9'],
-    ['MAJORITY_LOST', { ...EMPTY, disks: [disk(0, { incarnationId: 9 }), disk(2)] }, 'wait'],
+    ['OWN_INCARNATION', { incarnationId: 9, missingData: 'CORRUPT' }, 'repair 9'],
+    ['MAJORITY_LOST', { ...EMPTY, probeReplies: [disk(0, { incarnationId: 9 }), disk(2)] }, 'wait'],
     ['MAJORITY_LOST', ONE_IN_REPAIR, 'wait'],
     ['MAJORITY_LOST', { ...ONE_IN_REPAIR, leadershipTermId: 2 }, 'wait'],
     ['OTHERS_HAVE_INCARNATION', { ...ONE_IN_REPAIR, leadershipTermId: 3 }, 'repair 9'],
     [
       'OTHERS_HAVE_INCARNATION',
-      { ...EMPTY, ...asStandby('abc'), disks: [disk(0, { incarnationId: 9 }), disk(2)] },
+      { ...EMPTY, ...asStandby('abc'), probeReplies: [disk(0, { incarnationId: 9 }), disk(2)] },
       'repair 9',
     ],
-    ['OTHERS_HAVE_INCARNATION', { ...EMPTY, disks: [disk(0, { incarnationId: 410 }), disk(2)] }, 'repair 410'],
-    ['OTHERS_HAVE_INCARNATION', { ...EMPTY, hasListened: false, disks: [disk(0, { incarnationId: 9 })] }, 'repair 9'],
-    ['OTHERS_HAVE_INCARNATION', { disks: [disk(0, { incarnationId: 9 })] }, 'join 9'],
-    ['OTHERS_HAVE_INCARNATION', { disks: [disk(0, { incarnationId: 9 }), disk(2, { incarnationId: 8 })] }, 'wait'],
+    ['OTHERS_HAVE_INCARNATION', { ...EMPTY, probeReplies: [disk(0, { incarnationId: 410 }), disk(2)] }, 'repair 410'],
+    [
+      'OTHERS_HAVE_INCARNATION',
+      { ...EMPTY, hasListened: false, probeReplies: [disk(0, { incarnationId: 9 })] },
+      'repair 9',
+    ],
+    ['OTHERS_HAVE_INCARNATION', { probeReplies: [disk(0, { incarnationId: 9 })] }, 'join 9'],
+    [
+      'OTHERS_HAVE_INCARNATION',
+      { probeReplies: [disk(0, { incarnationId: 9 }), disk(2, { incarnationId: 8 })] },
+      'wait',
+    ],
     ['OTHERS_HAVE_INCARNATION', { ...ONE_IN_REPAIR, missingData: undefined }, 'join 9'],
     ['OTHERS_HAVE_INCARNATION', { ...ONE_IN_REPAIR, incarnationId: 0 }, 'repair 9'],
     ['OTHERS_HAVE_INCARNATION', { ...ONE_IN_REPAIR, hasJavaMember: true }, 'repair 9'],
-    ['LISTENING', { ...EMPTY, hasListened: false, disks: [disk(0), disk(2)] }, 'wait'],
+    ['LISTENING', { ...EMPTY, hasListened: false, probeReplies: [disk(0), disk(2)] }, 'wait'],
     ['LISTENING', { hasListened: false, isRejoinEnabled: false }, 'wait'],
-    ['CLAIMED', { ...ALONE, ...STRANGER, hasWaited: false }, 'wait'],
-    ['CLAIMED', { ...ALONE, ...STRANGER }, 'CLAIMED'],
-    ['CLAIMED', { ...STRANGER, isRejoinEnabled: false }, 'CLAIMED'],
-    ['OTHERS_RESTORED', { ...EMPTY, disks: [restored(0), disk(2)] }, 'wait'],
-    ['ASKS_LATER', { isRejoinEnabled: false }, 'goOn 0'],
-    ['ASKS_LATER', { incarnationId: 0, hasListened: false }, 'goOn 0'],
-    ['FIRST_START', { ...EMPTY, disks: [disk(0), disk(2)] }, 'bootstrap 410'],
-    ['FIRST_START', { ...DAMAGED, disks: [disk(0), disk(2)] }, 'repair 410'],
-    ['FIRST_START', { ...DAMAGED, ...STRANGER, incarnationId: 0 }, 'repair 0'],
-    ['FIRST_START', { ...STRANGER, configuration: changed('abc') }, 'wait'],
+    ['CLAIMED', { ...ALONE, ...FOREIGN_MEMBER, hasWaited: false }, 'wait'],
+    ['CLAIMED', { ...ALONE, ...FOREIGN_MEMBER }, 'CLAIMED'],
+    ['CLAIMED', { ...FOREIGN_MEMBER, isRejoinEnabled: false }, 'CLAIMED'],
+    ['OTHERS_RESTORED', { ...EMPTY, probeReplies: [restored(0), disk(2)] }, 'wait'],
+    ['DEFERRED_INCARNATION', { isRejoinEnabled: false }, 'goOn 0'],
+    ['DEFERRED_INCARNATION', { incarnationId: 0, hasListened: false }, 'goOn 0'],
+    ['FIRST_START', { ...EMPTY, probeReplies: [disk(0), disk(2)] }, 'bootstrap 410'],
+    ['FIRST_START', { ...CORRUPT, probeReplies: [disk(0), disk(2)] }, 'repair 410'],
+    ['FIRST_START', { ...CORRUPT, ...FOREIGN_MEMBER, incarnationId: 0 }, 'repair 0'],
+    ['FIRST_START', { ...FOREIGN_MEMBER, configuration: changed('abc') }, 'wait'],
     ['FIRST_START', ALONE, 'bootstrap 10'],
-    ['FIRST_START', { ...EMPTY, disks: [disk(0)] }, 'wait'],
-    ['FIRST_START', { ...EMPTY, configuration: changed('abc'), disks: [disk(0), disk(2)] }, 'wait'],
+    ['FIRST_START', { ...EMPTY, probeReplies: [disk(0)] }, 'wait'],
+    ['FIRST_START', { ...EMPTY, configuration: changed('abc'), probeReplies: [disk(0), disk(2)] }, 'wait'],
     ['FIRST_START', { ...EMPTY, hasJavaMember: true }, 'repair 0'],
-    ['STRANGER', { ...RESTORED, ...ALONE, ...STRANGER }, 'CLUSTER_RUNS'],
-    ['OLD_INCARNATION', { ...RESTORED, disks: [disk(0, { incarnationId: 9 }), restored(2)] }, 'CLUSTER_RUNS'],
+    ['FOREIGN_MEMBER', { ...RESTORED, ...ALONE, ...FOREIGN_MEMBER }, 'CLUSTER_RUNNING'],
+    ['OLD_INCARNATION', { ...RESTORED, probeReplies: [disk(0, { incarnationId: 9 }), restored(2)] }, 'CLUSTER_RUNNING'],
     ['NOT_LISTENED', { ...RESTORED, ...ALONE, hasListened: false }, 'wait'],
     ['RESTORED_BESIDE_JAVA', { ...RESTORED, hasJavaMember: true }, 'join 0'],
-    ['RESTORED_BESIDE_JAVA', { ...RESTORED, ...DAMAGED, hasJavaMember: true }, 'repair 0'],
-    ['COUNTED', { ...RESTORED, disks: [begun(0, 100, 10)] }, 'join 8 by 100,10'],
-    ['LATE', { ...RESTORED, disks: [begun(0, 100, 300), disk(2, { incarnationId: 8 })] }, 'repair 8'],
-    ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 300), restored(2)] }, 'wait'],
-    ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 5), restored(2)] }, 'CLUSTER_RUNS'],
-    ['EARLIER_RESTORE', { ...RESTORED, ...asStandby('abcd'), disks: [begun(0, 100, 300), restored(3)] }, 'wait'],
-    ['EARLIER_RESTORE', { ...RESTORED, ...DAMAGED, disks: [begun(0, 100, 10)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, ...DAMAGED, disks: [restored(2)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, ...asStandby('abcd'), disks: [restored(2), restored(3)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, disks: [restored(2, { diskId: 0 })] }, 'wait'],
+    ['RESTORED_BESIDE_JAVA', { ...RESTORED, ...CORRUPT, hasJavaMember: true }, 'repair 0'],
+    ['INITIAL_DISK', { ...RESTORED, probeReplies: [begun(0, 100, 10)] }, 'join 8 by 100,10'],
+    ['LATE_DISK', { ...RESTORED, probeReplies: [begun(0, 100, 300), disk(2, { incarnationId: 8 })] }, 'repair 8'],
+    ['EARLIER_RESTORE', { ...RESTORED, probeReplies: [begun(0, 100, 300), restored(2)] }, 'wait'],
+    ['EARLIER_RESTORE', { ...RESTORED, probeReplies: [begun(0, 100, 5), restored(2)] }, 'CLUSTER_RUNNING'],
+    ['EARLIER_RESTORE', { ...RESTORED, ...asStandby('abcd'), probeReplies: [begun(0, 100, 300), restored(3)] }, 'wait'],
+    ['EARLIER_RESTORE', { ...RESTORED, ...CORRUPT, probeReplies: [begun(0, 100, 10)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, ...CORRUPT, probeReplies: [restored(2)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, ...asStandby('abcd'), probeReplies: [restored(2), restored(3)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, probeReplies: [restored(2, { diskId: 0 })] }, 'wait'],
     ['MAJORITY', { ...RESTORED, ...ALONE }, 'bootstrap 42 by 10'],
-    ['MAJORITY', { ...RESTORED, disks: [restored(2)] }, 'bootstrap 42 by 10,300'],
-    ['MAJORITY', { ...RESTORED, askingIds: [0, 2], disks: [restored(2)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, askingIds: [0, 2], disks: [disk(0), restored(2)] }, 'bootstrap 42 by 10,300'],
-    ['MAJORITY', { ...RESTORED, hasWaited: false, disks: [restored(2)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, disks: [restored(0, { diskId: 0 }), restored(2)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, disks: [disk(0), restored(2, { sourceId: 78 })] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, probeReplies: [restored(2)] }, 'bootstrap 42 by 10,300'],
+    ['MAJORITY', { ...RESTORED, probingIds: [0, 2], probeReplies: [restored(2)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, probingIds: [0, 2], probeReplies: [disk(0), restored(2)] }, 'bootstrap 42 by 10,300'],
+    ['MAJORITY', { ...RESTORED, hasWaited: false, probeReplies: [restored(2)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, probeReplies: [restored(0, { diskId: 0 }), restored(2)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, probeReplies: [disk(0), restored(2, { sourceId: 78 })] }, 'wait'],
   ])('%s: %j', (row, info, expected) => {
     const plan = planStart({
       memberId: 1,
@@ -209,8 +217,8 @@ describe('what member 1 with the disk id 10 does', () => {
       isRejoinEnabled: true,
       hasListened: true,
       hasWaited: true,
-      disks: [],
-      askingIds: [],
+      probeReplies: [],
+      probingIds: [],
       hasJavaMember: false,
       leadershipTermId: -1,
       ...info,
@@ -223,6 +231,6 @@ describe('what member 1 with the disk id 10 does', () => {
 });
 
 it('a new member that has heard another cluster takes part in no bootstrap', () => {
-  const record = { configuration: initialMembers('abc'), stranger: 'x:1' };
+  const record = { configuration: initialMembers('abc'), foreignMemberAddress: 'x:1' };
   expect([mayBootstrap(record), mayBootstrap({ ...record, incarnationId: 0 })]).toEqual([false, true]);
 });

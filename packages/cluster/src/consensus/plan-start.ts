@@ -6,20 +6,20 @@
  * `identify` needs only the directory and the settings, and says which member starts. `planStart` also uses what that
  * member has heard from the others. In both functions, the first case that applies decides.
  */
-import { addressOf, type ClusterMember, formatEndpoints, memberWith } from '../config/cluster-members.ts';
+import { addressOf, type ClusterMember, formatEndpoints, memberFromEndpoints } from '../config/cluster-members.ts';
 import {
+  findByEndpoint,
   initialMembersOf,
   type MemberConfiguration,
-  memberLike,
   type StoredMembership,
-  withMove,
+  withNewAddress,
 } from './addresses.ts';
 import { votersOf } from './configuration.ts';
-import { type DiskReport, NULL_VALUE } from './messages.ts';
+import { type LogStateReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
 import { chooseIncarnation, incarnationText, NO_INCARNATION } from './plan-rejoin.ts';
 import { quorumSize } from './quorum.ts';
-import { type Refusal, refuse } from './refusals.ts';
+import { type Rejection, reject } from './start-rejections.ts';
 
 /**
  * The data with which `restore` or `force-new-cluster` has told a member to begin a new incarnation. See
@@ -57,7 +57,7 @@ export interface StartRecord {
    * The address of a member of another cluster, if that member made contact before this member had an incarnation. The
    * address is stored so that this member still refuses to bootstrap after a restart.
    */
-  readonly stranger?: string | undefined;
+  readonly foreignMemberAddress?: string | undefined;
 }
 
 /** Whether a command has told the member to begin a new incarnation, and it has not done so yet. */
@@ -85,34 +85,34 @@ export type Identity =
  * directory belongs to a cluster, and always in a cluster with Java members. In all other cases, the settings give only
  * the address of this member, and the addresses of initial members that have never moved.
  */
-export function identify(settings: StartSettings, record: StartRecord): Identity | Refusal {
+export function identify(settings: StartSettings, record: StartRecord): Identity | Rejection {
   const { configuration: stored, incarnationId = NO_INCARNATION } = record;
   const { join, member } = settings;
   if (record.backedUpConfiguration !== undefined) {
-    return refuse('IS_BACKUP', '');
+    return reject('IS_BACKUP', '');
   }
   if (awaitsIncarnation(record)) {
-    return stored === undefined ? refuse('RESTORE_INCOMPLETE', '') : identifyRestored(settings, record, stored);
+    return stored === undefined ? reject('RESTORE_INCOMPLETE', '') : identifyRestored(settings, record, stored);
   }
   const isUnchanged = stored?.changeTermId === NULL_VALUE;
   if (stored === undefined || (isUnchanged && (incarnationId === NO_INCARNATION || record.memberId === undefined))) {
     return join.length > 0 ? { action: 'join' } : identifyInitialMember(settings, record);
   }
-  const namesInitialMembers = namesInitialMembersOf(settings, stored);
+  const listsInitialMembers = listsInitialMembersOf(settings, stored);
   const initialMembers = initialMembersOf(settings.members).members;
   const members = stored.members.map((each, index) =>
-    namesInitialMembers && each.moveCount === 0 && each.id !== member.id ? (initialMembers[index] ?? each) : each,
+    listsInitialMembers && each.moveCount === 0 && each.id !== member.id ? (initialMembers[index] ?? each) : each,
   );
-  const expectedId = namesInitialMembers ? member.id : memberLike(members, member)?.id;
+  const expectedId = listsInitialMembers ? member.id : findByEndpoint(members, member)?.id;
   const memberId = record.memberId ?? expectedId;
   if (memberId === undefined) {
-    const listed = members.map((each) => addressOf(memberWith(each))).join(' ');
-    return refuse('NOT_IN_DIRECTORY', `endpoints=${formatEndpoints(member)} storedMembers=[${listed}]`);
+    const listed = members.map((each) => addressOf(memberFromEndpoints(each))).join(' ');
+    return reject('NOT_IN_DIRECTORY', `endpoints=${formatEndpoints(member)} storedMembers=[${listed}]`);
   }
   return (
-    ownClusterRefusal(settings, stored) ??
-    ownerRefusal(memberId, expectedId ?? memberId) ??
-    startAs(memberId, withMove({ ...stored, members }, { ...member, id: memberId }))
+    ownClusterRejection(settings, stored) ??
+    ownerRejection(memberId, expectedId ?? memberId) ??
+    startAs(memberId, withNewAddress({ ...stored, members }, { ...member, id: memberId }))
   );
 }
 
@@ -120,19 +120,19 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
  * Refuses a directory that belongs to another member. If two members had copies of the same disk, the votes and entries
  * on that disk would count twice. Those on the disk that the copy has replaced would not count at all.
  */
-export function ownerRefusal(foundMemberId: number | undefined, memberId: number): Refusal | undefined {
+export function ownerRejection(foundMemberId: number | undefined, memberId: number): Rejection | undefined {
   return foundMemberId === undefined || foundMemberId === memberId
     ? undefined
-    : refuse('OTHER_OWNER', `foundMemberId=${foundMemberId} memberId=${memberId}`);
+    : reject('OTHER_OWNER', `foundMemberId=${foundMemberId} memberId=${memberId}`);
 }
 
-function identifyInitialMember({ member, members }: StartSettings, record: StartRecord): Identity | Refusal {
+function identifyInitialMember({ member, members }: StartSettings, record: StartRecord): Identity | Rejection {
   const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
   // The settings must not list fewer members than before. The listed members would have a quorum of their own, and
   // would begin a second incarnation.
-  const fewer = refuse('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
+  const fewer = reject('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
   return (
-    ownerRefusal(record.memberId, member.id) ??
+    ownerRejection(record.memberId, member.id) ??
     (members.length < lastMembers.length ? fewer : startAs(member.id, { ...initialMembersOf(members), termId }))
   );
 }
@@ -145,44 +145,46 @@ function identifyRestored(
   settings: StartSettings,
   record: StartRecord,
   stored: MemberConfiguration,
-): Identity | Refusal {
+): Identity | Rejection {
   const { member } = settings;
   const [only, second] = stored.members;
   // The single member that `force-new-cluster` leaves may start at any address, because no other member needs to find
   // it.
   if (only !== undefined && second === undefined && record.memberId === only.id) {
-    return ownClusterRefusal(settings, stored) ?? startAs(only.id, withMove(stored, { ...member, id: only.id }));
+    return (
+      ownClusterRejection(settings, stored) ?? startAs(only.id, withNewAddress(stored, { ...member, id: only.id }))
+    );
   }
   const initialMembers = initialMembersOf(settings.members).members;
-  const namesInitialMembers = namesInitialMembersOf(settings, stored);
-  const members = namesInitialMembers && settings.membersCheck === 'ids' ? initialMembers : stored.members;
+  const listsInitialMembers = listsInitialMembersOf(settings, stored);
+  const members = listsInitialMembers && settings.membersCheck === 'ids' ? initialMembers : stored.members;
   const own = members.find(({ endpoints }) => endpoints === formatEndpoints(member));
   const differs = members.some(
     (each, index) => each.moveCount === 0 && each.endpoints !== initialMembers[index]?.endpoints,
   );
-  if (own === undefined || (namesInitialMembers && (differs || own.id !== member.id))) {
-    const restored = stored.members.map((each) => addressOf(memberWith(each))).join(' ');
-    return refuse(
+  if (own === undefined || (listsInitialMembers && (differs || own.id !== member.id))) {
+    const restored = stored.members.map((each) => addressOf(memberFromEndpoints(each))).join(' ');
+    return reject(
       'NOT_IN_BACKUP',
       `restoredMembers=[${restored}] named=[${settings.members.map(addressOf).join(' ')}]`,
     );
   }
   return (
-    ownClusterRefusal(settings, stored) ??
-    ownerRefusal(record.memberId, own.id) ??
+    ownClusterRejection(settings, stored) ??
+    ownerRejection(record.memberId, own.id) ??
     startAs(own.id, { ...stored, members })
   );
 }
 
-function namesInitialMembersOf({ join, members }: StartSettings, stored: MemberConfiguration): boolean {
+function listsInitialMembersOf({ join, members }: StartSettings, stored: MemberConfiguration): boolean {
   const idsOf = (list: readonly { readonly id: number }[]): string => list.map(({ id }) => id).join();
   return stored.changeTermId === NULL_VALUE && join.length === 0 && idsOf(stored.members) === idsOf(members);
 }
 
-function ownClusterRefusal({ join, member }: StartSettings, stored: MemberConfiguration): Refusal | undefined {
+function ownClusterRejection({ join, member }: StartSettings, stored: MemberConfiguration): Rejection | undefined {
   const isAlone = stored.changeTermId === NULL_VALUE && stored.members.length === 1;
   return isAlone && join.length > 0 && !join.includes(member.ingressEndpoint)
-    ? refuse('OWN_CLUSTER', `join=${join}`)
+    ? reject('OWN_CLUSTER', `join=${join}`)
     : undefined;
 }
 
@@ -192,8 +194,8 @@ function startAs(memberId: number, configuration: MemberConfiguration): Identity
 
 // What the identified member does next.
 
-export type HeardDisk = Pick<
-  DiskReport,
+export type ProbedLogState = Pick<
+  LogStateReport,
   | 'candidateTermId'
   | 'diskId'
   | 'initialMembers'
@@ -218,20 +220,20 @@ export interface StartInfo extends StartRecord, StoredMembership {
   /** Whether the voters that run have had time to answer. */
   readonly hasWaited: boolean;
   /** The answers of the other voters. */
-  readonly disks: readonly HeardDisk[];
+  readonly probeReplies: readonly ProbedLogState[];
   /** The voters that have recently asked this member what its disk holds. */
-  readonly askingIds: readonly number[];
+  readonly probingIds: readonly number[];
   readonly hasJavaMember: boolean;
   /** The latest term whose leader was heard, or -1. */
   readonly leadershipTermId: number;
 }
 
 export type StartPlan =
-  | Refusal
+  | Rejection
   | { readonly action: 'wait' }
   | {
       /** With `repair`, the member takes its data from the others. With all other actions it keeps what it has. */
-      readonly action: 'goOn' | 'bootstrap' | 'join' | 'repair';
+      readonly action: 'continue' | 'bootstrap' | 'join' | 'repair';
       readonly incarnationId: number;
       readonly initialDiskIds?: readonly number[];
     };
@@ -240,101 +242,107 @@ type Row = (info: StartInfo) => StartPlan | false | undefined;
 
 const WAIT = { action: 'wait' } as const;
 
-const OWN_INCARNATION_ROWS = {
+const OWN_INCARNATION_RULES = {
   // A sole voter listens for other members before it serves. Its disk may have reverted to an older state, from before
   // those members were added. A member that is not the sole voter need not listen, because it hears the others when it
   // asks for votes.
   ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
   OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
-    incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'goOn' : 'repair', incarnationId },
+    incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'continue' : 'repair', incarnationId },
 } satisfies Record<string, Row>;
 
-const NEW_INCARNATION_ROWS = {
-  STRANGER: ({ stranger }) => stranger !== undefined && refuse('CLUSTER_RUNS', `sender=${stranger}`),
+const NEW_INCARNATION_RULES = {
+  FOREIGN_MEMBER: ({ foreignMemberAddress }) =>
+    foreignMemberAddress !== undefined && reject('CLUSTER_RUNNING', `sender=${foreignMemberAddress}`),
   OLD_INCARNATION: (info) => {
-    const ownIds = begunFromSource(info).map(({ incarnationId }) => incarnationId);
-    return runsRefusal(
-      info.disks.find(({ incarnationId }) => incarnationId !== NO_INCARNATION && !ownIds.includes(incarnationId)),
+    const ownIds = startedFromSameSource(info).map(({ incarnationId }) => incarnationId);
+    return clusterRunningRejection(
+      info.probeReplies.find(
+        ({ incarnationId }) => incarnationId !== NO_INCARNATION && !ownIds.includes(incarnationId),
+      ),
     );
   },
   NOT_LISTENED: ({ hasListened }) => !hasListened && WAIT,
   RESTORED_BESIDE_JAVA: ({ hasJavaMember, missingData }) =>
     hasJavaMember && { action: missingData === undefined ? 'join' : 'repair', incarnationId: NO_INCARNATION },
-  COUNTED: (info) => {
-    const begun = begunFromSource(info).find((disk) => counts(disk, info.diskId));
-    const initialDiskIds = begun?.initialMembers.map(({ diskId }) => diskId) ?? [];
+  INITIAL_DISK: (info) => {
+    const started = startedFromSameSource(info).find((disk) => isInitialDisk(disk, info.diskId));
+    const initialDiskIds = started?.initialMembers.map(({ diskId }) => diskId) ?? [];
     return (
-      info.missingData === undefined && begun && { action: 'join', incarnationId: begun.incarnationId, initialDiskIds }
+      info.missingData === undefined &&
+      started && { action: 'join', incarnationId: started.incarnationId, initialDiskIds }
     );
   },
   // The incarnation has begun without this disk. An earlier disk of this member may have voted in it, so the member is
   // treated as if it had lost its disk.
-  LATE: (info) => {
-    const { incarnationId } = begunFromSource(info)[0] ?? {};
-    const runs = info.disks.filter((disk) => disk.incarnationId === incarnationId).length >= quorumOf(info);
-    return incarnationId !== undefined && runs && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId };
+  LATE_DISK: (info) => {
+    const { incarnationId } = startedFromSameSource(info)[0] ?? {};
+    const running = info.probeReplies.filter((disk) => disk.incarnationId === incarnationId).length >= quorumOf(info);
+    return (
+      incarnationId !== undefined && running && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId }
+    );
   },
   // Other members have begun an incarnation from the same backup. If enough ready disks for a quorum took no part in
   // beginning it, the incarnation comes from an earlier restore, and the member refuses to start. Otherwise the member
   // waits.
   EARLIER_RESTORE: (info) => {
-    const [begun] = begunFromSource(info);
-    const left = readyDiskIds(info).filter((diskId) => begun !== undefined && !counts(begun, diskId));
-    return begun && ((left.length >= quorumOf(info) && runsRefusal(begun)) || WAIT);
+    const [started] = startedFromSameSource(info);
+    const left = readyDiskIds(info).filter((diskId) => started !== undefined && !isInitialDisk(started, diskId));
+    return started && ((left.length >= quorumOf(info) && clusterRunningRejection(started)) || WAIT);
   },
   // The voter with the lowest id chooses the incarnation id, so that only one id is chosen. It first waits briefly for
   // all voters, because a voter that comes late must copy the data from the others.
   MAJORITY: (info) => {
-    const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = info;
+    const { probingIds, configuration, probeReplies, hasWaited, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
     const initialDiskIds = readyDiskIds(info);
     // A voter may have just asked what is on this member's disk, and then have fallen silent. That voter may be busy
     // storing an incarnation id that it has chosen. So it still counts in the search for the lowest member id, which
     // keeps this member from choosing a second incarnation id.
-    const silentIds = askingIds.filter((id) => !disks.some((disk) => disk.memberId === id));
-    const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
-    const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);
+    const unreachableIds = probingIds.filter((id) => !probeReplies.some((disk) => disk.memberId === id));
+    const restoredIds = probeReplies.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
+    const isFirst = [...unreachableIds, ...restoredIds].every((id) => id > memberId);
     const isEnough = initialDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
     const begins = isVoter(info) && info.missingData === undefined && isFirst && isEnough;
     return begins ? { action: 'bootstrap', incarnationId: randomId, initialDiskIds } : WAIT;
   },
 } satisfies Record<string, Row>;
 
-const NO_INCARNATION_ROWS = {
+const NO_INCARNATION_RULES = {
   // A majority has lost its disks, so the remaining members may lack calls that the cluster has already answered. Only
   // an operator may give up those calls, with a command that begins a new incarnation. The member waits until then.
   // It also waits while missing answers leave that open. `explainWait` tells the two cases apart.
   MAJORITY_LOST: (info) => hasLostMajority(info) && WAIT,
   OTHERS_HAVE_INCARNATION: (info) =>
-    info.disks.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
+    info.probeReplies.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
     withIncarnation(info, 'join', info.diskId),
   LISTENING: ({ hasListened, incarnationId }) => incarnationId === undefined && !hasListened && WAIT,
   // Another cluster has contacted this member. The member waits before it refuses to start, because one of the members
   // in its settings may still answer. This row is skipped if the member has learnt that the membership has changed,
   // because the member then waits for the new voters.
-  CLAIMED: ({ configuration, hasWaited, incarnationId, stranger }) =>
+  CLAIMED: ({ configuration, hasWaited, incarnationId, foreignMemberAddress }) =>
     incarnationId === undefined &&
-    stranger !== undefined &&
+    foreignMemberAddress !== undefined &&
     configuration.changeTermId === NULL_VALUE &&
-    (hasWaited ? refuse('CLAIMED', `sender=${stranger}`) : WAIT),
-  OTHERS_RESTORED: ({ disks }) => disks.some(({ sourceId }) => sourceId !== 0) && WAIT,
+    (hasWaited ? reject('CLAIMED', `sender=${foreignMemberAddress}`) : WAIT),
+  OTHERS_RESTORED: ({ probeReplies }) => probeReplies.some(({ sourceId }) => sourceId !== 0) && WAIT,
   // The member starts now, and asks the others for the incarnation id while it runs.
-  ASKS_LATER: (info) =>
+  DEFERRED_INCARNATION: (info) =>
     (info.incarnationId === NO_INCARNATION || (!info.isRejoinEnabled && !isAlone(info))) &&
-    info.missingData === undefined && { action: 'goOn', incarnationId: NO_INCARNATION },
+    info.missingData === undefined && { action: 'continue', incarnationId: NO_INCARNATION },
   FIRST_START: (info) => withIncarnation(info, 'bootstrap', mayBootstrap(info) ? info.diskId : 0),
 } satisfies Record<string, Row>;
 
-export type StartRow =
-  | keyof typeof OWN_INCARNATION_ROWS
-  | keyof typeof NEW_INCARNATION_ROWS
-  | keyof typeof NO_INCARNATION_ROWS;
+export type StartRule =
+  | keyof typeof OWN_INCARNATION_RULES
+  | keyof typeof NEW_INCARNATION_RULES
+  | keyof typeof NO_INCARNATION_RULES;
 
-export function planStart(info: StartInfo): StartPlan & { readonly row: StartRow } {
-  const rows = awaitsIncarnation(info) ? NEW_INCARNATION_ROWS : { ...OWN_INCARNATION_ROWS, ...NO_INCARNATION_ROWS };
+export function planStart(info: StartInfo): StartPlan & { readonly row: StartRule } {
+  const rows = awaitsIncarnation(info) ? NEW_INCARNATION_RULES : { ...OWN_INCARNATION_RULES, ...NO_INCARNATION_RULES };
   const decided = Object.entries<Row>(rows).flatMap(([row, decide]) => {
     const plan = decide(info);
-    return plan ? { ...plan, row: row as StartRow } : [];
+    return plan ? { ...plan, row: row as StartRule } : [];
   });
   return decided[0] as (typeof decided)[number]; // the last row of each table always applies
 }
@@ -345,7 +353,7 @@ export function planStart(info: StartInfo): StartPlan & { readonly row: StartRow
  */
 export function mayBootstrap(record: StartRecord): boolean {
   const knowsChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;
-  return record.incarnationId !== undefined || (record.stranger === undefined && !knowsChange);
+  return record.incarnationId !== undefined || (record.foreignMemberAddress === undefined && !knowsChange);
 }
 
 /**
@@ -354,9 +362,10 @@ export function mayBootstrap(record: StartRecord): boolean {
  * it does not count if the leader of the latest term still runs, because that leader has all entries.
  */
 function hasLostMajority(info: StartInfo): boolean {
-  const { configuration, diskId, disks, hasJavaMember, incarnationId, missingData, leadershipTermId, memberId } = info;
+  const { configuration, diskId, probeReplies, hasJavaMember, incarnationId, missingData, leadershipTermId, memberId } =
+    info;
   const memberCount = votersOf(configuration, memberId).otherIds.length + 1;
-  const keptIds = disks.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION);
+  const keptIds = probeReplies.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION);
   if (
     missingData !== 'EMPTY' ||
     incarnationId !== undefined ||
@@ -369,12 +378,12 @@ function hasLostMajority(info: StartInfo): boolean {
   // An empty disk without an incarnation id is not always a lost disk. At a bootstrap, the initial members store the id
   // at different times, and this member may just be late. It checks that by computing the id again from the disk ids.
   const beforeBootstrap = {
-    disks: disks.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
+    probeReplies: probeReplies.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
     hasJavaMember,
   };
   const isInitialMember = keptIds[0] === chooseIncarnation({ diskId }, memberCount, beforeBootstrap);
-  const hasLeader = leadershipTermId >= Math.max(0, ...disks.map((disk) => disk.candidateTermId));
-  const lost = disks.filter((disk) => disk.incarnationId === NO_INCARNATION || (disk.hasLostData && !hasLeader));
+  const hasLeader = leadershipTermId >= Math.max(0, ...probeReplies.map((disk) => disk.candidateTermId));
+  const lost = probeReplies.filter((disk) => disk.incarnationId === NO_INCARNATION || (disk.hasLostData && !hasLeader));
   return !isInitialMember && lost.length + 1 >= quorumSize(memberCount);
 }
 
@@ -403,25 +412,27 @@ function quorumOf({ configuration, memberId }: StartInfo): number {
 }
 
 /** The members that have begun an incarnation from the same restored data as this member has. */
-function begunFromSource({ disks, origin }: StartInfo): HeardDisk[] {
-  return disks.filter(
+function startedFromSameSource({ probeReplies, origin }: StartInfo): ProbedLogState[] {
+  return probeReplies.filter(
     ({ incarnationId, sourceId }) => incarnationId !== NO_INCARNATION && sourceId === origin?.sourceId,
   );
 }
 
 /** The disks of the voters that are ready to begin an incarnation from the same source as this member. */
 function readyDiskIds(info: StartInfo): number[] {
-  const { diskId, disks, origin } = info;
-  const ready = disks.filter((disk) => disk.isBootstrapping && disk.sourceId === origin?.sourceId && disk.diskId !== 0);
+  const { diskId, probeReplies, origin } = info;
+  const ready = probeReplies.filter(
+    (disk) => disk.isBootstrapping && disk.sourceId === origin?.sourceId && disk.diskId !== 0,
+  );
   return [...(isVoter(info) ? [diskId] : []), ...ready.map((disk) => disk.diskId)];
 }
 
-function counts({ initialMembers }: HeardDisk, diskId: number): boolean {
+function isInitialDisk({ initialMembers }: ProbedLogState, diskId: number): boolean {
   return initialMembers.some((initialMember) => initialMember.diskId === diskId);
 }
 
-function runsRefusal(disk: HeardDisk | undefined): Refusal | undefined {
+function clusterRunningRejection(disk: ProbedLogState | undefined): Rejection | undefined {
   return (
-    disk && refuse('CLUSTER_RUNS', `memberId=${disk.memberId} incarnationId=${incarnationText(disk.incarnationId)}`)
+    disk && reject('CLUSTER_RUNNING', `memberId=${disk.memberId} incarnationId=${incarnationText(disk.incarnationId)}`)
   );
 }

@@ -129,8 +129,8 @@ describe('the rules for reads', () => {
     const { rules, add, ack, poll } = member('LEADER');
     add(100, 1024 * 1024);
     poll();
-    expect(rules.hasRoom).toBe(false);
+    expect(rules.hasCapacity).toBe(false);
     ack(1);
-    expect([poll(), rules.hasRoom]).toEqual([[100], true]);
+    expect([poll(), rules.hasCapacity]).toEqual([[100], true]);
   });
 });

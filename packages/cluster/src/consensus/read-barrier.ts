@@ -37,7 +37,7 @@ export class ReadRules<Query extends Read> {
   #termId = NULL_VALUE;
   #waiting: { readonly query: Query; readonly round: number }[] = [];
   #waitingLength = 0;
-  #repeatAtMs = 0;
+  #retryAtMs = 0;
 
   constructor(settings: ReadSettings, view: ReadView, send: (memberId: number, message: ReadMessage) => void) {
     this.#settings = settings;
@@ -50,7 +50,7 @@ export class ReadRules<Query extends Read> {
   }
 
   /** Whether another read may be added now. Waiting reads of an earlier term do not count against the limit. */
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return !this.#leadsTerm() || (this.#waiting.length < MAX_WAITING_COUNT && this.#waitingLength < MAX_WAITING_LENGTH);
   }
 
@@ -125,10 +125,10 @@ export class ReadRules<Query extends Read> {
   #sendHeartbeat(nowMs: number): number {
     const { electionStatusIntervalMs, memberId } = this.#settings;
     const barrier = this.#barrier;
-    if (barrier.isConfirmed(this.#waiting.at(-1)?.round ?? 0) || (barrier.isInFlight && nowMs < this.#repeatAtMs)) {
+    if (barrier.isConfirmed(this.#waiting.at(-1)?.round ?? 0) || (barrier.isInFlight && nowMs < this.#retryAtMs)) {
       return 0;
     }
-    this.#repeatAtMs = nowMs + electionStatusIntervalMs;
+    this.#retryAtMs = nowMs + electionStatusIntervalMs;
     const round = barrier.beginRound();
     for (const otherId of this.#view.voters.otherIds) {
       this.#send(otherId, { type: 'ReadHeartbeat', leadershipTermId: this.#termId, round, memberId });

@@ -17,14 +17,14 @@ export class Elector {
   /** The random delay before the member campaigns. It is drawn again for each nomination. */
   randomDelayMs = 0;
   /** The leader that ended its term itself, or -1. Candidates do not wait for that member's canvass message. */
-  departedLeaderId = NULL_VALUE;
+  stoppedLeaderId = NULL_VALUE;
   /**
    * The terms that this member has skipped: the Java leader of `leadershipTermId` has only empty terms from this
    * member's last term up to `termId`.
    */
   skipped: { readonly leadershipTermId: number; readonly termId: number } | undefined;
   /** The reason why the member refuses to follow the leader of a term. */
-  refusal: { readonly leadershipTermId: number; readonly reason: MessageText } | undefined;
+  rejection: { readonly leadershipTermId: number; readonly reason: MessageText } | undefined;
 
   constructor(nowMs: number) {
     this.sinceMs = nowMs;
@@ -50,7 +50,7 @@ export class Follower {
   /** The leader's position when the live log was added to the replay. Undefined until then. */
   mergePosition: number | undefined;
   /** A client has sent this member a message since its last report. */
-  hasHeardClient = false;
+  hasClientContact = false;
 
   constructor(message: NewLeadershipTerm, copyStopPosition = NULL_VALUE) {
     const { isStartup, leaderMemberId, leaderRecordingId, leadershipTermId, logSessionId } = message;
@@ -62,11 +62,11 @@ export class Follower {
 }
 
 /** A leader's record of one follower in the current term. */
-export class Progress {
+export class FollowerProgress {
   readonly memberId: number;
   readonly isVoter: boolean;
   /** The position that the follower has confirmed in this term, or -1. Only this position counts towards the quorum. */
-  confirmedPosition = NULL_VALUE;
+  ackedPosition = NULL_VALUE;
   /** Position that it reported last, in whatever term. */
   reportedPosition = NULL_VALUE;
   /** Whether it reads the log of this term. */
@@ -91,7 +91,7 @@ export class Progress {
 
 interface PendingTransfer extends TransferLeadership {
   /** The reason why the leader has started the transfer by itself. It is undefined if the transfer was requested. */
-  readonly weakness: MessageText | undefined;
+  readonly transferReason: MessageText | undefined;
   readonly deadlineMs: number;
   /** The new configuration, if the term ends with a change of the members. The leader is then its own transferee. */
   readonly configuration?: Configuration;
@@ -103,14 +103,14 @@ export class Leader {
   readonly termBaseLogPosition: number;
   /** Whether this is its first term after a start. */
   readonly isStartup: boolean;
-  readonly followers: readonly Progress[];
+  readonly followers: readonly FollowerProgress[];
   /** The followers that count for the quorum. */
-  readonly voters: readonly Progress[];
-  readonly diskRace = new DiskRace();
-  readonly missedClients = new MissedClients();
+  readonly voters: readonly FollowerProgress[];
+  readonly diskLatency = new DiskLatencyTracker();
+  readonly clientIsolation = new ClientIsolation();
   /** The end of the entries that it has sent in this term. Followers may record them before its own archive does. */
   publishedPosition = 0;
-  /** The commit position at the last `quorumFellBehind`. */
+  /** The commit position at the last `quorumLagging`. */
   reportedCommitPosition = NULL_VALUE;
   /** Undefined until the log publication is open. */
   logSessionId: number | undefined;
@@ -123,14 +123,14 @@ export class Leader {
   /** The time of the next attempt to transfer leadership because another member would lead better. */
   transferAtMs: number | undefined;
 
-  constructor(termBaseLogPosition: number, isStartup: boolean, followers: readonly Progress[]) {
+  constructor(termBaseLogPosition: number, isStartup: boolean, followers: readonly FollowerProgress[]) {
     this.termBaseLogPosition = termBaseLogPosition;
     this.isStartup = isStartup;
     this.followers = followers;
     this.voters = followers.filter(({ isVoter }) => isVoter);
   }
 
-  follower(memberId: number): Progress | undefined {
+  follower(memberId: number): FollowerProgress | undefined {
     return this.followers.find((follower) => follower.memberId === memberId);
   }
 }
@@ -156,7 +156,7 @@ const MIN_LATE_COUNT = 3;
  * Compares the leader's disk with the followers' disks. For one entry at a time, it measures how long the leader takes
  * to record the entry, and how long a quorum of the other members takes.
  */
-export class DiskRace {
+export class DiskLatencyTracker {
   /** The time that the leader's disk took for the last entry that was timed. */
   ownMs = 0;
   /** Whether the leader's disk was much slower than the others for most entries of the last period. */
@@ -210,7 +210,7 @@ export class DiskRace {
 }
 
 /** Measures for how long clients have contacted the followers while no client has reached the leader. */
-class MissedClients {
+class ClientIsolation {
   /** The follower to which a client has come last. */
   followerId = NULL_VALUE;
   #firstMs: number | undefined;
@@ -220,7 +220,7 @@ class MissedClients {
     return this.#lastMs - (this.#firstMs ?? this.#lastMs);
   }
 
-  onHeardByFollower(nowMs: number, followerId: number): void {
+  onFollowerClientContact(nowMs: number, followerId: number): void {
     this.followerId = followerId;
     this.#firstMs ??= nowMs;
     this.#lastMs = nowMs;

@@ -9,13 +9,13 @@ import {
   commitPosition,
   configurationOf,
   LOG_POSITION as END,
-  LoneMember,
   leaderOf,
+  MemberHarness,
   newLeadershipTerm,
   requestVote,
   SETTINGS,
   vote,
-} from '../testing/lone-member.ts';
+} from '../testing/member-harness.ts';
 import type { Input } from './inputs.ts';
 import { quorumSize } from './quorum.ts';
 
@@ -28,7 +28,7 @@ const MISSED_TERM = { ...leaderOf(3), leadershipTermId: 5, nextLogPosition: END 
 
 describe('election safety', () => {
   it('a member votes once per term, and repeats only that vote', () => {
-    const member = new LoneMember();
+    const member = new MemberHarness();
     expect([1, 2, 1].map((candidateMemberId) => member.grants({ candidateMemberId }))).toEqual([true, false, true]);
     expect(member.grants({ candidateTermId: 4, logPosition: END - 32 })).toBe(false);
     expect(member.grants({ candidateTermId: 5, candidateMemberId: 2 })).toBe(true);
@@ -37,25 +37,25 @@ describe('election safety', () => {
   });
 
   it('a member does not vote again in a term after a restart', () => {
-    const member = new LoneMember({ candidateTermId: 4 });
+    const member = new MemberHarness({ candidateTermId: 4 });
     expect([3, 4, 5].map((candidateTermId) => member.grants({ candidateTermId }))).toEqual([false, false, true]);
   });
 
   it('a member does not vote in a term that its log already has', () => {
-    const member = new LoneMember().follow().tick(SETTINGS.leaderHeartbeatTimeoutMs);
+    const member = new MemberHarness().follow().tick(SETTINGS.leaderHeartbeatTimeoutMs);
     const grants = (candidateTermId: number) => member.grants({ candidateTermId, logLeadershipTermId: 3 });
     expect([grants(3), grants(4)]).toEqual([false, true]);
   });
 
   it('a member stores its vote before it sends it', () => {
-    expect(new LoneMember(UNCOMMITTED).step(requestVote({})).effectsOf('storeCandidateTerm', 'send')).toEqual([
+    expect(new MemberHarness(UNCOMMITTED).step(requestVote({})).effectsOf('storeCandidateTerm', 'send')).toEqual([
       { type: 'storeCandidateTerm', candidateTermId: 3, logPosition: END },
       { type: 'send', memberId: 1, message: vote({ candidateMemberId: 1, followerMemberId: 0 }) },
     ]);
   });
 
   it('a candidate stores its own vote before it asks for others, and gives no second one', () => {
-    const member = new LoneMember(UNCOMMITTED).campaign();
+    const member = new MemberHarness(UNCOMMITTED).campaign();
     expect(member.effectsOf('storeCandidateTerm', 'send').slice(-3)).toEqual([
       { type: 'storeCandidateTerm', candidateTermId: 3, logPosition: END },
       ...[1, 2].map((memberId) => ({ type: 'send', memberId, message: requestVote({ candidateMemberId: 0 }) })),
@@ -66,7 +66,7 @@ describe('election safety', () => {
   it.each([vote({ candidateTermId: 7 }), requestVote({ candidateTermId: 7, logPosition: 0 }), commitPosition(0, 7)])(
     'a candidate campaigns after the term of any $type that it has heard',
     (message) => {
-      const member = new LoneMember().step(message).campaign();
+      const member = new MemberHarness().step(message).campaign();
       expect(member.effectsOf('storeCandidateTerm')).toMatchObject([{ candidateTermId: 8 }]);
     },
   );
@@ -76,12 +76,12 @@ describe('election safety', () => {
   });
 
   it('only a single voter leads without a ballot', () => {
-    const roles = [1, 2].map((count) => new LoneMember({ configuration: configurationOf(count) }).rules.role);
+    const roles = [1, 2].map((count) => new MemberHarness({ configuration: configurationOf(count) }).rules.role);
     expect(roles).toEqual(['LEADER', 'FOLLOWER']);
   });
 
   it.each([4, 5])('a candidate among %i voters needs the votes of two different others', (count) => {
-    const member = new LoneMember({ configuration: configurationOf(count) }).campaign();
+    const member = new MemberHarness({ configuration: configurationOf(count) }).campaign();
     const roles = [1, 1, 2].map((followerMemberId) => member.step(vote({ followerMemberId })).rules.role);
     expect(roles).toEqual(['CANDIDATE', 'CANDIDATE', 'LEADER']);
   });
@@ -89,17 +89,17 @@ describe('election safety', () => {
   it.each([{ candidateTermId: 2 }, { candidateTermId: 4 }, { candidateMemberId: 2 }, { vote: false }])(
     'a candidate counts only votes for itself in its term, and none with %j',
     (fields) => {
-      expect(new LoneMember().campaign().step(vote(fields)).step(vote(fields)).rules.role).toBe('CANDIDATE');
+      expect(new MemberHarness().campaign().step(vote(fields)).step(vote(fields)).rules.role).toBe('CANDIDATE');
     },
   );
 
   it('a candidate forgets the votes of its earlier ballot', () => {
-    const member = new LoneMember(FIVE_VOTERS).campaign().step(vote({})).tick(BALLOT_MS).campaign();
+    const member = new MemberHarness(FIVE_VOTERS).campaign().step(vote({})).tick(BALLOT_MS).campaign();
     expect(member.step(vote({ candidateTermId: 4, followerMemberId: 2 })).rules.role).toBe('CANDIDATE');
   });
 
   it('a winner leads the term of its ballot, even if it has heard of a later one', () => {
-    const member = new LoneMember()
+    const member = new MemberHarness()
       .campaign()
       .step(vote({ candidateTermId: 7 }))
       .step(vote({}));
@@ -107,7 +107,7 @@ describe('election safety', () => {
   });
 
   it('a candidate that votes for a later one can no longer win', () => {
-    const member = new LoneMember().campaign().step(requestVote({ candidateTermId: 4 }));
+    const member = new MemberHarness().campaign().step(requestVote({ candidateTermId: 4 }));
     expect(member.step(vote({})).rules).toMatchObject({ electionState: 'FOLLOWER_BALLOT', leaderMemberId: -1 });
   });
 
@@ -117,7 +117,7 @@ describe('election safety', () => {
     ['a commit', (termId) => commitPosition(END, termId)],
     ['a log', (logLeadershipTermId) => canvass({ logLeadershipTermId })],
   ])('a leader steps down when it hears of %s of a later term', (_, messageOf) => {
-    const member = new LoneMember().lead();
+    const member = new MemberHarness().lead();
     expect([2, 3, 4].map((termId) => member.step(messageOf(termId)).rules.isAppending)).toEqual([true, true, false]);
   });
 });
@@ -125,7 +125,7 @@ describe('election safety', () => {
 describe('log matching', () => {
   it('a leader stores its term at the end of its log, before it announces it', () => {
     const message = { ...leaderOf(3), leaderMemberId: 0, leaderRecordingId: -1, commitPosition: 320, isStartup: true };
-    const member = new LoneMember(UNCOMMITTED).winElection();
+    const member = new MemberHarness(UNCOMMITTED).winElection();
     expect(member.effectsOf('storeTerm', 'openLogPublication', 'send').slice(-4)).toMatchObject([
       { type: 'storeTerm', leadershipTermId: 3, termBaseLogPosition: END },
       { type: 'openLogPublication', position: END },
@@ -135,7 +135,7 @@ describe('log matching', () => {
   });
 
   it('a follower stores a term before it reports a position in it', () => {
-    expect(new LoneMember().step(leaderOf(3)).effectsOf('storeTerm', 'send')).toMatchObject([
+    expect(new MemberHarness().step(leaderOf(3)).effectsOf('storeTerm', 'send')).toMatchObject([
       { type: 'storeTerm', leadershipTermId: 3, termBaseLogPosition: END },
       { memberId: 1, message: { type: 'AppendPosition', leadershipTermId: 3, logPosition: END } },
     ]);
@@ -143,7 +143,7 @@ describe('log matching', () => {
 
   it('a member with a shorter log copies the rest before it stores the next term', () => {
     const leader = leaderOf(3, END + 64);
-    const member = new LoneMember().step(leader);
+    const member = new MemberHarness().step(leader);
     for (const position of [END + 32, END + 64]) {
       member.step({ type: 'replicationEnded', position }).step(leader);
     }
@@ -155,7 +155,7 @@ describe('log matching', () => {
   });
 
   it('a member with a longer log truncates it before it stores the next term', () => {
-    const member = new LoneMember(UNCOMMITTED).step(leaderOf(3, 640)).step(leaderOf(3, 640));
+    const member = new MemberHarness(UNCOMMITTED).step(leaderOf(3, 640)).step(leaderOf(3, 640));
     expect(member.effectsOf('closeLog', 'storeTerm')).toMatchObject([
       { commitPosition: 320, truncatePosition: 640, truncateTermId: 2 },
       { leadershipTermId: 3, termBaseLogPosition: 640 },
@@ -163,22 +163,22 @@ describe('log matching', () => {
   });
 
   it('a truncation removes a term that the leader lacks, even if the logs have the same length', () => {
-    const member = new LoneMember(UNCOMMITTED).step({ ...leaderOf(3), logLeadershipTermId: 0 });
+    const member = new MemberHarness(UNCOMMITTED).step({ ...leaderOf(3), logLeadershipTermId: 0 });
     expect(member.effectsOf('closeLog', 'storeTerm')).toMatchObject([{ truncatePosition: 320, truncateTermId: 0 }]);
-    expect(member.tick().saidTo(1)).toMatchObject([{ logLeadershipTermId: 0, logPosition: 320 }]);
+    expect(member.tick().sentTo(1)).toMatchObject([{ logLeadershipTermId: 0, logPosition: 320 }]);
   });
 
   it('a member stores a missed term before it copies the entries of that term', () => {
-    expect(new LoneMember().step(MISSED_TERM).effectsOf('storeTerm', 'replicateLog')).toEqual([
+    expect(new MemberHarness().step(MISSED_TERM).effectsOf('storeTerm', 'replicateLog')).toEqual([
       { type: 'storeTerm', leadershipTermId: 3, termBaseLogPosition: END },
       { type: 'replicateLog', leaderMemberId: 1, leaderRecordingId: 5, stopPosition: END + 640 },
     ]);
   });
 
   it('a member keeps a term even if it is empty', () => {
-    const member = new LoneMember(UNCOMMITTED).step({ ...MISSED_TERM, nextLogPosition: END });
+    const member = new MemberHarness(UNCOMMITTED).step({ ...MISSED_TERM, nextLogPosition: END });
     expect(member.effectsOf('storeTerm', 'replicateLog')).toMatchObject([{ leadershipTermId: 3 }]);
-    expect(member.tick().saidTo(1)).toMatchObject([{ logLeadershipTermId: 3, logPosition: END }]);
+    expect(member.tick().sentTo(1)).toMatchObject([{ logLeadershipTermId: 3, logPosition: END }]);
   });
 
   it.each([
@@ -187,33 +187,33 @@ describe('log matching', () => {
     { nextLogPosition: -1 },
     { nextLogPosition: -1, nextLeadershipTermId: 6 },
   ])('a member changes nothing if the leader does not say how its log continues: %j', (fields) => {
-    const member = new LoneMember(UNCOMMITTED).step({ ...MISSED_TERM, ...fields });
+    const member = new MemberHarness(UNCOMMITTED).step({ ...MISSED_TERM, ...fields });
     expect([member.rules.electionState, member.effectsOf('storeTerm', 'closeLog')]).toEqual(['CANVASS', []]);
   });
 
   it('a follower joins the stream of its own leader, at the end of its log', () => {
-    const member = new LoneMember()
+    const member = new MemberHarness()
       .step({ ...leaderOf(3), logPosition: END + 64 })
       .step({ type: 'catchupEndpointReady', catchupEndpoint: 'a:1' });
     expect(member.effectsOf('joinLogAsFollower')).toMatchObject([{ logSessionId: 7, position: END, isCatchup: true }]);
-    expect(member.saidTo(1).at(-1)).toMatchObject({ type: 'CatchupPosition', leadershipTermId: 3, logPosition: END });
+    expect(member.sentTo(1).at(-1)).toMatchObject({ type: 'CatchupPosition', leadershipTermId: 3, logPosition: END });
   });
 
   it.each([2, 3, 4])('a leader replays its log only to a follower of its own term: term %i', (leadershipTermId) => {
     const request = { leadershipTermId, logPosition: END, followerMemberId: 1, catchupEndpoint: 'a:1' };
-    const member = new LoneMember().lead().step({ type: 'CatchupPosition', ...request });
+    const member = new MemberHarness().lead().step({ type: 'CatchupPosition', ...request });
     expect(member.effectsOf('startCatchupReplay')).toMatchObject(leadershipTermId === 3 ? [{ position: END }] : []);
   });
 
   it('a follower leaves its leader when that member canvasses, because its log may then change', () => {
-    const member = new LoneMember().follow().step(canvass({ followerMemberId: 2, logLeadershipTermId: 3 }));
+    const member = new MemberHarness().follow().step(canvass({ followerMemberId: 2, logLeadershipTermId: 3 }));
     const leaderAfter = (logLeadershipTermId: number) =>
       member.step(canvass({ logLeadershipTermId })).rules.leaderMemberId;
     expect([leaderAfter(2), leaderAfter(3)]).toEqual([1, -1]);
   });
 
   it('the next leader can truncate a copy, which is not committed before the member has the term of its source', () => {
-    const member = new LoneMember()
+    const member = new MemberHarness()
       .step({ ...MISSED_TERM, commitPosition: END + 640 })
       .step({ type: 'replicationProgress', position: END + 640 })
       .step(commitPosition(END + 640, 5));
@@ -225,69 +225,71 @@ describe('log matching', () => {
 
 describe('commit', () => {
   it.each([4, 5])('a leader of %i voters commits what two different others have', (count) => {
-    const member = new LoneMember({ configuration: configurationOf(count) }).lead().record(END + 96);
+    const member = new MemberHarness({ configuration: configurationOf(count) }).lead().record(END + 96);
     const reports = [appendPosition(1, END + 64), appendPosition(1, END + 96), appendPosition(2, END + 32)];
     expect(reports.map((report) => member.step(report).rules.commitPosition)).toEqual([END, END, END + 32]);
-    expect(member.saidTo(3).filter(({ type }) => type === 'CommitPosition')).toEqual([commitPosition(END + 32, 3, 0)]);
+    expect(member.sentTo(3).filter(({ type }) => type === 'CommitPosition')).toEqual([commitPosition(END + 32, 3, 0)]);
   });
 
   it('a leader commits only what its own archive has synced', () => {
-    const member = new LoneMember().lead().step({ type: 'logAppended', publishedPosition: END + 96 });
+    const member = new MemberHarness().lead().step({ type: 'logAppended', publishedPosition: END + 96 });
     member.step(appendPosition(1, END + 96)).step(appendPosition(2, END + 96));
     expect([member.rules.commitPosition, member.record(END + 32).rules.commitPosition]).toEqual([END, END + 32]);
   });
 
   it.each([2, 4])('a leader counts only positions of members that have stored its own term, not term %i', (termId) => {
-    const member = new LoneMember().lead().record(END + 96);
+    const member = new MemberHarness().lead().record(END + 96);
     expect(member.step(appendPosition(1, END + 96, termId)).rules.commitPosition).toBe(END);
   });
 
   it('a leader counts the log of a canvassing member only if it ends in the term of the leader', () => {
-    const member = new LoneMember().lead();
+    const member = new MemberHarness().lead();
     const commitAfter = (logLeadershipTermId: number) =>
       member.step(canvass({ logLeadershipTermId, logPosition: END + 32 })).record(END + 96).rules.commitPosition;
     expect([commitAfter(2), commitAfter(3)]).toEqual([END, END + 32]);
   });
 
   it('a winner does not count a log of a later term that it has heard of in its ballot', () => {
-    const member = new LoneMember().campaign().step(vote({ followerMemberId: 2, logLeadershipTermId: 4, vote: false }));
+    const member = new MemberHarness()
+      .campaign()
+      .step(vote({ followerMemberId: 2, logLeadershipTermId: 4, vote: false }));
     expect(member.step(vote({})).tick().rules.electionState).toBe('LEADER_LOG_REPLICATION');
   });
 
   it('older entries commit together with the term of the leader', () => {
-    const member = new LoneMember(UNCOMMITTED).winElection();
+    const member = new MemberHarness(UNCOMMITTED).winElection();
     const reports = [appendPosition(1, END, 2), appendPosition(1, END - 32), appendPosition(1, END)];
     expect(reports.map((report) => member.step(report).tick().rules.pollLimit)).toEqual([320, 320, END]);
-    expect(member.saidTo(2).at(-1)).toMatchObject({ commitPosition: END });
+    expect(member.sentTo(2).at(-1)).toMatchObject({ commitPosition: END });
   });
 
   it('a follower reports only what its archive has synced', () => {
-    const member = new LoneMember().follow().step(commitPosition(END + 96));
+    const member = new MemberHarness().follow().step(commitPosition(END + 96));
     expect(
       member
         .record(END + 32)
-        .saidTo(1)
+        .sentTo(1)
         .at(-1),
     ).toEqual(appendPosition(0, END + 32));
-    expect(member.record(END + 32).saidTo(1)).toEqual([]);
+    expect(member.record(END + 32).sentTo(1)).toEqual([]);
   });
 
   it('a follower does not report in the term of its leader before it has stored that term', () => {
-    expect(new LoneMember().step(MISSED_TERM).tick().saidTo(1)).toMatchObject([{ leadershipTermId: 3 }]);
+    expect(new MemberHarness().step(MISSED_TERM).tick().sentTo(1)).toMatchObject([{ leadershipTermId: 3 }]);
   });
 
   it('a member does not take progress from before a truncation for entries of the new leader', () => {
-    const member = new LoneMember().follow().record(END + 96);
+    const member = new MemberHarness().follow().record(END + 96);
     member.step(leaderOf(4)).step(leaderOf(4)).step(leaderOf(4)).step({ type: 'logJoined' });
-    expect(member.saidTo(1).at(-1)).toEqual(appendPosition(0, END, 4));
+    expect(member.sentTo(1).at(-1)).toEqual(appendPosition(0, END, 4));
   });
 
   it('the commit position never decreases', () => {
-    const leader = new LoneMember()
+    const leader = new MemberHarness()
       .lead()
       .record(END + 96)
       .step(appendPosition(1, END + 96));
-    const follower = new LoneMember()
+    const follower = new MemberHarness()
       .follow()
       .step(commitPosition(END + 96))
       .record(END + 96)
@@ -305,19 +307,19 @@ describe('leader completeness', () => {
     { logLeadershipTermId: 2, logPosition: END, isGranted: true },
     { logLeadershipTermId: 3, logPosition: END - 32, isGranted: true },
   ])('a member votes only for a log as new as its own: %j', ({ isGranted, ...end }) => {
-    expect(new LoneMember(UNCOMMITTED).grants({ candidateTermId: 4, ...end })).toBe(isGranted);
+    expect(new MemberHarness(UNCOMMITTED).grants({ candidateTermId: 4, ...end })).toBe(isGranted);
   });
 
   it('a member does not vote while it leads or follows', () => {
     const request = { candidateTermId: 4, candidateMemberId: 2, logLeadershipTermId: 3 };
-    expect([new LoneMember().lead().grants(request), new LoneMember().follow().grants(request)]).toEqual([
+    expect([new MemberHarness().lead().grants(request), new MemberHarness().follow().grants(request)]).toEqual([
       false,
       false,
     ]);
   });
 
   it('a member votes only when its log has stopped growing, and compares all of it', () => {
-    const member = new LoneMember().follow();
+    const member = new MemberHarness().follow();
     const grants = (logPosition: number) =>
       member.tick().grants({ candidateTermId: 5, logLeadershipTermId: 3, logPosition });
     member.rules.step(0, leaderOf(4)); // leaves `closeLog` unanswered
@@ -326,16 +328,16 @@ describe('leader completeness', () => {
     expect([grants(END), grants(END + 32)]).toEqual([false, true]);
   });
 
-  const voter = () => new LoneMember().step(requestVote({ candidateTermId: 4 }));
+  const voter = () => new MemberHarness().step(requestVote({ candidateTermId: 4 }));
 
-  it.each<[string, () => LoneMember]>([
+  it.each<[string, () => MemberHarness]>([
     ['during the ballot', voter],
     ['after the ballot', () => voter().tick(BALLOT_MS)],
-    ['after a restart', () => new LoneMember({ candidateTermId: 4 })],
+    ['after a restart', () => new MemberHarness({ candidateTermId: 4 })],
     ['after a failed candidacy', () => voter().tick(BALLOT_MS).campaign().tick(BALLOT_MS)],
     [
       'while the member may win itself',
-      () => new LoneMember({ candidateTermId: 3 }).campaign().step(commitPosition(0, 7)),
+      () => new MemberHarness({ candidateTermId: 3 }).campaign().step(commitPosition(0, 7)),
     ],
   ])('a vote is a promise to follow no earlier leader, %s', (_, create) => {
     const member = create();
@@ -343,31 +345,31 @@ describe('leader completeness', () => {
   });
 
   it('a former leader follows no earlier one, even after its own term was truncated', () => {
-    const member = new LoneMember().winElection().step(leaderOf(4)).step(leaderOf(4));
+    const member = new MemberHarness().winElection().step(leaderOf(4)).step(leaderOf(4));
     expect(member.effectsOf('closeLog').at(-1)).toMatchObject({ truncateTermId: 2 });
     expect(member.step(leaderOf(2)).rules.leaderMemberId).toBe(-1);
   });
 
   it('a leader before the promised term truncates nothing, and is told of that term', () => {
-    const member = new LoneMember({ ...UNCOMMITTED, candidateTermId: 4 }).step(leaderOf(3, 640));
+    const member = new MemberHarness({ ...UNCOMMITTED, candidateTermId: 4 }).step(leaderOf(3, 640));
     expect(member.effectsOf('closeLog')).toEqual([]);
-    expect(member.saidTo(1)).toEqual([vote({ candidateTermId: 4, followerMemberId: 0, vote: false })]);
+    expect(member.sentTo(1)).toEqual([vote({ candidateTermId: 4, followerMemberId: 0, vote: false })]);
   });
 
   it('a member rejects a leader before the last term of its log', () => {
-    const member = new LoneMember().step(leaderOf(4)).tick(SETTINGS.leaderHeartbeatTimeoutMs).step(leaderOf(3));
-    expect(member.saidTo(1).at(-1)).toMatchObject({ type: 'Vote', candidateTermId: 4, vote: false });
+    const member = new MemberHarness().step(leaderOf(4)).tick(SETTINGS.leaderHeartbeatTimeoutMs).step(leaderOf(3));
+    expect(member.sentTo(1).at(-1)).toMatchObject({ type: 'Vote', candidateTermId: 4, vote: false });
   });
 
   it('a follower leaves its leader only for a later one', () => {
-    const member = new LoneMember().step(MISSED_TERM);
+    const member = new MemberHarness().step(MISSED_TERM);
     expect([4, 6].map((termId) => member.step(commitPosition(END, termId)).rules.leaderMemberId)).toEqual([1, -1]);
   });
 });
 
 describe('state machine safety', () => {
   it('a follower applies only entries that are committed, and that it has synced', () => {
-    const member = new LoneMember().follow().step({ ...newLeadershipTerm, logPosition: END + 96 });
+    const member = new MemberHarness().follow().step({ ...newLeadershipTerm, logPosition: END + 96 });
     expect(member.record(END + 32).rules.pollLimit).toBe(END);
     expect(member.step(commitPosition(END + 64)).rules.pollLimit).toBe(END + 32);
     expect(member.record(END + 96).rules).toMatchObject({ pollLimit: END + 64, commitPosition: END });
@@ -377,7 +379,7 @@ describe('state machine safety', () => {
     'a follower takes commits only from its leader, not from member $leaderMemberId in term $leadershipTermId',
     (message) => {
       expect(
-        new LoneMember()
+        new MemberHarness()
           .follow()
           .record(END + 32)
           .step(message)
@@ -387,7 +389,7 @@ describe('state machine safety', () => {
   );
 
   it('a follower replays only the committed part of its log, and joins the leader after all of it', () => {
-    const member = new LoneMember(UNCOMMITTED).step({ ...leaderOf(3), commitPosition: 640 }).tick();
+    const member = new MemberHarness(UNCOMMITTED).step({ ...leaderOf(3), commitPosition: 640 }).tick();
     expect(member.record(END, 480).rules.commitPosition).toBe(480);
     member.step({ type: 'replayEnded', position: 640 }).step(commitPosition(END)).tick();
     expect(
@@ -400,7 +402,7 @@ describe('state machine safety', () => {
   });
 
   it('a leader serves only after it has applied all earlier terms', () => {
-    const member = new LoneMember(UNCOMMITTED).lead().tick().record(END, 480);
+    const member = new MemberHarness(UNCOMMITTED).lead().tick().record(END, 480);
     expect(member.rules).toMatchObject({ commitPosition: 480, isAppending: false });
     expect(member.step({ type: 'replayEnded', position: END }).rules.isAppending).toBe(true);
     expect(member.effectsOf('replayLog', 'joinLogAsLeader', 'appendTermEvent')).toMatchObject([
@@ -411,11 +413,11 @@ describe('state machine safety', () => {
   });
 
   it('a follower appends nothing', () => {
-    expect(new LoneMember().follow().rules).toMatchObject({ electionState: 'CLOSED', isAppending: false });
+    expect(new MemberHarness().follow().rules).toMatchObject({ electionState: 'CLOSED', isAppending: false });
   });
 
   it('a member without a leader applies nothing', () => {
-    expect(new LoneMember({ ...UNCOMMITTED, quorumPosition: 640 }).rules.pollLimit).toBe(320);
+    expect(new MemberHarness({ ...UNCOMMITTED, quorumPosition: 640 }).rules.pollLimit).toBe(320);
   });
 
   const snapshot = {
@@ -427,7 +429,7 @@ describe('state machine safety', () => {
   } as const;
 
   it('a member applies nothing after the entry of a snapshot until its state is copied', () => {
-    const member = new LoneMember()
+    const member = new MemberHarness()
       .follow()
       .record(END + 96)
       .step(commitPosition(END + 96));
@@ -439,7 +441,7 @@ describe('state machine safety', () => {
     [END, 'ACTIVE'],
     [END + 32, 'SNAPSHOT'],
   ])('a deposed leader undoes only what it has not committed: at %i it is %s', (position, moduleState) => {
-    const member = new LoneMember()
+    const member = new MemberHarness()
       .lead()
       .step(snapshot)
       .record(END + 32)
@@ -450,7 +452,7 @@ describe('state machine safety', () => {
   });
 
   it('a member ends if its module applies an entry that is not committed', () => {
-    expect(() => new LoneMember().follow().record(END + 32, END + 32)).toThrow('only committed entries are applied');
+    expect(() => new MemberHarness().follow().record(END + 32, END + 32)).toThrow('only committed entries are applied');
   });
 });
 
@@ -458,25 +460,25 @@ describe('a loss of synced data', () => {
   it.each([{ commitPosition: 640 }, { commitPosition: 0, quorumPosition: 640 }])(
     'a member keeps what it knows to be committed, and refuses each leader with one alarm: %j',
     (recovered) => {
-      const member = new LoneMember(recovered);
+      const member = new MemberHarness(recovered);
       const alarmCounts = [4, 4, 5, 3].map(
         (termId) => member.step(leaderOf(termId, 608)).effectsOf('truncationRefused').length,
       );
       expect(alarmCounts).toEqual([1, 1, 2, 3]);
-      expect(member.rules).toMatchObject({ recordedPosition: END, problem: { code: 'LEADER_LACKS_ENTRIES' } });
+      expect(member.rules).toMatchObject({ recordedPosition: END, problem: { code: 'LEADER_MISSING_ENTRIES' } });
       expect(String(member.rules.problem?.text)).toContain('commonPosition=608 commitPosition=640');
       expect(member.step(leaderOf(6, 640)).rules.recordedPosition).toBe(640);
     },
   );
 
   it('a log without the committed entries gets no vote, whatever its term', () => {
-    const member = new LoneMember({ commitPosition: 0, quorumPosition: 640 });
+    const member = new MemberHarness({ commitPosition: 0, quorumPosition: 640 });
     const grants = (logPosition: number) => member.grants({ candidateTermId: 9, logLeadershipTermId: 8, logPosition });
     expect([grants(608), grants(640)]).toEqual([false, true]);
   });
 
   it('a member ends if its archive has less than it has reported', () => {
-    const { rules } = new LoneMember().follow().record(END + 32);
+    const { rules } = new MemberHarness().follow().record(END + 32);
     rules.step(0, leaderOf(4));
     expect(() => rules.step(0, { type: 'logClosed', appendPosition: END })).toThrow('has lost recorded entries');
   });
@@ -485,6 +487,6 @@ describe('a loss of synced data', () => {
     ['committed entries stay in the log', { quorumPosition: END + 32 }],
     ['every term begins within the log', { appendPosition: 288, commitPosition: 0 }],
   ])('a member starts only if %s', (invariant, recovered) => {
-    expect(() => new LoneMember(recovered)).toThrow(invariant);
+    expect(() => new MemberHarness(recovered)).toThrow(invariant);
   });
 });

@@ -21,7 +21,7 @@ export function startElection(member: Member, reason: MessageText, suffix?: Conf
 export function failElection(member: Member, reason: string): void {
   const { backoff, nowMs, settings } = member;
   if (member.electionState === 'CLOSED' && member.hasBeenInStateFor(settings.electionTimeoutMs)) {
-    backoff.forgetFailures();
+    backoff.resetFailures();
   }
   backoff.onFailure(nowMs);
   if (member.role.name === 'LEADER') {

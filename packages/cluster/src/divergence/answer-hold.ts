@@ -9,9 +9,9 @@
  * Answers are released after this time at the latest, because the comparison has no result while too many members are
  * down or behind.
  */
-const LONGEST_HOLD_NS = 2e9;
+const MAX_HOLD_NS = 2e9;
 
-export class AnswerHold {
+export class ResponseHold {
   /**
    * The end of the last entry whose callback failed. Each answer remembers this value when the service sends it, and
    * waits until `releasedPosition` has reached that value.
@@ -19,7 +19,7 @@ export class AnswerHold {
   failedPosition = 0;
   releasedPosition = 0;
   /** The members have compared their digests up to here. Unlike `releasedPosition`, no timeout advances it. */
-  confirmedPosition = 0;
+  ackedPosition = 0;
   /** While `RollbackGuard` sets this, no response leaves. */
   isBlocked = false;
   #timedPosition = 0;
@@ -30,14 +30,14 @@ export class AnswerHold {
   }
 
   release(logPosition: number): void {
-    this.confirmedPosition = Math.max(this.confirmedPosition, logPosition);
+    this.ackedPosition = Math.max(this.ackedPosition, logPosition);
     this.releasedPosition = Math.max(this.releasedPosition, logPosition);
   }
 
   poll(nowNs: number): void {
     if (this.#timedPosition <= this.releasedPosition) {
       this.#timedPosition = this.failedPosition;
-      this.#deadlineNs = nowNs + LONGEST_HOLD_NS;
+      this.#deadlineNs = nowNs + MAX_HOLD_NS;
     } else if (nowNs >= this.#deadlineNs) {
       this.releasedPosition = this.#timedPosition;
     }

@@ -5,7 +5,7 @@
  * reaches a position later starts their comparison.
  */
 import type { Voters } from '../consensus/configuration.ts';
-import { confirms, disputeOf, type ServiceDigest } from './service-digest.ts';
+import { findMismatch, matches, type ServiceDigest } from './service-digest.ts';
 
 /**
  * The number of recent digests to keep, which covers two minutes under load. A member that is further behind is
@@ -15,11 +15,11 @@ const KEPT_DIGESTS = 256;
 const KEPT_SNAPSHOTS = 8;
 const RETRY_DELAY_NS = 1_000_000_000;
 
-type Place = Pick<MemberDigest, 'memberId' | 'serviceId' | 'logPosition'>;
+type DigestPosition = Pick<MemberDigest, 'memberId' | 'serviceId' | 'logPosition'>;
 
 export type DigestMessage =
-  | (MemberDigest & { readonly type: 'ServiceDigest'; readonly isAnswer: boolean })
-  | (Place & { readonly type: 'NoServiceDigest' });
+  | (MemberDigest & { readonly type: 'ServiceDigest'; readonly isResponse: boolean })
+  | (DigestPosition & { readonly type: 'NoServiceDigest' });
 
 interface Links {
   send(memberId: number, message: DigestMessage): void;
@@ -29,7 +29,7 @@ interface Links {
 interface ServiceDigests {
   readonly recent: Comparison[];
   readonly snapshots: Comparison[];
-  lastDisputed: Comparison | undefined;
+  lastMismatched: Comparison | undefined;
   logPosition: number;
 }
 
@@ -57,8 +57,8 @@ export class DigestExchange {
 
   setVoters(voters: Voters): void {
     this.#voters = voters;
-    for (const { lastDisputed, recent, snapshots } of this.#byService.values()) {
-      for (const comparison of [lastDisputed, ...snapshots, ...recent]) {
+    for (const { lastMismatched, recent, snapshots } of this.#byService.values()) {
+      for (const comparison of [lastMismatched, ...snapshots, ...recent]) {
         comparison?.setVoters(voters);
       }
     }
@@ -75,8 +75,8 @@ export class DigestExchange {
    */
   get current(): Comparison[] {
     const current: Comparison[] = [];
-    for (const { lastDisputed, snapshots, recent } of this.#byService.values()) {
-      for (const comparison of [lastDisputed, snapshots.at(-1), recent.at(-1)]) {
+    for (const { lastMismatched, snapshots, recent } of this.#byService.values()) {
+      for (const comparison of [lastMismatched, snapshots.at(-1), recent.at(-1)]) {
         if (comparison !== undefined) {
           current.push(comparison);
         }
@@ -91,15 +91,15 @@ export class DigestExchange {
   }
 
   /** The last position before the given digest at which all compared members agreed. */
-  agreedBefore({ serviceId, startPosition, logPosition }: ServiceDigest): number {
+  lastAgreedPosition({ serviceId, startPosition, logPosition }: ServiceDigest): number {
     const agreed = this.#byService
       .get(serviceId)
       ?.recent.findLast(
-        ({ own, others, isDisputed }) =>
+        ({ own, others, isMismatched }) =>
           own.logPosition < logPosition &&
           others.length > 0 &&
-          !isDisputed &&
-          others.every((each) => each.answerHash === own.answerHash),
+          !isMismatched &&
+          others.every((each) => each.responseHash === own.responseHash),
       );
     return Math.max(startPosition, agreed?.own.logPosition ?? 0);
   }
@@ -109,7 +109,7 @@ export class DigestExchange {
     const ofService = this.#byService.get(serviceId) ?? {
       recent: [],
       snapshots: [],
-      lastDisputed: undefined,
+      lastMismatched: undefined,
       logPosition,
     };
     this.#byService.set(serviceId, ofService);
@@ -134,7 +134,7 @@ export class DigestExchange {
     const ofService = this.#byService.get(serviceId);
     const comparison = this.#find(serviceId, logPosition);
     const other = message.type === 'ServiceDigest' ? message : undefined;
-    if (other?.isAnswer === false) {
+    if (other?.isResponse === false) {
       if (comparison !== undefined) {
         links.send(memberId, this.#messageOf(comparison, true));
       } else if (ofService === undefined || ofService.logPosition >= logPosition) {
@@ -144,14 +144,14 @@ export class DigestExchange {
     if (ofService === undefined || !comparison?.add(memberId, other)) {
       return undefined;
     }
-    if (comparison.isDisputed) {
-      ofService.lastDisputed = comparison;
+    if (comparison.isMismatched) {
+      ofService.lastMismatched = comparison;
     }
     return comparison;
   }
 
   /** Asks the members that have not answered, if that is due. */
-  ask(comparisons: readonly Comparison[], nowNs: number, links: Links): void {
+  requestMissing(comparisons: readonly Comparison[], nowNs: number, links: Links): void {
     for (const comparison of comparisons) {
       if (nowNs >= comparison.dueNs) {
         comparison.dueNs = nowNs + RETRY_DELAY_NS;
@@ -164,15 +164,15 @@ export class DigestExchange {
 
   #find(serviceId: number, logPosition: number): Comparison | undefined {
     const ofService = this.#byService.get(serviceId);
-    const isThere = (each: Comparison | undefined): boolean => each?.own.logPosition === logPosition;
+    const hasReached = (each: Comparison | undefined): boolean => each?.own.logPosition === logPosition;
     return (
       ofService &&
-      (ofService.recent.findLast(isThere) ?? [ofService.lastDisputed, ...ofService.snapshots].find(isThere))
+      (ofService.recent.findLast(hasReached) ?? [ofService.lastMismatched, ...ofService.snapshots].find(hasReached))
     );
   }
 
-  #messageOf({ own }: Comparison, isAnswer: boolean): DigestMessage {
-    return { ...own, type: 'ServiceDigest', isRebuilding: this.isRebuilding, isAnswer };
+  #messageOf({ own }: Comparison, isResponse: boolean): DigestMessage {
+    return { ...own, type: 'ServiceDigest', isRebuilding: this.isRebuilding, isResponse };
   }
 }
 
@@ -195,13 +195,13 @@ export class Comparison {
   /** Members that have not answered. */
   readonly awaited = new Set<number>();
   /** Whether a member has answered, but its answer neither confirms nor contradicts this member's digest. */
-  hasAbstention = false;
-  isDisputed = false;
+  hasInconclusive = false;
+  isMismatched = false;
   /** Whether a majority of the voters has the same digest. */
   isConfirmed = false;
   /** The time at which to ask the awaited members. */
   dueNs = Number.NEGATIVE_INFINITY;
-  readonly #answeredIds = new Set<number>();
+  readonly #completedIds = new Set<number>();
   #voters!: Voters;
 
   constructor(own: MemberDigest, voters: Voters) {
@@ -214,7 +214,7 @@ export class Comparison {
     this.#voters = voters;
     this.others = this.others.filter(({ memberId }) => voters.otherIds.includes(memberId));
     this.awaited.clear();
-    for (const memberId of voters.otherIds.filter((id) => !this.#answeredIds.has(id))) {
+    for (const memberId of voters.otherIds.filter((id) => !this.#completedIds.has(id))) {
       this.awaited.add(memberId);
     }
     this.#count();
@@ -241,7 +241,7 @@ export class Comparison {
       return false;
     }
     this.awaited.delete(memberId);
-    this.#answeredIds.add(memberId);
+    this.#completedIds.add(memberId);
     if (other?.startPosition === this.own.startPosition) {
       this.others = [...this.others.filter((each) => each.memberId !== memberId), other];
     }
@@ -250,10 +250,10 @@ export class Comparison {
   }
 
   #count(): void {
-    const confirmationCount = this.others.filter((each) => confirms(each, this.own)).length;
-    const disputeCount = this.others.filter((each) => disputeOf(each, this.own) !== undefined).length;
-    this.isConfirmed = confirmationCount + (this.#voters.includesSelf ? 1 : 0) >= this.#voters.quorum;
-    this.isDisputed = disputeCount > 0;
-    this.hasAbstention = confirmationCount + disputeCount + this.awaited.size < this.#voters.otherIds.length;
+    const matchCount = this.others.filter((each) => matches(each, this.own)).length;
+    const mismatchCount = this.others.filter((each) => findMismatch(each, this.own) !== undefined).length;
+    this.isConfirmed = matchCount + (this.#voters.includesSelf ? 1 : 0) >= this.#voters.quorum;
+    this.isMismatched = mismatchCount > 0;
+    this.hasInconclusive = matchCount + mismatchCount + this.awaited.size < this.#voters.otherIds.length;
   }
 }

@@ -15,19 +15,19 @@ export interface ServiceDigest {
   readonly logPosition: number;
   readonly entryHash: number;
   readonly actionHash: number;
-  readonly answerHash: number;
+  readonly responseHash: number;
   readonly roleHash: number;
   readonly snapshotHash: number;
   readonly hasSnapshot: boolean;
-  readonly knowsRole: boolean;
-  readonly knowsMemberId: boolean;
+  readonly usesRole: boolean;
+  readonly usesMemberId: boolean;
 }
 
 export const DIFFERENCES = {
   entryHash: 'the entries differ',
   actionHash: 'changes of the state, failed callbacks, timers or offered messages differ',
   snapshotHash: 'the snapshots differ',
-  answerHash: 'the messages to clients differ',
+  responseHash: 'the messages to clients differ',
 } as const;
 
 export type Difference = keyof typeof DIFFERENCES;
@@ -36,12 +36,12 @@ export type Difference = keyof typeof DIFFERENCES;
  * Compares two digests of the same part of the log. Answers are not compared if the roles differ and a service knows
  * its role, because such a service may answer according to its role.
  */
-function differenceOf(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
+function compareDigests(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
   const counts: Record<Difference, boolean> = {
     entryHash: true,
     actionHash: true,
     snapshotHash: haveComparableSnapshots(a, b),
-    answerHash: a.roleHash === b.roleHash || !(a.knowsRole || b.knowsRole),
+    responseHash: a.roleHash === b.roleHash || !(a.usesRole || b.usesRole),
   };
   return (Object.keys(DIFFERENCES) as Difference[]).find((name) => counts[name] && a[name] !== b[name]);
 }
@@ -50,27 +50,27 @@ function differenceOf(a: ServiceDigest, b: ServiceDigest): Difference | undefine
  * Finds a difference that raises an alarm even without a majority. Different answers do not count if a service knows
  * its member id, because answers that contain this id differ on every member.
  */
-export function disputeOf(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
-  const difference = differenceOf(a, b);
-  return difference === 'answerHash' && (a.knowsMemberId || b.knowsMemberId) ? undefined : difference;
+export function findMismatch(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
+  const difference = compareDigests(a, b);
+  return difference === 'responseHash' && (a.usesMemberId || b.usesMemberId) ? undefined : difference;
 }
 
 /** Whether `other` vouches for `own`, including its snapshot. */
-export function confirms(other: ServiceDigest, own: ServiceDigest): boolean {
-  return disputeOf(own, other) === undefined && (!own.hasSnapshot || haveComparableSnapshots(own, other));
+export function matches(other: ServiceDigest, own: ServiceDigest): boolean {
+  return findMismatch(own, other) === undefined && (!own.hasSnapshot || haveComparableSnapshots(own, other));
 }
 
 /** Finds a quorum whose members agree with each other, and differ from `checked`. */
-export function findMajorityAgainst<Digest extends ServiceDigest>(
+export function findOpposingMajority<Digest extends ServiceDigest>(
   checked: Digest,
   all: readonly Digest[],
   quorum: number,
 ): { readonly difference: Difference; readonly majority: readonly Digest[] } | undefined {
   for (const witness of all) {
-    const difference = differenceOf(checked, witness);
+    const difference = compareDigests(checked, witness);
     if (difference !== undefined) {
       const majority = all.filter(
-        (each) => each[difference] === witness[difference] && differenceOf(each, witness) === undefined,
+        (each) => each[difference] === witness[difference] && compareDigests(each, witness) === undefined,
       );
       if (majority.length >= quorum) {
         return { difference, majority };

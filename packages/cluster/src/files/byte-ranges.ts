@@ -15,14 +15,14 @@ export function rangeAt<Range extends ByteRange>(ranges: readonly Range[], posit
 }
 
 /** Returns the list with one more range. Ranges that overlap or touch are merged. */
-export function withRange(ranges: readonly ByteRange[], { from, to }: ByteRange): ByteRange[] {
+export function addRange(ranges: readonly ByteRange[], { from, to }: ByteRange): ByteRange[] {
   const touched = ranges.filter((each) => each.to >= from && each.from <= to);
   const joined = { from: Math.min(from, touched[0]?.from ?? from), to: Math.max(to, touched.at(-1)?.to ?? to) };
   return [...ranges.filter((each) => each.to < from), joined, ...ranges.filter((each) => each.from > to)];
 }
 
 /** The parts of a range that are in none of the others. */
-export function partsOutside({ from, to }: ByteRange, others: readonly ByteRange[]): ByteRange[] {
+export function subtractRanges({ from, to }: ByteRange, others: readonly ByteRange[]): ByteRange[] {
   const parts: ByteRange[] = [];
   let position = from;
   for (const other of [...others, { from: to, to }]) {

@@ -5,8 +5,8 @@
  */
 import { readAroundBadSectors } from '@aeron/archive/internal';
 import { type Files, type Task, toError, withOpenFile } from '@aeron/core/internal';
-import { type ByteRange, partsOutside } from './byte-ranges.ts';
-import { differ, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWindow } from './file-blocks.ts';
+import { type ByteRange, subtractRanges } from './byte-ranges.ts';
+import { checksumsDiffer, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWindow } from './file-blocks.ts';
 
 /** The most that an archive sends for one request. */
 const READ_LENGTH = 512 * 1024;
@@ -18,7 +18,7 @@ const NO_BYTES: Uint8Array = new Uint8Array(0);
 export const DISK_STEP = 'USE_DISK';
 
 /** A range of whole blocks, with the file's checksums at both ends of the range, where they are known. */
-export interface Stretch extends ByteRange {
+export interface BlockRange extends ByteRange {
   readonly previousChecksum?: number | undefined;
   readonly checksum?: number | undefined;
   /** Whether the range has blocks of another incarnation. Such blocks look intact. */
@@ -26,7 +26,7 @@ export interface Stretch extends ByteRange {
 }
 
 /** A sequence of intact blocks, each of which continues the block before it. `bytes` includes the block headers. */
-export interface Run extends FileBlockHeader {
+export interface IntactRange extends FileBlockHeader {
   readonly bytes: Uint8Array;
 }
 
@@ -46,13 +46,13 @@ export function readerOfPath(files: Files, path: string): ReadBytes {
 }
 
 /** The parts of a stretch that are in none of the ranges. */
-export function stretchesOutside(stretch: Stretch, ranges: readonly ByteRange[]): Stretch[] {
-  return partsOutside(stretch, ranges).map(({ from, to }) => ({
-    ...stretch,
+export function blockRangesOutside(blockRange: BlockRange, ranges: readonly ByteRange[]): BlockRange[] {
+  return subtractRanges(blockRange, ranges).map(({ from, to }) => ({
+    ...blockRange,
     from,
     to,
-    previousChecksum: from === stretch.from ? stretch.previousChecksum : undefined,
-    checksum: to === stretch.to ? stretch.checksum : undefined,
+    previousChecksum: from === blockRange.from ? blockRange.previousChecksum : undefined,
+    checksum: to === blockRange.to ? blockRange.checksum : undefined,
   }));
 }
 
@@ -79,16 +79,16 @@ export class FileBlockReader {
   }
 
   /** Reads the run of intact blocks at `position`. @returns undefined if no intact block begins there. */
-  *runAt(position: number): Task<Run | undefined> {
+  *intactRangeAt(position: number): Task<IntactRange | undefined> {
     if (this.#wasSearched(position)) {
       return undefined;
     }
     yield* this.#load(position, position + FILE_BLOCK_HEADER_BYTES);
     yield* this.#load(position, this.#window.headerAt(position, this.#limit)?.end ?? position);
-    return runIn(this.#window, position, this.#limit);
+    return intactRangeIn(this.#window, position, this.#limit);
   }
 
-  /** Whether the last `runAt` has found bytes at this position, but no intact header. */
+  /** Whether the last `intactRangeAt` has found bytes at this position, but no intact header. */
   isHeaderMissingAt(position: number): boolean {
     const window = this.#window;
     return window.from <= position && position < window.to && window.headerAt(position, this.#limit) === undefined;
@@ -102,7 +102,7 @@ export class FileBlockReader {
       return this.#searched.to;
     }
     yield* this.#load(position, position + READ_LENGTH);
-    let end = this.#window.endOfDamaged(position, this.#limit);
+    let end = this.#window.endOfCorrupt(position, this.#limit);
     for (let from = position + 1; end === undefined && from + FILE_BLOCK_HEADER_BYTES <= this.#copyEnd; ) {
       yield* this.#load(from, from + FILE_BLOCK_HEADER_BYTES);
       end = this.#window.findHeader(from, this.#limit);
@@ -115,7 +115,7 @@ export class FileBlockReader {
   /** Whether an intact block begins before the position and ends after it. It reads the copy from its start. */
   *isWithinBlock(position: number): Task<boolean> {
     for (let start = 0; start < position; ) {
-      const run = yield* this.runAt(start);
+      const run = yield* this.intactRangeAt(start);
       if (run !== undefined && run.end > position) {
         return !this.#window.split(start, run.end).some(({ end }) => end === position);
       }
@@ -173,7 +173,7 @@ export class FileBlockReader {
   }
 }
 
-function runIn(window: FileWindow, position: number, limit: number): Run | undefined {
+function intactRangeIn(window: FileWindow, position: number, limit: number): IntactRange | undefined {
   const first = window.blockAt(position, limit);
   if (first === undefined) {
     return undefined;
@@ -187,58 +187,62 @@ function runIn(window: FileWindow, position: number, limit: number): Run | undef
   }
 }
 
-export interface FoundDamage {
-  readonly damaged: readonly Stretch[];
+export interface FoundCorruption {
+  readonly corrupt: readonly BlockRange[];
   /** What is wrong, if anything is. */
   readonly problem: string;
 }
 
 /** Verifies stretches of a copy, by the same rules as `FileWindow.split`. */
-export function* findDamage(name: string, read: ReadBytes, stretches: readonly Stretch[]): Task<FoundDamage> {
-  const damaged: Stretch[] = [];
+export function* findCorruption(
+  name: string,
+  read: ReadBytes,
+  blockRanges: readonly BlockRange[],
+): Task<FoundCorruption> {
+  const corrupt: BlockRange[] = [];
   let problem: string | undefined;
-  for (const stretch of stretches) {
-    const reader = new FileBlockReader(name, read, stretch.to);
-    yield* addDamageOf(reader, stretch, damaged);
+  for (const blockRange of blockRanges) {
+    const reader = new FileBlockReader(name, read, blockRange.to);
+    yield* addCorruptionOf(reader, blockRange, corrupt);
     problem ??= reader.problem;
   }
-  problem ??= damaged.some(({ isForeign }) => isForeign)
+  problem ??= corrupt.some(({ isForeign }) => isForeign)
     ? 'it has bytes from another incarnation of the cluster'
     : 'blocks are not intact';
-  return { damaged, problem };
+  return { corrupt, problem };
 }
 
-function* addDamageOf(reader: FileBlockReader, stretch: Stretch, damaged: Stretch[]): Task<void> {
-  const add = (added: Stretch): void => {
-    const before = damaged.at(-1)?.to === added.from ? damaged.pop() : undefined;
+function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corrupt: BlockRange[]): Task<void> {
+  const add = (added: BlockRange): void => {
+    const before = corrupt.at(-1)?.to === added.from ? corrupt.pop() : undefined;
     const { from, previousChecksum, isForeign } = before ?? added;
-    damaged.push({ ...added, from, previousChecksum, isForeign: isForeign || added.isForeign });
+    corrupt.push({ ...added, from, previousChecksum, isForeign: isForeign || added.isForeign });
   };
-  let checksum = stretch.previousChecksum;
-  let runStart = stretch.from;
+  let checksum = blockRange.previousChecksum;
+  let rangeStart = blockRange.from;
   /**
    * Compares the file's checksum at position `to` with `expected`, which is the checksum that the data after `to`
    * requires. If they differ, the run of blocks before `to` is from another incarnation.
    */
   const expect = (to: number, expected: number | undefined): void => {
-    if (runStart < to && differ(checksum, expected)) {
-      add({ from: runStart, to, checksum: expected, isForeign: true });
-      runStart = to;
-    } else if (damaged.at(-1)?.to === to) {
+    if (rangeStart < to && checksumsDiffer(checksum, expected)) {
+      add({ from: rangeStart, to, checksum: expected, isForeign: true });
+      rangeStart = to;
+    } else if (corrupt.at(-1)?.to === to) {
       add({ from: to, to, checksum: expected });
     }
   };
-  for (let position = stretch.from; position < stretch.to; ) {
-    const run = yield* reader.runAt(position);
+  for (let position = blockRange.from; position < blockRange.to; ) {
+    const run = yield* reader.intactRangeAt(position);
     const end = run?.end ?? (yield* reader.skip(position));
-    if (run === undefined || (position === stretch.from && differ(checksum, run.previousChecksum))) {
+    if (run === undefined || (position === blockRange.from && checksumsDiffer(checksum, run.previousChecksum))) {
       add({ from: position, to: end, previousChecksum: checksum, isForeign: run !== undefined });
-      runStart = end;
+      rangeStart = end;
     } else {
       expect(position, run.previousChecksum);
     }
     checksum = run?.checksum;
     position = end;
   }
-  expect(stretch.to, stretch.checksum);
+  expect(blockRange.to, blockRange.checksum);
 }

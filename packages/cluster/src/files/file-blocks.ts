@@ -7,8 +7,8 @@
  * The checksum is a CRC-32 of the bytes, which starts from the file's name, the position and the previous checksum. So
  * a block can be verified alone, and its checksum is also that of the whole file up to its end.
  */
-import { continueCrc32 } from '@aeron/archive/internal';
-import { mix, mixText } from '@aeron/core/internal';
+import { updateCrc32 } from '@aeron/archive/internal';
+import { mixHashString, mixHashWord } from '@aeron/core/internal';
 
 /** The bytes that each block takes in a file of a service, besides those that were appended. */
 export const FILE_BLOCK_HEADER_BYTES = 16;
@@ -43,15 +43,15 @@ export interface FileBlockHeader {
 }
 
 export function hashOfName(name: string): number {
-  return mixText(0, name);
+  return mixHashString(0, name);
 }
 
 function seedOf(nameHash: number, position: number, previousChecksum: number): number {
-  return mix(mix(mix(nameHash, position), position / 2 ** 32), previousChecksum) >>> 0;
+  return mixHashWord(mixHashWord(mixHashWord(nameHash, position), position / 2 ** 32), previousChecksum) >>> 0;
 }
 
-function checkOf(seed: number, length: number, checksum: number): number {
-  return mix(mix(seed, length), checksum) >>> 0;
+function headerChecksum(seed: number, length: number, checksum: number): number {
+  return mixHashWord(mixHashWord(seed, length), checksum) >>> 0;
 }
 
 /**
@@ -69,13 +69,13 @@ export function writeHeader(
   let checksum = seed;
   let length = FILE_BLOCK_HEADER_BYTES;
   for (const part of parts) {
-    checksum = continueCrc32(checksum, part);
+    checksum = updateCrc32(checksum, part);
     length += part.length;
   }
   header.setUint32(0, length, true);
   header.setUint32(PREVIOUS_OFFSET, after.checksum, true);
   header.setUint32(CHECKSUM_OFFSET, checksum, true);
-  header.setUint32(CHECK_OFFSET, checkOf(seed, length, checksum), true);
+  header.setUint32(CHECK_OFFSET, headerChecksum(seed, length, checksum), true);
   return checksum;
 }
 
@@ -110,7 +110,7 @@ export class FileWindow {
     }
     const previousChecksum = this.#word(position + PREVIOUS_OFFSET);
     const checksum = this.#word(position + CHECKSUM_OFFSET);
-    const check = checkOf(seedOf(this.#nameHash, position, previousChecksum), length, checksum);
+    const check = headerChecksum(seedOf(this.#nameHash, position, previousChecksum), length, checksum);
     return check === this.#word(position + CHECK_OFFSET)
       ? { end: position + length, previousChecksum, checksum }
       : undefined;
@@ -124,7 +124,7 @@ export class FileWindow {
     }
     const bytes = this.bytesOf(position + FILE_BLOCK_HEADER_BYTES, header.end);
     const seed = seedOf(this.#nameHash, position, header.previousChecksum);
-    return continueCrc32(seed, bytes) === header.checksum ? header : undefined;
+    return updateCrc32(seed, bytes) === header.checksum ? header : undefined;
   }
 
   /** The position of the first intact header from here on. */
@@ -143,14 +143,14 @@ export class FileWindow {
    * Finds the end of a damaged block from what is left of its header. Try this before searching for any intact header,
    * because the block's data may contain bytes that look like a header.
    */
-  endOfDamaged(position: number, limit: number): number | undefined {
+  endOfCorrupt(position: number, limit: number): number | undefined {
     const header = this.headerAt(position, limit);
     if (header !== undefined || position + FILE_BLOCK_HEADER_BYTES > this.to) {
       return header?.end;
     }
     const checksum = this.#word(position + CHECKSUM_OFFSET);
     const seed = seedOf(this.#nameHash, position, this.#word(position + PREVIOUS_OFFSET));
-    if (checkOf(seed, limit - position, checksum) === this.#word(position + CHECK_OFFSET)) {
+    if (headerChecksum(seed, limit - position, checksum) === this.#word(position + CHECK_OFFSET)) {
       return limit;
     }
     const end = position + this.#word(position);
@@ -167,24 +167,24 @@ export class FileWindow {
   split(from: number, to: number, lastChecksum?: number): FileBlock[] {
     const blocks: FileBlock[] = [];
     let checksum: number | undefined;
-    let runStart = from;
+    let rangeStart = from;
     for (let position = from; position < to; ) {
       const header = this.blockAt(position, to);
-      const end = header?.end ?? this.endOfDamaged(position, to) ?? this.findHeader(position + 1, to) ?? to;
+      const end = header?.end ?? this.endOfCorrupt(position, to) ?? this.findHeader(position + 1, to) ?? to;
       if (header === undefined) {
-        endWithDamage(blocks, position, end);
-        runStart = end;
+        endWithCorruption(blocks, position, end);
+        rangeStart = end;
       } else {
         if (checksum !== undefined && header.previousChecksum !== checksum) {
-          endWithDamage(blocks, runStart, position);
+          endWithCorruption(blocks, rangeStart, position);
         }
         blocks.push({ position, end, bytes: this.bytesOf(position + FILE_BLOCK_HEADER_BYTES, end) });
       }
       checksum = header?.checksum;
       position = end;
     }
-    if (differ(checksum, lastChecksum)) {
-      endWithDamage(blocks, runStart, to);
+    if (checksumsDiffer(checksum, lastChecksum)) {
+      endWithCorruption(blocks, rangeStart, to);
     }
     return blocks;
   }
@@ -195,11 +195,11 @@ export class FileWindow {
 }
 
 /** Whether both checksums are known, and are not the same. */
-export function differ(left: number | undefined, right: number | undefined): boolean {
+export function checksumsDiffer(left: number | undefined, right: number | undefined): boolean {
   return left !== undefined && right !== undefined && left !== right;
 }
 
-function endWithDamage(blocks: FileBlock[], from: number, end: number): void {
+function endWithCorruption(blocks: FileBlock[], from: number, end: number): void {
   let position = from;
   for (let last = blocks.at(-1); last && (last.end > from || last.bytes === undefined); last = blocks.at(-1)) {
     position = Math.min(position, last.position);

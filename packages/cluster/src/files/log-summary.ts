@@ -43,13 +43,13 @@ export class LogSummary {
   /** Call it when the first entry of a term is appended or read. */
   onTerm({ leadershipTermId, logSessionId }: TermIdentity): void {
     if (!this.#terms.some((term) => term.leadershipTermId === leadershipTermId && term.logSessionId === logSessionId)) {
-      this.forgetFrom(leadershipTermId);
+      this.removeFrom(leadershipTermId);
       this.#terms = [...this.#terms, { leadershipTermId, logSessionId }].slice(-MAX_TERM_COUNT);
     }
   }
 
   /** Forgets this term and all later ones. */
-  forgetFrom(leadershipTermId: number): void {
+  removeFrom(leadershipTermId: number): void {
     this.#terms = this.#terms.filter((term) => term.leadershipTermId < leadershipTermId);
   }
 }

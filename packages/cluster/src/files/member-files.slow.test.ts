@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { invokeWithSyncLimit, SimulatedWorld } from '@aeron/core/internal-testing';
-import { type ClusterMember, memberAt } from '../config/cluster-members.ts';
+import { type ClusterMember, memberFromAddress } from '../config/cluster-members.ts';
 import { identify } from '../consensus/plan-start.ts';
-import { refusalError } from '../consensus/refusals.ts';
+import { startRejectionError } from '../consensus/start-rejections.ts';
 import { MemberFiles } from './member-files.ts';
 import { COPY_NAMES } from './member-record.ts';
 import { encodeNodeState, NODE_STATE_FILE_LENGTH, NODE_STATE_FILE_NAME } from './node-state-file.ts';
@@ -21,7 +21,7 @@ const promisesOf = ({ candidateTermId, recordingLog, record }: MemberFiles): str
     record.repairCause,
   ]);
 
-const MEMBERS = [0, 1, 2].map((id) => memberAt(id, `host${id}:9000`));
+const MEMBERS = [0, 1, 2].map((id) => memberFromAddress(id, `host${id}:9000`));
 
 function start(seed = 1) {
   const world = new SimulatedWorld(seed);
@@ -33,8 +33,8 @@ function start(seed = 1) {
       identify: (record) => {
         const member = MEMBERS[memberId] as ClusterMember;
         const identity = identify({ join: [], members: MEMBERS, member, membersCheck: 'endpoints' }, record);
-        if (identity.action === 'refuse') {
-          throw refusalError(identity, DIRECTORY);
+        if (identity.action === 'reject') {
+          throw startRejectionError(identity, DIRECTORY);
         }
         return identity.action === 'start' ? identity.membership : undefined;
       },

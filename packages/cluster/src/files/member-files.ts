@@ -20,7 +20,7 @@ import {
   type Platform,
   replaceFile,
   replaceIfUnreadable,
-  syncEachNameAbove,
+  syncEachParentDirectory,
   syncFile,
   type Task,
   toError,
@@ -30,20 +30,20 @@ import {
 } from '@aeron/core/internal';
 import type { StoredMembership } from '../consensus/addresses.ts';
 import { votersOf } from '../consensus/configuration.ts';
-import { REMEDIES } from '../consensus/refusals.ts';
+import { FIXES } from '../consensus/start-rejections.ts';
 import { LogSummary } from './log-summary.ts';
 import {
   COMMIT_POSITION_OFFSET,
   COPY_NAMES,
-  changeOf,
+  classifyChange,
   decodeRecord,
   encodeCommitPosition,
   encodeRecord,
   type MemberRecord,
-  plausibleEntries,
   randomId,
   readCopies,
   recoverRecord,
+  validEntries,
 } from './member-record.ts';
 import { MemoryFile } from './memory-file.ts';
 import {
@@ -69,7 +69,7 @@ interface PlannedChange {
   /** The files that are not on the disk yet, in the order in which they are written. */
   readonly names: Name[];
   /** Whether the first copy is on the disk and the member relies on it. The change can then no longer be given up. */
-  isPromised: boolean;
+  isCommitted: boolean;
   /** The background sync of the first of these files, once it has begun. */
   sync?: FileSync | undefined;
   /** The reason why `poll` has given the change up. */
@@ -116,7 +116,7 @@ export class MemberFiles {
   /** The copies of the record, in the order in which a change writes them. */
   #copies: readonly [Name, Name] = COPY_NAMES;
   #isChanging = false;
-  #joinedChanges: Changes = {};
+  #batchedChanges: Changes = {};
   /** The last change may have reached only some of the files. */
   #hasFailed = false;
   /**
@@ -140,7 +140,7 @@ export class MemberFiles {
     this.#directory = directory;
     this.#onError = options.onError;
     for (const text of NAMES.flatMap((name) => replaceIfUnreadable(files, this.#pathOf(name)) ?? [])) {
-      this.#onError(new AeronError('FILE_DAMAGED', text));
+      this.#onError(new AeronError('FILE_CORRUPT', text));
     }
     this.#record = this.#recover(options, randomId(host));
     this.#commitPosition = this.#record.commitPosition;
@@ -175,7 +175,7 @@ export class MemberFiles {
       const timestamp = Math.floor(nowMs) + (Math.floor(nowMs) === this.#record.vote.timestamp ? 1 : 0);
       const changes = { vote: { candidateTermId, logPosition, timestamp } };
       if (this.#isChanging) {
-        this.#joinedChanges = changes;
+        this.#batchedChanges = changes;
       } else {
         this.changeWithOneSync(changes);
       }
@@ -286,7 +286,7 @@ export class MemberFiles {
     try {
       this.#advance(change);
     } catch (error) {
-      if (change.isPromised) {
+      if (change.isCommitted) {
         throw error;
       }
       change.error = toError(error);
@@ -325,7 +325,7 @@ export class MemberFiles {
 
   #promise(change: PlannedChange): void {
     assert(!change.names.includes(this.#copies[0]), 'a change counts only when its first copy is on the disk');
-    change.isPromised = true;
+    change.isCommitted = true;
     this.#record = change.record;
   }
 
@@ -358,8 +358,8 @@ export class MemberFiles {
     } finally {
       this.#isChanging = false;
     }
-    const changes = { ...this.#interruptBackground(), ...this.#joinedChanges, ...given };
-    this.#joinedChanges = {};
+    const changes = { ...this.#interruptBackground(), ...this.#batchedChanges, ...given };
+    this.#batchedChanges = {};
     this.#adoptInvalidations();
     const old = this.#record;
     const record = { ...old, recordingLog: this.#logFile.content, commitPosition: this.#commitPosition, ...changes };
@@ -377,7 +377,7 @@ export class MemberFiles {
       ...(record.vote === old.vote ? [] : ([NODE_STATE_FILE_NAME] as const)),
       this.#copies[1],
     ];
-    return { record, names, changes, isPromised: false };
+    return { record, names, changes, isCommitted: false };
   }
 
   /**
@@ -388,7 +388,7 @@ export class MemberFiles {
    */
   #interruptBackground(): Changes {
     const change = this.#background;
-    if (change === undefined || change.isPromised) {
+    if (change === undefined || change.isCommitted) {
       return {};
     }
     if (change.names[0] !== this.#copies[0]) {
@@ -406,7 +406,7 @@ export class MemberFiles {
   #supersedeBackground(): void {
     const change = this.#background;
     if (change !== undefined) {
-      assert(change.isPromised, 'only a change whose first copy is on the disk may leave its second copy outdated');
+      assert(change.isCommitted, 'only a change whose first copy is on the disk may leave its second copy outdated');
       this.#write(change.record, change.names.slice(change.sync?.state === 'done' ? 1 : 0, -1));
       this.#background = undefined;
       this.#copies = [this.#copies[1], this.#copies[0]];
@@ -421,7 +421,7 @@ export class MemberFiles {
     const change = this.#background;
     if (change !== undefined) {
       // If this fails after a `changeWithOneSync`, the next change must still know which copy is outdated.
-      this.#background = change.isPromised ? change : undefined;
+      this.#background = change.isCommitted ? change : undefined;
       const record = { ...change.record, commitPosition: this.#commitPosition };
       this.#write(record, change.names);
       change.names.length = 0;
@@ -478,15 +478,15 @@ export class MemberFiles {
       membership !== undefined && votersOf(membership.configuration, membership.memberId).otherIds.length === 0;
     if (isLost && (!canRepair || isAlone)) {
       const paths = COPY_NAMES.map((name) => this.#pathOf(name)).join(' and ');
-      const advice = `To trust the other files, and give up what they lack, copy the directories, and then delete ${paths}. ${REMEDIES.RESTORE}`;
+      const advice = `To trust the other files, and give up what they lack, copy the directories, and then delete ${paths}. ${FIXES.RESTORE}`;
       throw new AeronError('FILE_ACCESS', withFields`${found.repairCause?.reason}: path=${this.#directory}. ${advice}`);
     }
     const record = { ...found, ...membership, generation: found.generation + 1 };
     // Files that differ from the record count as damaged only if both copies have the same generation. Otherwise a
     // crash has interrupted a change.
-    const wasAtRest = !isLost && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
-    const damagedNames = wasAtRest ? NAMES.filter((name) => !this.#agrees(name, found)) : [];
-    deferWrites(this.#rewrite(record, damagedNames, isLost ? recordingLog : undefined));
+    const wasConsistent = !isLost && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
+    const corruptNames = wasConsistent ? NAMES.filter((name) => !this.#agrees(name, found)) : [];
+    deferWrites(this.#rewrite(record, corruptNames, isLost ? recordingLog : undefined));
     return record;
   }
 
@@ -496,7 +496,7 @@ export class MemberFiles {
    *
    * @param lostLog the content of recording.log, if the member has lost data.
    */
-  *#rewrite(record: MemberRecord, damagedNames: readonly Name[], lostLog: Uint8Array | undefined): Task<void> {
+  *#rewrite(record: MemberRecord, corruptNames: readonly Name[], lostLog: Uint8Array | undefined): Task<void> {
     const [first = -1, second = -1] = COPY_NAMES.map(
       (name) => decodeRecord(this.#read(name), this.#pathOf(name))?.generation,
     );
@@ -505,12 +505,12 @@ export class MemberFiles {
       syncFile(this.#files, this.#pathOf(best));
     }
     this.#files.syncDirectory(this.#directory);
-    yield* syncEachNameAbove(this.#files, this.#directory);
+    yield* syncEachParentDirectory(this.#files, this.#directory);
     const names: Name[] = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, worse, best];
     if (lostLog !== undefined) {
       yield 'SYNC_RECORD';
       // keeps the damaged file for a person to inspect
-      replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.damaged`, lostLog);
+      replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.corrupt`, lostLog);
       // The record is written first, because it notes that data was lost. The next write replaces the damaged files,
       // which are the only other evidence of that loss.
       names.unshift(worse);
@@ -519,7 +519,7 @@ export class MemberFiles {
       yield 'SYNC_RECORD';
       this.#write(record, [name]);
     }
-    this.#reportRestored(damagedNames);
+    this.#reportRestored(corruptNames);
   }
 
   #agrees(name: Name, record: MemberRecord): boolean {
@@ -528,7 +528,7 @@ export class MemberFiles {
       return isWhole && JSON.stringify(decodeNodeState(this.#read(name, 4096))) === JSON.stringify(record.vote);
     }
     return name === RECORDING_LOG_NAME
-      ? ['none', 'edited'].includes(changeOf(this.#read(name), record))
+      ? ['none', 'edited'].includes(classifyChange(this.#read(name), record))
       : decodeRecord(this.#read(name), this.#pathOf(name))?.generation === record.generation;
   }
 
@@ -538,7 +538,7 @@ export class MemberFiles {
    */
   #adoptInvalidations(): void {
     const content = this.#read(RECORDING_LOG_NAME);
-    const found = changeOf(content, this.#record) === 'edited' ? (plausibleEntries(content) ?? []) : [];
+    const found = classifyChange(content, this.#record) === 'edited' ? (validEntries(content) ?? []) : [];
     const keyOf = (entry: RecordingLogEntry): string =>
       [entry.type, entry.recordingId, entry.logPosition, entry.archiveEndpoint].join();
     const invalidKeys = new Set(found.filter(({ isValid }) => !isValid).map(keyOf));
@@ -633,7 +633,7 @@ export class MemberFiles {
   #reportRestored(names: readonly Name[]): void {
     for (const name of names) {
       const text = withFields`a damaged file was restored: path=${this.#pathOf(name)}`;
-      this.#onError(new AeronError('FILE_DAMAGED', text));
+      this.#onError(new AeronError('FILE_CORRUPT', text));
     }
   }
 }

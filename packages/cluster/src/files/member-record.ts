@@ -14,14 +14,14 @@ import { createChecksum } from '@aeron/archive/internal';
 import {
   AeronError,
   AtomicBuffer,
-  behindFormatHeaders,
+  encodeFormatHeaders,
   type Files,
   FORMATS,
-  formatHeadersOf,
   type Platform,
   REPLICATED_FORMATS,
   type StoredNames,
-  storedForm,
+  skipFormatHeaders,
+  storedCodec,
   withFields,
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
@@ -104,7 +104,7 @@ export const CONFIGURATION_NAMES: StoredNames<MemberConfiguration> = {
   members: ['members', { id: 'id', role: 'role', endpoints: 'endpoints', moveCount: 'moveCount' }],
 };
 
-const FIELDS = storedForm<Omit<MemberRecord, 'recordingLog'>>({
+const FIELDS = storedCodec<Omit<MemberRecord, 'recordingLog'>>({
   generation: 'generation',
   diskId: 'diskId',
   vote: ['vote', { candidateTermId: 'candidateTermId', logPosition: 'logPosition', timestamp: 'timestamp' }],
@@ -124,10 +124,10 @@ const FIELDS = storedForm<Omit<MemberRecord, 'recordingLog'>>({
   memberId: 'memberId',
   configuration: ['configuration', CONFIGURATION_NAMES],
   backedUpConfiguration: ['backedUpConfiguration', CONFIGURATION_NAMES],
-  stranger: 'stranger',
+  foreignMemberAddress: 'foreignMemberAddress',
 });
 
-const FORMAT_HEADERS = formatHeadersOf(FORMATS.memberRecord, ...REPLICATED_FORMATS);
+const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.memberRecord, ...REPLICATED_FORMATS);
 export const COMMIT_POSITION_OFFSET: number = FORMAT_HEADERS.length;
 const CHECK_OFFSET = 20;
 const JSON_LENGTH_OFFSET = 24;
@@ -157,7 +157,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
     repairCause: { reason, kind: 'LOST' },
   });
   if (known === undefined) {
-    const isPlausible = plausibleEntries(recordingLog) !== undefined;
+    const isWellFormed = validEntries(recordingLog) !== undefined;
     const none = {
       generation: 0,
       diskId,
@@ -166,8 +166,8 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
       pendingCopies: [],
       retiredRecordingIds: [],
     };
-    const record = { ...none, ...importLog(isPlausible ? recordingLog : new Uint8Array()) };
-    return copies.length === 0 && isPlausible && vote !== undefined
+    const record = { ...none, ...importLog(isWellFormed ? recordingLog : new Uint8Array()) };
+    return copies.length === 0 && isWellFormed && vote !== undefined
       ? { ...record, vote }
       : lose(record, 'files of the cluster directory are damaged, and no copy of its record is intact');
   }
@@ -179,7 +179,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
       'the copies of the record are from different disks',
     );
   }
-  const change = changeOf(recordingLog, known);
+  const change = classifyChange(recordingLog, known);
   // A real new vote changes both the term and the timestamp, whereas a flipped bit changes only one of them.
   const hasVoted =
     vote !== undefined && vote.candidateTermId > known.vote.candidateTermId && vote.timestamp !== known.vote.timestamp;
@@ -209,14 +209,14 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
  * know the record. The file is `edited` if a tool has sorted it or has invalidated whole sets of snapshots. It is
  * `continued` if a Java member has added to it.
  */
-export function changeOf(
+export function classifyChange(
   content: Uint8Array,
   { latestTermId, recordingLog }: MemberRecord,
 ): 'none' | 'edited' | 'continued' | 'seeded' | 'damaged' {
   if (Buffer.compare(content, recordingLog) === 0) {
     return 'none';
   }
-  const [known, found] = [plausibleEntries(recordingLog) ?? [], plausibleEntries(content)];
+  const [known, found] = [validEntries(recordingLog) ?? [], validEntries(content)];
   // A power cut can leave zeros instead of the first entry, and they would read as term 0.
   if (found === undefined || (content.length > 0 && content.every((byte) => byte === 0))) {
     return 'damaged';
@@ -232,7 +232,7 @@ export function changeOf(
 }
 
 /** @returns undefined if an entry can't be read, or if the terms contradict each other. */
-export function plausibleEntries(content: Uint8Array): Entries | undefined {
+export function validEntries(content: Uint8Array): Entries | undefined {
   let entries: Entries;
   try {
     entries = readAll(new MemoryFile(RECORDING_LOG_NAME, content)).map(({ entry }) => entry);
@@ -273,7 +273,7 @@ export function randomId(host: Platform['host']): number {
 }
 
 /** Whether this implementation has used the directory. */
-export function hasRecord(files: Files, directory: string): boolean {
+export function hasMemberRecord(files: Files, directory: string): boolean {
   return COPY_NAMES.some((name) => files.kind(`${directory}/${name}`) !== 'none');
 }
 
@@ -285,7 +285,7 @@ export function encodeRecord({ recordingLog, ...fields }: MemberRecord): Uint8Ar
   buffer.putInt32(LOG_LENGTH_OFFSET, recordingLog.length);
   buffer.bytes.set(json, HEADER_LENGTH);
   buffer.bytes.set(recordingLog, HEADER_LENGTH + json.length);
-  buffer.putInt32(CHECK_OFFSET, checksumOf(buffer, JSON_LENGTH_OFFSET, end));
+  buffer.putInt32(CHECK_OFFSET, recordChecksum(buffer, JSON_LENGTH_OFFSET, end));
   const copy = new Uint8Array(Math.ceil((FORMAT_HEADERS.length + end) / LENGTH_STEP) * LENGTH_STEP);
   copy.set(FORMAT_HEADERS);
   copy.set(buffer.bytes, FORMAT_HEADERS.length);
@@ -301,13 +301,13 @@ export function encodeRecord({ recordingLog, ...fields }: MemberRecord): Uint8Ar
 export function encodeCommitPosition(generation: number, commitPosition: number): Uint8Array {
   commitSlot.putInt64(0, generation);
   commitSlot.putInt64(8, commitPosition);
-  commitSlot.putInt32(16, checksumOf(commitSlot, 0, 16));
+  commitSlot.putInt32(16, recordChecksum(commitSlot, 0, 16));
   return commitSlot.bytes;
 }
 
 /** @returns undefined if the copy is torn or damaged. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeRecord(copy: Uint8Array, path: string): MemberRecord | undefined {
-  const content = behindFormatHeaders(FORMAT_HEADERS, copy, path);
+  const content = skipFormatHeaders(FORMAT_HEADERS, copy, path);
   if (content === undefined) {
     return undefined;
   }
@@ -315,22 +315,22 @@ export function decodeRecord(copy: Uint8Array, path: string): MemberRecord | und
   buffer.bytes.set(content);
   const logOffset = HEADER_LENGTH + (buffer.getInt32(JSON_LENGTH_OFFSET) >>> 0);
   const end = logOffset + (buffer.getInt32(LOG_LENGTH_OFFSET) >>> 0);
-  if (end > content.length || buffer.getInt32(CHECK_OFFSET) !== checksumOf(buffer, JSON_LENGTH_OFFSET, end)) {
+  if (end > content.length || buffer.getInt32(CHECK_OFFSET) !== recordChecksum(buffer, JSON_LENGTH_OFFSET, end)) {
     return undefined;
   }
   const fields = FIELDS.decode(JSON.parse(Buffer.from(content.subarray(HEADER_LENGTH, logOffset)).toString()));
-  const hasPosition = buffer.getInt32(16) === checksumOf(buffer, 0, 16) && buffer.getInt64(0) === fields.generation;
+  const hasPosition = buffer.getInt32(16) === recordChecksum(buffer, 0, 16) && buffer.getInt64(0) === fields.generation;
   const commitPosition = hasPosition ? buffer.getInt64(8) : fields.commitPosition;
   return { ...fields, commitPosition, recordingLog: buffer.bytes.slice(logOffset, end) };
 }
 
-function checksumOf(buffer: AtomicBuffer, start: number, end: number): number {
+function recordChecksum(buffer: AtomicBuffer, start: number, end: number): number {
   checksum ??= createChecksum('CRC-32C');
   return checksum(buffer, start, end - start);
 }
 
 function importLog(recordingLog: Uint8Array) {
-  const latestTermId = lastTermId(plausibleEntries(recordingLog) ?? []);
+  const latestTermId = lastTermId(validEntries(recordingLog) ?? []);
   return { recordingLog, latestTermId, commitPosition: 0, logOrigin: undefined };
 }
 
@@ -340,8 +340,8 @@ function importLog(recordingLog: Uint8Array) {
  * because all members have the same data after seeding.
  */
 function importSeed(known: MemberRecord, recordingLog: Uint8Array): Partial<MemberRecord> {
-  const seedIds = (plausibleEntries(recordingLog) ?? []).filter(isSeed).map(({ recordingId }) => recordingId);
-  const source = plausibleEntries(known.recordingLog)?.find(({ recordingId }) => recordingId === Math.max(...seedIds));
+  const seedIds = (validEntries(recordingLog) ?? []).filter(isSeed).map(({ recordingId }) => recordingId);
+  const source = validEntries(known.recordingLog)?.find(({ recordingId }) => recordingId === Math.max(...seedIds));
   const incarnationId = seededIncarnation(known.incarnationId, source?.logPosition ?? 0);
   return { ...importLog(recordingLog), incarnationId, memberId: undefined, lostSnapshotPosition: undefined };
 }
@@ -396,5 +396,5 @@ export function storedMembers(files: Files, directory: string) {
     );
   }
   const self = configuration.members.find(({ id }) => id === memberId)?.endpoints ?? '';
-  return { memberId, self, peers: configuration.members.map(({ endpoints }) => endpoints) };
+  return { memberId, self, members: configuration.members.map(({ endpoints }) => endpoints) };
 }

@@ -72,9 +72,9 @@ export function decodeNodeState(bytes: Uint8Array): Vote | undefined {
     return undefined;
   }
   const { candidateTermId, logPosition, timestamp } = termAt(content, offset);
-  const isPlausible =
+  const isWellFormed =
     candidateTermId >= -1 && candidateTermId <= MAX_TERM_ID && [logPosition, timestamp].every(Number.isSafeInteger);
-  return isPlausible ? { candidateTermId, logPosition, timestamp } : undefined;
+  return isWellFormed ? { candidateTermId, logPosition, timestamp } : undefined;
 }
 
 function termAt(content: AtomicBuffer, frameOffset: number): CandidateTermFlyweight {

@@ -17,7 +17,7 @@ export function isRemoved(files: Files, directory: string): boolean {
 }
 
 /** Deletes the marker. Call it before the directory belongs to a cluster again. */
-export function forgetRemoval(files: Files, directory: string): void {
+export function clearRemovalMarker(files: Files, directory: string): void {
   if (isRemoved(files, directory)) {
     files.deleteFile(`${directory}/${NAME}`);
     files.syncDirectory(directory);

@@ -8,18 +8,24 @@
  *                              NAME.needed      the service needs a block of that file that is damaged
  *                              reported         where other members have found damage in these files
  */
-import { DAMAGE_REPORTS_NAME } from '@aeron/archive/internal';
+import { CORRUPTION_REPORTS_NAME } from '@aeron/archive/internal';
 import {
   AeronError,
+  checkFormatVersion,
   escapeCapitals,
   type Files,
   FORMATS,
-  refuseNewer,
   type Task,
   withFields,
 } from '@aeron/core/internal';
 import { type ByteRange, rangesText } from './byte-ranges.ts';
-import { type FoundDamage, findDamage, readerOfPath, type Stretch, stretchesOutside } from './file-block-reader.ts';
+import {
+  type BlockRange,
+  blockRangesOutside,
+  type FoundCorruption,
+  findCorruption,
+  readerOfPath,
+} from './file-block-reader.ts';
 import { type FilePrefix, NO_PREFIX } from './file-blocks.ts';
 
 /** A file as a snapshot names it. The file on the disk may be longer. */
@@ -29,13 +35,13 @@ export interface ListedFile extends FilePrefix {
    * The ranges that have been given up: they are no longer verified, repaired or needed. Giving up a range does not
    * change the file's checksum.
    */
-  readonly givenUp: readonly ByteRange[];
+  readonly abandoned: readonly ByteRange[];
 }
 
 /** The files of a set of snapshots, by service id. */
 export type FileLists = readonly (readonly ListedFile[])[];
 
-export interface IncompleteFile extends FoundDamage {
+export interface IncompleteFile extends FoundCorruption {
   readonly file: ListedFile;
 }
 
@@ -43,7 +49,7 @@ type FileKind = 'dat' | 'unverified' | 'needed';
 
 const NAME = /^[\w.-]{1,100}$/;
 const LINE = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
-const GIVEN_UP_LINE = /^(\d{1,15})-(\d{1,15})$/;
+const ABANDONED_LINE = /^(\d{1,15})-(\d{1,15})$/;
 /** The version of the list and of the files that it names. */
 const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
 /**
@@ -51,7 +57,7 @@ const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
  * so that each entry fits into one message even with the shortest term length.
  */
 const ENTRY_LENGTH = 4000;
-const DAMAGE_TEXT = 'a file of a service is damaged';
+const CORRUPTION_TEXT = 'a file of a service is damaged';
 const FILES_PER_STEP = 200;
 
 export function isFileName(name: unknown): name is string {
@@ -100,8 +106,8 @@ function nameOfStem(stem: string): string {
  * Returns and deletes the damage reports that readers of these files have sent to the archive. The reports are not
  * verified.
  */
-export function takeDamageReports(files: Files, directory: string): { name: string; position: number }[] {
-  const path = `${directory}/${DAMAGE_REPORTS_NAME}`;
+export function takeCorruptionReports(files: Files, directory: string): { name: string; position: number }[] {
+  const path = `${directory}/${CORRUPTION_REPORTS_NAME}`;
   if (files.kind(path) === 'none') {
     return [];
   }
@@ -128,10 +134,10 @@ export function markFile(files: Files, directory: string, name: string, kind: Ex
 /** The texts of the `ServiceFileList` entries of a snapshot. */
 export function formatFileList(listed: readonly ListedFile[]): string[] {
   const entries: string[] = [];
-  for (const { name, length, checksum, givenUp } of listed) {
-    for (const line of [`${name} ${length} ${checksum}`, ...givenUp.map(({ from, to }) => `${from}-${to}`)]) {
-      const hasRoom = (entries.at(-1)?.length ?? ENTRY_LENGTH) < ENTRY_LENGTH;
-      entries.push(`${hasRoom ? entries.pop() : VERSION_LINE}\n${line}`);
+  for (const { name, length, checksum, abandoned } of listed) {
+    for (const line of [`${name} ${length} ${checksum}`, ...abandoned.map(({ from, to }) => `${from}-${to}`)]) {
+      const hasSpace = (entries.at(-1)?.length ?? ENTRY_LENGTH) < ENTRY_LENGTH;
+      entries.push(`${hasSpace ? entries.pop() : VERSION_LINE}\n${line}`);
     }
   }
   return entries;
@@ -143,29 +149,29 @@ export function formatFileList(listed: readonly ListedFile[]): string[] {
  */
 export function parseFileList(entry: string, listed: ListedFile[]): void {
   const [version = '', ...lines] = entry.split('\n');
-  const refusal = (problem: string, line: string): AeronError =>
+  const rejection = (problem: string, line: string): AeronError =>
     new AeronError('SNAPSHOT_UNUSABLE', withFields`${problem}: line=${JSON.stringify(line.slice(0, 200))}`);
   if (version !== VERSION_LINE) {
-    refuseNewer(FORMATS.serviceFile, Number(/^version=(\d+)$/.exec(version)?.[1]));
-    throw refusal(`a snapshot names files of another format than ${VERSION_LINE}`, version);
+    checkFormatVersion(FORMATS.serviceFile, Number(/^version=(\d+)$/.exec(version)?.[1]));
+    throw rejection(`a snapshot names files of another format than ${VERSION_LINE}`, version);
   }
   for (const line of lines) {
     const [, name, length, checksum] = LINE.exec(line) ?? [];
-    const [, from = 0, to = 0] = GIVEN_UP_LINE.exec(line)?.map(Number) ?? [];
+    const [, from = 0, to = 0] = ABANDONED_LINE.exec(line)?.map(Number) ?? [];
     const last = listed.at(-1);
     if (name !== undefined) {
-      listed.push({ name, length: Number(length), checksum: Number(checksum), givenUp: [] });
-    } else if (last !== undefined && (last.givenUp.at(-1)?.to ?? 0) <= from && from < to && to <= last.length) {
-      listed[listed.length - 1] = { ...last, givenUp: [...last.givenUp, { from, to }] };
+      listed.push({ name, length: Number(length), checksum: Number(checksum), abandoned: [] });
+    } else if (last !== undefined && (last.abandoned.at(-1)?.to ?? 0) <= from && from < to && to <= last.length) {
+      listed[listed.length - 1] = { ...last, abandoned: [...last.abandoned, { from, to }] };
     } else {
-      throw refusal('a snapshot names a file in an invalid way', line);
+      throw rejection('a snapshot names a file in an invalid way', line);
     }
   }
 }
 
 /** The ranges of a file that come after the prefix `after` and have not been given up. */
-export function neededStretches({ length, checksum, givenUp }: ListedFile, after = NO_PREFIX): Stretch[] {
-  return stretchesOutside({ from: after.length, to: length, previousChecksum: after.checksum, checksum }, givenUp);
+export function neededBlockRanges({ length, checksum, abandoned }: ListedFile, after = NO_PREFIX): BlockRange[] {
+  return blockRangesOutside({ from: after.length, to: length, previousChecksum: after.checksum, checksum }, abandoned);
 }
 
 /** Reads stretches of a file, by default all of it. */
@@ -173,13 +179,13 @@ export function inspectFile(
   files: Files,
   directory: string,
   file: ListedFile,
-  stretches: readonly Stretch[] = neededStretches(file),
-): Task<FoundDamage> {
-  return findDamage(file.name, readerOfPath(files, filePath(directory, file.name)), stretches);
+  blockRanges: readonly BlockRange[] = neededBlockRanges(file),
+): Task<FoundCorruption> {
+  return findCorruption(file.name, readerOfPath(files, filePath(directory, file.name)), blockRanges);
 }
 
-export function foundText({ damaged, problem }: FoundDamage): string {
-  return `${problem}: ${rangesText(damaged)}`;
+export function foundText({ corrupt, problem }: FoundCorruption): string {
+  return `${problem}: ${rangesText(corrupt)}`;
 }
 
 /**
@@ -197,7 +203,7 @@ export function* findIncompleteFiles(
     const length = names?.dat.has(file.name) ? files.length(filePath(directory, file.name)) : 0;
     if (length < file.length || names?.unverified.has(file.name)) {
       const found = yield* inspectFile(files, directory, file);
-      if (found.damaged.length > 0) {
+      if (found.corrupt.length > 0) {
         incomplete.push({ file, ...found });
       }
     }
@@ -212,18 +218,18 @@ export function* findIncompleteFiles(
 export function missingDataText(directory: string, incomplete: readonly IncompleteFile[]): string | undefined {
   const [first] = incomplete;
   const more = incomplete.length > 1 ? `; it is the first of fileCount=${incomplete.length}` : '';
-  return first && `${fileDamageText(directory, first.file.name, foundText(first))}${more}`;
+  return first && `${fileCorruptionText(directory, first.file.name, foundText(first))}${more}`;
 }
 
-export function fileDamageText(directory: string, name: string, problem: string): string {
-  return `${DAMAGE_TEXT}: path=${filePath(directory, name)}: ${problem}`;
+export function fileCorruptionText(directory: string, name: string, problem: string): string {
+  return `${CORRUPTION_TEXT}: path=${filePath(directory, name)}: ${problem}`;
 }
 
 /** What an operator can do if no member delivers a block. */
-export function fileRemedy(clusterDirectory: string): string {
+export function fileFix(clusterDirectory: string): string {
   return `To repair it from a backup, run: cluster-tool ${clusterDirectory} repair BACKUP_DIR`;
 }
 
-export function isFileDamage(reason: string): boolean {
-  return reason.includes(DAMAGE_TEXT);
+export function isFileCorruption(reason: string): boolean {
+  return reason.includes(CORRUPTION_TEXT);
 }

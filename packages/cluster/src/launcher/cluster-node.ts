@@ -40,7 +40,7 @@ import { planConsensusModule } from '../module/base/consensus-module-options.ts'
 import { ConsensusModule } from '../module/consensus-module.ts';
 import {
   type NodeSources,
-  refuseNewerNode,
+  rejectNewerNode,
   SNAPSHOT_DEFAULTS,
   withDefaults,
   withNodeDefaults,
@@ -50,9 +50,9 @@ import { ServiceThread } from './service-thread.ts';
 import { sharedLogMapper } from './shared-log-mapper.ts';
 import {
   closeInReverse,
-  endingOnlyByFailure,
+  flushBeforeClose,
+  ignoreCleanExit,
   type Part,
-  sendingBeforeClose,
   startParts,
   startRestartable,
 } from './start-parts.ts';
@@ -61,7 +61,7 @@ export const NODE_PARTS = ['driver', 'archive', 'module', 'service'] as const;
 
 export type NodePart = (typeof NODE_PARTS)[number];
 
-export const IN_ONE_THREAD = {
+export const SINGLE_THREAD_DEFAULTS = {
   'aeron.threading.mode': 'INVOKER',
   'aeron.archive.threading.mode': 'INVOKER',
   // An idle driver may move its heartbeats by this long, so that it sends several in one wake-up. That matters,
@@ -176,7 +176,7 @@ class NodeLauncher implements Reloadable {
   readonly #member = new ReloadablePart(() => startRestartable(() => this.#memberStarts()));
   #module: ConsensusModule | undefined;
   /** Whether the module led when it was unloaded, and has not started again since. */
-  #hasJustLed = false;
+  #wasLeader = false;
   /** The threads for the next start of the services, by the index of the service. */
   readonly #spareThreads = new Map<number, ServiceThread>();
   /** The services of this process that take snapshots. They start before the module. */
@@ -186,7 +186,7 @@ class NodeLauncher implements Reloadable {
     this.#options = options;
     this.#onError = options.logger.errorHandlerFor(options);
     this.#sources = withDefaults(this.#has('archive') ? withNodeDefaults(options.sources) : options.sources, {
-      ...(this.#has('module') && IN_ONE_THREAD),
+      ...(this.#has('module') && SINGLE_THREAD_DEFAULTS),
       'aeron.cluster.service.count': String(Math.max(1, options.serviceModules.length)),
     });
     const driver = this.#has('driver') ? resolveDriverConfig(this.#sources, nodePlatform()) : undefined;
@@ -201,7 +201,7 @@ class NodeLauncher implements Reloadable {
     const { fileAccess } = resolveSettings(directorySettings, this.#sources);
     const platform = nodePlatform({ ...(driver && platformOptions(driver)), fileAccess });
     if (this.#has('archive')) {
-      refuseNewerNode(platform.files, this.#sources);
+      rejectNewerNode(platform.files, this.#sources);
     }
     if (this.#has('module')) {
       options.logger.memberId = expectedMemberId(this.#sources, platform);
@@ -237,7 +237,7 @@ class NodeLauncher implements Reloadable {
   }
 
   unload(): Promise<void> {
-    this.#hasJustLed = this.#module?.isLeader === true;
+    this.#wasLeader = this.#module?.isLeader === true;
     this.#agent.needsEventLoop = true;
     return this.#member.unload();
   }
@@ -305,7 +305,7 @@ class NodeLauncher implements Reloadable {
     }
     const driver = await MediaDriver.launch({ ...options, platform: this.#platform });
     this.#agent.add('driver', driver.invoker);
-    return sendingBeforeClose(driver, driver.invoker);
+    return flushBeforeClose(driver, driver.invoker);
   }
 
   /** The archive is the first part to bind an address of the member. If it can't, no module starts to check them. */
@@ -345,8 +345,8 @@ class NodeLauncher implements Reloadable {
     });
     // A member listens at its start, because its disk may be older than a cluster that lists its address. That can't be
     // so if this process has led with the same disk until a moment ago.
-    const bootstrapDelayNs = this.#hasJustLed ? 0 : plan.config.bootstrapDelayNs;
-    this.#hasJustLed = false;
+    const bootstrapDelayNs = this.#wasLeader ? 0 : plan.config.bootstrapDelayNs;
+    this.#wasLeader = false;
     const module = await ConsensusModule.launchPlanned({ ...plan, config: { ...plan.config, bootstrapDelayNs } });
     this.#agent.add('module', module.invoker);
     this.#module = module;
@@ -371,7 +371,7 @@ class NodeLauncher implements Reloadable {
     if (thread.info === true) {
       this.#snapshotServices.add(index);
     }
-    return this.#has('module') ? endingOnlyByFailure(thread) : thread;
+    return this.#has('module') ? ignoreCleanExit(thread) : thread;
   }
 }
 

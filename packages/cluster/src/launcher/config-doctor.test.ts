@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
-import { KEY_OPTIONS, KEY_PROPERTIES, SecureEnd, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import {
+  KEY_OPTIONS,
+  KEY_PROPERTIES,
+  SecureEndpoint,
+  testKey,
+  writeKeys,
+} from '@aeron/driver/testing/security-harness';
 import { formatClusterMembers } from '../config/cluster-members.ts';
-import { examineConfig, formatFinding } from './config-doctor.ts';
+import { checkConfig, formatFinding } from './config-doctor.ts';
 import { planMembers } from './port-plan.ts';
 
 const members = (...hosts: string[]): string => formatClusterMembers(planMembers(hosts));
@@ -20,7 +26,7 @@ async function problems(
   world.host('c');
   prepare?.(world, platform);
   const timer = setInterval(() => world.step(1e6));
-  const findings = await examineConfig(
+  const findings = await checkConfig(
     { properties: { 'aeron.cluster.members': list }, environment: {} },
     platform,
   ).finally(() => clearInterval(timer));
@@ -80,8 +86,8 @@ it('explains keys: a member that trusts this node, one that does not, and what t
   const key = (name: string) => testKey(platform.cryptography, name);
   writeKeys(world, 'a', key('a'), ['a', 'b', 'c'].map(key));
   const ends = [
-    new SecureEnd(world.platform('b'), '10.0.0.2', [key('b'), key('a')], { port: 9103 }),
-    new SecureEnd(world.platform('c'), '10.0.0.3', [key('c')], { port: 9203 }),
+    new SecureEndpoint(world.platform('b'), '10.0.0.2', [key('b'), key('a')], { port: 9103 }),
+    new SecureEndpoint(world.platform('c'), '10.0.0.3', [key('c')], { port: 9203 }),
   ];
   const resolver = { resolverName: 'a', resolverInterface: '10.0.0.1:8050' };
   const options = { ...KEY_OPTIONS, ...resolver, platform, environment: {}, errorHandler: () => undefined };
@@ -99,7 +105,7 @@ it('explains keys: a member that trusts this node, one that does not, and what t
   const examine = async (properties: Record<string, string>): Promise<string[]> => {
     const timer = setInterval(pass);
     const sources = { properties: { 'aeron.cluster.members': GOOD, ...properties }, environment: {} };
-    const findings = await examineConfig(sources, platform).finally(() => clearInterval(timer));
+    const findings = await checkConfig(sources, platform).finally(() => clearInterval(timer));
     return findings.filter(({ check }) => check === 'security').map(formatFinding);
   };
   const logged = expect.stringMatching(/^warning .* has logged: a peer sends without security.*address=10.0.0.9/);

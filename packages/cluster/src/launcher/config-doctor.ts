@@ -24,7 +24,7 @@ import { type ConsensusModuleConfig, resolveConsensusModuleConfig } from '../con
 
 type Values = Readonly<Record<string, string | undefined>>;
 
-export async function examineConfig(
+export async function checkConfig(
   sources: { readonly properties: Values; readonly environment: Values },
   platform: Platform,
 ): Promise<Finding[]> {
@@ -138,8 +138,8 @@ async function checkSecurity(
     if (keys === undefined) {
       return [found('ok', 'this node has no keys: its UDP traffic is neither encrypted nor authenticated'), ...logged];
     }
-    const answers = await Promise.all(others.map((other) => tryHandshake(keys, other)));
-    return [checkKeys(keys, config), ...checkChannels(config), ...answers, ...logged];
+    const responses = await Promise.all(others.map((other) => tryHandshake(keys, other)));
+    return [checkKeys(keys, config), ...checkChannels(config), ...responses, ...logged];
   } catch (error) {
     if (!isAeronError(error, 'CONFIGURATION')) {
       throw error;
@@ -244,12 +244,12 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   const details = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
   // Logs that give their pages back take only what there is.
   const canShrink = driver.termBufferSparseFile && host.canFreePages;
-  const leastBytes = cncFileLength(driver) + 2 * control;
-  if (freeBytes >= (canShrink ? leastBytes : peak)) {
+  const minBytes = cncFileLength(driver) + 2 * control;
+  if (freeBytes >= (canShrink ? minBytes : peak)) {
     return { level: 'ok', check: 'shared memory', text: details };
   }
-  const isLimitNearer = limit !== undefined && limit.freeBytes <= freeBytes;
-  const advice = `Raise ${isLimitNearer ? 'the memory limit' : 'shm_size'}, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.`;
+  const isLimitLower = limit !== undefined && limit.freeBytes <= freeBytes;
+  const advice = `Raise ${isLimitLower ? 'the memory limit' : 'shm_size'}, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.`;
   return freeBytes < needed
     ? { level: 'error', check: 'shared memory', text: `too little to run: ${details}. ${advice}` }
     : { level: 'warning', check: 'shared memory', text: `elections and snapshots may not fit: ${details}. ${advice}` };

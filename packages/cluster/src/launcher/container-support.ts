@@ -2,14 +2,14 @@
 /** The command `aeron-cluster config doctor`, with which a container engine can check a node before starting it. */
 
 import { EXIT_FAILURE, nodePlatform } from '@aeron/core/internal';
-import type { ProgramCall } from '@aeron/core/internal-program';
-import { examineConfig, formatFinding } from './config-doctor.ts';
+import type { ProgramContext } from '@aeron/core/internal-program';
+import { checkConfig, formatFinding } from './config-doctor.ts';
 
-type Call = Pick<ProgramCall, 'sources' | 'print'>;
+type Call = Pick<ProgramContext, 'sources' | 'print'>;
 
 /** `aeron-cluster config doctor`. @returns the exit status. */
 export async function runDoctor({ sources, print }: Call): Promise<number | undefined> {
-  const findings = await examineConfig(sources, nodePlatform());
+  const findings = await checkConfig(sources, nodePlatform());
   for (const finding of findings) {
     print(formatFinding(finding), finding);
   }

@@ -21,7 +21,7 @@ import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-
 import { planMembers } from './port-plan.ts';
 import { RELOAD_MESSAGES } from './reloading.ts';
 import { importsIn, WATCH_VARIABLE } from './service-imports.ts';
-import { addressAbove, INSPECT_VARIABLE } from './service-inspector.ts';
+import { INSPECT_VARIABLE, offsetAddress } from './service-inspector.ts';
 
 export interface DevClusterOptions {
   readonly nodeCount: number;
@@ -85,7 +85,7 @@ export class DevCluster {
     const members = planMembers(Array<string>(nodeCount).fill('localhost'), basePort);
     this.ingressEndpoints = formatIngressEndpoints(members);
     const logger = new ComponentLogger('aeron-cluster', options.logger);
-    for (const name of Object.keys(placesOf(0, '', options))) {
+    for (const name of Object.keys(nodeProperties(0, '', options))) {
       const value = options.environment[environmentNameOf(name)] ?? options.properties[name];
       if (value !== undefined) {
         logger.log(
@@ -103,7 +103,7 @@ export class DevCluster {
       node.on('message', (message) => message === RELOAD_MESSAGES.loaded && nodeCount === 1 && this.#onLoaded(node));
       return node.once('exit', (code, signal) => {
         logger.log(code === 0 ? 'STOPPED' : 'DEV_NODE_FAILED', `node ${id} has ended: ${signal ?? `status ${code}`}`);
-        if (this.#nodes.every(hasEnded)) {
+        if (this.#nodes.every(hasExited)) {
           onEnded(this.#nodes.every(({ exitCode }) => exitCode === 0));
         }
       });
@@ -113,9 +113,9 @@ export class DevCluster {
   }
 
   /** Restarts the nodes that have ended. */
-  revive(): void {
+  restartStopped(): void {
     for (const [id, node] of this.#nodes.entries()) {
-      this.#nodes[id] = hasEnded(node) ? this.#start(id) : node;
+      this.#nodes[id] = hasExited(node) ? this.#start(id) : node;
     }
   }
 
@@ -129,7 +129,7 @@ export class DevCluster {
   async unload(): Promise<boolean> {
     const node = this.#loadedNode;
     this.#loadedNode = undefined;
-    const isUsable = node !== undefined && !hasEnded(node) && existsSync(`${this.#directory}/node0`);
+    const isUsable = node !== undefined && !hasExited(node) && existsSync(`${this.#directory}/node0`);
     return isUsable && (await unloadNode(node, this.#killAfterMs));
   }
 
@@ -166,13 +166,13 @@ export class DevCluster {
 function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions): string {
   const { files, host } = nodePlatform();
   const base = defaultAeronDirectory(host);
-  const hasRoom =
+  const hasSpace =
     !base.startsWith(SHARED_MEMORY) || files.usableSpace(SHARED_MEMORY) >= nodeCount * SHARED_LENGTH_PER_NODE;
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 8);
-  return hasRoom ? `${base}-dev-${name}-${id}` : `${directory}/node${id}/driver`;
+  return hasSpace ? `${base}-dev-${name}-${id}` : `${directory}/node${id}/driver`;
 }
 
-function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
+function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
 }
 
@@ -196,7 +196,7 @@ function unloadNode(node: ChildProcess, killAfterMs: number): Promise<boolean> {
  * The settings that differ between the nodes, or by which the nodes find each other. The user can't override them,
  * because a single value can't serve all nodes.
  */
-function placesOf(id: number, clusterMembers: string, options: DevClusterOptions) {
+function nodeProperties(id: number, clusterMembers: string, options: DevClusterOptions) {
   return {
     'aeron.dir': driverDirectory(id, options),
     'aeron.archive.dir': `${options.directory}/node${id}/archive`,
@@ -217,7 +217,7 @@ function startNode(
   const defaults = Object.entries({ ...DEFAULTS, ...(inspectAddress && INSPECT_DEFAULTS) }).filter(
     ([name]) => environment[environmentNameOf(name)] === undefined,
   );
-  const places = placesOf(id, clusterMembers, options);
+  const places = nodeProperties(id, clusterMembers, options);
   const settings = { ...Object.fromEntries(defaults), ...properties, ...places };
   const defines = Object.entries(settings).flatMap(([name, value]) =>
     value === undefined ? [] : ['-D', `${name}=${value}`],
@@ -233,7 +233,7 @@ function startNode(
       // The node then believes that npx has started it, so it also ends when this parent process is killed.
       npm_command: 'exec',
       [WATCH_VARIABLE]: onImport && '1',
-      [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(addressAbove(inspectAddress, id * serviceCount)),
+      [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(offsetAddress(inspectAddress, id * serviceCount)),
     },
   });
   node.once('exit', (_code, signal) => {

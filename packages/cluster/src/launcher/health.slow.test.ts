@@ -4,7 +4,7 @@ import { addDescribedCounter } from '@aeron/client/internal';
 import { testLogger } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 import { HealthReader } from '@aeron/driver/health/health-reader';
-import { memberAt } from '../config/cluster-members.ts';
+import { memberFromAddress } from '../config/cluster-members.ts';
 import { serviceCounter } from '../status/cluster-counter-details.ts';
 import { Readiness } from '../status/readiness.ts';
 import { simulate } from '../testing/kit/simulate.ts';
@@ -100,10 +100,10 @@ it('a leader is not ready while another program has its port for clients', () =>
     leader.kill();
     const platform = cluster.world.platform(leader.host.name);
     const place = { platform, aeronDirectoryName: '/dev/shm/other' };
-    await using _driver = await MediaDriver.launch({ ...place, threadingMode: 'SHARED', callingThread: 'guest' });
+    await using _driver = await MediaDriver.launch({ ...place, threadingMode: 'SHARED', callingThread: 'cooperative' });
     await using aeron = await Aeron.connect(place);
     const squatter = await aeron.addSubscription(
-      `aeron:udp?endpoint=${memberAt(0, leader.address).ingressEndpoint}`,
+      `aeron:udp?endpoint=${memberFromAddress(0, leader.address).ingressEndpoint}`,
       1,
     );
     leader.start();
@@ -133,8 +133,8 @@ it('the leader measures its requests, its commits, and the lag and silence of ea
     expect([await read('requests_total'), (await slowCount()) - slowBefore]).toEqual([3, 3]);
     const [ofDead, ofAlive] = [dead, alive].map(({ id }) => `,follower_id="${id}"`);
     expect([await read('follower_lag_bytes', ofDead), await read('follower_lag_bytes', ofAlive)]).toEqual([3 * 96, 0]);
-    expect(await read('follower_silence_seconds', ofDead)).toBeCloseTo(3, 0);
-    expect(await read('follower_silence_seconds', ofAlive)).toBeLessThan(1);
+    expect(await read('follower_last_contact_seconds', ofDead)).toBeCloseTo(3, 0);
+    expect(await read('follower_last_contact_seconds', ofAlive)).toBeLessThan(1);
     alive.kill();
     await cluster.until(() => leader.role === undefined);
     await cluster.advance(1000);

@@ -2,7 +2,7 @@
 /** Defaults that differ when the parts of a node share a process. Whatever the user sets has priority. */
 
 import { archiveSettings, clusterRetentionProblem } from '@aeron/archive/internal';
-import { ConfigurationError, type Files, refuseNewerFiles, resolveSettings } from '@aeron/core/internal';
+import { ConfigurationError, checkNoNewerFiles, type Files, resolveSettings } from '@aeron/core/internal';
 import { channelSettings } from '../config/channel-settings.ts';
 import { directorySettings } from '../config/directory-settings.ts';
 import { containerSettings } from '../service/container-settings.ts';
@@ -35,11 +35,11 @@ export function withDefaults(sources: NodeSources, defaults: NodeSources['proper
 
 /** The defaults of a node that has its own archive. Launcher and test kit both take them from here. */
 export function withNodeDefaults(sources: NodeSources): NodeSources {
-  refuseArchiveRetention(sources);
+  rejectArchiveRetention(sources);
   return withStorageReserve(withDefaults(sources, PROTECTION_DEFAULTS));
 }
 
-function refuseArchiveRetention(sources: NodeSources): void {
+function rejectArchiveRetention(sources: NodeSources): void {
   const { logStreamId, snapshotStreamId } = resolveSettings(channelSettings, sources);
   const streamIds = [logStreamId, snapshotStreamId, resolveSettings(containerSettings, sources).snapshotStreamId];
   const problem = clusterRetentionProblem(resolveSettings(archiveSettings, sources), streamIds);
@@ -69,7 +69,7 @@ function withStorageReserve(sources: NodeSources): NodeSources {
  *
  * @throws AeronError FORMAT_TOO_NEW.
  */
-export function refuseNewerNode(files: Files, sources: NodeSources): void {
-  refuseNewerFiles(files, files.canonical(resolveSettings(directorySettings, sources).clusterDirectoryName));
-  refuseNewerFiles(files, files.canonical(resolveSettings(archiveSettings, sources).archiveDirectoryName));
+export function rejectNewerNode(files: Files, sources: NodeSources): void {
+  checkNoNewerFiles(files, files.canonical(resolveSettings(directorySettings, sources).clusterDirectoryName));
+  checkNoNewerFiles(files, files.canonical(resolveSettings(archiveSettings, sources).archiveDirectoryName));
 }

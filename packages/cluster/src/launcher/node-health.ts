@@ -13,11 +13,11 @@ import { CLUSTER_READY_FAMILY, CLUSTER_UP_FAMILY, type CounterLabels } from '@ae
 import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { nodePlatform, readCounters, resolveSettings, threadModule } from '@aeron/core/internal';
 import {
-  answerProbes,
   familyLines,
   gaugeLines,
   type Health,
-  type HealthSubject,
+  type HealthTarget,
+  serveProbes,
   stuckAgents,
   unhealthy,
   withProblems,
@@ -44,8 +44,8 @@ export interface NodeHealth extends Health {
   readonly commitPosition?: number;
 }
 
-/** Does nothing without an endpoint. @returns a part that never ends by itself. @throws as `answerProbes`. */
-export async function answerNodeProbes(
+/** Does nothing without an endpoint. @returns a part that never ends by itself. @throws as `serveProbes`. */
+export async function serveNodeProbes(
   endpoint: string | undefined,
   sources: NodeSources,
   logger: Logger,
@@ -61,7 +61,7 @@ export async function answerNodeProbes(
   const directories = [clusterDirectoryName, servicesDirectoryName, storageDirectoryName ?? archiveDirectoryName];
   const info = { clusterId, directories: directories.filter((path) => path !== undefined) };
   const module = threadModule('health-thread', '../bin', import.meta.url);
-  return { closed, ...(await answerProbes({ endpoint, aeronDirectoryName, info }, module, memberSubject, logger)) };
+  return { closed, ...(await serveProbes({ endpoint, aeronDirectoryName, info }, module, memberSubject, logger)) };
 }
 
 interface MemberInfo {
@@ -69,7 +69,7 @@ interface MemberInfo {
   readonly directories: readonly string[];
 }
 
-export function memberSubject({ clusterId, directories }: MemberInfo): HealthSubject<NodeHealth> {
+export function memberSubject({ clusterId, directories }: MemberInfo): HealthTarget<NodeHealth> {
   const isOwn = (key: AtomicBuffer): boolean => key.getInt32(CLUSTER_KEY.clusterId) === clusterId;
   const labels = { cluster_id: String(clusterId) };
   return {

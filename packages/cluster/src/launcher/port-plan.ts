@@ -7,7 +7,7 @@
 
 import { ConfigurationError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
-import { boundEndpoints, type ClusterMember, memberAt, PORT_COUNT } from '../config/cluster-members.ts';
+import { boundEndpoints, type ClusterMember, memberFromAddress, PORT_COUNT } from '../config/cluster-members.ts';
 
 export const DEFAULT_BASE_PORT = 9000;
 
@@ -15,7 +15,7 @@ const PORTS_PER_MEMBER = 100;
 
 /** @param hosts name or address of each member, by its id. They may be the same. */
 export function planMembers(hosts: readonly string[], basePort = DEFAULT_BASE_PORT): readonly ClusterMember[] {
-  return hosts.map((host, id) => memberAt(id, `${host}:${basePort + PORTS_PER_MEMBER * id}`));
+  return hosts.map((host, id) => memberFromAddress(id, `${host}:${basePort + PORTS_PER_MEMBER * id}`));
 }
 
 // The members of a typed service, from one address each.
@@ -31,25 +31,27 @@ export function isAddress(peer: string): boolean {
 }
 
 /** Builds the setting `replyEndpoints` for a client of these peers. It is undefined if no peer has a reply endpoint. */
-export function replyEndpointsOf(peers: readonly string[]): string | undefined {
-  return peers.flatMap((peer, id) => (isAddress(peer) ? [`${id}=${peer}`] : [])).join() || undefined;
+export function replyEndpointsOf(addresses: readonly string[]): string | undefined {
+  return addresses.flatMap((peer, id) => (isAddress(peer) ? [`${id}=${peer}`] : [])).join() || undefined;
 }
 
 /**
  * Builds the members of a cluster from their addresses.
  *
- * @param peers `host:port` of each member, indexed by member id. A member uses that port and the five above it.
+ * @param addresses `host:port` of each member, indexed by member id. A member uses that port and the five above it.
  * @throws ConfigurationError.
  */
-export function membersOf(peers: readonly string[]): ClusterMember[] {
-  if (!Array.isArray(peers) || peers.length === 0) {
-    throw new ConfigurationError(withFields`peers must be an array with the address of each member: peers=${peers}`);
+export function parseMemberAddresses(addresses: readonly string[]): ClusterMember[] {
+  if (!Array.isArray(addresses) || addresses.length === 0) {
+    throw new ConfigurationError(
+      withFields`peers must be an array with the address of each member: peers=${addresses}`,
+    );
   }
-  const members = peers.map((peer, id) => memberAt(id, String(peer)));
-  const endpoints = [...members.flatMap(boundEndpoints), ...peers.filter(isAddress)];
+  const members = addresses.map((peer, id) => memberFromAddress(id, String(peer)));
+  const endpoints = [...members.flatMap(boundEndpoints), ...addresses.filter(isAddress)];
   if (new Set(endpoints).size < endpoints.length) {
     throw new ConfigurationError(
-      withFields`each member needs its own port and the ${PORT_COUNT} ports above it: peers=${peers.join()}`,
+      withFields`each member needs its own port and the ${PORT_COUNT} ports above it: peers=${addresses.join()}`,
     );
   }
   return members;

@@ -31,18 +31,18 @@ export interface Reloadable {
 }
 
 /** In a node, obeys the parent process. A node that can't reload says nothing, so its process is restarted. */
-export async function followReloads(node: Reloadable): Promise<never> {
+export async function handleReloads(node: Reloadable): Promise<never> {
   process.on('message', (message) => message === RELOAD_MESSAGES.prepare && node.prepareLoad());
   while (node.canReload) {
-    await tellAndAwait(RELOAD_MESSAGES.loaded, RELOAD_MESSAGES.unload);
+    await sendAndAwait(RELOAD_MESSAGES.loaded, RELOAD_MESSAGES.unload);
     await node.unload();
-    await tellAndAwait(RELOAD_MESSAGES.unloaded, RELOAD_MESSAGES.load);
+    await sendAndAwait(RELOAD_MESSAGES.unloaded, RELOAD_MESSAGES.load);
     await node.load();
   }
   return new Promise(() => undefined);
 }
 
-function tellAndAwait(report: string, request: string): Promise<void> {
+function sendAndAwait(report: string, request: string): Promise<void> {
   return new Promise((resolve) => {
     const onMessage = (message: unknown): void => {
       if (message === request) {
@@ -75,7 +75,7 @@ export class ReloadablePart implements Part {
 
   /** Does nothing after `close`. @throws what the start of the part throws. */
   load(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialise(async () => {
       if (!this.#isClosing) {
         const part = await this.#start();
         const onEnd = (): void => (this.#part === part ? this.#end(part.closed) : undefined);
@@ -86,7 +86,7 @@ export class ReloadablePart implements Part {
   }
 
   unload(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialise(async () => {
       const part = this.#part;
       this.#part = undefined;
       await part?.close();
@@ -100,7 +100,7 @@ export class ReloadablePart implements Part {
     return closing;
   }
 
-  #inTurn(change: () => Promise<void>): Promise<void> {
+  #serialise(change: () => Promise<void>): Promise<void> {
     const result = this.#change.then(change, change);
     this.#change = result;
     return result;

@@ -34,7 +34,7 @@ export function inspectAddressOf(text: string, count: number): HostAndPort {
 }
 
 /** The port 0 stays, because it asks for any free port. */
-export function addressAbove(address: HostAndPort, distance: number): HostAndPort {
+export function offsetAddress(address: HostAndPort, distance: number): HostAndPort {
   return { ...address, port: address.port === 0 ? 0 : address.port + distance };
 }
 
@@ -71,7 +71,7 @@ export async function openInspector(serviceId: number): Promise<void> {
   if (first === undefined) {
     return;
   }
-  const { host, port } = addressAbove(JSON.parse(first), serviceId);
+  const { host, port } = offsetAddress(JSON.parse(first), serviceId);
   const inspector = await import('node:inspector');
   inspector.open(port, await resolveHost(host));
   if (inspector.url() === undefined) {

@@ -28,7 +28,7 @@ export interface ServiceThreadData {
 /** The thread of a service. Until `start`, it loads only code of our own packages. */
 export class ServiceThread {
   readonly #server: ThreadedServer;
-  #onWanted: () => void = () => undefined;
+  #onStartRequest: () => void = () => undefined;
 
   /** @param module URL of bin/service-thread. */
   constructor(platform: Platform, module: string, data: ServiceThreadData, logger: ComponentLogger) {
@@ -39,11 +39,11 @@ export class ServiceThread {
       }
     };
     const wanted = new Promise<void>((resolve) => {
-      this.#onWanted = resolve;
+      this.#onStartRequest = resolve;
     });
     const handlers = { onError, logger, onFailure, onCall: () => wanted };
     this.#server = new ThreadedServer(platform, 'server', { name: 'clustered-service', module, data }, handlers);
-    this.#server.holdProcess(false);
+    this.#server.setKeepAlive(false);
   }
 
   /**
@@ -53,8 +53,8 @@ export class ServiceThread {
    * @throws what `ClusteredServiceContainer.launch` throws.
    */
   start(): Promise<RunningServer & { readonly info: unknown }> {
-    this.#server.holdProcess(true);
-    this.#onWanted();
+    this.#server.setKeepAlive(true);
+    this.#onStartRequest();
     return this.#server.started;
   }
 }

@@ -38,9 +38,9 @@ it('frees the pages of a long deleted log in the background', () => {
   const open = jest.spyOn(platform.files, 'open');
   driver.unmap();
   platform.files.deleteFile(path);
-  const keeper = open.mock.results[0]?.value;
+  const retainedFile = open.mock.results[0]?.value;
   const usedAtClose: number[] = [];
-  keeper.startClose = () => usedAtClose.push(volume.used);
+  retainedFile.startClose = () => usedAtClose.push(volume.used);
   client.unmap();
   expect(usedAtClose).toEqual([length]);
 });

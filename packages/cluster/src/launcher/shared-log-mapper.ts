@@ -7,7 +7,7 @@
 import type { FileMapper, Files, MappedFile, OpenFile, Platform } from '@aeron/core/internal';
 
 /** Freeing the pages of a log of this length can take several milliseconds. */
-const LONG_LOG_LENGTH = 16 * 1024 * 1024;
+const LARGE_LOG_BYTES = 16 * 1024 * 1024;
 
 interface SharedLog {
   readonly file: MappedFile;
@@ -16,7 +16,7 @@ interface SharedLog {
    * Keeps a long log open once its users begin to leave. The driver deletes the file before its clients unmap it, so
    * the last of them would otherwise free all pages in this thread.
    */
-  keeper?: OpenFile | undefined;
+  retainedFile?: OpenFile | undefined;
 }
 
 export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'files'>): FileMapper {
@@ -47,9 +47,9 @@ export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'fi
           if (users.size === 0) {
             logs.delete(path);
             file.unmap();
-            log.keeper?.startClose();
-          } else if (file.length >= LONG_LOG_LENGTH) {
-            log.keeper ??= tryOpen(files, path);
+            log.retainedFile?.startClose();
+          } else if (file.length >= LARGE_LOG_BYTES) {
+            log.retainedFile ??= tryOpen(files, path);
           }
         },
       };

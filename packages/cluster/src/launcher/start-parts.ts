@@ -22,7 +22,7 @@ export async function startParts(starts: readonly (() => Promise<Part>)[]): Prom
   for (const start of starts) {
     const starting = start();
     try {
-      parts.push(await Promise.race([starting, firstEnd(parts)]));
+      parts.push(await Promise.race([starting, firstExit(parts)]));
     } catch (error) {
       // The part that was starting may still finish its start, and is then closed. Its errors are dropped, because the
       // caller gets the first error.
@@ -48,7 +48,7 @@ export async function closeInReverse(parts: readonly Part[]): Promise<void> {
  * Rejects when one of the running parts ends. Otherwise the part that is starting might wait for the ended part for
  * ever.
  */
-function firstEnd(parts: readonly Part[]): Promise<never> {
+function firstExit(parts: readonly Part[]): Promise<never> {
   return Promise.race(
     parts.map(async ({ closed }) => {
       await closed;
@@ -76,7 +76,7 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
   });
   const run = async (): Promise<void> => {
     for (;;) {
-      const failures = await runToEnd(parts, closing);
+      const failures = await runUntilExit(parts, closing);
       if (isClosing || failures.length === 0) {
         return;
       }
@@ -102,7 +102,7 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
  * Wraps a part so that only a failure counts as its end. When the cluster shuts down, the services end first, and that
  * must not close the module, which still has work to do.
  */
-export function endingOnlyByFailure(part: Part): Part {
+export function ignoreCleanExit(part: Part): Part {
   return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
 }
 
@@ -110,7 +110,7 @@ export function endingOnlyByFailure(part: Part): Part {
 const LAST_CYCLE_COUNT = 32;
 
 /** Wraps an invoked driver, so that the last message of its member gets out before it closes. */
-export function sendingBeforeClose(driver: Part, invoker: { invoke(): number }): Part {
+export function flushBeforeClose(driver: Part, invoker: { invoke(): number }): Part {
   const close = async (): Promise<void> => {
     for (let i = 0; i < LAST_CYCLE_COUNT; i++) {
       invoker.invoke();
@@ -125,7 +125,7 @@ export function sendingBeforeClose(driver: Part, invoker: { invoke(): number }):
  *
  * @returns the errors of the parts; none if the first part to end has ended cleanly.
  */
-async function runToEnd(parts: readonly Part[], closing: Promise<void>): Promise<unknown[]> {
+async function runUntilExit(parts: readonly Part[], closing: Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];
   await Promise.race([closing, ...parts.map(({ closed }) => closed.catch((error) => failures.push(error)))]);
   const hasFailed = failures.length > 0;

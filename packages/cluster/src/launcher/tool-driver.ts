@@ -27,7 +27,7 @@ export async function withToolDriver<Result>(
     ...common,
     environment: Object.fromEntries(keys),
     threadingMode: 'SHARED',
-    callingThread: 'guest',
+    callingThread: 'cooperative',
     dirDeleteOnShutdown: true,
   });
   await using aeron = await Aeron.connect({ ...common, clientName: 'backup' });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { execFileSync, spawnSync } from 'node:child_process';
 import v8 from 'node:v8';
-import { optimiseEarly } from './v8-options.ts';
+import { enableEarlyOptimisation } from './v8-options.ts';
 
 const FUNCTION_COUNT = 400;
 
@@ -20,7 +20,7 @@ const SWITCHING_PROGRAM = `
 it('V8 survives it if the options of early optimisation change while it compiles', () => {
   const options: string[] = [];
   const spy = jest.spyOn(v8, 'setFlagsFromString').mockImplementation((option) => void options.push(option));
-  optimiseEarly();
+  enableEarlyOptimisation();
   spy.mockRestore();
   const help = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' });
   const defaults = options.map((option) => new RegExp(`default: (${option.split('=')[0]}=\\d+)`).exec(help)?.[1]);

@@ -21,15 +21,15 @@ const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
  * of the process is compiled. Call it after the member has started. Otherwise V8 also optimises the code that only the
  * start runs, such as Node's module loader in each thread.
  */
-export function optimiseEarly(): void {
+export function enableEarlyOptimisation(): void {
   const options = EARLY_OPTIMISATION[Number.parseInt(process.versions.node, 10)] ?? [];
-  for (const option of options.filter(isFree)) {
+  for (const option of options.filter(canSetOption)) {
     v8.setFlagsFromString(option);
   }
 }
 
 /** Whether the runtime is Node, and the process was started without this option. */
-function isFree(option: string): boolean {
+function canSetOption(option: string): boolean {
   const nameOf = (text: string): string | undefined => text.replaceAll('_', '-').split('=')[0];
   return !isBunOrDeno() && !process.execArgv.some((given) => nameOf(given) === nameOf(option));
 }

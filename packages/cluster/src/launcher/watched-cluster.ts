@@ -15,7 +15,7 @@ import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
  * does not exist yet, and in a folder that is mounted into a container.
  */
 const POLL_INTERVAL_MS = 50;
-const IN_A_PACKAGE = /[\\/]node_modules[\\/]/;
+const PACKAGE_PATH = /[\\/]node_modules[\\/]/;
 const MISSING = 0;
 /** After a failure, the syntax of this many files is checked, beginning with the one that was saved last. */
 const CHECKED_FILE_COUNT = 3;
@@ -32,7 +32,7 @@ export class WatchedCluster {
   #loadedMs = 0;
   #timesAtLoad: ReadonlyMap<string, number> = new Map();
   #cluster: DevCluster | undefined;
-  #hasEnded = false;
+  #hasExited = false;
   #isClosing = false;
 
   /** @param services absolute paths. */
@@ -44,11 +44,11 @@ export class WatchedCluster {
   }
 
   /** Restarts the nodes that have ended. */
-  revive(): void {
-    if (this.#hasEnded) {
+  restartStopped(): void {
+    if (this.#hasExited) {
       this.#start();
     } else {
-      this.#cluster?.revive();
+      this.#cluster?.restartStopped();
     }
   }
 
@@ -79,7 +79,7 @@ export class WatchedCluster {
     const cluster = this.#cluster;
     // Nothing may revive a node now, and the end of a node is no reason to wait for the next save.
     this.#cluster = undefined;
-    this.#hasEnded = false;
+    this.#hasExited = false;
     if (await cluster?.unload()) {
       // A process reports each file only once, so the files of the old code stay watched.
       this.#beginWatch([...this.#files.keys()]);
@@ -118,22 +118,22 @@ export class WatchedCluster {
     this.#beginWatch(this.#services);
     const cluster = new DevCluster({
       ...this.#options,
-      onImport: (url) => IN_A_PACKAGE.test(url) || this.#watch(fileURLToPath(url)),
+      onImport: (url) => PACKAGE_PATH.test(url) || this.#watch(fileURLToPath(url)),
     });
     this.#cluster = cluster;
-    this.#hasEnded = false;
+    this.#hasExited = false;
     void cluster.ended.then(() => (this.#cluster === cluster ? this.#onEnded(cluster) : undefined));
   }
 
   async #stop(): Promise<void> {
     const cluster = this.#cluster;
     this.#cluster = undefined;
-    this.#hasEnded = false;
+    this.#hasExited = false;
     await cluster?.close();
   }
 
   async #onEnded(cluster: DevCluster): Promise<void> {
-    this.#hasEnded = true;
+    this.#hasExited = true;
     // Node's error for a syntax error in an imported ES module names neither the file nor the line.
     const scripts = [...this.#files].filter(([path, timeMs]) => /\.m?js$/.test(path) && timeMs !== MISSING);
     const newest = scripts.sort(([, left], [, right]) => right - left).slice(0, CHECKED_FILE_COUNT);

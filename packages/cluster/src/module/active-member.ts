@@ -9,8 +9,8 @@
 
 import type { Subscription } from '@aeron/client';
 import type { Authenticator, AuthorisationService } from '@aeron/client/low-level';
-import { announcedCounterWaitQueue, type CycleTime, type Job, NS_PER_MS, type WaitQueue } from '@aeron/core/internal';
-import { longestParkNs } from '../config/consensus-module-config.ts';
+import { type CycleTime, type Job, NS_PER_MS, signallingCounterWaitQueue, type WaitQueue } from '@aeron/core/internal';
+import { maxParkNs } from '../config/consensus-module-config.ts';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Effect } from '../consensus/effects.ts';
 import type { Input } from '../consensus/inputs.ts';
@@ -30,24 +30,24 @@ import { consensusSettings } from './log/consensus-settings.ts';
 import { updateLogDestinations } from './log/leader-log.ts';
 import { LogDestinations } from './log/log-channels.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
-import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
+import { LogMonitor, publishCommitPosition } from './log/log-monitor.ts';
 import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
-import { LeaderWork, type MemberProgresses, serviceRequestHandlers } from './log/service-requests.ts';
+import { LeaderAppender, type MemberPositions, serviceRequestHandlers } from './log/service-requests.ts';
 import { MemberSchedule, RULES_TICK_NS } from './member-schedule.ts';
 import { DivergenceGuard } from './operating/divergence-guard.ts';
 import { LeaderMetrics } from './operating/leader-metrics.ts';
 import { Maintenance } from './operating/maintenance.ts';
 import { MemberChanges } from './operating/member-changes.ts';
 import { NodeControl } from './operating/node-control.ts';
-import { StatusDisplay } from './operating/status-display.ts';
+import { StatusReporter } from './operating/status-reporter.ts';
 import { StorageReserve } from './operating/storage-reserve.ts';
+import { ClockSynchroniser } from './peers/clock-synchroniser.ts';
 import { ConfigurationExchange } from './peers/configuration-exchange.ts';
 import type { InboxHandlers } from './peers/member-inbox.ts';
 import type { MemberLinks } from './peers/member-links.ts';
-import { TimeKeeper } from './peers/time-keeper.ts';
 import type { StartedMember } from './recovery/start-member.ts';
 import { BackupRequests } from './sessions/backup-requests.ts';
-import { ClientSide } from './sessions/client-side.ts';
+import { ClientFrontend } from './sessions/client-frontend.ts';
 import { extensionControl } from './sessions/extension-control.ts';
 import { GroupCommit } from './sessions/group-commit.ts';
 import { IngressThrottle } from './sessions/ingress-throttle.ts';
@@ -62,7 +62,7 @@ export interface MemberDependencies {
   readonly serviceAcks: ServiceAcks;
   readonly consensusSubscription: Subscription;
   readonly digests: DigestExchange;
-  readonly progresses: MemberProgresses;
+  readonly memberPositions: MemberPositions;
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
 }
@@ -77,18 +77,18 @@ export class ActiveMember {
   readonly #logDependencies: LogDependencies;
   readonly #actions: EffectActions;
   readonly #events: RuleEvents;
-  readonly #timeKeeper: TimeKeeper;
+  readonly #clockSync: ClockSynchroniser;
   #blockingCount = 0;
   #blockedCycleNs = Number.NEGATIVE_INFINITY;
   readonly #inboxHandlers: InboxHandlers;
   readonly #serviceRouter: ServiceRouter;
   readonly #ingressJob: Job;
-  readonly #watch: LogWatch;
+  readonly #watch: LogMonitor;
   readonly #links: MemberLinks;
-  readonly #clients: ClientSide;
+  readonly #clients: ClientFrontend;
   readonly #queries: Queries;
   readonly #divergence: DivergenceGuard;
-  readonly #leaderWork: LeaderWork;
+  readonly #leaderAppender: LeaderAppender;
   readonly #toggle: ControlToggle;
   readonly #reserve: StorageReserve;
   readonly #metrics: LeaderMetrics;
@@ -111,8 +111,8 @@ export class ActiveMember {
     this.#state = state;
     this.#links = links;
     this.#now = slowJob.schedule.now;
-    this.#commitWaitQueue = announcedCounterWaitQueue(
-      aeron.waits.file,
+    this.#commitWaitQueue = signallingCounterWaitQueue(
+      aeron.waitSchedule.file,
       aeron.countersReader,
       counters.commitPosition.id,
     );
@@ -128,7 +128,7 @@ export class ActiveMember {
     this.#logDependencies = log;
     this.#ingressJob = this.#addInputs(started, rules);
     this.#events = new RuleEvents(log, view);
-    this.#watch = new LogWatch(log, recovered.commitPosition, this.schedule.advanceJob);
+    this.#watch = new LogMonitor(log, recovered.commitPosition, this.schedule.advanceJob);
 
     // The parts that work with the other members, with operators, and with clients.
     const hasJavaPeer = (): boolean => inbox.hasJavaPeer;
@@ -138,27 +138,27 @@ export class ActiveMember {
     const configurations = this.#createConfigurationExchange(started);
     this.#toggle = toggle;
     this.maintenance = new Maintenance(log, view, started);
-    this.#timeKeeper = new TimeKeeper(shared, view, hasJavaPeer);
+    this.#clockSync = new ClockSynchroniser(shared, view, hasJavaPeer);
     this.#queries = new Queries(sessions, settings, { links, serviceLink, hasJavaPeer });
     const changes = new MemberChanges(
       sessions,
       { links, inbox, configurations },
       this.maintenance,
-      dependencies.progresses,
+      dependencies.memberPositions,
     );
     const clientTargets = { queries: this.#queries, changes, links, serviceLink, ingressJob: this.#ingressJob };
-    const clients = new ClientSide(sessions, clientTargets, trySnapshot);
+    const clients = new ClientFrontend(sessions, clientTargets, trySnapshot);
     this.changes = changes;
     this.#clients = clients;
     this.#divergence = this.#createDivergenceGuard(dependencies, hasJavaPeer, trySnapshot);
     const backups = new BackupRequests(sessions);
-    this.#leaderWork = new LeaderWork(sessions);
+    this.#leaderAppender = new LeaderAppender(sessions);
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
-    this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.progresses, queries: this.#queries });
+    this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.memberPositions, queries: this.#queries });
 
     // The following objects drive the parts above. They handle the effects of the rules, the periodic work, and the
     // messages of members and services.
-    const status = new StatusDisplay(log, view, inbox);
+    const status = new StatusReporter(log, view, inbox);
     const nodeControl = new NodeControl(shared, started.archive);
     const { maintenance } = this;
     const targets = { state, links, clients, toggle, nodeControl, status, maintenance, divergence: this.#divergence };
@@ -170,7 +170,7 @@ export class ActiveMember {
       changes,
       configurations,
       backups,
-      timeKeeper: this.#timeKeeper,
+      clockSync: this.#clockSync,
       watch: this.#watch,
       reserve: this.#reserve,
       actions: this.#actions,
@@ -191,7 +191,7 @@ export class ActiveMember {
     const { submit } = rules;
     const nowMs = (): number => this.#now.ns / NS_PER_MS;
     const entries = logEntryHandlers({ ...shared, state, view: this.view, nowMs, submit });
-    const onRest = (logPosition: number): void => state.onRestLogged(logPosition);
+    const onRemaining = (logPosition: number): void => state.onRemainingLogged(logPosition);
     const onCatchupFailed = (memberId: number): number => submit({ type: 'catchupReplayFailed', memberId });
     return {
       ...shared,
@@ -209,7 +209,12 @@ export class ActiveMember {
         subscription: undefined,
         destinations: new LogDestinations(shared.platform.clock),
       },
-      reader: new ModuleLogReader(entries, onRest, shared.config.logFragmentLimit, shared.extension?.onLogFragment),
+      reader: new ModuleLogReader(
+        entries,
+        onRemaining,
+        shared.config.logFragmentLimit,
+        shared.extension?.onLogFragment,
+      ),
       catchupReplays: new CatchupReplays(shared, started, onCatchupFailed),
       rollBack: (commitPosition) => this.#rollBack(commitPosition),
     };
@@ -226,11 +231,11 @@ export class ActiveMember {
       links: this.#links,
       hasJavaPeer,
       trySnapshot,
-      releaseAnswers: (serviceId, logPosition) => {
-        if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseAnswers', { serviceId, logPosition })) {
+      releaseResponses: (serviceId, logPosition) => {
+        if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseResponses', { serviceId, logPosition })) {
           // The send has failed, which can happen when the stream is full of queries. So the message is queued for
           // later.
-          serviceLink.post('ReleaseAnswers', { serviceId, logPosition });
+          serviceLink.post('ReleaseResponses', { serviceId, logPosition });
         }
       },
       transferLeadership: () => this.maintenance.transferLeadership(-1, { reject: shared.onError }),
@@ -241,7 +246,7 @@ export class ActiveMember {
     const { view } = this;
     const log = this.#logDependencies;
     return new ConfigurationExchange(log, links, exchangeState, {
-      adopt: (configuration) => log.submit({ type: 'configurationHeard', configuration }),
+      adopt: (configuration) => log.submit({ type: 'configurationReceived', configuration }),
       isCommitted: () => view.isConfigurationCommitted,
       lostIds: () => lostIds(log, view),
     });
@@ -249,16 +254,16 @@ export class ActiveMember {
 
   /** Names the part that gets each kind of message from the other members. */
   #createInboxHandlers(
-    { progresses }: MemberDependencies,
+    { memberPositions }: MemberDependencies,
     { inbox, recoveryProbe }: StartedMember,
     { backups, configurations }: { backups: BackupRequests; configurations: ConfigurationExchange },
   ): InboxHandlers {
     const { submit } = this.#logDependencies;
     const owners: InboxHandlers['owners'] = {
       rules: (message, origin) => {
-        this.#timeKeeper.onMessage(message, origin);
+        this.#clockSync.onMessage(message, origin);
         this.#events.onMessage(message);
-        progresses.onMessage(message, this.#now.ns);
+        memberPositions.onMessage(message, this.#now.ns);
         recoveryProbe.onMessage(message);
         submit(message);
         if (message.type === 'AppendPosition' && message.flags >> APPEND_POSITION_DISK_SHIFT !== 0) {
@@ -268,8 +273,8 @@ export class ActiveMember {
       reads: (message) => this.#queries.onMessage(message),
       readers: (message) => this.#clients.readers.onReadPosition(message),
       recoveryProbe: (message) => {
-        if (message.type === 'DiskQuery') {
-          this.#reserve.onDiskQuery(message, this.#now.ns);
+        if (message.type === 'LogStateQuery') {
+          this.#reserve.onLogStateQuery(message, this.#now.ns);
           recoveryProbe.report(message, this.#logDependencies, inbox.hasJavaPeer);
         } else {
           recoveryProbe.onMessage(message);
@@ -305,7 +310,7 @@ export class ActiveMember {
     serviceLink.wakes(schedule.addInput(() => serviceLink.poll(this.#serviceRouter), { repeats: true }));
     const ingressJob = schedule.addInput(() => this.#pollIngress(), { repeats: false });
     schedule.addInput(() => archive.poll(), { repeats: true });
-    schedule.startTicks(() => (this.#hasBlocked() ? 0 : rules.submit(TICK)), longestParkNs(config));
+    schedule.startTicks(() => (this.#hasBlocked() ? 0 : rules.submit(TICK)), maxParkNs(config));
     return ingressJob;
   }
 
@@ -325,7 +330,7 @@ export class ActiveMember {
   /** Carries out one effect of the rules. The parts that only observe effects see it first. */
   #onEffect(effect: Effect): void {
     this.#events.onEffect(effect);
-    this.#timeKeeper.onEffect(effect);
+    this.#clockSync.onEffect(effect);
     this.#logDependencies.extension?.onEffect(effect);
     if (effect.type === 'electionStarted') {
       this.#reserve.onElection();
@@ -345,7 +350,7 @@ export class ActiveMember {
       if (this.#reserve.isUndecided) {
         this.#reserve.decide(nowNs);
       }
-      workCount += this.#reserve.isClosed ? 0 : this.#leaderWork.poll() + this.#clients.connecting.poll(nowNs);
+      workCount += this.#reserve.isClosed ? 0 : this.#leaderAppender.poll() + this.#clients.connecting.poll(nowNs);
     } else {
       workCount += reader.poll(view.pollLimit);
       workCount += view.role === 'LEADER' ? 0 : this.#clients.connecting.poll(nowNs);
@@ -455,7 +460,7 @@ export class ActiveMember {
     if (isAppending && fragmentCount > 0 && fragmentCount < config.ingressFragmentLimit) {
       this.#groupCommit.onIngressDrained(this.#now.ns, commitPosition, publisher);
     }
-    this.housekeeping.hasHeardClient ||= fragmentCount > 0;
+    this.housekeeping.hasClientContact ||= fragmentCount > 0;
     return fragmentCount;
   }
 
@@ -464,7 +469,7 @@ export class ActiveMember {
     const result = this.#actions.poll();
     if (result !== undefined) {
       this.#logDependencies.submit(result);
-      this.#watch.repeat();
+      this.#watch.forceReport();
     }
     const ack = serviceAcks.isAwaited ? undefined : serviceAcks.take();
     if (ack !== undefined) {
@@ -487,8 +492,8 @@ export class ActiveMember {
  */
 function lostIds(
   { membership }: ModuleDependencies,
-  { followerIdsInStep, role, leaderMemberId }: ConsensusView,
+  { inSyncFollowerIds, role, leaderMemberId }: ConsensusView,
 ): number[] {
   const ids = role === 'FOLLOWER' && leaderMemberId >= 0 ? [] : membership.others.map(({ id }) => id);
-  return ids.filter((id) => !followerIdsInStep.includes(id));
+  return ids.filter((id) => !inSyncFollowerIds.includes(id));
 }

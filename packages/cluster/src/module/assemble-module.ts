@@ -9,12 +9,12 @@
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { delay, failClosed } from '@aeron/client/internal';
-import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
+import { clusterEvents, DirectoryRegistration, findEvents } from '@aeron/codecs/internal';
 import {
+  checkNoNewerFiles,
   createIdleStrategy,
   type MarkFile,
   type Platform,
-  refuseNewerFiles,
   type Server,
   ServerErrors,
   startWithMarkFile,
@@ -25,10 +25,10 @@ import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import type { StoredMembership } from '../consensus/addresses.ts';
-import { identify, ownerRefusal } from '../consensus/plan-start.ts';
-import { refusalError, refuse } from '../consensus/refusals.ts';
+import { identify, ownerRejection } from '../consensus/plan-start.ts';
+import { reject, startRejectionError } from '../consensus/start-rejections.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
-import { keepAccessGuards } from '../files/access-guards.ts';
+import { requireAccessChecks } from '../files/access-checks.ts';
 import {
   candidateTermOfMarkFile,
   clusterMarkFileOptions,
@@ -37,13 +37,13 @@ import {
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
 import { MemberFiles } from '../files/member-files.ts';
-import { hasRecord } from '../files/member-record.ts';
+import { hasMemberRecord } from '../files/member-record.ts';
 import { isRemoved } from '../files/removal-marker.ts';
 import { SlewedClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { SuppliedClock } from '../state/supplied-clock.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/component-counters.ts';
-import { Pauses } from '../status/pauses.ts';
+import { PauseMonitor } from '../status/pause-monitor.ts';
 import { Readiness } from '../status/readiness.ts';
 import type { ConsensusModulePlan } from './base/consensus-module-options.ts';
 import { CurrentMembership } from './base/current-membership.ts';
@@ -51,7 +51,7 @@ import { ExtensionHost } from './base/extension-host.ts';
 import { ServiceAcks } from './base/service-acks.ts';
 import { ServiceLink } from './base/service-link.ts';
 import { ConsensusModuleAgent } from './consensus-module-agent.ts';
-import { MemberProgresses } from './log/service-requests.ts';
+import { MemberPositions } from './log/service-requests.ts';
 import { joinCluster } from './peers/join-cluster.ts';
 import { MemberInbox } from './peers/member-inbox.ts';
 
@@ -84,12 +84,12 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
   const { files } = platform;
   const { clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
   const info = { component: 'CONSENSUS_MODULE', serviceId: -1, markDirectory } as const;
-  refuseNewerFiles(files, clusterDirectoryName);
+  checkNoNewerFiles(files, clusterDirectoryName);
   files.createDirectories(clusterDirectoryName);
   files.createDirectories(markDirectory);
   const options = clusterMarkFileOptions({
     ...info,
-    isOwn: hasRecord(files, clusterDirectoryName),
+    isOwn: hasMemberRecord(files, clusterDirectoryName),
     errorBufferLength,
     filePageSize: FILE_PAGE_SIZE,
     logger,
@@ -105,9 +105,9 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
     // A removed member must not start. A member that has lost its disk could copy the removed member's old state, and
     // the two would form a second cluster.
     if (isRemoved(files, clusterDirectoryName)) {
-      throw refusalError(refuse('REMOVED', ''), clusterDirectoryName);
+      throw startRejectionError(reject('REMOVED', ''), clusterDirectoryName);
     }
-    keepAccessGuards(files, clusterDirectoryName, plan.policy);
+    requireAccessChecks(files, clusterDirectoryName, plan.policy);
     const errors = new ServerErrors(markFile, platform.clock, plan);
     let storedMembership: StoredMembership | undefined;
     let writes: Iterable<string> = [];
@@ -115,8 +115,8 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
       canRepair: config.rejoinEnabled,
       identify: (record) => {
         const identity = identify(config, record);
-        if (identity.action === 'refuse') {
-          throw refusalError(identity, clusterDirectoryName);
+        if (identity.action === 'reject') {
+          throw startRejectionError(identity, clusterDirectoryName);
         }
         storedMembership = identity.action === 'start' ? identity.membership : undefined;
         return storedMembership;
@@ -191,9 +191,9 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     // proves nothing, and the repair replaces all of it. A record without an incarnation or a term was never used, so
     // the member has promised nothing.
     const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
-    const refusal = ownerRefusal(isOwned ? memberId : undefined, storedMembership.memberId);
-    if (refusal !== undefined) {
-      throw refusalError(refusal, given.config.clusterDirectoryName);
+    const rejection = ownerRejection(isOwned ? memberId : undefined, storedMembership.memberId);
+    if (rejection !== undefined) {
+      throw startRejectionError(rejection, given.config.clusterDirectoryName);
     }
     memberFiles.change(storedMembership);
     logger.memberId = storedMembership.memberId;
@@ -233,7 +233,12 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     counters,
     readiness: new Readiness(counters.problems, logger),
     addresses: resources.addresses,
-    pauses: new Pauses({ subject: `member ${config.clusterMemberId}`, counter: counters.pauses, platform, logger }),
+    pauses: new PauseMonitor({
+      subject: `member ${config.clusterMemberId}`,
+      counter: counters.pauses,
+      platform,
+      logger,
+    }),
     events,
     extension,
     onError,
@@ -256,11 +261,11 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     serviceAcks: new ServiceAcks(config.serviceCount),
     consensusSubscription,
     digests,
-    progresses: new MemberProgresses(),
+    memberPositions: new MemberPositions(),
     authenticator,
     authorisationService: failClosed(authorisationService, onError),
   };
-  const servedDirectory = new ServedDirectory(platform);
+  const servedDirectory = new DirectoryRegistration(platform);
   servedDirectory.open(config.clusterDirectoryName);
   writeHeader(plan, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());

@@ -20,13 +20,13 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
-import { longestParkNs } from '../config/consensus-module-config.ts';
+import { maxParkNs } from '../config/consensus-module-config.ts';
 import { NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
 import type { ServiceRouter, ToolRequestHandlers } from './base/service-link.ts';
 import { serviceRequestHandlers } from './log/service-requests.ts';
 import { pauseAfterDivergence } from './operating/divergence-guard.ts';
-import { Operator } from './operating/maintenance.ts';
+import { OperatorRequests } from './operating/maintenance.ts';
 import { type StartedMember, startMember } from './recovery/start-member.ts';
 import { StepReporter } from './recovery/step-reporter.ts';
 
@@ -36,7 +36,7 @@ const MARK_FILE_INTERVAL_NS = 1_000_000_000;
 export class ConsensusModuleAgent implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule;
-  readonly operator = new Operator(() => this.#member);
+  readonly operator = new OperatorRequests(() => this.#member);
   readonly #dependencies: MemberDependencies;
   readonly #markFile: MarkFile;
   readonly #archiveConfig: ArchiveClientConfig;
@@ -70,7 +70,7 @@ export class ConsensusModuleAgent implements Agent {
     });
     this.schedule = new Schedule(platform, { tracker });
     this.schedule.interleave(platform.threads);
-    aeron.waits.anything.wakes(this.schedule.add({ doWork: () => this.#onSignal() }));
+    aeron.waitSchedule.anyEventSource.registerJob(this.schedule.add({ doWork: () => this.#onSignal() }));
     this.#slowJob = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
     this.#startJob = this.schedule.add({ doWork: () => this.#start() }, { stage: 1 });
     this.#toolHandlers = this.operator.toolHandlers(serviceLink, shared.logger);
@@ -129,7 +129,7 @@ export class ConsensusModuleAgent implements Agent {
     if (isDue) {
       this.#nextSlowWorkNs = nowNs + SLOW_WORK_INTERVAL_NS;
     }
-    this.#slowJob.wakeAt(this.#nextSlowWorkNs, this.#member?.schedule.isSteady ? longestParkNs(config) : 0);
+    this.#slowJob.wakeAt(this.#nextSlowWorkNs, this.#member?.schedule.canIdle ? maxParkNs(config) : 0);
     if (!isDue) {
       return 0;
     }

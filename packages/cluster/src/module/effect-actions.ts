@@ -20,7 +20,7 @@ import type {
   ElectionCompleted,
   TakeSnapshot,
   Terminate,
-  TruncationRefused,
+  TruncationRejected,
 } from '../consensus/effects.ts';
 import type { Input } from '../consensus/inputs.ts';
 import { termTimestamp } from '../consensus/log-terms.ts';
@@ -34,21 +34,21 @@ import { repairServiceMessages } from './log/service-requests.ts';
 import type { DivergenceGuard } from './operating/divergence-guard.ts';
 import type { Maintenance } from './operating/maintenance.ts';
 import type { NodeControl } from './operating/node-control.ts';
-import type { StatusDisplay } from './operating/status-display.ts';
+import type { StatusReporter } from './operating/status-reporter.ts';
 import { freezeSnapshotSet } from './operating/take-snapshot.ts';
+import { StallFreeClock } from './peers/clock-synchroniser.ts';
 import type { MemberLinks } from './peers/member-links.ts';
-import { AwakeClock } from './peers/time-keeper.ts';
-import type { ClientSide } from './sessions/client-side.ts';
+import type { ClientFrontend } from './sessions/client-frontend.ts';
 
-const REFUSAL_ADVICE = 'its directories may hold the last copy. To give those entries up, move the directories away';
+const REJECTION_ADVICE = 'its directories may hold the last copy. To give those entries up, move the directories away';
 /** If more time than this passes between two duty cycles, the member counts as stalled. */
-const LONGEST_CYCLE_NS = 250_000_000;
+const MAX_CYCLE_NS = 250_000_000;
 
 /** Passes inputs to the rules one at a time, with a clock that leaves out the stalls of this member. */
 export class RuleRunner {
   readonly #view: ConsensusView;
   readonly #now: CycleTime;
-  readonly #clock: AwakeClock;
+  readonly #clock: StallFreeClock;
   readonly #onEffect: (effect: Effect) => void;
   readonly #inputs: Input[] = [];
   #isStepping = false;
@@ -56,7 +56,7 @@ export class RuleRunner {
   constructor(view: ConsensusView, now: CycleTime, heartbeatIntervalNs: number, onEffect: (effect: Effect) => void) {
     this.#view = view;
     this.#now = now;
-    this.#clock = new AwakeClock(now.ns, Math.max(LONGEST_CYCLE_NS, heartbeatIntervalNs));
+    this.#clock = new StallFreeClock(now.ns, Math.max(MAX_CYCLE_NS, heartbeatIntervalNs));
     this.#onEffect = onEffect;
   }
 
@@ -84,14 +84,14 @@ export class RuleRunner {
       }
       return effectCount;
     } catch (error) {
-      throw terminationBy(error);
+      throw toTerminationError(error);
     } finally {
       this.#isStepping = false;
     }
   };
 }
 
-export function terminationBy(error: unknown): Error {
+export function toTerminationError(error: unknown): Error {
   return isAeronError(error, 'TERMINATED')
     ? error
     : new AgentTerminationError(`the member can't continue: ${toError(error).message}`, { cause: error });
@@ -100,10 +100,10 @@ export function terminationBy(error: unknown): Error {
 export interface EffectTargets {
   readonly state: ReplicatedState;
   readonly links: MemberLinks;
-  readonly clients: ClientSide;
+  readonly clients: ClientFrontend;
   readonly toggle: ControlToggle;
   readonly nodeControl: NodeControl;
-  readonly status: StatusDisplay;
+  readonly status: StatusReporter;
   readonly maintenance: Maintenance;
   readonly divergence: DivergenceGuard;
 }
@@ -226,13 +226,13 @@ export class EffectActions {
         this.#targets.maintenance.onLeadershipTransferFailed(effect.reason);
         break;
       case 'truncationRefused':
-        this.#onTruncationRefused(effect);
+        this.#onTruncationRejected(effect);
         break;
-      case 'quorumFellBehind': {
+      case 'quorumLagging': {
         // Keep this wording: programs written for Java Aeron look for it in the error.
         const details = withFields`leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
         const text = withFields`quorum position went backwards: ${details}; commits wait until a follower has caught up`;
-        this.#dependencies.onError(new AeronError('QUORUM_BEHIND', text));
+        this.#dependencies.onError(new AeronError('QUORUM_LAGGING', text));
         break;
       }
       case 'resetControl':
@@ -293,13 +293,13 @@ export class EffectActions {
    * member that does not sync forgets its commit position, and removes its snapshots beyond the common position. After
    * a restart it can follow the leader. Until then, its log still has the disputed entries.
    */
-  #onTruncationRefused({ commonPosition, reason }: TruncationRefused): void {
+  #onTruncationRejected({ commonPosition, reason }: TruncationRejected): void {
     const { memberFiles, onError, recordingLog, syncLevel } = this.#dependencies;
-    this.#targets.maintenance.recovery.hasRefusedLeader = true;
+    this.#targets.maintenance.recovery.hasRejectedLeader = true;
     if (syncLevel === 0) {
       memberFiles.changeWithOneSync({ commitPosition: 0 }, () => recordingLog.removeSnapshotsAfter(commonPosition));
     }
-    onError(new AeronError('CLUSTER', withFields`${reason}; ${REFUSAL_ADVICE}`));
+    onError(new AeronError('CLUSTER', withFields`${reason}; ${REJECTION_ADVICE}`));
   }
 
   #appendAction({ action, flags, leadershipTermId }: AppendClusterAction): void {

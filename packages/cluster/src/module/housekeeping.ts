@@ -4,28 +4,28 @@
 import { AgentTerminationError, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
 import { logCommand } from './base/module-dependencies.ts';
-import { type EffectActions, type EffectTargets, terminationBy } from './effect-actions.ts';
+import { type EffectActions, type EffectTargets, toTerminationError } from './effect-actions.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
-import type { LogWatch } from './log/log-watch.ts';
+import type { LogMonitor } from './log/log-monitor.ts';
 import { SnapshotProgress } from './log/module-snapshot.ts';
 import { FileRetention } from './operating/file-retention.ts';
 import type { LeaderMetrics } from './operating/leader-metrics.ts';
 import type { MemberChanges } from './operating/member-changes.ts';
 import type { StorageReserve } from './operating/storage-reserve.ts';
 import { SnapshotSchedule } from './operating/take-snapshot.ts';
+import type { ClockSynchroniser } from './peers/clock-synchroniser.ts';
 import type { ConfigurationExchange } from './peers/configuration-exchange.ts';
-import type { TimeKeeper } from './peers/time-keeper.ts';
 import type { StartedMember } from './recovery/start-member.ts';
 import type { BackupRequests } from './sessions/backup-requests.ts';
 
 interface HousekeepingDependencies extends EffectTargets {
   readonly view: ConsensusView;
   readonly started: StartedMember;
-  readonly timeKeeper: TimeKeeper;
+  readonly clockSync: ClockSynchroniser;
   readonly changes: MemberChanges;
   readonly configurations: ConfigurationExchange;
   readonly backups: BackupRequests;
-  readonly watch: LogWatch;
+  readonly watch: LogMonitor;
   readonly reserve: StorageReserve;
   readonly metrics: LeaderMetrics;
   readonly actions: EffectActions;
@@ -33,7 +33,7 @@ interface HousekeepingDependencies extends EffectTargets {
 
 export class Housekeeping {
   /** Whether a client has sent something since the last status report to the consensus rules. */
-  hasHeardClient = false;
+  hasClientContact = false;
   readonly #dependencies: LogDependencies;
   readonly #parts: HousekeepingDependencies;
   readonly #snapshotSchedule: SnapshotSchedule;
@@ -56,12 +56,12 @@ export class Housekeeping {
     }
     this.#pollMemberFiles(nowNs);
     parts.links.poll(nowNs);
-    parts.timeKeeper.poll();
-    if (parts.view.isAppending && this.#dependencies.serviceLink.traits.hasTypedCalls) {
-      parts.timeKeeper.logTimeAhead(this.#dependencies.publisher);
+    parts.clockSync.poll();
+    if (parts.view.isAppending && this.#dependencies.serviceLink.capabilities.hasTypedCalls) {
+      parts.clockSync.logTimeAhead(this.#dependencies.publisher);
     }
     parts.divergence.poll(nowNs);
-    this.#snapshotSchedule.poll(nowNs, parts.started.serviceWatch, parts.actions.isStoringSnapshot);
+    this.#snapshotSchedule.poll(nowNs, parts.started.serviceMonitor, parts.actions.isStoringSnapshot);
     parts.changes.poll(nowNs);
     parts.configurations.poll(nowNs);
     parts.maintenance.poll(nowNs);
@@ -89,7 +89,7 @@ export class Housekeeping {
     try {
       memberFiles.poll();
     } catch (error) {
-      throw terminationBy(error);
+      throw toTerminationError(error);
     }
     if (this.#parts.view.leaderMemberId < 0 && nowNs >= this.#measureAtNs) {
       this.#measureAtNs = nowNs + config.electionTimeoutNs;
@@ -100,8 +100,8 @@ export class Housekeeping {
   #checkServicesAndLog(nowNs: number): void {
     const { started, view, watch } = this.#parts;
     if (!['TERMINATING', 'CLOSED'].includes(view.moduleState)) {
-      started.serviceWatch.check();
-      started.hangWatch?.check(nowNs);
+      started.serviceMonitor.check();
+      started.hangDetector?.check(nowNs);
     }
     const { publication } = this.#dependencies.streams;
     // The check ends a leader whose service is stuck. A single voter skips it, because no other member could take over.
@@ -151,13 +151,13 @@ export class Housekeeping {
   #reportStatus(nowNs: number): void {
     const { reserve, state, status, view, watch } = this.#parts;
     const hasSnapshotAdvanced = view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
-    const info = { hasHeardClient: this.hasHeardClient, hasSnapshotAdvanced, diskLevel: reserve.ownLevel };
+    const info = { hasClientContact: this.hasClientContact, hasSnapshotAdvanced, diskLevel: reserve.ownLevel };
     this.#dependencies.submit(watch.status(nowNs, info));
-    this.hasHeardClient = false;
-    status.showStates();
-    status.showPauses(nowNs, watch);
-    status.showProblem(nowNs);
-    status.showSessionCount(state.sessions.size, state.sessions.relayedCount);
-    status.showTimeouts(nowNs, state.sessions.size);
+    this.hasClientContact = false;
+    status.reportStates();
+    status.reportPauses(nowNs, watch);
+    status.reportProblem(nowNs);
+    status.reportSessionCount(state.sessions.size, state.sessions.relayedCount);
+    status.reportTimeouts(nowNs, state.sessions.size);
   }
 }

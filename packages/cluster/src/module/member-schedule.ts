@@ -12,7 +12,7 @@ export const RULES_TICK_NS = 1_000_000;
  * How long the member keeps polling after an event of the driver. Such an event is one step of a handshake, and each
  * following step would be slow if the thread slept for long in between.
  */
-const ALERT_NS = 100_000_000;
+const BUSY_POLL_NS = 100_000_000;
 /** The member's stages in the schedule. The client's conductor and the signals of images run in an earlier stage. */
 const INPUT_STAGE = 1;
 const ADVANCE_STAGE = 2;
@@ -23,13 +23,13 @@ export class MemberSchedule {
   /**
    * Whether the member can stop polling. It can if any new work would wake a job, apart from heartbeats and timeouts.
    */
-  isSteady = false;
+  canIdle = false;
   readonly #now: CycleTime;
   readonly #slowJob: Job;
   readonly #inputJobs: Job[] = [];
   #tickJob: Job | undefined;
   #nextTickNs = 0;
-  #alertUntilNs = 0;
+  #busyPollUntilNs = 0;
 
   /**
    * @param slowJob the job for the work that is needed only every few milliseconds. The other jobs are added to the
@@ -56,14 +56,14 @@ export class MemberSchedule {
     return job;
   }
 
-  /** Calls `onTick` each millisecond. @param slackNs how late a tick may be while `isSteady` is true. */
+  /** Calls `onTick` each millisecond. @param slackNs how late a tick may be while `canIdle` is true. */
   startTicks(onTick: () => number, slackNs: number): void {
     const doWork = ({ ns: nowNs }: CycleTime): number => {
       const isDue = nowNs >= this.#nextTickNs;
       if (isDue) {
         this.#nextTickNs = nowNs + RULES_TICK_NS;
       }
-      job.wakeAt(this.#nextTickNs, this.isSteady ? slackNs : 0);
+      job.wakeAt(this.#nextTickNs, this.canIdle ? slackNs : 0);
       this.advanceJob.wake(); // a tick can change the state of the consensus rules even if it has no effects
       return isDue ? onTick() : 0;
     };
@@ -71,14 +71,17 @@ export class MemberSchedule {
     this.#tickJob = job;
   }
 
-  /** Runs all input jobs in this pass or the next. @param isAlert whether the member keeps polling for `ALERT_NS`. */
-  wake(isAlert = false): void {
+  /**
+   * Runs all input jobs in this pass or the next. @param isBusyPolling whether the member keeps polling for
+   * `BUSY_POLL_NS`.
+   */
+  wake(isBusyPolling = false): void {
     for (const job of this.#inputJobs) {
       job.wake();
     }
     this.advanceJob.wake();
-    if (isAlert) {
-      this.#alertUntilNs = this.#now.ns + ALERT_NS;
+    if (isBusyPolling) {
+      this.#busyPollUntilNs = this.#now.ns + BUSY_POLL_NS;
     }
   }
 
@@ -88,11 +91,11 @@ export class MemberSchedule {
    * @param isSettled true if no part of the member needs to be polled.
    */
   planNextPass(isSettled: boolean): void {
-    const wasSteady = this.isSteady;
-    this.isSteady = isSettled && this.#now.ns >= this.#alertUntilNs;
+    const couldIdle = this.canIdle;
+    this.canIdle = isSettled && this.#now.ns >= this.#busyPollUntilNs;
     // A member that has just become steady polls once more. The change may have enabled an input whose job had already
     // run in this pass.
-    if (!this.isSteady || !wasSteady) {
+    if (!this.canIdle || !couldIdle) {
       for (const job of this.#inputJobs) {
         job.poll();
       }

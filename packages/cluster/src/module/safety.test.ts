@@ -5,33 +5,36 @@
  */
 import { AtomicBuffer } from '@aeron/core';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
-import { memberAt } from '../config/cluster-members.ts';
+import { memberFromAddress } from '../config/cluster-members.ts';
 import { initialMembersOf } from '../consensus/addresses.ts';
 import type { Effect } from '../consensus/effects.ts';
-import type { DiskQuery, DiskReport } from '../consensus/messages.ts';
+import type { LogStateQuery, LogStateReport } from '../consensus/messages.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { configurationMessage } from '../protocol/configuration-message.ts';
 import {
   appendPosition,
   commitPosition,
   LOG_POSITION as END,
-  LoneMember,
   leaderOf,
+  MemberHarness,
   requestVote,
   SETTINGS,
-} from '../testing/lone-member.ts';
+} from '../testing/member-harness.ts';
 import { CurrentMembership } from './base/current-membership.ts';
 import { EffectActions, RuleRunner } from './effect-actions.ts';
 import { consensusSettings } from './log/consensus-settings.ts';
+import { LogMonitor, publishCommitPosition } from './log/log-monitor.ts';
 import { LogRecording } from './log/log-recording.ts';
-import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
 import { MemberChanges } from './operating/member-changes.ts';
 import { ConfigurationExchange, ExchangeState } from './peers/configuration-exchange.ts';
 import { RecoveryProbe } from './recovery/recovery-probe.ts';
 import { Queries } from './sessions/queries.ts';
 
 const FORMAT = { initialTermId: 0, termBufferLength: 65_536, mtuLength: 1408 };
-const CONFIGURATION = { ...initialMembersOf([0, 1, 2].map((id) => memberAt(id, `host${id}:9000`))), termId: 2 };
+const CONFIGURATION = {
+  ...initialMembersOf([0, 1, 2].map((id) => memberFromAddress(id, `host${id}:9000`))),
+  termId: 2,
+};
 const nothing = (): void => undefined;
 
 interface Request {
@@ -39,7 +42,7 @@ interface Request {
   readonly onDone?: (request: Request) => void;
 }
 
-/** The module of a `LoneMember`. @param onSend gets each message for another member. */
+/** The module of a `MemberHarness`. @param onSend gets each message for another member. */
 function start(onSend: (message: object) => void = nothing) {
   const world = new SimulatedWorld(1);
   world.platform('member').files.createDirectories('/cluster');
@@ -63,7 +66,7 @@ function start(onSend: (message: object) => void = nothing) {
     membership: new CurrentMembership(memberFiles, { memberId: 0, configuration: CONFIGURATION }),
     recording: new LogRecording(archive as never, 0, FORMAT, END),
     config: {
-      member: memberAt(0, 'host0:9000'),
+      member: memberFromAddress(0, 'host0:9000'),
       clusterMemberId: 0,
       electionStatusIntervalNs: 1e8,
       electionTimeoutNs: 1e9,
@@ -91,9 +94,10 @@ function start(onSend: (message: object) => void = nothing) {
     world,
     actions,
     probe: new RecoveryProbe(dependencies as never, links as never),
-    submit: new RuleRunner(new LoneMember().rules, { ns: 0 } as never, 0, (effect) => actions.carryOut(effect)).submit,
+    submit: new RuleRunner(new MemberHarness().rules, { ns: 0 } as never, 0, (effect) => actions.carryOut(effect))
+      .submit,
     /** Ends the last request to the archive. */
-    answer(expected: object, relevantId = 0): void {
+    respond(expected: object, relevantId = 0): void {
       expect(requests.at(-1)).toMatchObject(expected);
       const request = Object.assign(requests.at(-1) as Request, { isDone: true, relevantId });
       request.onDone?.(request);
@@ -124,7 +128,7 @@ describe('the effects of the rules', () => {
 
   it('are all carried out before the next input', () => {
     const types: Effect['type'][] = [];
-    const runner = new RuleRunner(new LoneMember().rules, { ns: 0 } as never, 0, ({ type }) => {
+    const runner = new RuleRunner(new MemberHarness().rules, { ns: 0 } as never, 0, ({ type }) => {
       if (types.push(type) === 1) {
         runner.submit(leaderOf(3));
       }
@@ -148,23 +152,23 @@ describe('the effects of the rules', () => {
   });
 
   it('close all streams of a log, and report its end only when the recording has stopped', () => {
-    const { actions, answer, catchupReplays, publisher, reader, rollBack, streams } = start();
+    const { actions, respond: response, catchupReplays, publisher, reader, rollBack, streams } = start();
     const stops = [catchupReplays.stopAll, streams.publication.close, streams.subscription.close];
     actions.carryOut({ type: 'closeLog', commitPosition: 640, truncatePosition: -1, truncateTermId: -1 });
     expect([actions.poll(), publisher.publication, reader.image]).toEqual([undefined, undefined, undefined]);
     expect(stops.map(({ mock }) => mock.calls.length)).toEqual([1, 1, 1]);
     expect(rollBack).toHaveBeenCalledWith(640);
-    answer({ name: 'StopPositionRequest' }, END + 32);
+    response({ name: 'StopPositionRequest' }, END + 32);
     expect(actions.poll()).toEqual({ type: 'logClosed', appendPosition: END + 32 });
   });
 
   it.each([0, 288])('truncate the recording first and the terms second, at position %i', (position) => {
-    const { actions, afterPowerCut, answer, recordingLog, world } = start();
+    const { actions, afterPowerCut, respond: response, recordingLog, world } = start();
     actions.carryOut({ type: 'closeLog', commitPosition: 0, truncatePosition: position, truncateTermId: 0 });
     actions.poll();
-    answer({ name: 'StopPositionRequest' }, END);
+    response({ name: 'StopPositionRequest' }, END);
     expect([actions.poll(), recordingLog.terms.at(-1)?.leadershipTermId]).toEqual([undefined, 2]);
-    answer({ name: 'TruncateRecordingRequest', position });
+    response({ name: 'TruncateRecordingRequest', position });
     // The terms are synced in the background.
     expect(actions.poll()).toBeUndefined();
     let result: unknown;
@@ -186,14 +190,14 @@ describe('the effects of the rules', () => {
 
 describe('the positions of the log', () => {
   it('reach the rules as far as they are synced, not as far as they are published or received', () => {
-    const watch = new LogWatch({ ...start(), aeron: {} } as never, 0, {} as never);
+    const watch = new LogMonitor({ ...start(), aeron: {} } as never, 0, {} as never);
     watch.pollAppended();
     expect(watch.poll()).toEqual({ type: 'logProgress', recordedPosition: END, polledPosition: 640 });
   });
 
   it('reach the services only when the module has applied them, and has stored their commit', () => {
     const member = start();
-    const { rules } = new LoneMember()
+    const { rules } = new MemberHarness()
       .follow()
       .step(commitPosition(END + 64))
       .record(END + 96, END + 32);
@@ -210,13 +214,13 @@ describe('the positions of the log', () => {
 describe('the read index', () => {
   const ROUND = { leadershipTermId: 3, round: 1, memberId: 1 };
 
-  function queriesOf({ rules: view }: LoneMember, hasJavaPeer = false) {
+  function queriesOf({ rules: view }: MemberHarness, hasJavaPeer = false) {
     const sent: object[] = [];
     const links = {
       send: (_: number, message: { type: string }) => message.type === 'ReadPosition' && sent.push(message),
     };
     const send = (query: object) => sent.push(query) > 0;
-    const serviceLink = { sendQuery: send, sendValidation: send, traits: { hasTypedCalls: true } };
+    const serviceLink = { sendQuery: send, sendValidation: send, capabilities: { hasTypedCalls: true } };
     const dependencies = {
       view,
       publisher: { endPosition: END + 32 },
@@ -232,7 +236,7 @@ describe('the read index', () => {
   }
 
   it('of a query, and of a standby, is the end of all that the leader has appended', () => {
-    const leader = new LoneMember().lead();
+    const leader = new MemberHarness().lead();
     const { queries, poll, sent } = queriesOf(leader);
     queries.add({ clusterSessionId: 1, buffer: AtomicBuffer.allocate(8), offset: 0, length: 8 }, 'query');
     queries.onMessage({ type: 'ReadPositionRequest', ...ROUND });
@@ -247,7 +251,7 @@ describe('the read index', () => {
   const long = { clusterSessionId: 1, buffer: AtomicBuffer.allocate(9000), offset: 0, length: 9000 };
 
   it('does not delay an early validation, unless earlier queries wait for it', () => {
-    const { queries, sent } = queriesOf(new LoneMember().lead());
+    const { queries, sent } = queriesOf(new MemberHarness().lead());
     for (const purpose of ['early', 'query', 'early'] as const) {
       queries.add(long, purpose);
     }
@@ -255,7 +259,7 @@ describe('the read index', () => {
   });
 
   it('is missing beside a Java member, but no long command enters the log unchecked', () => {
-    const leader = new LoneMember().lead();
+    const leader = new MemberHarness().lead();
     const { queries, poll, sent } = queriesOf(leader, true);
     queries.add(long, 'query');
     queries.add(long, 'validation');
@@ -267,7 +271,7 @@ describe('the read index', () => {
   });
 
   it('is not given by a winner that has not begun its term', () => {
-    const { queries } = queriesOf(new LoneMember().winElection());
+    const { queries } = queriesOf(new MemberHarness().winElection());
     queries.onMessage({ type: 'ReadPositionRequest', ...ROUND });
     expect(queries.rules.isIdle).toBe(true);
   });
@@ -275,7 +279,7 @@ describe('the read index', () => {
 
 describe('a configuration', () => {
   it('is named to an operator only when it is committed', () => {
-    const leader = new LoneMember().lead().record(END + 32);
+    const leader = new MemberHarness().lead().record(END + 32);
     const changes = new MemberChanges(
       { ...start(), view: leader.rules } as never,
       {} as never,
@@ -283,7 +287,7 @@ describe('a configuration', () => {
       {} as never,
     );
     const find = () => changes.decide({ action: 'find', target: '1', address: '' }).code;
-    expect(find()).toBe('ASK_AGAIN');
+    expect(find()).toBe('RETRY');
     leader.step(appendPosition(1, END + 32));
     expect(find()).toBe('DONE');
   });
@@ -306,14 +310,14 @@ describe('a configuration', () => {
 });
 
 describe('the recovery probe', () => {
-  const QUERY: DiskQuery = { type: 'DiskQuery', correlationId: 1, memberId: 1, isStorageLow: false };
+  const QUERY: LogStateQuery = { type: 'LogStateQuery', correlationId: 1, memberId: 1, isStorageLow: false };
 
   it('gets the later of vote and last term from a starting member, which does not count as intact', () => {
     const sent: object[] = [];
     const { memberFiles, probe } = start((message) => sent.push(message));
-    probe.answer(QUERY, {});
+    probe.respond(QUERY, {});
     memberFiles.propose(7, END, 0);
-    probe.answer(QUERY, {});
+    probe.respond(QUERY, {});
     expect(sent).toMatchObject([2, 7].map((candidateTermId) => ({ candidateTermId, isRejoining: true })));
   });
 
@@ -322,7 +326,7 @@ describe('the recovery probe', () => {
     const member = start((message) => sent.push(message));
     member.memberFiles.change({ isRejoining });
     member.probe.report(QUERY, member as never, false);
-    member.answer({ name: 'StartPositionRequest' }, 320);
+    member.respond({ name: 'StartPositionRequest' }, 320);
     const log = { logStartPosition: 320, logLeadershipTermId: 2, logPosition: END };
     expect(sent).toMatchObject([{ ...log, isRejoining, hasLostData: isRejoining }]);
   });
@@ -331,9 +335,9 @@ describe('the recovery probe', () => {
     const sent: object[] = [];
     const { memberFiles, membership, probe } = start((message) => sent.push(message));
     const report = (query: object | undefined, memberId: number, incarnationId = 9) =>
-      probe.onMessage({ ...query, type: 'DiskReport', memberId, incarnationId } as DiskReport);
+      probe.onMessage({ ...query, type: 'LogStateReport', memberId, incarnationId } as LogStateReport);
     memberFiles.change({ incarnationId: 9 });
-    const task = probe.ask();
+    const task = probe.queryMembers();
     task.next();
     report(sent[0], 1);
     membership.store({ ...CONFIGURATION, changeTermId: 2 });

@@ -12,11 +12,11 @@
  */
 import {
   AeronError,
+  checkNoNewerFiles,
   type Files,
   type OpenFile,
-  refuseNewerFiles,
   replaceFile,
-  syncNamesAbove,
+  syncParentDirectories,
   type Task,
   withFields,
   withOpenFile,
@@ -26,11 +26,11 @@ import { RECORDING_LOG_NAME } from '../files/recording-log.ts';
 import { deleteIfPresent } from '../files/service-file-list.ts';
 import { directorySource, type FileRange, type FileSource } from '../recordings/file-sources.ts';
 import {
-  type CopiedFiles,
   decodeManifest,
   encodeManifest,
-  olderOf,
+  olderRestorePoint,
   type PointFile,
+  type PointFiles,
   partsOf,
   partsWithin,
   type RestorePoint,
@@ -48,8 +48,8 @@ export class BackupDirectory {
   /** Oldest first. */
   points: readonly RestorePoint[] = [];
   /** The points whose manifests can't be read. */
-  damagedIds: readonly number[] = [];
-  unfinished: CopiedFiles | undefined;
+  corruptIds: readonly number[] = [];
+  unfinished: PointFiles | undefined;
   readonly #files: Files;
   #lock: OpenFile | undefined;
 
@@ -60,7 +60,7 @@ export class BackupDirectory {
   }
 
   get nextId(): number {
-    return Math.max(this.points.at(-1)?.id ?? 0, ...this.damagedIds) + 1;
+    return Math.max(this.points.at(-1)?.id ?? 0, ...this.corruptIds) + 1;
   }
 
   /** @throws AeronError ACTIVE_MARK_FILE if another command changes the backup. */
@@ -70,11 +70,11 @@ export class BackupDirectory {
       const problem = withFields`the directory belongs to a member or to a ClusterBackup: path=${this.path}`;
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. Restore points need a directory of their own`);
     }
-    refuseNewerFiles(files, `${this.path}/points`);
+    checkNoNewerFiles(files, `${this.path}/points`);
     this.parts.writing(() => {
       files.createDirectories(`${this.path}/points`);
       files.createDirectories(`${this.path}/locks`);
-      syncNamesAbove(files, this.path);
+      syncParentDirectories(files, this.path);
       this.#lock = files.open(`${this.path}/locks/writer`, 'open-or-create');
     });
     if (this.#lock?.tryLock() === 'busy') {
@@ -90,7 +90,7 @@ export class BackupDirectory {
 
   /** Takes a reader's lock, which keeps other commands from deleting parts until `close`. */
   lockToRead(): this {
-    refuseNewerFiles(this.#files, `${this.path}/points`);
+    checkNoNewerFiles(this.#files, `${this.path}/points`);
     try {
       for (let slot = 0; this.#lock === undefined || this.#lock.tryLock() === 'busy'; slot++) {
         this.close();
@@ -116,14 +116,14 @@ export class BackupDirectory {
       }
     }
     this.points = ids.flatMap((id) => found.get(id) ?? []);
-    this.damagedIds = ids.filter((id) => found.get(id) === undefined);
+    this.corruptIds = ids.filter((id) => found.get(id) === undefined);
     return this;
   }
 
   /** Stores the manifest of a new point. The point's parts must have been flushed. */
   add(point: RestorePoint): void {
     this.parts.writing(() => {
-      this.parts.syncNames();
+      this.parts.syncDirectories();
       replaceFile(this.#files, this.manifestPath(point.id), encodeManifest(point));
     });
     this.points = [...this.points, point];
@@ -134,7 +134,7 @@ export class BackupDirectory {
    * Stores which files the unfinished point has so far. The list is only a hint: the next run checks each of its parts
    * before using it.
    */
-  storeUnfinished(copied: CopiedFiles | undefined): void {
+  storeUnfinished(copied: PointFiles | undefined): void {
     this.unfinished = copied;
     // No power cut needs this sync, because a lost list only makes the next run copy those files again.
     this.parts.writing(() =>
@@ -160,7 +160,7 @@ export class BackupDirectory {
       }
     }
     this.points = this.points.filter(({ id }) => !ids.includes(id));
-    this.damagedIds = this.damagedIds.filter((id) => !ids.includes(id));
+    this.corruptIds = this.corruptIds.filter((id) => !ids.includes(id));
   }
 
   /**
@@ -170,9 +170,9 @@ export class BackupDirectory {
    * @returns the number of bytes deleted, or the reason why the parts must stay.
    */
   *sweep(isInUse = (_name: string): boolean => false): Task<number | string> {
-    const [damagedId] = this.damagedIds;
-    if (damagedId !== undefined) {
-      return `a damaged manifest may name them: path=${this.manifestPath(damagedId)}. Replace that file, or delete it`;
+    const [corruptId] = this.corruptIds;
+    if (corruptId !== undefined) {
+      return `a damaged manifest may name them: path=${this.manifestPath(corruptId)}. Replace that file, or delete it`;
     }
     if (this.#hasReader()) {
       return 'another command is reading the backup. The next run deletes them';
@@ -181,14 +181,14 @@ export class BackupDirectory {
     this.parts.writing(() => this.#files.syncDirectory(`${this.path}/points`));
     const needed = new Set<string>();
     for (const point of this.points) {
-      for (const { name } of [this.extended(point), ...olderOf(point)].flatMap(partsOf)) {
+      for (const { name } of [this.extended(point), ...olderRestorePoint(point)].flatMap(partsOf)) {
         needed.add(name);
       }
     }
     for (const { name } of this.unfinished?.files.flatMap(({ parts }) => parts) ?? []) {
       needed.add(name);
     }
-    return yield* this.parts.keepOnly((name) => needed.has(name) || isInUse(name));
+    return yield* this.parts.deleteAllExcept((name) => needed.has(name) || isInUse(name));
   }
 
   /** Returns the point with its log extended up to the snapshot of the next point, if the backup has that log. */
@@ -223,14 +223,14 @@ export class BackupDirectory {
   }
 
   #listIds(): number[] {
-    const folder = `${this.path}/points`;
-    return (this.#files.kind(folder) === 'directory' ? this.#files.list(folder) : [])
+    const directory = `${this.path}/points`;
+    return (this.#files.kind(directory) === 'directory' ? this.#files.list(directory) : [])
       .filter((name) => /^\d{8,15}\.point$/.test(name))
       .map((name) => Number.parseInt(name, 10))
       .sort((a, b) => a - b);
   }
 
-  #read<Content extends CopiedFiles>(path: string): Content | undefined {
+  #read<Content extends PointFiles>(path: string): Content | undefined {
     try {
       return decodeManifest<Content>(this.#files.read(path), path);
     } catch (error) {

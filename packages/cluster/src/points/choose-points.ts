@@ -2,7 +2,7 @@
 /** The rules for choosing the point that a restore uses, and the points that a prune deletes. */
 import { AeronError, withFields } from '@aeron/core/internal';
 import type { BackupDirectory } from './backup-directory.ts';
-import { olderOf, partsWithin, type RestorePoint, timeText } from './manifest.ts';
+import { olderRestorePoint, partsWithin, type RestorePoint, timeText } from './manifest.ts';
 import { agesMsOf } from './point-times.ts';
 
 /** What to restore. If no field is set, the newest point is restored. */
@@ -13,7 +13,7 @@ export interface RestoreTarget {
 }
 
 /** A point stays if one of the rules keeps it. Without a rule, all stay. */
-export interface KeepRules {
+export interface RetentionRules {
   readonly keepLast: number | undefined;
   readonly keepWithinMs: number | undefined;
   /** An earlier incarnation, all of whose points are to go. */
@@ -51,7 +51,11 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
     position === undefined ? [point.startTimeMs, point.timeMs] : [log.startPosition, log.stopPosition];
   // The oldest point whose own log covers the target is preferred, so that later backup runs do not change the choice.
   // Points whose log was extended up to the next point come second, and the older log of a point comes last.
-  const candidates = [...points, ...points.map((point) => backup.extended(point)), ...points.flatMap(olderOf)];
+  const candidates = [
+    ...points,
+    ...points.map((point) => backup.extended(point)),
+    ...points.flatMap(olderRestorePoint),
+  ];
   const covering = candidates.filter((point) => rangeOf(point)[0] <= wanted && wanted <= rangeOf(point)[1]);
   const textOf = position === undefined ? timeText : String;
   // Several entries can have the same time. Only a log that reaches beyond that time is sure to have them all.
@@ -86,7 +90,7 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
  *
  * @param restored the point, ending with the position and the time of the last entry that is to be restored.
  */
-export function checkNothingIsLeftOut(
+export function checkNoGap(
   points: readonly RestorePoint[],
   restored: RestorePoint,
   { pointId, timeMs }: RestoreTarget,
@@ -96,9 +100,9 @@ export function checkNothingIsLeftOut(
   }
   const { stopPosition } = restored.log;
   const to = `--to=${timeText(timeMs)}`;
-  for (const point of points.flatMap((each) => [each, ...olderOf(each)])) {
+  for (const point of points.flatMap((each) => [each, ...olderRestorePoint(each)])) {
     if (point.incarnation === restored.incarnation) {
-      const step = point.stepsBack?.find((each) => each.position > stopPosition && each.timeMs <= timeMs);
+      const step = point.clockRegressions?.find((each) => each.position > stopPosition && each.timeMs <= timeMs);
       if (step !== undefined) {
         const problem = `the cluster's time went back, so the log passes ${to} more than once`;
         const details = withFields`firstPassPosition=${stopPosition} stepBackPosition=${step.position}`;
@@ -134,7 +138,7 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
     }
   }
   const advice = 'Choose another one with --point; list-points shows them';
-  if (backup.damagedIds.includes(id)) {
+  if (backup.corruptIds.includes(id)) {
     throw new AeronError(
       'FILE_ACCESS',
       withFields`the manifest of the point is damaged: path=${backup.manifestPath(id)}. ${advice}`,
@@ -152,8 +156,8 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
  * @throws AeronError INVALID_ARGUMENT if the dropped incarnation is not an earlier one.
  */
 export function expiredIds(
-  { points, damagedIds }: Pick<BackupDirectory, 'points' | 'damagedIds'>,
-  { keepLast, keepWithinMs, droppedIncarnation }: KeepRules,
+  { points, corruptIds }: Pick<BackupDirectory, 'points' | 'corruptIds'>,
+  { keepLast, keepWithinMs, droppedIncarnation }: RetentionRules,
 ): number[] {
   const earlier = earlierIncarnations(points);
   if (droppedIncarnation !== undefined && !earlier.includes(droppedIncarnation)) {
@@ -175,7 +179,7 @@ export function expiredIds(
     .map(({ id }) => id);
   // A damaged manifest does not tell its incarnation. It goes only if a point of the newest one continues it.
   const isOwn = (id: number): boolean => own.some(({ continuedId }) => continuedId === id);
-  return [...damagedIds.filter((id) => id < (expired.at(-1) ?? 0) && isOwn(id)), ...droppedIds, ...expired];
+  return [...corruptIds.filter((id) => id < (expired.at(-1) ?? 0) && isOwn(id)), ...droppedIds, ...expired];
 }
 
 /** The incarnations in a backup, apart from that of its newest point. */

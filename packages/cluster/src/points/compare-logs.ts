@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Looks for proof that the log of a member continues a restore point. See docs/internals/recovery.md#backups. */
 import type { RecordingDescriptor } from '@aeron/archive';
-import { messagesOf } from '@aeron/archive/internal';
+import { assembleMessages } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, ignoring, type Task, toError, withFields, within } from '@aeron/core/internal';
-import { askMember, type BackupSource } from '../backup/find-source.ts';
+import { AeronError, ignoreErrorCode, type Task, toError, withFields, withTimeout } from '@aeron/core/internal';
+import { type BackupSource, queryMember } from '../backup/find-source.ts';
 import { parseClusterMembers } from '../config/cluster-members.ts';
 import type { TermIdentity } from '../files/log-summary.ts';
 import { type OnMessage, readRecording } from '../recordings/read-recording.ts';
 import type { PointRecording, RestorePoint } from './manifest.ts';
-import { type CopyDependencies, placeOf } from './member-copies.ts';
-import { framesOf } from './recording-parts.ts';
+import { type CopyDependencies, replayTarget } from './member-copier.ts';
+import { readPartFrames } from './recording-parts.ts';
 
 export type Continuity = 'continues' | 'differs' | 'unknown';
 
@@ -72,7 +72,7 @@ export class LogComparison {
     if (byEntries !== 'unknown' || this.#dependencies.backup.isContradicted(point.id)) {
       return byEntries;
     }
-    return byTerms === 'unknown' ? yield* this.#askOthers(point) : byTerms;
+    return byTerms === 'unknown' ? yield* this.#compareWithOthers(point) : byTerms;
   }
 
   #compareTerms(point: RestorePoint): Continuity {
@@ -101,7 +101,7 @@ export class LogComparison {
     const compared = log.parts.length > 0 ? log : older?.log;
     if (
       compared === undefined ||
-      (yield* this.#dependencies.backup.parts.findDamaged(compared.parts.slice(-1))).length > 0
+      (yield* this.#dependencies.backup.parts.findCorrupt(compared.parts.slice(-1))).length > 0
     ) {
       return 'unknown';
     }
@@ -113,13 +113,13 @@ export class LogComparison {
   }
 
   /** A member that has copied a snapshot lacks the earlier terms. Others in its present term may have them. */
-  *#askOthers(point: RestorePoint): Task<Continuity> {
+  *#compareWithOthers(point: RestorePoint): Task<Continuity> {
     const { member, response } = this.#source;
     const others = parseClusterMembers(response.clusterMembers).filter(({ id }) => id !== member.id);
     const last = lastTermOf(this.#source, this.#stream);
     for (const { consensusEndpoint } of others) {
       try {
-        const other = yield* askMember(this.#dependencies, consensusEndpoint);
+        const other = yield* queryMember(this.#dependencies, consensusEndpoint);
         const hasSameLog = other.summary?.terms.some(
           (term) => term.leadershipTermId === last?.leadershipTermId && term.logSessionId === last.logSessionId,
         );
@@ -152,7 +152,9 @@ export class LogComparison {
       Math.max(log.startPosition, log.parts.at(-1)?.position ?? 0),
       new Uint8Array(),
     ];
-    for (const { buffer, offset, length, position } of messagesOf(framesOf(backup.parts, log, startPosition))) {
+    for (const { buffer, offset, length, position } of assembleMessages(
+      readPartFrames(backup.parts, log, startPosition),
+    )) {
       [startPosition, last] =
         position < log.stopPosition ? [position, last] : [startPosition, buffer.subarray(offset, length)];
     }
@@ -170,15 +172,15 @@ export class LogComparison {
   *#findsEntry(startPosition: number, stopPosition: number, matches: OnMessage): Task<boolean> {
     const { config, platform } = this.#dependencies;
     let isFound = false;
-    const range = { ...placeOf(config, this.#stream), startPosition, stopPosition };
+    const range = { ...replayTarget(config, this.#stream), startPosition, stopPosition };
     const comparing = readRecording(this.#archive, range, (...entry) => {
       isFound = matches(...entry);
       return isFound;
     });
     // The archive refuses a position at which its log has no frame, and ends a replay at a damaged frame.
-    yield* ignoring(
+    yield* ignoreErrorCode(
       'ARCHIVE',
-      within(platform.clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
+      withTimeout(platform.clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
     );
     return isFound;
   }

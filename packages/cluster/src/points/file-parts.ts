@@ -7,7 +7,7 @@ import type { FileLists, ListedFile } from '../files/service-file-list.ts';
 import { fetchFile, problemsText, type SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource } from '../recordings/file-sources.ts';
 import type { BackupDirectory } from './backup-directory.ts';
-import type { Part, PointFile } from './manifest.ts';
+import type { BackupPart, PointFile } from './manifest.ts';
 import { PART_LENGTH, type PartStore } from './part-store.ts';
 
 /**
@@ -22,7 +22,7 @@ interface Dependencies {
   readonly progress: Progress;
 }
 
-const keyOf = ({ serviceId, name }: Pick<PointFile, 'serviceId' | 'name'>): string => `${serviceId}/${name}`;
+const fileKey = ({ serviceId, name }: Pick<PointFile, 'serviceId' | 'name'>): string => `${serviceId}/${name}`;
 
 /** @throws AeronError SNAPSHOT_UNUSABLE if some range of a file is missing from all sources; BackupDiskError. */
 export function* copyFiles(
@@ -34,16 +34,16 @@ export function* copyFiles(
   const { backup, platform } = dependencies;
   const point = backup.points.findLast((each) => each.incarnation === incarnation) ?? backup.points.at(-1);
   const known = new Map(
-    [...(point?.files ?? []), ...(backup.unfinished?.files ?? [])].map((file) => [keyOf(file), file]),
+    [...(point?.files ?? []), ...(backup.unfinished?.files ?? [])].map((file) => [fileKey(file), file]),
   );
   const wanted = filesOf(lists);
-  const knownFiles = (): PointFile[] => wanted.flatMap((file) => known.get(keyOf(file)) ?? []);
+  const knownFiles = (): PointFile[] => wanted.flatMap((file) => known.get(fileKey(file)) ?? []);
   const writer = new FileWriter(backup.parts);
   let saveAtNs = platform.clock.nanoTime() + SAVE_INTERVAL_NS;
   try {
     for (const file of wanted) {
-      const parts = yield* copyFile({ ...dependencies, pool, writer }, file, known.get(keyOf(file)));
-      known.set(keyOf(file), { ...file, parts });
+      const parts = yield* copyFile({ ...dependencies, pool, writer }, file, known.get(fileKey(file)));
+      known.set(fileKey(file), { ...file, parts });
       if (platform.clock.nanoTime() >= saveAtNs) {
         yield* backup.parts.flush();
         backup.storeUnfinished({ incarnation, files: knownFiles() });
@@ -69,13 +69,13 @@ export function* copyOlderFiles(
 ): Task<PointFile[]> {
   const known = new Map<string, PointFile[]>();
   for (const file of knownFiles.toSorted((a, b) => b.length - a.length)) {
-    known.set(keyOf(file), [...(known.get(keyOf(file)) ?? []), file]);
+    known.set(fileKey(file), [...(known.get(fileKey(file)) ?? []), file]);
   }
   const writer = new FileWriter(dependencies.backup.parts);
   const files: PointFile[] = [];
   for (const file of filesOf(lists)) {
-    const copies = known.get(keyOf(file)) ?? [];
-    const best = copies.find((copy) => mayBeginWith(file, copy)) ?? copies[0];
+    const copies = known.get(fileKey(file)) ?? [];
+    const best = copies.find((copy) => mayStartWith(file, copy)) ?? copies[0];
     files.push({ ...file, parts: yield* copyFile({ ...dependencies, pool, writer }, file, best) });
   }
   return files;
@@ -89,10 +89,10 @@ function* copyFile(
   { backup, pool, progress, writer }: Dependencies & { readonly pool: SourcePool; readonly writer: FileWriter },
   file: Omit<PointFile, 'parts'>,
   known: PointFile | undefined,
-): Task<readonly Part[]> {
+): Task<readonly BackupPart[]> {
   const { serviceId } = file;
-  let prefix = known !== undefined && mayBeginWith(file, known) ? known : undefined;
-  if (prefix !== undefined && (yield* backup.parts.findDamaged(prefix.parts, progress.advance)).length > 0) {
+  let prefix = known !== undefined && mayStartWith(file, known) ? known : undefined;
+  if (prefix !== undefined && (yield* backup.parts.findCorrupt(prefix.parts, progress.advance)).length > 0) {
     progress.expect(prefix.length);
     prefix = undefined;
   }
@@ -124,12 +124,12 @@ function* copyFile(
  * that were given up. The block checksums make the final decision later, but they can't verify anything across a range
  * that was given up.
  */
-function mayBeginWith(file: ListedFile, known: ListedFile): boolean {
-  const isStillGivenUp = known.givenUp.every((old) =>
-    file.givenUp.some(({ from, to }) => from <= old.from && old.to <= to),
+function mayStartWith(file: ListedFile, known: ListedFile): boolean {
+  const isStillAbandoned = known.abandoned.every((old) =>
+    file.abandoned.some(({ from, to }) => from <= old.from && old.to <= to),
   );
-  const isJoined = !file.givenUp.some(({ from, to }) => from <= known.length && known.length < to);
-  return known.length <= file.length && isStillGivenUp && isJoined;
+  const isJoined = !file.abandoned.some(({ from, to }) => from <= known.length && known.length < to);
+  return known.length <= file.length && isStillAbandoned && isJoined;
 }
 
 /** Runs a task that adds parts, and pauses it while the disk is behind. */
@@ -148,13 +148,13 @@ function* throttledBy<Result>(store: PartStore, task: Task<Result>): Task<Result
 }
 
 class FileWriter {
-  parts: Part[] = [];
+  parts: BackupPart[] = [];
   readonly #store: PartStore;
   #buffer = new Uint8Array(0);
   #length = 0;
-  #folder = '';
+  #directory = '';
   /** The positions at which parts must end, in descending order. */
-  #cuts: number[] = [];
+  #splitPositions: number[] = [];
 
   constructor(store: PartStore) {
     this.#store = store;
@@ -166,12 +166,16 @@ class FileWriter {
    * @param earlier the parts of an earlier copy of this file. The new copy is cut into parts at the same positions, so
    * that it yields the same parts. That repairs the older points that name those parts.
    */
-  begin({ serviceId, length }: Omit<PointFile, 'parts'>, prefix: readonly Part[], earlier: readonly Part[]): void {
+  begin(
+    { serviceId, length }: Omit<PointFile, 'parts'>,
+    prefix: readonly BackupPart[],
+    earlier: readonly BackupPart[],
+  ): void {
     this.parts = [...prefix];
     this.#length = 0;
-    this.#folder = `service-files/${serviceId}`;
+    this.#directory = `service-files/${serviceId}`;
     const ends = earlier.slice(prefix.length).map(({ endPosition }) => endPosition);
-    this.#cuts = [length, ...ends.filter((end) => end < length).reverse()];
+    this.#splitPositions = [length, ...ends.filter((end) => end < length).reverse()];
     if (this.#buffer.length < Math.min(length, PART_LENGTH)) {
       this.#buffer = new Uint8Array(Math.min(length, PART_LENGTH));
     }
@@ -180,16 +184,16 @@ class FileWriter {
   add(bytes: Uint8Array): void {
     for (let rest = bytes; rest.length > 0; ) {
       const position = this.parts.at(-1)?.endPosition ?? 0;
-      const cut = this.#cuts.at(-1) as number;
+      const cut = this.#splitPositions.at(-1) as number;
       const partLength = Math.min(cut - position, PART_LENGTH);
       const taken = rest.subarray(0, partLength - this.#length);
       this.#buffer.set(taken, this.#length);
       this.#length += taken.length;
       rest = rest.subarray(taken.length);
       if (this.#length === partLength) {
-        this.parts.push(this.#store.add(this.#folder, this.#buffer.subarray(0, partLength), position));
+        this.parts.push(this.#store.add(this.#directory, this.#buffer.subarray(0, partLength), position));
         this.#length = 0;
-        this.#cuts.length -= position + partLength === cut ? 1 : 0;
+        this.#splitPositions.length -= position + partLength === cut ? 1 : 0;
       }
     }
   }

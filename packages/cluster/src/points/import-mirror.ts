@@ -48,7 +48,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
   }
   // Only snapshots up to the end of the mirror's log are used. The mirror may have stopped copying the log before it
   // reached the newest snapshots.
-  let limit = Math.min(target.position ?? Number.POSITIVE_INFINITY, endOf(stored));
+  let limit = Math.min(target.position ?? Number.POSITIVE_INFINITY, stopOrInfinity(stored));
   for (;;) {
     const set = latestSnapshots(
       entries.filter(({ logPosition }) => logPosition >= stored.startPosition && logPosition <= limit),
@@ -65,13 +65,23 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
     }
     const reader = new PointReader(backup.parts, snapshots);
     yield* reader.readLog(log);
-    const { startTimeMs, timeMs, fileLists, stepsBack } = reader;
+    const { startTimeMs, timeMs, fileLists, clockRegressions } = reader;
     if (position === 0 || startTimeMs <= (target.timeMs ?? startTimeMs)) {
       const pool = new SourcePool(clock, [directorySource(files, directory)]);
       const copied = { incarnation: INCARNATION, files: yield* copyFiles(mirror, INCARNATION, fileLists, pool) };
       const configuration = readNewestCopy(files, directory)?.backedUpConfiguration;
       yield* backup.parts.flush();
-      backup.add({ id: 1, ...copied, startTimeMs, timeMs, configuration, snapshots, log, stepsBack, replaced: [] });
+      backup.add({
+        id: 1,
+        ...copied,
+        startTimeMs,
+        timeMs,
+        configuration,
+        snapshots,
+        log,
+        clockRegressions,
+        replaced: [],
+      });
       return;
     }
     limit = position - 1;
@@ -82,7 +92,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
  * Returns the stop position of a recording. After a crash, a recording has no stop position. The result is then
  * Infinity, so that the recording is read until its data ends.
  */
-function endOf({ stopPosition }: { readonly stopPosition: number }): number {
+function stopOrInfinity({ stopPosition }: { readonly stopPosition: number }): number {
   return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
@@ -100,9 +110,9 @@ function* importRecording(
     );
   }
   const writer = new RecordingWriter(backup.parts, from);
-  for (const { buffer, offset, endPosition } of stored.frames(from, endOf(stored))) {
+  for (const { buffer, offset, endPosition } of stored.frames(from, stopOrInfinity(stored))) {
     writer.add(buffer, offset);
-    if (writer.cutPosition === endPosition) {
+    if (writer.splitPosition === endPosition) {
       yield* backup.parts.flush();
     }
   }

@@ -8,13 +8,13 @@
  */
 import { crc32 } from 'node:zlib';
 import {
-  behindFormatHeaders,
+  encodeFormatHeaders,
   FORMATS,
-  formatHeadersOf,
   type MessageText,
   REPLICATED_FORMATS,
   type StoredNames,
-  storedForm,
+  skipFormatHeaders,
+  storedCodec,
   withFields,
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
@@ -22,15 +22,15 @@ import type { TermIdentity } from '../files/log-summary.ts';
 import { CONFIGURATION_NAMES } from '../files/member-record.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 
-const FORMAT_HEADERS = formatHeadersOf(FORMATS.restorePoint, ...REPLICATED_FORMATS);
+const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.restorePoint, ...REPLICATED_FORMATS);
 
 /** The folder of the parts of log and snapshots. */
-export const RECORDINGS_FOLDER = 'archive';
+export const RECORDINGS_DIRECTORY = 'archive';
 /** A part is named by the first half of its SHA-256. */
 export const PART_NAME = /^(archive|service-files\/\d+)\/[\da-f]{32}\.part$/;
 
 /** A file of the backup that never changes. */
-export interface Part {
+export interface BackupPart {
   /** Its path within the backup. */
   readonly name: string;
   readonly length: number;
@@ -40,7 +40,7 @@ export interface Part {
 }
 
 /** What an archive needs to know about a recording. */
-export interface StreamInfo {
+export interface PointStreamInfo {
   readonly initialTermId: number;
   readonly termBufferLength: number;
   readonly segmentFileLength: number;
@@ -53,10 +53,10 @@ export interface StreamInfo {
 
 /** A recording in a restore point. Its parts hold whole messages, and may reach beyond its start and stop positions. */
 export interface PointRecording {
-  readonly stream: StreamInfo;
+  readonly stream: PointStreamInfo;
   readonly startPosition: number;
   readonly stopPosition: number;
-  readonly parts: readonly Part[];
+  readonly parts: readonly BackupPart[];
 }
 
 export interface SnapshotInfo {
@@ -71,18 +71,18 @@ export type PointSnapshot = SnapshotInfo & PointRecording;
 
 export interface PointFile extends ListedFile {
   readonly serviceId: number;
-  readonly parts: readonly Part[];
+  readonly parts: readonly BackupPart[];
 }
 
 /** The files that a run has copied. An interrupted run leaves this list for the next run. */
-export interface CopiedFiles {
+export interface PointFiles {
   /** Identifies the cluster and its incarnation. If that may have lost log, a suffix such as `.1` follows. */
   readonly incarnation: string;
   readonly files: readonly PointFile[];
 }
 
 /** The end position and the time of an entry at which the cluster's time went back. */
-export interface StepBack {
+export interface ClockRegression {
   readonly position: number;
   readonly timeMs: number;
 }
@@ -95,10 +95,10 @@ export interface SnapshotsAndLog {
   readonly snapshots: readonly PointSnapshot[];
   readonly files: readonly PointFile[];
   readonly log: PointRecording;
-  readonly stepsBack?: readonly StepBack[] | undefined;
+  readonly clockRegressions?: readonly ClockRegression[] | undefined;
 }
 
-export interface RestorePoint extends CopiedFiles, SnapshotsAndLog {
+export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly id: number;
   /** The cluster's time of the last entry. The point contains every command that was answered before this time. */
   readonly timeMs: number;
@@ -109,7 +109,7 @@ export interface RestorePoint extends CopiedFiles, SnapshotsAndLog {
   /** The earlier point that this one is proven to continue. */
   readonly continuedId?: number | undefined;
   /** The earlier points for which that proof is missing, until the operator accepts this incarnation. */
-  readonly uncomparedIds?: readonly number[] | undefined;
+  readonly unverifiedIds?: readonly number[] | undefined;
   /** The member's last leadership term, if the member can identify it. */
   readonly term?: TermIdentity | undefined;
   /** Where the member's last leadership term began. Undefined for a point from a mirror. */
@@ -122,7 +122,7 @@ export interface RestorePoint extends CopiedFiles, SnapshotsAndLog {
    * The log between an earlier point and this point. It only extends the earlier point; a restore of this point does
    * not need it.
    */
-  readonly bridge?: { readonly afterId: number; readonly parts: readonly Part[] } | undefined;
+  readonly bridge?: { readonly afterId: number; readonly parts: readonly BackupPart[] } | undefined;
   /**
    * The points that this point has replaced, whose ids stay valid. A backup in follow mode replaces its point as the
    * log grows.
@@ -130,7 +130,7 @@ export interface RestorePoint extends CopiedFiles, SnapshotsAndLog {
   readonly replaced: readonly { readonly id: number; readonly logPosition: number }[];
 }
 
-const PART_NAMES: StoredNames<Part> = {
+const PART_NAMES: StoredNames<BackupPart> = {
   name: 'name',
   length: 'length',
   position: 'position',
@@ -170,7 +170,7 @@ const SNAPSHOTS_AND_LOG_NAMES: StoredNames<SnapshotsAndLog> = {
     },
   ],
   log: ['log', RECORDING_NAMES],
-  stepsBack: ['stepsBack', { position: 'position', timeMs: 'timeMs' }],
+  clockRegressions: ['clockRegressions', { position: 'position', timeMs: 'timeMs' }],
   files: [
     'files',
     {
@@ -178,20 +178,20 @@ const SNAPSHOTS_AND_LOG_NAMES: StoredNames<SnapshotsAndLog> = {
       name: 'name',
       length: 'length',
       checksum: 'checksum',
-      givenUp: ['givenUp', { from: 'from', to: 'to' }],
+      abandoned: ['abandoned', { from: 'from', to: 'to' }],
       parts: ['parts', PART_NAMES],
     },
   ],
 };
 
-const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
+const MANIFEST = storedCodec<PointFiles & Partial<RestorePoint>>({
   id: 'id',
   incarnation: 'incarnation',
   timeMs: 'timeMs',
   takenAtMs: 'takenAtMs',
   timeAhead: ['timeAhead', { aheadMs: 'aheadMs', endPosition: 'endPosition' }],
   continuedId: 'continuedId',
-  uncomparedIds: 'uncomparedIds',
+  unverifiedIds: 'unverifiedIds',
   term: ['term', { leadershipTermId: 'leadershipTermId', logSessionId: 'logSessionId' }],
   configuration: ['configuration', CONFIGURATION_NAMES],
   termBaseLogPosition: 'termBaseLogPosition',
@@ -201,14 +201,14 @@ const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
   replaced: ['replaced', { id: 'id', logPosition: 'logPosition' }],
 });
 
-export function encodeManifest(content: CopiedFiles): Uint8Array {
+export function encodeManifest(content: PointFiles): Uint8Array {
   const json = JSON.stringify(MANIFEST.encode(content));
   return Buffer.concat([FORMAT_HEADERS, Buffer.from(`${crc32(json)}\n${json}\n`)]);
 }
 
 /** @returns undefined if the manifest is damaged. @throws AeronError FORMAT_TOO_NEW. */
-export function decodeManifest<Content extends CopiedFiles>(bytes: Uint8Array, path: string): Content | undefined {
-  const [checksum, json = ''] = Buffer.from(behindFormatHeaders(FORMAT_HEADERS, bytes, path) ?? [])
+export function decodeManifest<Content extends PointFiles>(bytes: Uint8Array, path: string): Content | undefined {
+  const [checksum, json = ''] = Buffer.from(skipFormatHeaders(FORMAT_HEADERS, bytes, path) ?? [])
     .toString()
     .split('\n');
   if (checksum !== String(crc32(json))) {
@@ -216,26 +216,26 @@ export function decodeManifest<Content extends CopiedFiles>(bytes: Uint8Array, p
   }
   try {
     const content = MANIFEST.decode(JSON.parse(json)) as Content;
-    return isPlausible(content) ? content : undefined;
+    return isWellFormed(content) ? content : undefined;
   } catch {
     return undefined;
   }
 }
 
 /** Checks that no name in a manifest leads out of its directory, and that the parts leave no gaps. */
-function isPlausible({
+function isWellFormed({
   files,
   snapshots = [],
   log,
   bridge,
   older,
-}: Pick<CopiedFiles, 'files'> & Partial<RestorePoint>): boolean {
-  const isRow = (parts: readonly Part[]): boolean =>
+}: Pick<PointFiles, 'files'> & Partial<RestorePoint>): boolean {
+  const isRow = (parts: readonly BackupPart[]): boolean =>
     parts.every((part, i) => PART_NAME.test(part.name) && (i === 0 || part.position === parts[i - 1]?.endPosition));
-  const covers = (parts: readonly Part[], from: number, to: number): boolean =>
+  const covers = (parts: readonly BackupPart[], from: number, to: number): boolean =>
     isRow(parts) && (parts[0]?.position ?? from) <= from && (parts.at(-1)?.endPosition ?? from) >= to;
   return (
-    (older === undefined || isPlausible(older)) &&
+    (older === undefined || isWellFormed(older)) &&
     isRow(bridge?.parts ?? []) &&
     [...snapshots, ...(log ? [log] : [])].every((each) => covers(each.parts, each.startPosition, each.stopPosition)) &&
     files.every(
@@ -245,24 +245,24 @@ function isPlausible({
 }
 
 /** The parts that a restore of the point reads. */
-export function partsOf({ snapshots, log, files }: SnapshotsAndLog): Part[] {
+export function partsOf({ snapshots, log, files }: SnapshotsAndLog): BackupPart[] {
   return [...snapshots, log, ...files].flatMap(({ parts }) => parts);
 }
 
 /** The older log of a point, in the form of a point that can be restored. The list is empty if there is none. */
-export function olderOf({ older, ...point }: RestorePoint): RestorePoint[] {
+export function olderRestorePoint({ older, ...point }: RestorePoint): RestorePoint[] {
   return older === undefined ? [] : [{ ...point, ...older, timeMs: point.startTimeMs }];
 }
 
-export function partsWithin(parts: readonly Part[], from: number, to: number): Part[] {
+export function partsWithin(parts: readonly BackupPart[], from: number, to: number): BackupPart[] {
   return parts.filter(({ position, endPosition }) => endPosition > from && position < to);
 }
 
-export function lengthOf(items: readonly { readonly length: number }[]): number {
+export function totalBytes(items: readonly { readonly length: number }[]): number {
   return items.reduce((sum, { length }) => sum + length, 0);
 }
 
-export function positionsText({ snapshots, log }: RestorePoint): MessageText {
+export function formatPositions({ snapshots, log }: RestorePoint): MessageText {
   return withFields`snapshotPosition=${snapshots[0]?.logPosition ?? 'none'} logPosition=${log.stopPosition}`;
 }
 

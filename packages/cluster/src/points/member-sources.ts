@@ -10,7 +10,7 @@ import type { Files } from '@aeron/core/internal';
 import { isLoopbackEndpoint } from '@aeron/core/internal';
 import { type BackupPlan, withEndpoint } from '../backup/backup-options.ts';
 import type { BackupSource } from '../backup/find-source.ts';
-import { memberWith } from '../config/cluster-members.ts';
+import { memberFromEndpoints } from '../config/cluster-members.ts';
 import { readNewestCopy } from '../files/member-record.ts';
 import { type FileLists, storedName } from '../files/service-file-list.ts';
 import { SourcePool } from '../recordings/fetch-file.ts';
@@ -43,7 +43,7 @@ export class MemberSources {
   ) {
     const { channels, credentialsSupplier, settings } = archive.config;
     const { clusterId } = config;
-    const others = configuration.members.filter(({ id }) => id !== member.id).map(memberWith);
+    const others = configuration.members.filter(({ id }) => id !== member.id).map(memberFromEndpoints);
     const remote = [member, ...others].map(({ id: memberId, archiveEndpoint }) => {
       const response = ChannelUri.parse(settings.controlResponseChannel ?? config.catchupChannel);
       if (isLoopbackEndpoint(archiveEndpoint) && !response.containsKey('mtu')) {

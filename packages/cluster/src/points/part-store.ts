@@ -11,9 +11,9 @@ import { createHash } from 'node:crypto';
 import { readAroundBadSectors } from '@aeron/archive/internal';
 import {
   AeronError,
-  directoryOf,
   type FileSync,
   type Files,
+  parentDirectory,
   type Task,
   toError,
   withFields,
@@ -21,7 +21,7 @@ import {
 } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import { deleteIfPresent } from '../files/service-file-list.ts';
-import { PART_NAME, type Part, RECORDINGS_FOLDER } from './manifest.ts';
+import { type BackupPart, PART_NAME, RECORDINGS_DIRECTORY } from './manifest.ts';
 
 /** The usual limit for the length of a part. A whole part is held in memory while it is written or read. */
 export const PART_LENGTH = 4 * 1024 * 1024;
@@ -40,7 +40,7 @@ export class BackupDiskError extends AeronError {
   }
 }
 
-export class DamagedPartError extends AeronError {}
+export class CorruptPartError extends AeronError {}
 
 export class PartStore {
   /** The bytes of the parts that were not there before. */
@@ -50,13 +50,13 @@ export class PartStore {
    * as damaged.
    */
   isQuick = false;
-  onDamage: (problem: string) => void = () => undefined;
+  onCorruption: (problem: string) => void = () => undefined;
   readonly #files: Files;
   readonly #directory: string;
   /** Whether each part that this process has read or written is intact, by name. */
-  readonly #verdicts = new Map<string, boolean>();
+  readonly #intactByName = new Map<string, boolean>();
   readonly #pending = new Map<string, FileSync>();
-  readonly #folders = new Set<string>();
+  readonly #directories = new Set<string>();
   #scratch = new Uint8Array(0);
 
   constructor(files: Files, directory: string) {
@@ -65,13 +65,13 @@ export class PartStore {
   }
 
   /** Adds a part. It is durable and readable only after `flush`. @throws BackupDiskError. */
-  add(folder: string, bytes: Uint8Array, position: number, endPosition = position + bytes.length): Part {
-    const part = { name: `${folder}/${fileNameOf(bytes)}`, length: bytes.length, position, endPosition };
+  add(directory: string, bytes: Uint8Array, position: number, endPosition = position + bytes.length): BackupPart {
+    const part = { name: `${directory}/${fileNameOf(bytes)}`, length: bytes.length, position, endPosition };
     const path = this.#pathOf(part.name);
     this.writing(() => {
-      if (!this.#folders.has(folder)) {
-        this.#files.createDirectories(directoryOf(path));
-        this.#folders.add(folder);
+      if (!this.#directories.has(directory)) {
+        this.#files.createDirectories(parentDirectory(path));
+        this.#directories.add(directory);
       }
       if (!this.#pending.has(part.name) && (this.#files.kind(path) === 'none' || !this.isIntact(part))) {
         deleteIfPresent(this.#files, `${path}.new`);
@@ -99,9 +99,9 @@ export class PartStore {
       if (state === 'done') {
         const path = this.#pathOf(name);
         this.writing(() => this.#files.rename(`${path}.new`, path));
-        this.writing(() => deleteIfPresent(this.#files, `${path}.damaged`));
+        this.writing(() => deleteIfPresent(this.#files, `${path}.corrupt`));
         this.#pending.delete(name);
-        this.#verdicts.set(name, true);
+        this.#intactByName.set(name, true);
       }
     }
     return this.#pending.size < MAX_PENDING_COUNT;
@@ -119,17 +119,17 @@ export class PartStore {
   /**
    * Syncs all folders of parts, so that their file names are durable. That includes parts that a killed run has left.
    */
-  syncNames(): void {
-    for (const folder of [...this.#foldersOnDisk(), 'service-files']) {
-      if (this.#files.kind(this.#pathOf(folder)) === 'directory') {
-        this.#files.syncDirectory(this.#pathOf(folder));
+  syncDirectories(): void {
+    for (const directory of [...this.#directoriesOnDisk(), 'service-files']) {
+      if (this.#files.kind(this.#pathOf(directory)) === 'directory') {
+        this.#files.syncDirectory(this.#pathOf(directory));
       }
     }
     this.#files.syncDirectory(this.#directory);
   }
 
   /** @param target gets the bytes. @throws AeronError FILE_ACCESS if the part is missing or damaged. */
-  read({ name, length }: Part, target: Uint8Array = new Uint8Array(length)): Uint8Array {
+  read({ name, length }: BackupPart, target: Uint8Array = new Uint8Array(length)): Uint8Array {
     const path = this.#pathOf(name);
     let problem = 'its checksum is wrong';
     try {
@@ -143,14 +143,14 @@ export class PartStore {
     } catch (error) {
       problem = this.#files.kind(path) === 'none' ? 'it is missing' : toError(error).message;
     }
-    throw new DamagedPartError('FILE_ACCESS', withFields`a part of the backup is damaged: path=${path}: ${problem}`);
+    throw new CorruptPartError('FILE_ACCESS', withFields`a part of the backup is damaged: path=${path}: ${problem}`);
   }
 
   /**
    * Reads a part without verifying it. Bytes that can't be read are zeros. This method is meant for a reader that has
    * its own checksums for smaller ranges.
    */
-  readUnverified({ name }: Part, position: number, target: Uint8Array): void {
+  readUnverified({ name }: BackupPart, position: number, target: Uint8Array): void {
     const path = this.#pathOf(name);
     if (this.#files.kind(path) === 'file') {
       withOpenFile(this.#files, path, 'read', (file) => readAroundBadSectors(file, position, target));
@@ -158,58 +158,58 @@ export class PartStore {
   }
 
   /** As `read`. The bytes are valid until the next call of this store. */
-  peek(part: Part): Uint8Array {
+  peek(part: BackupPart): Uint8Array {
     this.#scratch = this.#scratch.length < part.length ? new Uint8Array(part.length) : this.#scratch;
     return this.read(part, this.#scratch);
   }
 
   /** Whether the part exists, has the right length and is not marked as damaged. It does not read the part. */
-  looksIntact({ name, length }: Part): boolean {
+  quickCheck({ name, length }: BackupPart): boolean {
     const [files, path] = [this.#files, this.#pathOf(name)];
-    return files.kind(path) === 'file' && files.length(path) === length && files.kind(`${path}.damaged`) === 'none';
+    return files.kind(path) === 'file' && files.length(path) === length && files.kind(`${path}.corrupt`) === 'none';
   }
 
   /** Whether a part is intact. The part is read only once, unless its length changes or it is marked as damaged. */
-  isIntact(part: Part): boolean {
+  isIntact(part: BackupPart): boolean {
     const { name } = part;
-    const verdict = this.#verdicts.get(name);
+    const verdict = this.#intactByName.get(name);
     if (this.#pending.has(name) || verdict === false) {
       return this.#pending.has(name);
     }
-    if (this.looksIntact(part) && (verdict === true || (this.isQuick && !name.startsWith(RECORDINGS_FOLDER)))) {
+    if (this.quickCheck(part) && (verdict === true || (this.isQuick && !name.startsWith(RECORDINGS_DIRECTORY)))) {
       return true;
     }
     try {
       this.peek(part);
-      this.#verdicts.set(name, true);
+      this.#intactByName.set(name, true);
     } catch (error) {
-      this.#verdicts.set(name, false);
-      this.onDamage(toError(error).message);
+      this.#intactByName.set(name, false);
+      this.onCorruption(toError(error).message);
     }
-    return this.#verdicts.get(name) === true;
+    return this.#intactByName.get(name) === true;
   }
 
   /** @param onChecked called with the length of each checked part. @returns the damaged parts. */
-  *findDamaged(parts: readonly Part[], onChecked?: (length: number) => void): Task<Part[]> {
-    const damaged: Part[] = [];
+  *findCorrupt(parts: readonly BackupPart[], onChecked?: (length: number) => void): Task<BackupPart[]> {
+    const corrupt: BackupPart[] = [];
     for (const part of parts) {
       if (!this.isIntact(part)) {
-        damaged.push(part);
+        corrupt.push(part);
       }
       onChecked?.(part.length);
       yield DISK_STEP;
     }
-    return damaged;
+    return corrupt;
   }
 
   /**
    * Marks a part as damaged, or removes that mark. Later runs learn of the damage from the mark, even if they do not
    * read the part.
    */
-  mark({ name }: Part, isDamaged: boolean): void {
-    const path = `${this.#pathOf(name)}.damaged`;
+  mark({ name }: BackupPart, isCorrupt: boolean): void {
+    const path = `${this.#pathOf(name)}.corrupt`;
     try {
-      if (isDamaged) {
+      if (isCorrupt) {
         this.#files.open(path, 'open-or-create').close();
       } else {
         deleteIfPresent(this.#files, path);
@@ -220,17 +220,17 @@ export class PartStore {
   }
 
   /** Deletes all parts that are not needed. @returns the number of bytes deleted. */
-  *keepOnly(isNeeded: (name: string) => boolean): Task<number> {
+  *deleteAllExcept(isNeeded: (name: string) => boolean): Task<number> {
     let length = 0;
-    for (const folder of this.#foldersOnDisk()) {
-      for (const fileName of this.#files.list(this.#pathOf(folder))) {
-        const name = `${folder}/${fileName.replace(/\.(new|damaged)$/, '')}`;
-        const path = this.#pathOf(`${folder}/${fileName}`);
+    for (const directory of this.#directoriesOnDisk()) {
+      for (const fileName of this.#files.list(this.#pathOf(directory))) {
+        const name = `${directory}/${fileName.replace(/\.(new|damaged)$/, '')}`;
+        const path = this.#pathOf(`${directory}/${fileName}`);
         const isKept = this.#pending.has(name) || (!fileName.endsWith('.new') && isNeeded(name));
         if (PART_NAME.test(name) && !isKept && this.#files.kind(path) === 'file') {
           length += this.#files.length(path);
           this.writing(() => this.#files.deleteFile(path));
-          this.#verdicts.delete(name);
+          this.#intactByName.delete(name);
           yield DISK_STEP;
         }
       }
@@ -247,10 +247,10 @@ export class PartStore {
     }
   }
 
-  #foldersOnDisk(): string[] {
-    const isFolder = (name: string): boolean => this.#files.kind(this.#pathOf(name)) === 'directory';
-    const ids = isFolder('service-files') ? this.#files.list(this.#pathOf('service-files')) : [];
-    return [RECORDINGS_FOLDER, ...ids.map((id) => `service-files/${id}`)].filter(isFolder);
+  #directoriesOnDisk(): string[] {
+    const isDirectory = (name: string): boolean => this.#files.kind(this.#pathOf(name)) === 'directory';
+    const ids = isDirectory('service-files') ? this.#files.list(this.#pathOf('service-files')) : [];
+    return [RECORDINGS_DIRECTORY, ...ids.map((id) => `service-files/${id}`)].filter(isDirectory);
   }
 
   #pathOf(name: string): string {

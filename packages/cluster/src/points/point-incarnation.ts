@@ -9,7 +9,7 @@ import type { RestorePoint } from './manifest.ts';
 export class OtherIncarnationError extends AeronError {}
 
 /** How a point relates to the earlier ones. */
-export type Ancestry = Pick<RestorePoint, 'continuedId' | 'incarnation' | 'uncomparedIds'>;
+export type Lineage = Pick<RestorePoint, 'continuedId' | 'incarnation' | 'unverifiedIds'>;
 
 /** The newest point of a cluster with this id, whatever its suffix. */
 export function lastPointOf(points: readonly RestorePoint[], id: string): RestorePoint | undefined {
@@ -24,15 +24,15 @@ export function lastPointOf(points: readonly RestorePoint[], id: string): Restor
  * @param continuity how the member's log compares with the last point that has its id, if there is such a point.
  * @throws OtherIncarnationError if the cluster is known not to continue the last point, and is not the accepted one.
  */
-export function nextAncestry(
-  { points, damagedIds }: Pick<BackupDirectory, 'points' | 'damagedIds'>,
+export function nextLineage(
+  { points, corruptIds }: Pick<BackupDirectory, 'points' | 'corruptIds'>,
   id: string,
   continuity: Continuity | undefined,
   accepted: string | undefined,
-): Ancestry {
+): Lineage {
   const [known, last] = [lastPointOf(points, id), points.at(-1)];
   // Each later point whose manifest is damaged may have more log, and may have taken a suffix.
-  const unreadIds = damagedIds.filter((each) => each > (known?.id ?? 0));
+  const unreadIds = corruptIds.filter((each) => each > (known?.id ?? 0));
   const step = unreadIds.length + Number(known !== undefined && continuity !== 'continues');
   const suffix = Number(known?.incarnation.split('.')[1] ?? 0) + step;
   const incarnation = suffix === 0 ? id : `${id}.${suffix}`;
@@ -41,8 +41,8 @@ export function nextAncestry(
     return { incarnation, continuedId };
   }
   if (last === undefined || (last === known && continuity !== 'differs')) {
-    const ids = [...(last?.uncomparedIds ?? []), ...(last && continuity === 'unknown' ? [last.id] : []), ...unreadIds];
-    return { incarnation, continuedId, uncomparedIds: ids };
+    const ids = [...(last?.unverifiedIds ?? []), ...(last && continuity === 'unknown' ? [last.id] : []), ...unreadIds];
+    return { incarnation, continuedId, unverifiedIds: ids };
   }
   const problem =
     continuity === 'differs' ? 'the cluster lacks log that the backup has' : 'this is another cluster than last time';
@@ -55,9 +55,9 @@ export function nextAncestry(
 }
 
 /** Describes the points that the cluster is not proven to continue, until the operator accepts that or deletes them. */
-export function missingProofOf({ points, damagedIds }: BackupDirectory): string | undefined {
-  const { incarnation, uncomparedIds = [] } = points.at(-1) ?? {};
-  const ids = uncomparedIds.filter((id) => damagedIds.includes(id) || points.some((point) => point.id === id));
+export function describeUnverified({ points, corruptIds }: BackupDirectory): string | undefined {
+  const { incarnation, unverifiedIds = [] } = points.at(-1) ?? {};
+  const ids = unverifiedIds.filter((id) => corruptIds.includes(id) || points.some((point) => point.id === id));
   const sentences = [
     `the cluster can't be compared with earlier points, so they are not pruned: ids=[${ids}]`,
     'What would prove that it has their data is purged or damaged',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rules that keep a wrong clock from pruning a fresh point, and from shortening a restore. */
 import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
-import { WRONG_OFFSET_MS } from '../state/cluster-clock.ts';
+import { MAX_SKEW_MS } from '../state/cluster-clock.ts';
 import { type RestorePoint, timeText } from './manifest.ts';
 
 /** An interval up to this length is never taken for a jump of a clock. */
@@ -95,7 +95,7 @@ function hasClusterTimeJumped(points: readonly RestorePoint[], point: RestorePoi
 }
 
 function isAheadOfBackup(point: PointTimes): boolean {
-  return aheadOfBackupMs(point) >= WRONG_OFFSET_MS;
+  return aheadOfBackupMs(point) >= MAX_SKEW_MS;
 }
 
 function aheadOfBackupMs({ timeMs, takenAtMs = timeMs }: PointTimes): number {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the snapshots and the log of a point. A backup checks each point with the code that a restore uses. */
-import { messagesOf, type StoredMessage, type StoredRecording } from '@aeron/archive/internal';
+import { assembleMessages, type StoredMessage, type StoredRecording } from '@aeron/archive/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, SCHEMA_ID_OFFSET, type Task, withFields } from '@aeron/core/internal';
@@ -11,9 +11,9 @@ import { enumNames } from '../protocol/enum-names.ts';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { ownerAt, readStoredSnapshot } from '../recordings/snapshot-format.ts';
 import { nowMsOf } from '../service/cluster-time.ts';
-import type { PointRecording, PointSnapshot, StepBack } from './manifest.ts';
+import type { ClockRegression, PointRecording, PointSnapshot } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
-import { framesOf, storedRecordingOf } from './recording-parts.ts';
+import { readPartFrames, storedRecordingOf } from './recording-parts.ts';
 import { isFirstVersion, isTypedSnapshot } from './service-kind.ts';
 
 const STEP_LENGTH = 1024 * 1024;
@@ -38,7 +38,7 @@ export class SnapshotAndLogReader {
   /** The time of the entry before which `readEntries` has stopped. */
   nextTimeMs = Number.POSITIVE_INFINITY;
   /** The entries with an earlier time than their predecessor. A Java leader writes them if its clock is behind. */
-  readonly stepsBack: StepBack[] = [];
+  readonly clockRegressions: ClockRegression[] = [];
   #hasEntry = false;
   #timeUnit: number = ClusterTimeUnit.MILLIS;
 
@@ -97,7 +97,7 @@ export class SnapshotAndLogReader {
         // A follower that lags gives its snapshot a later time than the leader gave the entries after it.
         this.startTimeMs = Math.min(this.startTimeMs || timeMs, timeMs);
       } else if (timeMs < this.timeMs) {
-        this.stepsBack.push({ position, timeMs });
+        this.clockRegressions.push({ position, timeMs });
       }
       this.logPosition = position;
       this.timeMs = timeMs;
@@ -143,6 +143,6 @@ export class PointReader extends SnapshotAndLogReader {
   }
 
   readLog(log: PointRecording, untilMs?: number): Task<void> {
-    return this.readEntries(messagesOf(framesOf(this.#store, log, this.logPosition)), untilMs);
+    return this.readEntries(assembleMessages(readPartFrames(this.#store, log, this.logPosition)), untilMs);
   }
 }

@@ -4,7 +4,7 @@
  * padding frame. The session id and stream id are set to 0: they differ in each replay, and equal frames must give
  * equal parts.
  */
-import { messagesOf, type StoredFrame, type StoredRecording } from '@aeron/archive/internal';
+import { assembleMessages, type StoredFrame, type StoredRecording } from '@aeron/archive/internal';
 import {
   alignFrame,
   DATA_HEADER_BLOCK_LENGTH,
@@ -16,15 +16,21 @@ import {
   isPaddingFrame,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
-import { type Part, type PointRecording, partsWithin, RECORDINGS_FOLDER, type StreamInfo } from './manifest.ts';
+import {
+  type BackupPart,
+  type PointRecording,
+  type PointStreamInfo,
+  partsWithin,
+  RECORDINGS_DIRECTORY,
+} from './manifest.ts';
 import { PART_LENGTH, type PartStore } from './part-store.ts';
 
 export class RecordingWriter {
-  /** The finished parts. They end at `cutPosition`. */
-  parts: Part[] = [];
-  cutPosition: number;
+  /** The finished parts. They end at `splitPosition`. */
+  parts: BackupPart[] = [];
+  splitPosition: number;
   /** A part ends at each of these positions. */
-  readonly cuts = new Set<number>();
+  readonly splitPositions = new Set<number>();
   readonly #store: PartStore;
   #buffer = AtomicBuffer.allocate(64 * 1024);
   #length = 0;
@@ -35,7 +41,7 @@ export class RecordingWriter {
 
   constructor(store: PartStore, position: number) {
     this.#store = store;
-    this.cutPosition = position;
+    this.splitPosition = position;
     this.#position = position;
     this.#wholePosition = position;
   }
@@ -61,38 +67,38 @@ export class RecordingWriter {
     if (!isPadding && (buffer.getUint8(start + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
       this.#wholeLength = end;
       this.#wholePosition = this.#position;
-      if (end >= PART_LENGTH || this.cuts.has(this.#position)) {
-        this.cut();
+      if (end >= PART_LENGTH || this.splitPositions.has(this.#position)) {
+        this.flushPart();
       }
     }
   }
 
   /** Stores the buffered whole messages as a part. */
-  cut(): void {
+  flushPart(): void {
     if (this.#wholeLength > 0) {
       const bytes = this.#buffer.subarray(0, this.#wholeLength);
-      this.parts.push(this.#store.add(RECORDINGS_FOLDER, bytes, this.cutPosition, this.#wholePosition));
+      this.parts.push(this.#store.add(RECORDINGS_DIRECTORY, bytes, this.splitPosition, this.#wholePosition));
       this.#buffer.bytes.copyWithin(0, this.#wholeLength, this.#length);
       this.#length -= this.#wholeLength;
       this.#wholeLength = 0;
-      this.cutPosition = this.#wholePosition;
+      this.splitPosition = this.#wholePosition;
     }
   }
 
   /** Finishes the current part, and returns the recording of all whole messages from `startPosition` on. */
-  recording(descriptor: StreamInfo, startPosition: number): PointRecording {
+  recording(descriptor: PointStreamInfo, startPosition: number): PointRecording {
     const { initialTermId, termBufferLength, segmentFileLength, mtuLength } = descriptor;
     const { sessionId, streamId, strippedChannel, originalChannel } = descriptor;
     const lengths = { termBufferLength, segmentFileLength, mtuLength };
     const stream = { initialTermId, ...lengths, sessionId, streamId, strippedChannel, originalChannel };
-    this.cut();
-    const stopPosition = this.cutPosition;
+    this.flushPart();
+    const stopPosition = this.splitPosition;
     return { stream, startPosition, stopPosition, parts: partsWithin(this.parts, startPosition, stopPosition) };
   }
 }
 
 /** @throws AeronError FILE_ACCESS if a part is damaged. */
-export function* framesOf(
+export function* readPartFrames(
   store: PartStore,
   recording: PointRecording,
   from = 0,
@@ -123,5 +129,5 @@ export function* framesOf(
 }
 
 export function storedRecordingOf(store: PartStore, recording: PointRecording): StoredRecording {
-  return { ...recording, messages: (from, to) => messagesOf(framesOf(store, recording, from, to)) };
+  return { ...recording, messages: (from, to) => assembleMessages(readPartFrames(store, recording, from, to)) };
 }

@@ -19,6 +19,6 @@ export function isFirstVersion(message: Uint8Array): boolean {
   return message[0] === FIRST_VERSION_MARKER && skipPackedValues(message, 0, message.length, 1) === message.length;
 }
 
-export function namesTopicFile(text: string): boolean {
+export function listsTopicFile(text: string): boolean {
   return /\btopic-\d+-\d+\.seg\b/.test(text);
 }

@@ -9,23 +9,23 @@
  */
 import type { RecordingDescriptor } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, isAeronError, type Task, withFields, within } from '@aeron/core/internal';
-import { askMember, type BackupSource, connectToSource, findSource } from '../backup/find-source.ts';
+import { AeronError, isAeronError, type Task, withFields, withTimeout } from '@aeron/core/internal';
+import { type BackupSource, connectToSource, findSource, queryMember } from '../backup/find-source.ts';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
 import { LogComparison, lastTermOf } from './compare-logs.ts';
 import { copyFiles } from './file-parts.ts';
-import { lengthOf, type PointFile, type PointSnapshot, partsOf, partsWithin, type RestorePoint } from './manifest.ts';
+import { type PointFile, type PointSnapshot, partsOf, partsWithin, type RestorePoint, totalBytes } from './manifest.ts';
 import {
   type CopyDependencies,
-  describeKept,
   hasSnapshots,
-  MemberCopies,
-  placeOf,
+  MemberCopier,
+  replayTarget,
+  requireRecording,
   snapshotPositionOf,
-} from './member-copies.ts';
+} from './member-copier.ts';
 import { MemberSources } from './member-sources.ts';
-import { type Ancestry, lastPointOf, nextAncestry } from './point-incarnation.ts';
+import { type Lineage, lastPointOf, nextLineage } from './point-incarnation.ts';
 import { PointReader } from './read-point.ts';
 import { RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
@@ -34,7 +34,7 @@ import { ReplayCopy } from './replay-copy.ts';
  * How long a backup in follow mode waits for an answer from its member, which it asks about once a second. An election
  * takes less than this.
  */
-const SILENCE_LIMIT_NS = 3e9;
+const STALL_TIMEOUT_NS = 3e9;
 /** The most ids of replaced points that a manifest keeps. That covers more than an hour of a backup in follow mode. */
 const MAX_REPLACED_COUNT = 2000;
 /**
@@ -50,7 +50,7 @@ export interface TakerDependencies extends CopyDependencies {
 }
 
 /** What one attempt of a run leaves for the next. */
-export interface RunMemory {
+export interface RetryState {
   /** The id of the newest point of this run. It is the only point that the run may replace. */
   pointId: number | undefined;
   /**
@@ -63,31 +63,31 @@ export interface RunMemory {
 }
 
 /** A set of snapshots with its files. */
-interface Base {
+interface BaseSnapshots {
   readonly snapshots: readonly PointSnapshot[];
   readonly files: readonly PointFile[];
   readonly reader: PointReader;
   readonly older?: RestorePoint['older'];
 }
 
-export class PointTaker {
+export class RestorePointTaker {
   readonly #dependencies: TakerDependencies;
-  readonly #memory: RunMemory;
-  #copies!: MemberCopies;
-  #ancestry!: Ancestry;
+  readonly #memory: RetryState;
+  #copies!: MemberCopier;
+  #lineage!: Lineage;
   #source!: BackupSource;
   #archive!: ArchiveSession;
   #stream!: RecordingDescriptor;
   #writer!: RecordingWriter;
   #log!: ReplayCopy;
-  #base: Base | undefined;
+  #base: BaseSnapshots | undefined;
   #fileSources: MemberSources | undefined;
   /** The newest point, if the log that is being copied continues it. */
   #previous: RestorePoint | undefined;
   /** The log position that the next point must reach. */
-  #goalPosition = 0;
+  #targetPosition = 0;
 
-  constructor(dependencies: TakerDependencies, memory: RunMemory) {
+  constructor(dependencies: TakerDependencies, memory: RetryState) {
     this.#dependencies = dependencies;
     this.#memory = memory;
   }
@@ -117,11 +117,11 @@ export class PointTaker {
     const dependencies = this.#dependencies;
     this.#source = yield* findSource(dependencies, endpoints);
     this.#archive = yield* connectToSource(dependencies, this.#source.member);
-    this.#stream = yield* describeKept(this.#archive, this.#source.response.logRecordingId);
-    yield* this.#setGoal();
-    const comparison = new LogComparison(dependencies, this.#archive, this.#source, this.#stream, this.#goalPosition);
-    this.#ancestry = yield* this.#findAncestry(comparison);
-    this.#copies = new MemberCopies(dependencies, this.#archive, this.#incarnation);
+    this.#stream = yield* requireRecording(this.#archive, this.#source.response.logRecordingId);
+    yield* this.#setTarget();
+    const comparison = new LogComparison(dependencies, this.#archive, this.#source, this.#stream, this.#targetPosition);
+    this.#lineage = yield* this.#findLineage(comparison);
+    this.#copies = new MemberCopier(dependencies, this.#archive, this.#incarnation);
     this.#previous = yield* this.#continuedPoint(comparison);
     dependencies.progress.begin('backing up');
     const snapshots = yield* this.#copies.snapshots(this.#source);
@@ -141,7 +141,7 @@ export class PointTaker {
     if (asks) {
       const { endpoint, response: before } = this.#source;
       const incarnation = this.#memberIncarnation;
-      this.#source = yield* askMember(this.#dependencies, endpoint);
+      this.#source = yield* queryMember(this.#dependencies, endpoint);
       const { memberId, logRecordingId } = this.#source.response;
       if (
         memberId !== before.memberId ||
@@ -158,8 +158,8 @@ export class PointTaker {
       }
     }
     const silent = withFields`the member does not answer. It is down, cut off or stalled: endpoint=${this.endpoint}`;
-    yield* within(this.#dependencies.platform.clock, SILENCE_LIMIT_NS, silent, this.#setGoal());
-    return yield* this.#complete(this.#base as Base, asks);
+    yield* withTimeout(this.#dependencies.platform.clock, STALL_TIMEOUT_NS, silent, this.#setTarget());
+    return yield* this.#complete(this.#base as BaseSnapshots, asks);
   }
 
   /** The endpoint of the member that is being copied. Undefined until a member has been found. */
@@ -169,7 +169,7 @@ export class PointTaker {
 
   /** The incarnation that the points get. */
   get #incarnation(): string {
-    return this.#ancestry.incarnation;
+    return this.#lineage.incarnation;
   }
 
   get #snapshotPosition(): number {
@@ -187,19 +187,19 @@ export class PointTaker {
       : incarnationText(incarnationId);
   }
 
-  *#findAncestry(comparison: LogComparison): Task<Ancestry> {
+  *#findLineage(comparison: LogComparison): Task<Lineage> {
     const { acceptedIncarnation, backup } = this.#dependencies;
     const known = lastPointOf(backup.points, this.#memberIncarnation);
     const continuity = known && (yield* comparison.compare(known));
     if (known !== undefined && continuity === 'differs') {
       backup.markContradicted(known.id);
     }
-    return nextAncestry(backup, this.#memberIncarnation, continuity, acceptedIncarnation);
+    return nextLineage(backup, this.#memberIncarnation, continuity, acceptedIncarnation);
   }
 
-  *#setGoal(): Task<void> {
+  *#setTarget(): Task<void> {
     const position = yield* recordedPosition(this.#archive, this.#stream.recordingId);
-    this.#goalPosition = Math.max(position, this.#snapshotPosition);
+    this.#targetPosition = Math.max(position, this.#snapshotPosition);
   }
 
   /**
@@ -214,14 +214,16 @@ export class PointTaker {
       return undefined;
     }
     const { log } = point;
-    const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#goalPosition;
-    const isBridgeGivenUp =
+    const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#targetPosition;
+    const isBridgeAbandoned =
       log.stopPosition < this.#snapshotPosition && this.#memory.failedBridgeCount >= MAX_FAILED_BRIDGE_COUNT;
-    if (!isKept || isBridgeGivenUp || (yield* backup.parts.findDamaged(log.parts)).length > 0) {
+    if (!isKept || isBridgeAbandoned || (yield* backup.parts.findCorrupt(log.parts)).length > 0) {
       return undefined;
     }
     if (log.parts.length === 0) {
-      return hasSnapshots(point, yield* askMember(this.#dependencies, endpoint, log.startPosition)) ? point : undefined;
+      return hasSnapshots(point, yield* queryMember(this.#dependencies, endpoint, log.startPosition))
+        ? point
+        : undefined;
     }
     return (yield* comparison.hasLastEntryOf(log)) ? point : undefined;
   }
@@ -237,31 +239,31 @@ export class PointTaker {
     }
     this.#writer = new RecordingWriter(backup.parts, position);
     this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
-    this.#writer.cuts.add(this.#snapshotPosition);
+    this.#writer.splitPositions.add(this.#snapshotPosition);
     // The log is cut at the same positions as in the newest point. If a damaged range is copied again, that gives the
     // same parts as before, which repairs the older points.
     for (const { endPosition } of backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation)?.log
       .parts ?? []) {
-      this.#writer.cuts.add(endPosition);
+      this.#writer.splitPositions.add(endPosition);
     }
-    progress.expect(this.#goalPosition - position);
-    const length = follows ? undefined : this.#goalPosition - position;
+    progress.expect(this.#targetPosition - position);
+    const length = follows ? undefined : this.#targetPosition - position;
     // The member sends nothing beyond its commit position.
     const params = { position, length, boundingLimitCounterId: this.#source.response.commitPositionCounterId };
     this.#log = new ReplayCopy(this.#archive, (buffer, offset) => this.#writer.add(buffer, offset));
-    yield* this.#log.open({ ...placeOf(config, this.#stream), params });
+    yield* this.#log.open({ ...replayTarget(config, this.#stream), params });
   }
 
-  *#copyBase(snapshots: readonly PointSnapshot[]): Task<Base> {
+  *#copyBase(snapshots: readonly PointSnapshot[]): Task<BaseSnapshots> {
     const dependencies = this.#dependencies;
     yield* dependencies.backup.parts.flush();
     const reader = new PointReader(dependencies.backup.parts, snapshots);
-    dependencies.progress.expect(lengthOf(reader.fileLists.flat()));
+    dependencies.progress.expect(totalBytes(reader.fileLists.flat()));
     const sources = new MemberSources(dependencies, this.#archive, this.#source, reader.fileLists);
     this.#fileSources = sources;
     try {
       // Finish copying the log first. On a slow link, a running copy of the log would make the reads of files time out.
-      yield* this.#reachGoal();
+      yield* this.#reachTarget();
       return {
         snapshots,
         reader,
@@ -269,7 +271,7 @@ export class PointTaker {
       };
     } catch (error) {
       if (isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
-        const { response } = yield* askMember(dependencies, this.#source.endpoint, this.#snapshotPosition);
+        const { response } = yield* queryMember(dependencies, this.#source.endpoint, this.#snapshotPosition);
         if (response.snapshots[0]?.logPosition !== this.#snapshotPosition) {
           throw new AeronError('LOG_GAP', 'the member has purged the snapshot while its files were copied');
         }
@@ -281,28 +283,28 @@ export class PointTaker {
     }
   }
 
-  *#withOlder(base: Base): Task<Base> {
+  *#withOlder(base: BaseSnapshots): Task<BaseSnapshots> {
     const previous = this.#previous;
     // The points of a following run join without a gap, so only its first needs the older log. If the members never
     // purge, each further manifest would otherwise list all the small parts that the run has ever written.
     if (previous !== undefined && previous.id === this.#memory.pointId) {
       return { ...base, older: previous.log.startPosition === this.#snapshotPosition ? previous.older : undefined };
     }
-    this.#writer.cut();
+    this.#writer.flushPart();
     yield* this.#dependencies.backup.parts.flush();
     const logParts = [...(previous?.older?.log.parts ?? []), ...this.#writer.parts];
     return { ...base, older: yield* this.#copies.older(this.#source, { ...base, logParts }, !this.#memory.hasFailed) };
   }
 
-  #reachGoal(): Task<void> {
+  #reachTarget(): Task<void> {
     const stalled = 'the log does not arrive, or the member has no majority that commits it:';
-    return this.#log.reach(this.#goalPosition, this.#dependencies.config.progressTimeoutNs, stalled);
+    return this.#log.reach(this.#targetPosition, this.#dependencies.config.progressTimeoutNs, stalled);
   }
 
-  *#complete({ snapshots, files, reader, older }: Base, checksAll: boolean): Task<RestorePoint> {
+  *#complete({ snapshots, files, reader, older }: BaseSnapshots, checksAll: boolean): Task<RestorePoint> {
     const { backup, platform } = this.#dependencies;
     const { configuration, response } = this.#source;
-    yield* this.#reachGoal();
+    yield* this.#reachTarget();
     const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
     yield* backup.parts.flush();
     yield* reader.readLog(log);
@@ -315,10 +317,14 @@ export class PointTaker {
       const details = withFields`logPosition=${log.stopPosition} expected=${reader.logPosition}`;
       throw new AeronError('CLUSTER', withFields`the log does not fit the snapshot: ${details}`);
     }
-    const times = { startTimeMs: reader.startTimeMs, timeMs: reader.timeMs, stepsBack: [...reader.stepsBack] };
+    const times = {
+      startTimeMs: reader.startTimeMs,
+      timeMs: reader.timeMs,
+      clockRegressions: [...reader.clockRegressions],
+    };
     const point = {
       id: backup.nextId,
-      ...this.#ancestry,
+      ...this.#lineage,
       ...times,
       takenAtMs: Math.floor(platform.clock.epochMs()),
       timeAhead: timeAheadOf(this.#source, log.stopPosition),
@@ -331,7 +337,7 @@ export class PointTaker {
       term: lastTermOf(this.#source, this.#stream),
       replaced: [],
     };
-    if (checksAll && (yield* backup.parts.findDamaged(partsOf(point))).length > 0) {
+    if (checksAll && (yield* backup.parts.findCorrupt(partsOf(point))).length > 0) {
       throw new AeronError('FILE_ACCESS', 'a part of the point must be copied again');
     }
     this.#previous = this.#store(point, checksAll);

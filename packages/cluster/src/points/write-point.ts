@@ -12,9 +12,9 @@ import {
 } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot } from '../files/service-file-list.ts';
-import { lengthOf, type RestorePoint } from './manifest.ts';
+import { type RestorePoint, totalBytes } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
-import { framesOf } from './recording-parts.ts';
+import { readPartFrames } from './recording-parts.ts';
 
 /** The recording id of the restored log. The snapshots get the following ids, in their order. */
 export const LOG_RECORDING_ID = 0;
@@ -35,8 +35,8 @@ export interface PointTarget {
 }
 
 /** @throws AeronError STORAGE_SPACE. */
-export function checkRoom(point: RestorePoint, { files, clusterDirectory, archiveDirectory }: PointTarget): void {
-  const filesLength = lengthOf(point.files) + BLOCK_LENGTH * point.files.length;
+export function checkFreeSpace(point: RestorePoint, { files, clusterDirectory, archiveDirectory }: PointTarget): void {
+  const filesLength = totalBytes(point.files) + BLOCK_LENGTH * point.files.length;
   // Two directories with the same total and usable space are assumed to be on one file system.
   const isShared =
     files.totalSpace(clusterDirectory) === files.totalSpace(archiveDirectory) &&
@@ -58,7 +58,7 @@ export function checkRoom(point: RestorePoint, { files, clusterDirectory, archiv
 
 /** The bytes that a restore writes. */
 export function restoredBytesOf(point: RestorePoint): number {
-  return recordingsLength(point) + lengthOf(point.files);
+  return recordingsLength(point) + totalBytes(point.files);
 }
 
 function recordingsLength({ log, snapshots }: RestorePoint): number {
@@ -80,7 +80,7 @@ export function* writePoint(
   const recordings = [point.log, ...point.snapshots].map((recording) => {
     const { stream, startPosition, stopPosition } = recording;
     const info = { ...stream, ...times, startPosition, stopPosition, sourceIdentity: 'aeron:ipc' };
-    return { info, frames: framesOf(store, recording) };
+    return { info, frames: readPartFrames(store, recording) };
   });
   progress.begin('restoring', restoredBytesOf(point));
   for (const step of importRecordings(target.files, target.archiveDirectory, recordings)) {

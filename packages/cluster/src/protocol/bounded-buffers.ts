@@ -33,14 +33,14 @@ export class BoundedBuffers {
   }
 
   /** Returns a buffer with a copy of the range. */
-  copyOf(source: AtomicBuffer, offset: number, length: number): AtomicBuffer {
+  copyRange(source: AtomicBuffer, offset: number, length: number): AtomicBuffer {
     const buffer = this.#take(length);
     buffer.putBytes(0, source, offset, length);
     return buffer;
   }
 
   /** Returns a header with the same values, which leads neither to the term nor to the image. */
-  copyOfHeader(header: Header): Header {
+  copyHeader(header: Header): Header {
     if (this.#headerBuffer.bytes.length === 0) {
       this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH); // see `#take`
     }

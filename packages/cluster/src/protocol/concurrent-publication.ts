@@ -21,4 +21,4 @@ export function addConcurrentPublication(
  * without a limit the commands of the election could wait behind a thousand such requests. The same limit applies to
  * the connecting clients of one identity.
  */
-export const EGRESS_ADDS_AT_ONCE = 16;
+export const MAX_CONCURRENT_EGRESS_ADDS = 16;

@@ -2,7 +2,7 @@
 /** The message in which a member tells its configuration to other members and to backups. */
 import type { MemberConfigurationFields } from '@aeron/codecs/internal-cluster';
 import { AeronError, type MessageText, toError, withFields } from '@aeron/core/internal';
-import { type ClusterMember, memberWith } from '../config/cluster-members.ts';
+import { type ClusterMember, memberFromEndpoints } from '../config/cluster-members.ts';
 import type { MemberConfiguration, StoredMembership } from '../consensus/addresses.ts';
 import { MEMBER_ROLES } from '../consensus/configuration.ts';
 import { NULL_VALUE } from '../consensus/messages.ts';
@@ -10,19 +10,19 @@ import { NULL_VALUE } from '../consensus/messages.ts';
 export function configurationMessage(
   { configuration, memberId }: StoredMembership,
   isCommitted: boolean,
-  isAnswer: boolean,
+  isResponse: boolean,
 ): MemberConfigurationFields {
   const members = configuration.members.map((member) => ({ ...member, role: MEMBER_ROLES.indexOf(member.role) }));
-  return { ...configuration, memberId, isCommitted, isAnswer, joinId: NULL_VALUE, members };
+  return { ...configuration, memberId, isCommitted, isResponse, joinId: NULL_VALUE, members };
 }
 
-/** Returns the member that has sent the message. @param message a message that `configurationOf` has accepted. */
+/** Returns the member that has sent the message. @param message a message that `decodeConfiguration` has accepted. */
 export function senderOf({ memberId, members }: MemberConfigurationFields): ClusterMember {
-  return memberWith(members.find(({ id }) => id === memberId) as (typeof members)[number]);
+  return memberFromEndpoints(members.find(({ id }) => id === memberId) as (typeof members)[number]);
 }
 
 /** @throws AeronError INVALID_MESSAGE. */
-export function configurationOf(message: MemberConfigurationFields): MemberConfiguration {
+export function decodeConfiguration(message: MemberConfigurationFields): MemberConfiguration {
   const { changeTermId, memberId, nextMemberId, termId } = message;
   const invalid = (problem: MessageText): Error =>
     new AeronError('INVALID_MESSAGE', withFields`invalid configuration from member ${memberId}: ${problem}`);
@@ -35,7 +35,7 @@ export function configurationOf(message: MemberConfigurationFields): MemberConfi
       throw invalid(withFields`id=${id} role=${code} moveCount=${moveCount} nextMemberId=${nextMemberId}`);
     }
     try {
-      memberWith({ id, endpoints });
+      memberFromEndpoints({ id, endpoints });
     } catch (error) {
       throw invalid(toError(error).message);
     }

@@ -30,11 +30,11 @@ export interface MemberRequest {
 }
 
 /** In the order of their codes on the wire. */
-export const ANSWER_CODES = ['DONE', 'ASK_AGAIN', 'REFUSED', 'BEGUN'] as const;
+export const RESPONSE_CODES = ['DONE', 'RETRY', 'REFUSED', 'STARTED'] as const;
 
-export interface MemberAnswer {
-  /** BEGUN is like ASK_AGAIN, except that the change can now happen even without another request. */
-  readonly code: (typeof ANSWER_CODES)[number];
+export interface MemberResult {
+  /** BEGUN is like RETRY, except that the change can now happen even without another request. */
+  readonly code: (typeof RESPONSE_CODES)[number];
   readonly text: string;
   /** The id of the member that the request is about. It is set when the request is done. */
   readonly memberId?: number | undefined;
@@ -49,11 +49,11 @@ export interface MemberState {
   /** Whether the leader has heard the member lately. */
   readonly isReachable: boolean;
   /** Whether it is reachable, and has caught up. */
-  readonly isInStep: boolean;
+  readonly isInSync: boolean;
   /** The time since the leader last heard the member; -1 if it has not heard the member since it became leader. */
-  readonly silentMs: number;
+  readonly lastContactAgeMs: number;
   /** The bytes of committed log that the member lacked when it was last heard; -1 if the leader does not know. */
-  readonly behindBytes: number;
+  readonly lagBytes: number;
   /**
    * The release that the member last ran, with the commit, such as `0.1.0+1a2b3c4d5e`. Empty if the leader does not
    * know.
@@ -93,7 +93,7 @@ export function memberRequestFields({ action, target, address }: MemberRequest, 
 }
 
 /** @throws AeronError INVALID_MESSAGE. */
-export function requestOf({ action: code, address, target }: MemberRequestFields): MemberRequest {
+export function decodeMemberRequest({ action: code, address, target }: MemberRequestFields): MemberRequest {
   const action = MEMBER_ACTIONS[code];
   if (action === undefined) {
     throw new AeronError('INVALID_MESSAGE', withFields`unknown request to change the members: action=${code}`);

@@ -4,7 +4,7 @@
  * is its length. A Java member reads zeros beyond the end of such a message, and so treats the field as empty.
  */
 
-import { refuseNewerMessage } from '@aeron/codecs/internal';
+import { checkMessageNotNewer } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import type { SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer, isAeronError } from '@aeron/core/internal';
@@ -20,7 +20,7 @@ export function routeRequest<Context>(
   length: number,
   context: Context,
 ): void {
-  refuseNewerMessage(CLUSTER_SCHEMA, buffer, offset, length);
+  checkMessageNotNewer(CLUSTER_SCHEMA, buffer, offset, length);
   try {
     router.route(buffer, offset, length, context);
   } catch (error) {

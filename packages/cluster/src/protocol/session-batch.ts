@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Collects short session messages, so that a publication takes them with one claim and wakes its readers once. */
 import type { Publication } from '@aeron/client';
-import { MAX_RUN_COUNT, MessageRun } from '@aeron/client/internal';
+import { MAX_BATCH_MESSAGES, MessageBatchScanner } from '@aeron/client/internal';
 import { DirectBufferVector } from '@aeron/client/low-level';
 import { copyPayload, type PayloadSource } from '@aeron/codecs/internal';
 import { AtomicBuffer, copyLongs } from '@aeron/core/internal';
@@ -14,15 +14,15 @@ const MAX_MESSAGE_LENGTH = SESSION_HEADER_LENGTH + MAX_BATCHED_LENGTH;
 const WORD_MASK = 7;
 
 /** Returns a reader for runs of messages that have the same session header, and fit into one `SessionBatch`. */
-export function newSessionRun(): MessageRun {
-  return new MessageRun(SESSION_HEADER_LENGTH, MAX_MESSAGE_LENGTH);
+export function newSessionBatchReader(): MessageBatchScanner {
+  return new MessageBatchScanner(SESSION_HEADER_LENGTH, MAX_MESSAGE_LENGTH);
 }
 
 export class SessionBatch {
-  readonly buffer = AtomicBuffer.allocate(MAX_RUN_COUNT * MAX_MESSAGE_LENGTH);
+  readonly buffer = AtomicBuffer.allocate(MAX_BATCH_MESSAGES * MAX_MESSAGE_LENGTH);
   /** The ranges of the messages in `buffer`, each with its session header. */
   messages: DirectBufferVector[] = [];
-  readonly #vectors = Array.from({ length: MAX_RUN_COUNT }, () => new DirectBufferVector(this.buffer));
+  readonly #vectors = Array.from({ length: MAX_BATCH_MESSAGES }, () => new DirectBufferVector(this.buffer));
   #end = 0;
 
   /**
@@ -37,7 +37,7 @@ export class SessionBatch {
     copyLongs(this.buffer, vector.offset, header, 0, SESSION_HEADER_LENGTH);
     copyPayload(this.buffer, vector.offset + SESSION_HEADER_LENGTH, payload, offset, length);
     this.#end = (vector.offset + vector.length + WORD_MASK) & ~WORD_MASK;
-    return this.messages.push(vector) < MAX_RUN_COUNT;
+    return this.messages.push(vector) < MAX_BATCH_MESSAGES;
   }
 
   /** @returns how many of the messages, from the first on, the publication has taken. */

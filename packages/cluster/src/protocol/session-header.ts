@@ -5,7 +5,7 @@ import type { MessageRange } from '@aeron/client/low-level';
 import { DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
-import { copyOf } from './copy-of.ts';
+import { cloneMessage } from './clone-message.ts';
 
 /** Bytes that precede each application message. */
 export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.computeLength();
@@ -49,7 +49,7 @@ export function offerWithHeader(
   length?: number,
 ): number {
   if (offset !== undefined && (length === undefined || typeof message === 'string')) {
-    return publication.offer([buffer, copyOf(message, offset, length)]);
+    return publication.offer([buffer, cloneMessage(message, offset, length)]);
   }
   if (length !== undefined) {
     return publication.offer(buffer, 0, SESSION_HEADER_LENGTH, message as MessageRange, offset ?? 0, length);

@@ -2,10 +2,10 @@
 /** The requests that the cluster makes to an archive, as tasks. The caller polls the session, or uses `withArchive`. */
 
 import type { ArchiveClientConfig, RecordingDescriptor } from '@aeron/archive';
-import { findActiveRecording, listDamage, protectRecordings, settled } from '@aeron/archive/internal';
+import { findActiveRecording, listCorruption, protectRecordings, settled } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import type { Aeron } from '@aeron/client';
-import { polling, type Task, toError, until, watchProgress, withFields } from '@aeron/core/internal';
+import { type Task, toError, until, watchProgress, withFields, withPolling } from '@aeron/core/internal';
 import { restartRequest } from '../protocol/restart-request.ts';
 
 const SYNC_QUERY_INTERVAL_NS = 2_000_000;
@@ -128,11 +128,11 @@ export function* withArchive<Result>(
   let archive: ArchiveSession | undefined;
   try {
     archive = yield* until('CONNECT_TO_ARCHIVE', () => connecting.poll());
-    yield* polling(archive, protectRecordings(archive));
-    const result = yield* polling(archive, run(archive));
-    yield* polling(
+    yield* withPolling(archive, protectRecordings(archive));
+    const result = yield* withPolling(archive, run(archive));
+    yield* withPolling(
       archive,
-      until('AWAIT_ANSWERS', () => !archive?.isAwaited || undefined),
+      until('AWAIT_RESPONSES', () => !archive?.isAwaited || undefined),
     );
     return result;
   } finally {
@@ -145,14 +145,14 @@ export function* withArchive<Result>(
  * Runs a task that is a part of the member's start. If the task fails, and the archive has found new damage meanwhile,
  * the member restarts. Such damage arose after the recordings were verified.
  */
-export function* restartOnDamage<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {
-  const known = JSON.stringify(yield* polling(archive, listDamage(archive)));
+export function* restartOnCorruption<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {
+  const known = JSON.stringify(yield* withPolling(archive, listCorruption(archive)));
   try {
     return yield* task;
   } catch (error) {
     // Only new damage counts, so that restarts can't go on for ever.
     const isNew =
-      archive.state === 'CONNECTED' && JSON.stringify(yield* polling(archive, listDamage(archive))) !== known;
+      archive.state === 'CONNECTED' && JSON.stringify(yield* withPolling(archive, listCorruption(archive))) !== known;
     throw isNew ? restartRequest(toError(error).message) : error;
   }
 }

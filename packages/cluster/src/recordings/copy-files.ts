@@ -6,13 +6,13 @@
  */
 import {
   AeronError,
-  directoryOf,
   type MessageText,
   type Platform,
-  polling,
+  parentDirectory,
   startFileSync,
   type Task,
   withFields,
+  withPolling,
 } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
 import { type FilePrefix, NO_PREFIX } from '../files/file-blocks.ts';
@@ -23,7 +23,7 @@ import {
   inspectFile,
   type ListedFile,
   markFile,
-  neededStretches,
+  neededBlockRanges,
   serviceFilesDirectory,
 } from '../files/service-file-list.ts';
 import { problemsText, SourcePool } from './fetch-file.ts';
@@ -96,7 +96,7 @@ export class FileCopier {
       files.createDirectories(directory);
     }
     for (const [index, target] of targets.entries()) {
-      const repaired = yield* polling(pool, this.#complete(target, pool));
+      const repaired = yield* withPolling(pool, this.#complete(target, pool));
       copied.fileCount += repaired?.writtenLength ? 1 : 0;
       copied.length += repaired?.writtenLength ?? 0;
       if (repaired !== undefined && repaired.missing.length > 0) {
@@ -106,7 +106,7 @@ export class FileCopier {
         yield 'CHECK_FILES';
       }
     }
-    const parents = directories.slice(0, 1).flatMap((each) => [directoryOf(each), this.#clusterDirectory]);
+    const parents = directories.slice(0, 1).flatMap((each) => [parentDirectory(each), this.#clusterDirectory]);
     for (const path of [...directories, ...parents]) {
       yield* synced(files.startDirectorySync(path));
     }
@@ -116,7 +116,7 @@ export class FileCopier {
   #targetsOf(lists: FileLists): Target[] {
     return lists.flatMap((list, serviceId) => {
       const directory = serviceFilesDirectory(this.#clusterDirectory, serviceId);
-      return list.filter((file) => neededStretches(file).length > 0).map((file) => ({ serviceId, directory, file }));
+      return list.filter((file) => neededBlockRanges(file).length > 0).map((file) => ({ serviceId, directory, file }));
     });
   }
 
@@ -129,15 +129,15 @@ export class FileCopier {
     if (trusted.length === file.length) {
       return undefined;
     }
-    const { damaged } = yield* inspectFile(files, directory, file, neededStretches(file, trusted));
-    if (damaged.length > 0 && pool.sources.length > 0) {
+    const { corrupt } = yield* inspectFile(files, directory, file, neededBlockRanges(file, trusted));
+    if (corrupt.length > 0 && pool.sources.length > 0) {
       // The file is marked as unverified before the repair. Otherwise a crash could leave a file of the right length
       // with holes, which only the scrub would find.
       markFile(files, directory, file.name, 'unverified');
       yield* synced(files.startDirectorySync(directory));
     }
     const onBadSector = (): void => void this.#known.delete(path);
-    const repaired = yield* repairBlocks(pool, { ...target, files, onBadSector }, damaged);
+    const repaired = yield* repairBlocks(pool, { ...target, files, onBadSector }, corrupt);
     if (trusted.length > 0 && !this.#known.has(path)) {
       return yield* this.#complete(target, pool);
     }
@@ -173,6 +173,6 @@ export function copiedText({ fileCount, length }: CopiedFiles): MessageText {
 
 export function incompleteText({ directory, file, missing, problems }: Target & RepairResult): MessageText {
   const details = withFields`path=${filePath(directory, file.name)} ${rangesText(missing)}`;
-  const answers = problems.size > 0 ? `; ${problemsText(problems)}` : '';
-  return withFields`no intact copy of a part of a service's file was found: ${details}${answers}`;
+  const responses = problems.size > 0 ? `; ${problemsText(problems)}` : '';
+  return withFields`no intact copy of a part of a service's file was found: ${details}${responses}`;
 }

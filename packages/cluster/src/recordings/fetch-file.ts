@@ -4,14 +4,20 @@
  * docs/internals/recovery.md#service-files.
  */
 import type { Clock, Task } from '@aeron/core/internal';
-import { type ByteRange, withRange } from '../files/byte-ranges.ts';
-import { DISK_STEP, FileBlockReader, type ReadBytes, type Run, type Stretch } from '../files/file-block-reader.ts';
-import { differ, type FilePrefix } from '../files/file-blocks.ts';
-import { type ListedFile, neededStretches } from '../files/service-file-list.ts';
+import { addRange, type ByteRange } from '../files/byte-ranges.ts';
+import {
+  type BlockRange,
+  DISK_STEP,
+  FileBlockReader,
+  type IntactRange,
+  type ReadBytes,
+} from '../files/file-block-reader.ts';
+import { checksumsDiffer, type FilePrefix } from '../files/file-blocks.ts';
+import { type ListedFile, neededBlockRanges } from '../files/service-file-list.ts';
 import type { FileRange, FileSource } from './file-sources.ts';
 
 /** If a source has not answered within this time, the next source is asked too. */
-const PATIENCE_NS = 500e6;
+const HEDGE_DELAY_NS = 500e6;
 const ZEROS_LENGTH = 512 * 1024;
 const OTHER_INCARNATION = 'its copy is from another incarnation of the cluster';
 
@@ -20,9 +26,9 @@ export class SourcePool {
   readonly sources: readonly FileSource[];
   readonly #clock: Clock;
   readonly #connectLimitNs: number;
-  readonly #askedNs = new Map<FileSource, number>();
-  readonly #refusing = new Set<FileSource>();
-  #lastAskedNs = 0;
+  readonly #requestedNs = new Map<FileSource, number>();
+  readonly #rejecting = new Set<FileSource>();
+  #lastRequestNs = 0;
 
   /** @param connectLimitNs a source that has not connected within this time counts as unreachable. */
   constructor(clock: Clock, sources: readonly FileSource[], connectLimitNs = Number.POSITIVE_INFINITY) {
@@ -36,7 +42,7 @@ export class SourcePool {
    * are not read.
    */
   poll(): void {
-    for (const source of this.#askedNs.keys()) {
+    for (const source of this.#requestedNs.keys()) {
       source.poll();
     }
   }
@@ -50,7 +56,7 @@ export class SourcePool {
     for (;;) {
       const nowNs = this.#clock.nanoTime();
       let isWaiting = false;
-      for (const [source, askedNs] of this.#askedNs) {
+      for (const [source, requestedNs] of this.#requestedNs) {
         const state = source.poll();
         if (problems.has(source)) {
           continue;
@@ -58,16 +64,16 @@ export class SourcePool {
         if (state === true) {
           return source;
         }
-        if (state === false && nowNs - askedNs < this.#connectLimitNs) {
+        if (state === false && nowNs - requestedNs < this.#connectLimitNs) {
           isWaiting = true;
         } else {
           problems.set(source, `it could not be reached${state === false ? '' : `: ${state}`}`);
         }
       }
-      const unasked = this.sources[this.#askedNs.size];
-      if (unasked !== undefined && (!isWaiting || nowNs >= this.#lastAskedNs + PATIENCE_NS)) {
-        this.#askedNs.set(unasked, nowNs);
-        this.#lastAskedNs = nowNs;
+      const untried = this.sources[this.#requestedNs.size];
+      if (untried !== undefined && (!isWaiting || nowNs >= this.#lastRequestNs + HEDGE_DELAY_NS)) {
+        this.#requestedNs.set(untried, nowNs);
+        this.#lastRequestNs = nowNs;
       } else if (isWaiting) {
         yield 'CONNECT_TO_SOURCE';
       } else {
@@ -81,7 +87,7 @@ export class SourcePool {
     try {
       return yield* source.read(range);
     } catch (error) {
-      this.#refusing.add(source);
+      this.#rejecting.add(source);
       throw error;
     }
   }
@@ -90,8 +96,8 @@ export class SourcePool {
    * Whether the source has answered all reads without an error. A member that is starting, for example, answers with
    * errors.
    */
-  hasAnswered(source: FileSource): boolean {
-    return source.poll() === true && !this.#refusing.has(source);
+  hasResponded(source: FileSource): boolean {
+    return source.poll() === true && !this.#rejecting.has(source);
   }
 
   close(): void {
@@ -154,8 +160,8 @@ export function* fetchFile(pool: SourcePool, wanted: FetchedFile, prefix: FilePr
       onBytes(end, new Uint8Array(Math.min(ZEROS_LENGTH, position - end)));
     }
   };
-  for (const stretch of neededStretches(file, prefix)) {
-    const fetched = yield* fetchStretch(pool, wanted, stretch, (position, bytes) => {
+  for (const blockRange of neededBlockRanges(file, prefix)) {
+    const fetched = yield* fetchBlockRange(pool, wanted, blockRange, (position, bytes) => {
       fillTo(position);
       onBytes(position, bytes);
       end += bytes.length;
@@ -171,33 +177,38 @@ export function* fetchFile(pool: SourcePool, wanted: FetchedFile, prefix: FilePr
 }
 
 /** Fetches a stretch of a file. It delivers each block of which at least one source has an intact copy. */
-export function fetchStretch(pool: SourcePool, wanted: FetchedFile, stretch: Stretch, onBytes: OnBytes): Task<Fetched> {
-  return new StretchFetch(pool, wanted, stretch).run(onBytes);
+export function fetchBlockRange(
+  pool: SourcePool,
+  wanted: FetchedFile,
+  blockRange: BlockRange,
+  onBytes: OnBytes,
+): Task<Fetched> {
+  return new BlockRangeFetch(pool, wanted, blockRange).run(onBytes);
 }
 
-class StretchFetch {
+class BlockRangeFetch {
   readonly #pool: SourcePool;
   readonly #wanted: FetchedFile;
-  readonly #stretch: Stretch;
+  readonly #blockRange: BlockRange;
   readonly #readers = new Map<FileSource, FileBlockReader>();
   /** The sources that were told that their copy is damaged. Each such source then verifies its whole file. */
-  readonly #told = new Set<FileSource>();
+  readonly #notified = new Set<FileSource>();
   /** The source that delivered the last blocks. It is asked first, because its next read is already under way. */
   #source: FileSource | undefined;
 
-  constructor(pool: SourcePool, wanted: FetchedFile, stretch: Stretch) {
+  constructor(pool: SourcePool, wanted: FetchedFile, blockRange: BlockRange) {
     this.#pool = pool;
     this.#wanted = wanted;
-    this.#stretch = stretch;
+    this.#blockRange = blockRange;
   }
 
   *run(onBytes: OnBytes): Task<Fetched> {
-    const { from, to } = this.#stretch;
+    const { from, to } = this.#blockRange;
     let result: Fetched = { missing: [], problems: new Map() };
-    let checksum = this.#stretch.previousChecksum;
+    let checksum = this.#blockRange.previousChecksum;
     for (let position = from; position < to; ) {
       const problems = new Map(this.#wanted.without?.map((source) => [source, OTHER_INCARNATION]));
-      const run = yield* this.#runFromAny(position, checksum, problems);
+      const run = yield* this.#readFromAnySource(position, checksum, problems);
       if (run !== undefined) {
         onBytes(position, run.bytes);
         this.#pool.poll();
@@ -206,37 +217,37 @@ class StretchFetch {
         return { missing: [{ from, to }], problems, isPrefixForeign: position === from, foreignSource: this.#source };
       } else {
         const end = yield* this.#skip(position);
-        result = { missing: withRange(result.missing, { from: position, to: end }), problems };
+        result = { missing: addRange(result.missing, { from: position, to: end }), problems };
         position = end;
         yield DISK_STEP;
       }
       checksum = run?.checksum;
     }
-    return differ(checksum, this.#stretch.checksum)
+    return checksumsDiffer(checksum, this.#blockRange.checksum)
       ? { ...result, missing: [{ from, to }], foreignSource: this.#source }
       : result;
   }
 
-  *#runFromAny(
+  *#readFromAnySource(
     position: number,
     checksum: number | undefined,
     problems: Map<FileSource, string>,
-  ): Task<Run | undefined> {
+  ): Task<IntactRange | undefined> {
     const pool = this.#pool;
     for (let source = this.#source ?? (yield* pool.next(problems)); source; source = yield* pool.next(problems)) {
       const reader = this.#readers.get(source) ?? this.#newReader(source);
       this.#readers.set(source, reader);
-      const run = yield* reader.runAt(position);
-      if (run !== undefined && !differ(run.previousChecksum, checksum)) {
+      const run = yield* reader.intactRangeAt(position);
+      if (run !== undefined && !checksumsDiffer(run.previousChecksum, checksum)) {
         this.#source = source;
         return run;
       }
       if (source.poll() === true) {
         problems.set(source, run === undefined ? (reader.problem ?? 'its copy is damaged there') : OTHER_INCARNATION);
-        if (run === undefined && reader.problem === undefined && !this.#told.has(source)) {
+        if (run === undefined && reader.problem === undefined && !this.#notified.has(source)) {
           const { serviceId, file } = this.#wanted;
-          this.#told.add(source);
-          yield* source.reportDamage?.({ serviceId, name: file.name, position }) ?? [];
+          this.#notified.add(source);
+          yield* source.reportCorruption?.({ serviceId, name: file.name, position }) ?? [];
         }
       }
     }
@@ -261,7 +272,7 @@ class StretchFetch {
   }
 
   *#skip(position: number): Task<number> {
-    let end = this.#stretch.to;
+    let end = this.#blockRange.to;
     for (const reader of this.#readers.values()) {
       end = Math.min(end, yield* reader.skip(position));
     }
@@ -271,7 +282,7 @@ class StretchFetch {
   #newReader(source: FileSource): FileBlockReader {
     const { serviceId, file } = this.#wanted;
     const { name } = file;
-    const { to } = this.#stretch;
+    const { to } = this.#blockRange;
     const read: ReadBytes = (position, length) => this.#pool.read(source, { serviceId, name, position, length });
     return new FileBlockReader(name, read, to);
   }

@@ -6,7 +6,7 @@
 import { settled } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, type Files, polling, type Task, toError, until, withFields } from '@aeron/core/internal';
+import { AeronError, type Files, type Task, toError, until, withFields, withPolling } from '@aeron/core/internal';
 import { readerOfPath } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '../files/service-file-list.ts';
 import type { CopySource } from './replicate.ts';
@@ -47,7 +47,7 @@ export interface FileSource {
    */
   read(range: FileRange): Task<Uint8Array>;
   /** Tells the owner of the copy that the block at this position is damaged. It never throws. */
-  reportDamage?(place: Omit<FileRange, 'length'>): Task<void>;
+  reportCorruption?(place: Omit<FileRange, 'length'>): Task<void>;
   close(): void;
 }
 
@@ -115,7 +115,7 @@ export class ArchiveFileSource implements FileSource {
     const fields = { ...range, clusterId: this.#clusterId, fileName: storedName(name) };
     const request = (this.#session as ArchiveSession).request('ReadFileRequest', fields);
     try {
-      const bytes = Buffer.concat((yield* polling(this, settled('READ_FILE', request))).descriptors);
+      const bytes = Buffer.concat((yield* withPolling(this, settled('READ_FILE', request))).descriptors);
       if (bytes.length > range.length) {
         throw new AeronError(
           'CLUSTER',
@@ -135,10 +135,10 @@ export class ArchiveFileSource implements FileSource {
    * Tells the member that its copy is damaged. A failed report only delays the repair, because the scrub of that member
    * finds the damage too.
    */
-  *reportDamage({ name, ...place }: Omit<FileRange, 'length'>): Task<void> {
+  *reportCorruption({ name, ...place }: Omit<FileRange, 'length'>): Task<void> {
     const fields = { ...place, length: 0, clusterId: this.#clusterId, fileName: storedName(name) };
     const request = (this.#session as ArchiveSession).request('ReadFileRequest', fields);
-    yield* until('REPORT_DAMAGE', () => this.poll() !== true || request.isDone || undefined);
+    yield* until('REPORT_CORRUPTION', () => this.poll() !== true || request.isDone || undefined);
   }
 
   close(): void {

@@ -13,13 +13,13 @@ import { AeronError, type AtomicBuffer, type Task, toError, withFields } from '@
 const FRAGMENT_LIMIT = 4096;
 
 /** A recording, and the stream on which it is replayed. */
-export interface ReplayPlace {
+export interface ReplaySource {
   readonly recordingId: number;
   readonly replayChannel: string;
   readonly replayStreamId: number;
 }
 
-export interface RecordingRange extends ReplayPlace {
+export interface RecordingRange extends ReplaySource {
   readonly startPosition: number;
   readonly stopPosition: number;
 }

@@ -8,7 +8,7 @@ import type { ExclusivePublication } from '@aeron/client';
 import { NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { SourceLocation } from '@aeron/codecs/internal-archive';
-import { AeronError, ignoring, type Task, until, withFields } from '@aeron/core/internal';
+import { AeronError, ignoreErrorCode, type Task, until, withFields } from '@aeron/core/internal';
 
 /** The stream to record. */
 export interface RecordingSource {
@@ -25,7 +25,7 @@ export class Recording {
   #recordingId: number = NULL_VALUE;
   #counterId: number = NULL_COUNTER_ID;
   #position: number = NULL_VALUE;
-  #laterError: Error | undefined;
+  #asyncError: Error | undefined;
   #hasStopped = false;
 
   /**
@@ -42,8 +42,8 @@ export class Recording {
           archive.abandon(this.#request);
         }
       },
-      onLaterError: (error) => {
-        this.#laterError ??= error;
+      onAsyncError: (error) => {
+        this.#asyncError ??= error;
       },
     };
     this.#archive = archive;
@@ -73,13 +73,13 @@ export class Recording {
   /** The reason why the archive has stopped recording; undefined if it has not. */
   get failure(): Error | undefined {
     const hasStopped = this.#hasStopped || (this.#counterId !== NULL_COUNTER_ID && !this.#isActive);
-    if (this.#laterError === undefined && hasStopped) {
+    if (this.#asyncError === undefined && hasStopped) {
       return new AeronError(
         'RECORDING_STOPPED',
         withFields`the recording has stopped: recordingId=${this.#recordingId}`,
       );
     }
-    return this.#laterError;
+    return this.#asyncError;
   }
 
   /** @throws the failure, if there is one. */
@@ -134,7 +134,7 @@ export class Recording {
     yield* until('START_RECORDING', () => this.#request.isDone || undefined);
     this.stop();
     if (this.#stopRequest !== undefined) {
-      yield* ignoring('ARCHIVE', settled('STOP_RECORDING', this.#stopRequest)); // it may have stopped by itself
+      yield* ignoreErrorCode('ARCHIVE', settled('STOP_RECORDING', this.#stopRequest)); // it may have stopped by itself
     }
   }
 

@@ -3,7 +3,7 @@ import type { Task } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import fc from 'fast-check';
 import { SEED } from '../../../../tests/support/seed.ts';
-import { type ByteRange, withRange } from '../files/byte-ranges.ts';
+import { addRange, type ByteRange } from '../files/byte-ranges.ts';
 import {
   FILE_BLOCK_HEADER_BYTES,
   type FilePrefix,
@@ -39,7 +39,7 @@ function build(payloads: readonly (string | Buffer)[], name = 'a', after = NO_PR
     prefix = { length, checksum };
     return [header, bytes];
   });
-  return { bytes: Buffer.concat(parts), ranges, file: { name, givenUp: [], ...prefix } as ListedFile };
+  return { bytes: Buffer.concat(parts), ranges, file: { name, abandoned: [], ...prefix } as ListedFile };
 }
 
 function poolOf(copies: readonly Buffer[]): SourcePool {
@@ -70,17 +70,17 @@ function holesOf(bytes: Buffer): string {
   return blocks.flatMap(({ position, end, bytes }) => (bytes ? [] : `${position}-${end}`)).join();
 }
 
-function repair(file: ListedFile, local: Buffer, copies: readonly Buffer[], needsProof = false) {
+function repair(file: ListedFile, local: Buffer, copies: readonly Buffer[], needsVerification = false) {
   files.createDirectories('/files');
   files.write('/files/a.dat', local);
-  const target = { files, directory: '/files', serviceId: 0, file, needsProof };
+  const target = { files, directory: '/files', serviceId: 0, file, needsVerification };
   // The simulated sync would need time, and comes after all writes.
-  for (const step of repairBlocks(poolOf(copies), target, run(inspectFile(files, '/files', file)).damaged)) {
+  for (const step of repairBlocks(poolOf(copies), target, run(inspectFile(files, '/files', file)).corrupt)) {
     if (step === 'SYNC_FILES') {
       break;
     }
   }
-  const left = run(inspectFile(files, '/files', file)).damaged.map(({ from, to }) => ({ from, to }));
+  const left = run(inspectFile(files, '/files', file)).corrupt.map(({ from, to }) => ({ from, to }));
   return { left, bytes: Buffer.from(files.read('/files/a.dat')) };
 }
 
@@ -118,7 +118,7 @@ it('exactly the blocks stay damaged that no copy has intact', () => {
     const has = (copy: Buffer, { from, to }: ByteRange) => copy.subarray(from, to).equals(bytes.subarray(from, to));
     const lost = ranges.filter((range) => !copies.some((copy) => has(copy, range)));
     const repaired = repair(file, copies[0] as Buffer, copies.slice(1));
-    expect(repaired.left).toEqual(lost.reduce(withRange, []));
+    expect(repaired.left).toEqual(lost.reduce(addRange, []));
     expect(ranges.filter((range) => !has(repaired.bytes, range))).toEqual(lost);
   });
   fc.assert(property, { numRuns: 60, seed: SEED });
@@ -157,7 +157,7 @@ it('a stretch that is too long for the memory is repaired too', () => {
 
 it('a fetch delivers zeros for what is given up or missing, and names only the missing', () => {
   const { bytes, file } = build(['1111', '2222', '3333', '4444']);
-  const wanted = { serviceId: 0, file: { ...file, givenUp: [{ from: 20, to: 40 }] } };
+  const wanted = { serviceId: 0, file: { ...file, abandoned: [{ from: 20, to: 40 }] } };
   const parts: Uint8Array[] = [];
   const { missing } = run(fetchFile(poolOf([bytes.subarray(0, 70)]), wanted, NO_PREFIX, (_, part) => parts.push(part)));
   expect([missing, Buffer.concat(parts)]).toEqual([
@@ -167,8 +167,8 @@ it('a fetch delivers zeros for what is given up or missing, and names only the m
 });
 
 it('a list keeps any number of given-up ranges, and another version is refused', () => {
-  const givenUp = Array.from({ length: 900 }, (_, index) => ({ from: 100 * index, to: 100 * index + 50 }));
-  const listed = [{ name: '1-2', length: 90_000, checksum: 7, givenUp }, build(['x']).file];
+  const abandoned = Array.from({ length: 900 }, (_, index) => ({ from: 100 * index, to: 100 * index + 50 }));
+  const listed = [{ name: '1-2', length: 90_000, checksum: 7, abandoned }, build(['x']).file];
   const parsed: ListedFile[] = [];
   for (const entry of formatFileList(listed)) {
     expect(entry.length).toBeLessThan(4200);

@@ -5,9 +5,9 @@
  */
 import { writeOverBadSectors } from '@aeron/archive/internal';
 import { type FileSync, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
-import { DISK_STEP, type Stretch, stretchesOutside } from '../files/file-block-reader.ts';
-import { deleteIfPresent, filePath, neededStretches } from '../files/service-file-list.ts';
-import { type Fetched, type FetchedFile, fetchStretch, type SourcePool } from './fetch-file.ts';
+import { type BlockRange, blockRangesOutside, DISK_STEP } from '../files/file-block-reader.ts';
+import { deleteIfPresent, filePath, neededBlockRanges } from '../files/service-file-list.ts';
+import { type Fetched, type FetchedFile, fetchBlockRange, type SourcePool } from './fetch-file.ts';
 import type { FileSource } from './file-sources.ts';
 
 /**
@@ -17,7 +17,7 @@ import type { FileSource } from './file-sources.ts';
  * Nothing is written until the end of the stretch has shown that its blocks are from this incarnation, because wrong
  * blocks would look intact once written.
  */
-const HELD_LENGTH = 48 * 1024 ** 2;
+const MAX_BUFFERED_BYTES = 48 * 1024 ** 2;
 /** How long a member waits for a source to connect, if the member can run without the blocks that it is repairing. */
 export const CONNECT_LIMIT_NS = 2.5e9;
 
@@ -25,7 +25,7 @@ interface RepairTarget extends FetchedFile {
   readonly files: Files;
   readonly directory: string;
   /** True if the sources may be from any incarnation. Then only blocks that lead to a known checksum are accepted. */
-  readonly needsProof?: boolean;
+  readonly needsVerification?: boolean;
   /** Called if a write has hit a bad sector. That sector may also have held a part of a block outside the stretch. */
   readonly onBadSector?: () => void;
 }
@@ -39,13 +39,17 @@ export interface RepairResult extends Pick<Fetched, 'missing' | 'problems'> {
  *
  * @throws Error if the local disk fails.
  */
-export function* repairBlocks(pool: SourcePool, target: RepairTarget, damaged: readonly Stretch[]): Task<RepairResult> {
+export function* repairBlocks(
+  pool: SourcePool,
+  target: RepairTarget,
+  corrupt: readonly BlockRange[],
+): Task<RepairResult> {
   const { directory, file, files } = target;
   const path = filePath(directory, file.name);
   const isNew = files.kind(path) === 'none';
   let result: RepairResult = { missing: [], problems: new Map(), writtenLength: 0 };
-  for (const stretch of damaged) {
-    const { missing, problems, writtenLength } = yield* repairStretch(pool, target, stretch);
+  for (const blockRange of corrupt) {
+    const { missing, problems, writtenLength } = yield* repairBlockRange(pool, target, blockRange);
     result = {
       missing: [...result.missing, ...missing],
       problems: new Map([...result.problems, ...problems]),
@@ -63,20 +67,21 @@ export function* repairBlocks(pool: SourcePool, target: RepairTarget, damaged: r
   return result;
 }
 
-function* repairStretch(pool: SourcePool, target: RepairTarget, stretch: Stretch): Task<RepairResult> {
-  const { held, heldEnd, without, ...fetched } = yield* hold(pool, target, stretch);
+function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: BlockRange): Task<RepairResult> {
+  const { held, bufferedEnd, without, ...fetched } = yield* fetchToMemory(pool, target, blockRange);
   if (fetched.isPrefixForeign) {
     // The fetched blocks do not continue the local blocks before the stretch, so one of the two is from another
     // incarnation. The repair begins again further back, and accepts only blocks that lead to the known checksum at the
     // end.
-    const from = neededStretches(target.file).findLast((each) => each.from <= stretch.from)?.from ?? 0;
-    const wider = { ...stretch, from, previousChecksum: undefined };
-    const repaired = yield* repairStretch(pool, { ...target, needsProof: true }, wider);
+    const from = neededBlockRanges(target.file).findLast((each) => each.from <= blockRange.from)?.from ?? 0;
+    const wider = { ...blockRange, from, previousChecksum: undefined };
+    const repaired = yield* repairBlockRange(pool, { ...target, needsVerification: true }, wider);
     return repaired.missing.length === 0 ? repaired : { ...fetched, writtenLength: 0 };
   }
-  const provenFrom = stretch.checksum === undefined ? stretch.to : (fetched.missing.at(-1)?.to ?? stretch.from);
-  const from = target.needsProof ? provenFrom : stretch.from;
-  let missing = from > stretch.from ? [{ from: stretch.from, to: from }] : fetched.missing;
+  const verifiedFrom =
+    blockRange.checksum === undefined ? blockRange.to : (fetched.missing.at(-1)?.to ?? blockRange.from);
+  const from = target.needsVerification ? verifiedFrom : blockRange.from;
+  let missing = from > blockRange.from ? [{ from: blockRange.from, to: from }] : fetched.missing;
   let writtenLength = 0;
   const write = (position: number, bytes: Uint8Array): void => {
     const { directory, file, files } = target;
@@ -92,8 +97,8 @@ function* repairStretch(pool: SourcePool, target: RepairTarget, stretch: Stretch
     pool.poll();
     yield DISK_STEP;
   }
-  for (const rest of stretchesOutside(stretch, [{ from: 0, to: heldEnd }, ...missing])) {
-    missing = [...missing, ...(yield* fetchStretch(pool, { ...target, without }, rest, write)).missing];
+  for (const rest of blockRangesOutside(blockRange, [{ from: 0, to: bufferedEnd }, ...missing])) {
+    missing = [...missing, ...(yield* fetchBlockRange(pool, { ...target, without }, rest, write)).missing];
   }
   return { missing, problems: fetched.problems, writtenLength };
 }
@@ -102,18 +107,18 @@ function* repairStretch(pool: SourcePool, target: RepairTarget, stretch: Stretch
  * Fetches a stretch of a file into memory. If a source has delivered blocks of another incarnation, the stretch is
  * fetched again without that source.
  */
-function* hold(pool: SourcePool, target: RepairTarget, stretch: Stretch) {
+function* fetchToMemory(pool: SourcePool, target: RepairTarget, blockRange: BlockRange) {
   for (const without: FileSource[] = []; ; ) {
     const held: (readonly [position: number, bytes: Uint8Array])[] = [];
-    let heldEnd = stretch.from;
-    const fetched = yield* fetchStretch(pool, { ...target, without }, stretch, (position, bytes) => {
-      if (position - stretch.from < HELD_LENGTH) {
+    let bufferedEnd = blockRange.from;
+    const fetched = yield* fetchBlockRange(pool, { ...target, without }, blockRange, (position, bytes) => {
+      if (position - blockRange.from < MAX_BUFFERED_BYTES) {
         held.push([position, bytes]);
-        heldEnd = position + bytes.length;
+        bufferedEnd = position + bytes.length;
       }
     });
     if (fetched.foreignSource === undefined) {
-      return { ...fetched, held, heldEnd, without };
+      return { ...fetched, held, bufferedEnd, without };
     }
     without.push(fetched.foreignSource);
   }

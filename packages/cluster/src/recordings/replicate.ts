@@ -6,7 +6,7 @@ import { replicationFields, settled } from '@aeron/archive/internal';
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
 import type { CredentialsSupplier } from '@aeron/client/low-level';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
-import { AeronError, ignoring, type Task, watchProgress, withFields, within } from '@aeron/core/internal';
+import { AeronError, ignoreErrorCode, type Task, watchProgress, withFields, withTimeout } from '@aeron/core/internal';
 import type { ClusterMember } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import type { MemberFiles } from '../files/member-files.ts';
@@ -110,7 +110,7 @@ export function* replicate(
       copy.hasSynced ||= signal === 'SYNC';
       hasEnded ||= signal === 'REPLICATE_END';
     },
-    onLaterError: (error) => {
+    onAsyncError: (error) => {
       failure = error;
     },
   });
@@ -163,7 +163,7 @@ function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void
 const PAGE_LENGTH = 100;
 
 /**
- * Copies all snapshots or none. The caller stores them in recording.log, and then calls `sweepCopies`.
+ * Copies all snapshots or none. The caller stores them in recording.log, and then calls `deleteOrphanedCopies`.
  *
  * @returns the same snapshots with their local recording ids.
  */
@@ -173,7 +173,7 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
   snapshots: readonly Snapshot[],
   memberFiles: MemberFiles,
 ): Task<Snapshot[]> {
-  yield* sweepCopies(archive, memberFiles);
+  yield* deleteOrphanedCopies(archive, memberFiles);
   const copies: Copy[] = [];
   try {
     for (const { recordingId: srcRecordingId } of snapshots) {
@@ -186,8 +186,8 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
     }
     return snapshots.map((snapshot, index) => ({ ...snapshot, recordingId: copies[index]?.dstRecordingId }));
   } catch (error) {
-    // The copies are deleted, so that repeated attempts don't fill the disk. If that fails too, `sweepCopies` deletes
-    // them later.
+    // The copies are deleted, so that repeated attempts don't fill the disk. If that fails too, `deleteOrphanedCopies`
+    // deletes them later.
     for (const { dstRecordingId } of copies.filter((copy) => copy.dstRecordingId !== NULL_VALUE)) {
       yield* deleteCopy(archive, dstRecordingId);
     }
@@ -199,7 +199,7 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
  * Deletes the pending copies that recording.log does not name. Store finished copies in recording.log before you call
  * it.
  */
-export function* sweepCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
+export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
   for (const pending of memberFiles.record.pendingCopies) {
     const found = yield* listRecordings(archive, pending.minRecordingId);
     const id = found.find(({ sessionId }) => sessionId === pending.sessionId)?.recordingId;
@@ -219,11 +219,16 @@ function deleteCopy(archive: ArchiveSession, recordingId: number): Task<true | u
   const { aeron, config } = archive;
   const problem = withFields`timed out waiting for the copy to stop: recordingId=${recordingId}`;
   function* stopAndPurge(): Task<true> {
-    yield* within(aeron.platform.clock, config.settings.messageTimeoutNs, problem, stopRecording(archive, recordingId));
+    yield* withTimeout(
+      aeron.platform.clock,
+      config.settings.messageTimeoutNs,
+      problem,
+      stopRecording(archive, recordingId),
+    );
     yield* purgeRecording(archive, recordingId);
     return true;
   }
-  return ignoring('TIMEOUT', ignoring('ARCHIVE', stopAndPurge()));
+  return ignoreErrorCode('TIMEOUT', ignoreErrorCode('ARCHIVE', stopAndPurge()));
 }
 
 function* listRecordings(archive: ArchiveSession, minRecordingId: number): Task<RecordingDescriptor[]> {
@@ -249,7 +254,7 @@ function* copyRecording(archive: ArchiveSession, source: CopySource, copy: Copy,
     }
     const problem = withFields`timed out waiting for the copy to stop: recordingId=${copy.dstRecordingId}`;
     const stopping = stoppedPosition(archive, copy.dstRecordingId);
-    copy.position = yield* within(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stopping);
+    copy.position = yield* withTimeout(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stopping);
     yield* makeDurable(archive, copy.dstRecordingId, copy.position);
   } finally {
     source.onEnded?.(copy);

@@ -16,7 +16,7 @@
 import type { Replay } from '@aeron/archive';
 import {
   canVerify,
-  type RecordingDamage,
+  type RecordingCorruption,
   type StoredMessage,
   type StoredRecording,
   verifyRecording,
@@ -30,7 +30,7 @@ import {
   type MessageParts,
 } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
-import { ChannelUri, formatVersion, refuseNewerMessage } from '@aeron/codecs/internal';
+import { ChannelUri, checkMessageNotNewer, formatVersion } from '@aeron/codecs/internal';
 import {
   CLUSTER_SCHEMA,
   ClusterTimeUnit,
@@ -52,7 +52,7 @@ import type { SnapshotVersions } from '../config/snapshot-versions.ts';
 import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { snapshotLength } from './archive-calls.ts';
-import { openRange, type RecordingRange, type ReplayPlace, readReplay } from './read-recording.ts';
+import { openRange, type RecordingRange, type ReplaySource, readReplay } from './read-recording.ts';
 import { type Recording, recordPublication } from './recording.ts';
 
 const TYPE_IDS = { module: 1, service: 2 } as const;
@@ -71,7 +71,7 @@ const MESSAGES_PER_TERM = 8;
 const MAX_FIXED_LENGTH = 128;
 
 /** A recording that is expected to hold a snapshot of `owner`. */
-export interface SnapshotPlace extends ReplayPlace {
+export interface SnapshotLocation extends ReplaySource {
   readonly owner: keyof typeof TYPE_IDS;
 }
 
@@ -90,12 +90,12 @@ export type SnapshotEntry = {
 
 /** In bytes. */
 export interface MessageLengths {
-  readonly longestLength: number;
+  readonly largestLength: number;
   readonly totalLength: number;
 }
 
 export interface NewSnapshot extends Omit<SnapshotLabel, 'timeUnit'> {
-  readonly owner: SnapshotPlace['owner'];
+  readonly owner: SnapshotLocation['owner'];
   readonly timeUnit: keyof typeof ClusterTimeUnit;
   readonly channel: string;
   readonly streamId: number;
@@ -120,7 +120,7 @@ export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): 
     timeUnit: ClusterTimeUnit[timeUnit],
   };
   const { aeron, config } = archive;
-  const pending = addPublication(aeron, fittedChannel(snapshot), snapshot.streamId);
+  const pending = addPublication(aeron, channelForSnapshot(snapshot), snapshot.streamId);
   try {
     const publication = yield* until('ADD_SNAPSHOT_PUBLICATION', () => pending.poll(config.platform.clock.nanoTime()));
     const recording = yield* recordPublication(archive, publication);
@@ -143,18 +143,18 @@ export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): 
  * default term length needs a mapping of 192 MiB, which makes V8 run a full garbage collection in each thread. See
  * docs/internals/transport.md#memory-of-logs.
  */
-function fittedChannel({ channel, entries, bodyLengths }: NewSnapshot): string {
+function channelForSnapshot({ channel, entries, bodyLengths }: NewSnapshot): string {
   const uri = ChannelUri.parse(channel);
   if (bodyLengths === undefined || uri.get('term-length') !== undefined) {
     return channel;
   }
-  let { longestLength, totalLength } = bodyLengths;
+  let { largestLength, totalLength } = bodyLengths;
   for (const entry of entries) {
     const length = lengthBound(entry);
-    longestLength = Math.max(longestLength, length);
+    largestLength = Math.max(largestLength, length);
     totalLength += length;
   }
-  const needed = Math.max(MESSAGES_PER_TERM * longestLength, Math.min(totalLength, STREAMING_TERM_LENGTH));
+  const needed = Math.max(MESSAGES_PER_TERM * largestLength, Math.min(totalLength, STREAMING_TERM_LENGTH));
   const termLength = Math.min(2 ** Math.ceil(Math.log2(Math.max(needed, MIN_TERM_LENGTH))), MAX_TERM_LENGTH);
   uri.put('term-length', String(termLength));
   return uri.toString();
@@ -223,7 +223,7 @@ export interface OpenSnapshot {
  */
 export function* openSnapshot(
   archive: ArchiveSession,
-  place: SnapshotPlace,
+  place: SnapshotLocation,
   reader: HeadReader = {},
 ): Task<OpenSnapshot> {
   const { owner, recordingId, replayChannel, replayStreamId } = place;
@@ -248,7 +248,7 @@ export function* openSnapshot(
         throw unusable(`the recording is not the snapshot of a ${owner}`);
       }
       if (marker === undefined) {
-        refuseNewerMessage(CLUSTER_SCHEMA, buffer, offset, length);
+        checkMessageNotNewer(CLUSTER_SCHEMA, buffer, offset, length);
         lists.route(buffer, offset, length, undefined);
         reader.onEntry?.(buffer, offset, length);
       } else if (isBegin) {
@@ -279,7 +279,7 @@ export function* openSnapshot(
  */
 export function* readFileLists(
   archive: ArchiveSession,
-  place: Omit<ReplayPlace, 'recordingId'>,
+  place: Omit<ReplaySource, 'recordingId'>,
   set: readonly { readonly serviceId: number; readonly recordingId: number }[],
 ): Task<FileLists> {
   const lists: (readonly ListedFile[])[] = [];
@@ -301,7 +301,7 @@ export interface StoredSnapshot {
 /** As `openSnapshot`, for a snapshot in the files of an archive or a backup. */
 export function readStoredSnapshot(
   recording: StoredRecording,
-  owner: SnapshotPlace['owner'] = 'service',
+  owner: SnapshotLocation['owner'] = 'service',
 ): StoredSnapshot {
   const { startPosition, stopPosition } = recording;
   const end = stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
@@ -315,7 +315,7 @@ export function readStoredSnapshot(
   for (const { buffer, offset, length, position } of recording.messages(startPosition, end)) {
     const marker = markers.route(buffer, offset, length, undefined);
     if (marker === undefined) {
-      refuseNewerMessage(CLUSTER_SCHEMA, buffer, offset, length);
+      checkMessageNotNewer(CLUSTER_SCHEMA, buffer, offset, length);
       const copy = AtomicBuffer.allocate(length);
       copy.bytes.set(buffer.subarray(offset, length));
       entries.push({ buffer: copy, offset: 0, length, position });
@@ -354,12 +354,12 @@ function minReaderVersionOf({ appVersion, index }: { readonly appVersion: number
  */
 export function* verifySnapshot(
   archive: ArchiveSession,
-  place: SnapshotPlace,
+  place: SnapshotLocation,
   logPosition: number,
 ): Task<(SnapshotLabel & Pick<OpenSnapshot, 'files'>) | string> {
-  const damage = yield* verifyRecording(archive, place.recordingId);
-  if (damage !== undefined) {
-    return plainText(damageText('a snapshot', damage));
+  const corruption = yield* verifyRecording(archive, place.recordingId);
+  if (corruption !== undefined) {
+    return plainText(corruptionText('a snapshot', corruption));
   }
   const problem = 'a recording is not the snapshot that recording.log names';
   let snapshot: OpenSnapshot | undefined;
@@ -384,10 +384,10 @@ export function* verifySnapshot(
 }
 
 /** Returns the owner of the snapshot at this index of a set. The module's snapshot comes first. */
-export function ownerAt(index: number): SnapshotPlace['owner'] {
+export function ownerAt(index: number): SnapshotLocation['owner'] {
   return index === 0 ? 'module' : 'service';
 }
 
-export function damageText(subject: 'a snapshot' | 'the log', damage: RecordingDamage): MessageText {
-  return withFields`${subject} is damaged: recordingId=${damage.recordingId} position=${damage.intactPosition}: ${damage.reason}`;
+export function corruptionText(subject: 'a snapshot' | 'the log', corruption: RecordingCorruption): MessageText {
+  return withFields`${subject} is damaged: recordingId=${corruption.recordingId} position=${corruption.intactPosition}: ${corruption.reason}`;
 }

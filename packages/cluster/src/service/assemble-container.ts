@@ -13,12 +13,12 @@ import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/internal-cluste
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import {
   type AtomicBuffer,
+  checkNoNewerFiles,
   createIdleStrategy,
   isAeronError,
   type Job,
   type MarkFile,
   MESSAGE_HEADER_LENGTH,
-  refuseNewerFiles,
   Schedule,
   type Server,
   ServerErrors,
@@ -35,13 +35,13 @@ import {
   linkClusterMarkFile,
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
-import { hasRecord } from '../files/member-record.ts';
+import { hasMemberRecord } from '../files/member-record.ts';
 import { MinReaderFile } from '../files/min-reader-file.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import { ArchiveFileSource } from '../recordings/file-sources.ts';
-import type { LogState } from '../state/service-log-state.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
 import { addContainerCounters } from '../status/component-counters.ts';
-import type { TimedWork } from '../status/pauses.ts';
+import type { TimedWork } from '../status/pause-monitor.ts';
 import { Readiness } from '../status/readiness.ts';
 import { ClientSessions } from './client-sessions.ts';
 import { Cluster } from './cluster.ts';
@@ -50,9 +50,9 @@ import type { ContainerPlan } from './container-options.ts';
 import type { ContainerConfig } from './container-settings.ts';
 import { CostMeter } from './cost-meter.ts';
 import { DigestBuilder } from './digest-builder.ts';
-import { FileKeeper } from './file-keeper.ts';
+import { FileMaintenance } from './file-maintenance.ts';
 import { FileStore } from './file-store.ts';
-import { LagWatch } from './lag-watch.ts';
+import { LagMonitor } from './lag-monitor.ts';
 import { LogEntries, LogReader } from './log-entries.ts';
 import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
@@ -61,10 +61,10 @@ import { ReplayCost } from './replay-cost.ts';
 import { RollbackGuard } from './rollback-guard.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
-import { EntryProgress, type PastEntries, readPastEntries, ServiceFailures } from './service-failures.ts';
+import { type EntryPositions, EntryProgress, readEntryPositions, ServiceFailures } from './service-failures.ts';
 import { ServiceFiles } from './service-files.ts';
-import { ServiceLife } from './service-life.ts';
-import { ServiceTap } from './service-tap.ts';
+import { ServiceIoObserver } from './service-io-observer.ts';
+import { ServiceLifecycle } from './service-lifecycle.ts';
 import { StandbyReaders } from './standby-readers.ts';
 
 /**
@@ -81,20 +81,20 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
   const { config, platform, logger, signal } = plan;
   const { serviceId, clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
   const info = { component: 'CONTAINER', serviceId, markDirectory } as const;
-  refuseNewerFiles(platform.files, clusterDirectoryName);
+  checkNoNewerFiles(platform.files, clusterDirectoryName);
   platform.files.createDirectories(clusterDirectoryName);
   platform.files.createDirectories(markDirectory);
   const options = clusterMarkFileOptions({
     ...info,
-    isOwn: hasRecord(platform.files, clusterDirectoryName),
+    isOwn: hasMemberRecord(platform.files, clusterDirectoryName),
     errorBufferLength,
     filePageSize: FILE_PAGE_SIZE,
     logger,
     signal,
   });
-  let past: PastEntries = { appliedPosition: 0, skippedPosition: 0 };
+  let past: EntryPositions = { appliedPosition: 0, skippedPosition: 0 };
   const checkExisting = (buffer: AtomicBuffer) => {
-    past = readPastEntries(buffer);
+    past = readEntryPositions(buffer);
     return options.checkExisting?.(buffer);
   };
   return startWithMarkFile(platform, { ...options, checkExisting }, async (markFile) => {
@@ -132,7 +132,7 @@ function connectToDriver(
 
 async function assemble(
   plan: ContainerPlan,
-  { markFile, past }: { readonly markFile: MarkFile; readonly past: PastEntries },
+  { markFile, past }: { readonly markFile: MarkFile; readonly past: EntryPositions },
   errors: ServerErrors,
   aeron: Aeron,
 ): Promise<ContainerServer> {
@@ -145,7 +145,7 @@ async function assemble(
     aeron.addSubscription(losslessChannel(controlChannel), config.serviceStreamId),
   ]);
   errors.counter = counters.errors;
-  const state: LogState = {
+  const state: ServiceLogState = {
     memberId: -1,
     role: 'FOLLOWER',
     logPosition: -1,
@@ -157,7 +157,7 @@ async function assemble(
   const { service } = plan;
   const link = new ModuleLink(publication, serviceId);
   const meter = new CostMeter(link, state, serviceId);
-  const tap = newTap(plan, state, link);
+  const ioObserver = newIoObserver(plan, state, link);
   const count = (): void => {
     if (!counters.errors.isClosed) {
       counters.errors.increment();
@@ -167,21 +167,21 @@ async function assemble(
   const failures = new ServiceFailures({
     serviceId,
     clock: platform.clock,
-    onError: errors.onErrorOf,
+    onError: errors.onCallerError,
     count,
     entry,
     past,
   });
-  const holdAnswers = (): void => {
+  const holdResponses = (): void => {
     if (link.hasExtendedProtocol && state.role === 'LEADER') {
       link.hold.failedPosition = state.logPosition;
     }
   };
   const skipPositions = config.skipPositions.map(Number);
   const progress = new EntryProgress({ ...counters, markFile: markFile.buffer, past, skipPositions });
-  const callbacks = new ServiceCallbacks({ tap, failures, progress, state, holdAnswers });
+  const callbacks = new ServiceCallbacks({ ioObserver, failures, progress, state, holdResponses });
   const maxTotalLength = Math.max(aeron.platform.host.heapBytes / 8, 2 * config.egressQueueBytes);
-  const egress = { aeron, state, tap, maxWaitingLength: config.egressQueueBytes, maxTotalLength, onError };
+  const egress = { aeron, state, ioObserver, maxWaitingLength: config.egressQueueBytes, maxTotalLength, onError };
   const sessions = new ClientSessions(link, egress);
   const readers = new StandbyReaders({
     service,
@@ -198,7 +198,7 @@ async function assemble(
     meter,
     callbacks,
     state,
-    tap,
+    ioObserver,
     sessions,
     config,
     logger: plan.logger,
@@ -207,16 +207,16 @@ async function assemble(
   const readiness = new Readiness(counters.problems, plan.logger);
   const store = new FileStore(platform.files, serviceFilesDirectory(config.clusterDirectoryName, serviceId));
   const archiveConfig = archiveConfigOf(plan, aeron, errors);
-  const forFiles = { platform, store, link, state, tap, onError };
+  const forFiles = { platform, store, link, state, ioObserver, onError };
   const fileRepair = new OnlineFileRepair({
     ...forFiles,
     config,
-    damagedBytes: counters.damagedBytes,
+    corruptBytes: counters.corruptBytes,
     logger: plan.logger,
     openSource: (archive) => new ArchiveFileSource({ aeron, config: archiveConfig }, archive, config.clusterId),
   });
-  const files = new FileKeeper({ ...forFiles, serviceId, fileRepair, readiness });
-  const serviceFiles = new ServiceFiles({ store, state, callbacks, damage: fileRepair });
+  const files = new FileMaintenance({ ...forFiles, serviceId, fileRepair, readiness });
+  const serviceFiles = new ServiceFiles({ store, state, callbacks, corruption: fileRepair });
   const file = new MinReaderFile(platform.files, config.clusterDirectoryName, serviceId);
   const dependencies = {
     aeron,
@@ -228,10 +228,10 @@ async function assemble(
     cluster: new Cluster(
       aeron,
       { ...plan.sources, config, onError, logger: plan.logger },
-      { state, callbacks, link, sessions, tap, meter, files: serviceFiles },
+      { state, callbacks, link, sessions, ioObserver, meter, files: serviceFiles },
     ),
     callbacks,
-    tap,
+    ioObserver,
     state,
     sessions,
     readers,
@@ -250,12 +250,21 @@ async function assemble(
     entries,
     reader: new LogReader(
       entries,
-      { link, meter, callbacks, sessions, store, tap },
+      { link, meter, callbacks, sessions, store, ioObserver },
       config.logFragmentLimit,
       platform.clock,
     ),
     replayCost: new ReplayCost(counters),
-    rollbackGuard: new RollbackGuard({ service, config, file, state, link, tap, failures, logger: plan.logger }),
+    rollbackGuard: new RollbackGuard({
+      service,
+      config,
+      file,
+      state,
+      link,
+      tap: ioObserver,
+      failures,
+      logger: plan.logger,
+    }),
     readiness,
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
@@ -286,18 +295,22 @@ async function assemble(
   };
 }
 
-function newTap({ config, service, observer }: ContainerPlan, state: LogState, link: ModuleLink): ServiceTap {
+function newIoObserver(
+  { config, service, observer }: ContainerPlan,
+  state: ServiceLogState,
+  link: ModuleLink,
+): ServiceIoObserver {
   const digests = config.checksDivergence
     ? new DigestBuilder(config, state, (digest) => link.postDigest(digest))
     : undefined;
-  const tap = new ServiceTap(state, digests, observer);
+  const ioObserver = new ServiceIoObserver(state, digests, observer);
   if (service.onRoleChange !== undefined) {
-    tap.onLocalValue('knowsRole');
+    ioObserver.onLocalValue('usesRole');
   }
   if (service.onNewLeadershipTerm !== undefined) {
-    tap.onLocalValue('knowsLeaderId');
+    ioObserver.onLocalValue('usesLeaderId');
   }
-  return tap;
+  return ioObserver;
 }
 
 function archiveConfigOf({ config, platform }: ContainerPlan, aeron: Aeron, { onError }: ServerErrors) {
@@ -333,7 +346,8 @@ function writeHeader(config: ContainerConfig, markFile: MarkFile): void {
   });
 }
 
-// The duty cycle of a service: one step of its main task (service-life.ts), and the work that is needed in every state.
+// The duty cycle of a service: one step of its main task (service-lifecycle.ts), and the work that is needed in every
+// state.
 
 const TICK_INTERVAL_NS = 1_000_000;
 const ACTIVITY_INTERVAL_MS = 1000;
@@ -352,12 +366,12 @@ class ServiceAgent implements Agent {
   readonly #dependencies: ServiceDependencies;
   readonly #markFile: MarkFile;
   readonly #heartbeat: Counter;
-  readonly #life: ServiceLife;
+  readonly #lifecycle: ServiceLifecycle;
   readonly #task: Task<never>;
-  readonly #lag: LagWatch;
+  readonly #lag: LagMonitor;
   #nextTickNs = Number.NEGATIVE_INFINITY;
   #nextActivityMs = 0;
-  #isResting = false;
+  #isIdle = false;
   #backgroundAtNs = Number.NEGATIVE_INFINITY;
   /** The step that the task is waiting in. */
   #stepName = '';
@@ -367,20 +381,20 @@ class ServiceAgent implements Agent {
     this.#dependencies = dependencies;
     this.#markFile = markFile;
     this.#heartbeat = heartbeat;
-    this.#life = new ServiceLife(dependencies);
-    this.#task = this.#life.run();
-    this.#lag = new LagWatch(dependencies.readiness);
+    this.#lifecycle = new ServiceLifecycle(dependencies);
+    this.#task = this.#lifecycle.run();
+    this.#lag = new LagMonitor(dependencies.readiness);
     const { aeron, cycleTracker: tracker } = dependencies;
     this.schedule = new Schedule(aeron.platform, { tracker });
     this.schedule.interleave(aeron.platform.threads);
     this.#job = this.schedule.add({ doWork: ({ ns }) => this.#step(ns) }, { repeats: false });
-    aeron.waits.anything.wakes(this.#job);
+    aeron.waitSchedule.anyEventSource.registerJob(this.#job);
     dependencies.pauses.takeWork = () => this.#takeLongestWork();
   }
 
   #takeLongestWork(): TimedWork {
     const { meter } = this.#dependencies;
-    const { snapshots } = this.#life;
+    const { snapshots } = this.#lifecycle;
     const work =
       snapshots.longestStepNs > meter.longestNs
         ? { name: 'a step of its snapshot', durationNs: snapshots.longestStepNs }
@@ -392,13 +406,14 @@ class ServiceAgent implements Agent {
   /** Whether the container has nothing to do until the consensus module gives it more work. */
   #isWaiting(): boolean {
     const { service, sessions, readers, link } = this.#dependencies;
-    const isReading = this.#stepName === 'READ_LOG' && !this.#life.snapshots.isWriting && !this.#life.isBehind;
+    const isReading =
+      this.#stepName === 'READ_LOG' && !this.#lifecycle.snapshots.isWriting && !this.#lifecycle.isBehind;
     return isReading && link.isFlushed && !sessions.isBusy && !readers.isBusy && service.doBackgroundWork === undefined;
   }
 
   /** Whether the event loop must run now, because a service may use promises to load and to write snapshots. */
   get needsEventLoop(): boolean {
-    return this.#stepName === 'START_SERVICE' || this.#life.snapshots.needsEventLoop;
+    return this.#stepName === 'START_SERVICE' || this.#lifecycle.snapshots.needsEventLoop;
   }
 
   /** @throws AgentTerminationError for any error of the container. */
@@ -407,31 +422,31 @@ class ServiceAgent implements Agent {
   }
 
   #step(nowNs: number): number {
-    const { aeron, callbacks, files, link, meter, readers, sessions, tap } = this.#dependencies;
+    const { aeron, callbacks, files, link, meter, readers, sessions, ioObserver } = this.#dependencies;
     const job = this.#job;
     try {
-      if (tap.termination !== undefined) {
-        throw tap.termination;
+      if (ioObserver.termination !== undefined) {
+        throw ioObserver.termination;
       }
-      this.#life.workCount = 0;
+      this.#lifecycle.workCount = 0;
       // While the thread rests, a tick is due only after the job's timer has fired.
-      const isTickDue = nowNs >= this.#nextTickNs && (job.deadlineNs === Number.POSITIVE_INFINITY || !this.#isResting);
+      const isTickDue = nowNs >= this.#nextTickNs && (job.deadlineNs === Number.POSITIVE_INFINITY || !this.#isIdle);
       const tickCount = isTickDue || aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();
       this.#stepName = this.#task.next().value;
       this.#dependencies.rollbackGuard.poll(nowNs);
-      let workCount = inputCount + this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
+      let workCount = inputCount + this.#lifecycle.workCount + sessions.poll(nowNs) + this.#lifecycle.snapshots.poll();
       workCount += readers.hasReaders ? readers.poll(nowNs) : 0;
       workCount += this.#doBackgroundWork(nowNs);
-      workCount += files.store.isUsed && this.#life.hasStarted ? files.poll(nowNs) : 0;
+      workCount += files.store.isUsed && this.#lifecycle.hasStarted ? files.poll(nowNs) : 0;
       if (!callbacks.isWithinEntry) {
-        tap.digests?.poll(nowNs);
+        ioObserver.digests?.poll(nowNs);
       }
       meter.poll(nowNs);
       link.hold.poll(nowNs);
       this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
-      this.#isResting = inputCount === 0 && !files.isBusy && this.#isWaiting();
-      if (this.#isResting) {
+      this.#isIdle = inputCount === 0 && !files.isBusy && this.#isWaiting();
+      if (this.#isIdle) {
         job.wakeAt(this.#nextTickNs, TICK_SLACK_NS);
       } else if (workCount > 0) {
         job.wake();
@@ -440,15 +455,15 @@ class ServiceAgent implements Agent {
       }
       return workCount;
     } catch (error) {
-      throw tap.termination ?? (isAeronError(error, 'TERMINATED') ? error : terminationBy(toError(error)));
+      throw ioObserver.termination ?? (isAeronError(error, 'TERMINATED') ? error : toTerminationError(toError(error)));
     }
   }
 
   onClose(): void {
     this.#task.return(undefined as never);
-    this.#life.close();
+    this.#lifecycle.close();
     this.#dependencies.pauses.close();
-    this.#life.terminate();
+    this.#lifecycle.terminate();
     const { sessions, readers, link, requests, aeron, files } = this.#dependencies;
     files.close();
     if (!aeron.isClosed) {
@@ -461,7 +476,7 @@ class ServiceAgent implements Agent {
 
   #doBackgroundWork(nowNs: number): number {
     const { service, callbacks } = this.#dependencies;
-    if (service.doBackgroundWork === undefined || !this.#life.hasStarted || nowNs < this.#backgroundAtNs) {
+    if (service.doBackgroundWork === undefined || !this.#lifecycle.hasStarted || nowNs < this.#backgroundAtNs) {
       return 0;
     }
     const result = callbacks.attempt('doBackgroundWork', () => service.doBackgroundWork?.(nowNs) ?? 0);
@@ -474,7 +489,7 @@ class ServiceAgent implements Agent {
   #tick(nowNs: number): number {
     const { aeron, clock, pauses } = this.#dependencies;
     this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
-    if (nowNs >= pauses.pollAtNs && this.#life.hasStarted) {
+    if (nowNs >= pauses.pollAtNs && this.#lifecycle.hasStarted) {
       pauses.poll(nowNs);
     }
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
@@ -482,7 +497,7 @@ class ServiceAgent implements Agent {
       const reason = aeron.closeReason?.message ?? 'its Aeron client was closed';
       throw new AgentTerminationError(`the service has lost its media driver: ${reason}`, { cause: aeron.closeReason });
     }
-    const { commitPosition } = this.#life;
+    const { commitPosition } = this.#lifecycle;
     if (commitPosition?.isOurs === false) {
       throw new AgentTerminationError('the consensus module of this member has ended', { isExpected: true });
     }
@@ -490,7 +505,7 @@ class ServiceAgent implements Agent {
       this.#lag.check(
         nowNs,
         this.#dependencies.state.logPosition,
-        this.#life.isBehind ? commitPosition?.get() : undefined,
+        this.#lifecycle.isBehind ? commitPosition?.get() : undefined,
       );
     }
     const nowMs = clock.epochMs();
@@ -503,6 +518,6 @@ class ServiceAgent implements Agent {
   }
 }
 
-function terminationBy(cause: Error): AgentTerminationError {
+function toTerminationError(cause: Error): AgentTerminationError {
   return new AgentTerminationError(cause.message, { cause });
 }

@@ -3,7 +3,7 @@
  * Lets a service write a message without a buffer of its own. The message is sent like any other once it is complete,
  * so a writer that fails has sent nothing, on any member.
  */
-import { AeronError, type AtomicBuffer, checkArgument, Expect, synchronous } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, checkArgument, Expect, requireSyncResult } from '@aeron/core/internal';
 import { BoundedBuffers, CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';
 
 /**
@@ -31,7 +31,7 @@ export class Claims {
     const buffer = this.#buffers.zeros(length);
     this.#isWriting = true;
     try {
-      synchronous('write', write(buffer, 0));
+      requireSyncResult('write', write(buffer, 0));
     } finally {
       this.#isWriting = false;
     }

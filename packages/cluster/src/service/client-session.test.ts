@@ -16,7 +16,7 @@ function usedLength(): number {
 function dependenciesOf(more: Partial<EgressDependencies>): EgressDependencies {
   return {
     state: { leadershipTermId: 0, time: Date.now() },
-    tap: { onOutput() {} },
+    ioObserver: { onOutput() {} },
     hold: { failedPosition: -1 },
     maxWaitingLength: Number.POSITIVE_INFINITY,
     maxTotalLength: Number.POSITIVE_INFINITY,

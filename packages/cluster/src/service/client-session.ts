@@ -20,16 +20,16 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
-import type { AnswerHold } from '../divergence/answer-hold.ts';
+import type { ResponseHold } from '../divergence/answer-hold.ts';
 import { withSecurity } from '../protocol/client-security.ts';
-import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../protocol/concurrent-publication.ts';
-import { arrayOf, copyOf, viewOf } from '../protocol/copy-of.ts';
+import { cloneMessage, messageView, toByteArray } from '../protocol/clone-message.ts';
+import { addConcurrentPublication, MAX_CONCURRENT_EGRESS_ADDS } from '../protocol/concurrent-publication.ts';
 import { MAX_BATCHED_LENGTH, type SessionBatch } from '../protocol/session-batch.ts';
 import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import type { LogState } from '../state/service-log-state.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
 import { gatewayIdOf, isKeyless, sessionOwner } from '../state/session-owner.ts';
 import type { Claims, ClaimWriter } from './claims.ts';
-import type { ServiceTap } from './service-tap.ts';
+import type { ServiceIoObserver } from './service-io-observer.ts';
 
 /** The properties of a session, as logged when it opened. */
 export interface ClientSessionInfo {
@@ -149,10 +149,10 @@ const SHORT_QUEUE_LENGTH = 4096;
 /** The dependencies that all sessions of a service share. */
 export interface EgressDependencies {
   readonly aeron: Aeron;
-  readonly state: LogState;
+  readonly state: ServiceLogState;
   readonly claims: Claims;
-  readonly hold: AnswerHold;
-  readonly tap: ServiceTap;
+  readonly hold: ResponseHold;
+  readonly ioObserver: ServiceIoObserver;
   /** The memory limit for the messages that wait for one client, in bytes. */
   readonly maxWaitingLength: number;
   /** The memory limit for the waiting messages of all clients together, in bytes. */
@@ -173,7 +173,7 @@ interface WaitingMessage {
   readonly bytes: Uint8Array;
   readonly leadershipTermId: number;
   readonly timestamp: number | bigint;
-  /** See `AnswerHold`. */
+  /** See `ResponseHold`. */
   readonly failedPosition: number;
 }
 
@@ -216,7 +216,7 @@ export class SessionEgress {
   }
 
   /** Whether the session shares its stream with others, and has only a few bytes waiting. */
-  get mayGoFirst(): boolean {
+  get hasSendPriority(): boolean {
     return this.#waitingLength <= SHORT_QUEUE_LENGTH && (this.#gateway ?? this.#relayed) !== undefined;
   }
 
@@ -292,11 +292,11 @@ export class SessionEgress {
   }
 
   send(message: MessageBytes | MessageParts, offset = 0, length?: number): void {
-    const { tap } = this.#dependencies;
-    const source = message instanceof AtomicBuffer ? message : viewOf(message);
-    tap.onOutput('send', this.#info.clusterSessionId, source, offset, length);
+    const { ioObserver } = this.#dependencies;
+    const source = message instanceof AtomicBuffer ? message : messageView(message);
+    ioObserver.onOutput('send', this.#info.clusterSessionId, source, offset, length);
     if (this.#isLeader) {
-      this.#deliver(source, offset, length ?? arrayOf(source).length - offset);
+      this.#deliver(source, offset, length ?? toByteArray(source).length - offset);
     }
   }
 
@@ -324,7 +324,7 @@ export class SessionEgress {
         return;
       }
     }
-    this.#enqueue({ bytes: copyOf(message, offset, length), leadershipTermId, timestamp, failedPosition });
+    this.#enqueue({ bytes: cloneMessage(message, offset, length), leadershipTermId, timestamp, failedPosition });
   }
 
   /** Messages that the publication does not take go to the queue, whose next offer finds the reason. */
@@ -337,7 +337,7 @@ export class SessionEgress {
     batch.clear();
     for (const { offset, length } of unsent) {
       const { leadershipTermId, timestampExact } = new SessionMessageHeaderFlyweight().wrap(batch.buffer, offset);
-      const bytes = copyOf(batch.buffer, offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH);
+      const bytes = cloneMessage(batch.buffer, offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH);
       this.#enqueue({ bytes, leadershipTermId, timestamp: timestampExact, failedPosition: 0 });
     }
   }
@@ -461,7 +461,7 @@ export class SessionEgress {
 
   #tryAdd(): void {
     const { adding } = this.#dependencies;
-    if (this.#isLeader && this.#pending === undefined && adding.size < EGRESS_ADDS_AT_ONCE) {
+    if (this.#isLeader && this.#pending === undefined && adding.size < MAX_CONCURRENT_EGRESS_ADDS) {
       this.#pending = this.#add();
       adding.add(this);
     }

@@ -27,8 +27,8 @@ export class ClientSessions {
   /** The sessions that have work. */
   readonly #busy = new Set<SessionEgress>();
   /** The session whose entries the service is applying one after the other, and their number so far. */
-  #run: Entry | undefined;
-  #runCount = 0;
+  #batchSession: Entry | undefined;
+  #batchCount = 0;
   #batch: SessionBatch | undefined;
 
   constructor(
@@ -65,24 +65,24 @@ export class ClientSessions {
 
   /**
    * Like `get`, for the next entry of the log. While the entries are from one session, the short answers to that
-   * session are gathered, until `endRun`. So they never wait for the entry of another session.
+   * session are gathered, until `flushReplyBatch`. So they never wait for the entry of another session.
    */
-  continueRun(clusterSessionId: number): ClientSession | undefined {
-    if (this.#run?.info.clusterSessionId !== clusterSessionId) {
-      this.endRun();
-      this.#run = this.#entries.get(clusterSessionId);
-    } else if (++this.#runCount === UNBATCHED_COUNT) {
+  continueReplyBatch(clusterSessionId: number): ClientSession | undefined {
+    if (this.#batchSession?.info.clusterSessionId !== clusterSessionId) {
+      this.flushReplyBatch();
+      this.#batchSession = this.#entries.get(clusterSessionId);
+    } else if (++this.#batchCount === UNBATCHED_COUNT) {
       this.#batch ??= new SessionBatch();
-      this.#run.egress.setBatch(this.#batch);
+      this.#batchSession.egress.setBatch(this.#batch);
     }
-    return this.#run?.session;
+    return this.#batchSession?.session;
   }
 
   /** Sends the gathered answers. */
-  endRun(): void {
-    this.#run?.egress.setBatch(undefined);
-    this.#run = undefined;
-    this.#runCount = 0;
+  flushReplyBatch(): void {
+    this.#batchSession?.egress.setBatch(undefined);
+    this.#batchSession = undefined;
+    this.#batchCount = 0;
   }
 
   /** Yields the sessions in the order of their ids. */
@@ -138,7 +138,7 @@ export class ClientSessions {
   }
 
   /** Repeats the close requests on a new leader, because the requests made under an earlier leader may be lost. */
-  repeatClosing(): void {
+  retryCloseRequests(): void {
     for (const { session, egress } of this.#entries.values()) {
       if (session.isClosing) {
         egress.close();
@@ -168,7 +168,7 @@ export class ClientSessions {
     // Short answers go first. At a gateway, each would otherwise wait for a long one of every other session.
     if (this.#busy.size > 1) {
       for (const egress of this.#busy) {
-        workCount += egress.mayGoFirst ? egress.poll(nowNs) : 0;
+        workCount += egress.hasSendPriority ? egress.poll(nowNs) : 0;
       }
     }
     for (const egress of this.#busy) {

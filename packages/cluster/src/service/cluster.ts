@@ -6,8 +6,13 @@ import { CancelTimerFlyweight, CLUSTER_FIELD_TYPES } from '@aeron/codecs/interna
 import { type ComponentLogger, checkArgument, type ErrorHandler, Expect } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
-import { viewOf } from '../protocol/copy-of.ts';
-import type { ClusterRole, ClusterTimeUnitName, GreetedMembers, LogState } from '../state/service-log-state.ts';
+import { messageView } from '../protocol/clone-message.ts';
+import type {
+  AnnouncedMembers,
+  ClusterRole,
+  ClusterTimeUnitName,
+  ServiceLogState,
+} from '../state/service-log-state.ts';
 import { findClusterCounter } from '../status/cluster-counter-details.ts';
 import type { ClaimWriter } from './claims.ts';
 import type { ClientSession } from './client-session.ts';
@@ -18,7 +23,7 @@ import type { CostMeter } from './cost-meter.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceFiles } from './service-files.ts';
-import type { ServiceTap } from './service-tap.ts';
+import type { ServiceIoObserver } from './service-io-observer.ts';
 
 /** The largest int64, which is Java Aeron's deadline for a timer that never expires. */
 const NEVER = 2n ** 63n - 1n;
@@ -46,11 +51,11 @@ export class Cluster {
   readonly context: ServiceContext;
   /** Append-only files that are a part of the replicated state. A snapshot names them and does not copy them. */
   readonly files: ServiceFiles;
-  readonly #state: LogState;
+  readonly #state: ServiceLogState;
   readonly #callbacks: ServiceCallbacks;
   readonly #link: ModuleLink;
   readonly #sessions: ClientSessions;
-  readonly #tap: ServiceTap;
+  readonly #ioObserver: ServiceIoObserver;
   readonly #meter: CostMeter;
   readonly #random = new ClusterRandom();
 
@@ -59,11 +64,11 @@ export class Cluster {
     aeron: Aeron,
     context: ServiceContext,
     dependencies: {
-      readonly state: LogState;
+      readonly state: ServiceLogState;
       readonly callbacks: ServiceCallbacks;
       readonly link: ModuleLink;
       readonly sessions: ClientSessions;
-      readonly tap: ServiceTap;
+      readonly ioObserver: ServiceIoObserver;
       readonly meter: CostMeter;
       readonly files: ServiceFiles;
     },
@@ -76,13 +81,13 @@ export class Cluster {
     this.#callbacks = dependencies.callbacks;
     this.#link = dependencies.link;
     this.#sessions = dependencies.sessions;
-    this.#tap = dependencies.tap;
+    this.#ioObserver = dependencies.ioObserver;
     this.#meter = dependencies.meter;
   }
 
   /** Id of this member; -1 until it has joined the cluster. Differs between the members, as `role` does. */
   get memberId(): number {
-    this.#tap.onLocalValue('knowsMemberId');
+    this.#ioObserver.onLocalValue('usesMemberId');
     return this.#state.memberId;
   }
 
@@ -101,7 +106,7 @@ export class Cluster {
    * @internal The members, as the consensus module's greeting names them. Undefined until the service has joined a log;
    * null if the module sends no greeting.
    */
-  get greetedMembers(): GreetedMembers | null | undefined {
+  get announcedMembers(): AnnouncedMembers | null | undefined {
     return this.#state.members ?? (this.#state.memberId === -1 ? undefined : null);
   }
 
@@ -110,14 +115,14 @@ export class Cluster {
    * must discard what it has cached from the last run. This method reads the disk, so call it in `onStart`.
    * @internal
    */
-  wasOutvoted(): boolean {
+  hasDiverged(): boolean {
     const copies = readCopies(this.aeron.platform.files, this.context.config.clusterDirectoryName);
     return copies.some((record) => record?.divergence !== undefined);
   }
 
   /** The role of this member. The replicated state must not depend on it. */
   get role(): ClusterRole {
-    this.#tap.onLocalValue('knowsRole');
+    this.#ioObserver.onLocalValue('usesRole');
     return this.#state.role;
   }
 
@@ -181,8 +186,8 @@ export class Cluster {
    */
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
     this.#callbacks.requireEntry('offer');
-    const bytes = viewOf(message);
-    this.#tap.onOutput('offer', -1, bytes, offset, length);
+    const bytes = messageView(message);
+    this.#ioObserver.onOutput('offer', -1, bytes, offset, length);
     this.#link.offer(bytes, offset ?? 0, length ?? bytes.length - (offset ?? 0));
   }
 
@@ -191,10 +196,10 @@ export class Cluster {
    * members must call it for the same entry, but only the leader's message enters the log. A client can't forge such a
    * message.
    */
-  offerOwn(message: MessageBytes | MessageParts): void {
-    this.#callbacks.requireEntry('offerOwn');
-    const bytes = viewOf(message);
-    this.#tap.onOutput('offer', -1); // the members compare only that the call was made, not its bytes
+  offerFromLeader(message: MessageBytes | MessageParts): void {
+    this.#callbacks.requireEntry('offerFromLeader');
+    const bytes = messageView(message);
+    this.#ioObserver.onOutput('offer', -1); // the members compare only that the call was made, not its bytes
     this.#link.offer(bytes, 0, bytes.length);
   }
 
@@ -227,7 +232,7 @@ export class Cluster {
     this.#callbacks.requireEntry('scheduleTimer');
     const fields = { correlationId, deadline: exactDeadline(deadline) };
     checkFields(CLUSTER_FIELD_TYPES.ScheduleTimer, fields);
-    this.#tap.onOutput('scheduleTimer', correlationId, viewOf(String(fields.deadline)));
+    this.#ioObserver.onOutput('scheduleTimer', correlationId, messageView(String(fields.deadline)));
     this.#link.scheduleTimer(correlationId, fields.deadline, this.#state.logPosition);
   }
 
@@ -235,7 +240,7 @@ export class Cluster {
   cancelTimer(correlationId: number | bigint): void {
     this.#callbacks.requireEntry('cancelTimer');
     checkFields(CLUSTER_FIELD_TYPES.CancelTimer, { correlationId });
-    this.#tap.onOutput('cancelTimer', correlationId);
+    this.#ioObserver.onOutput('cancelTimer', correlationId);
     this.#link.post(new CancelTimerFlyweight(), { correlationId });
   }
 
@@ -249,7 +254,7 @@ export class Cluster {
   closeSession(clusterSessionId: number): void {
     this.#callbacks.requireEntry('closeSession');
     checkFields(CLUSTER_FIELD_TYPES.CloseSession, { clusterSessionId });
-    this.#tap.onOutput('closeSession', clusterSessionId);
+    this.#ioObserver.onOutput('closeSession', clusterSessionId);
     this.#sessions.requestClose(clusterSessionId);
   }
 
@@ -273,7 +278,7 @@ export class Cluster {
   asQuery(act: () => unknown): void {
     checkArgument('act', act, Expect.function);
     if (this.#state.role === 'LEADER') {
-      this.#tap.outsideEntry(() => this.#callbacks.attempt('onQuery', act));
+      this.#ioObserver.outsideEntry(() => this.#callbacks.attempt('onQuery', act));
     }
   }
 
@@ -291,8 +296,8 @@ export class Cluster {
    * `onValidate` about the next messages of that caller, before they enter the log. The replicated state is not
    * affected.
    */
-  markRefused(): void {
-    this.#meter.onRefused();
+  markRejected(): void {
+    this.#meter.onRejected();
   }
 
   /**
@@ -314,7 +319,7 @@ export class Cluster {
    */
   addToDigest(hash: number): void {
     this.#callbacks.requireEntry('addToDigest');
-    this.#tap.onOutput('digest', hash | 0);
+    this.#ioObserver.onOutput('digest', hash | 0);
   }
 
   /**

@@ -141,7 +141,7 @@ export interface ClusteredService {
   /**
    * Decides whether a message may enter the log. Like `onQuery`, it runs only on the leader, and may only read the
    * state and answer. It is called only for callers whose messages the service has lately marked with
-   * `cluster.markRefused`. It also requires that the member has a single service, and that the cluster has no Java
+   * `cluster.markRejected`. It also requires that the member has a single service, and that the cluster has no Java
    * member. So `onSessionMessage` must still check each message.
    *
    * With `hasTypedCalls` it is also called for every message while the disks are full, which means that no majority of
@@ -168,9 +168,9 @@ export interface ClusteredService {
    */
   onValidateEarly?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): boolean;
   /**
-   * Answers a query on a standby, from a client that has connected with `readsStandby`. It works like `onQuery`, which
-   * the service must have too. The client's session is not in the log, so neither the other callbacks nor `Cluster` see
-   * that session.
+   * Answers a query on a standby, from a client that has connected with `readFromStandby`. It works like `onQuery`,
+   * which the service must have too. The client's session is not in the log, so neither the other callbacks nor
+   * `Cluster` see that session.
    *
    * @returns `wait` to get the query again when the state or its age has changed.
    */

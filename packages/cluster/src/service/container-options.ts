@@ -15,7 +15,7 @@ import {
   SERVER_DEPENDENCIES,
   splitOptions,
   standardLogger,
-  type ThreadUse,
+  type ThreadSharing,
   withFields,
 } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/versions.ts';
@@ -35,11 +35,11 @@ export interface ContainerDependencies extends ServerDependencies {
   /** The service. Needed unless the setting `serviceModule` names one. */
   readonly service?: ClusteredService;
   /**
-   * How the service uses the calling thread. As `guest` (default) it shares the thread's event loop. As `owner` it is
-   * faster, but blocks the event loop. With `invoked`, nothing runs until the application calls
+   * How the service uses the calling thread. As `cooperative` (default) it shares the thread's event loop. As `owner`
+   * it is faster, but blocks the event loop. With `invoked`, nothing runs until the application calls
    * `container.invoker.invoke()`.
    */
-  readonly callingThread?: ThreadUse | 'invoked';
+  readonly callingThread?: ThreadSharing | 'invoked';
   /** The invoker of the media driver, if the driver runs in the same thread in INVOKER mode. */
   readonly driverAgentInvoker?: ClientDependencies['driverAgentInvoker'];
   /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
@@ -49,7 +49,7 @@ export interface ContainerDependencies extends ServerDependencies {
 const DEPENDENCIES: OptionKinds<ContainerDependencies> = {
   ...SERVER_DEPENDENCIES,
   service: Expect.object('a clustered service'),
-  callingThread: Expect.oneOf('guest', 'owner', 'invoked'),
+  callingThread: Expect.oneOf('cooperative', 'owner', 'invoked'),
   driverAgentInvoker: ExpectObject.agentInvoker,
   appVersionValidator: Expect.function,
 };
@@ -67,7 +67,7 @@ export interface ContainerPlan {
   readonly platform: Platform;
   readonly onError: ErrorHandler;
   readonly logger: ComponentLogger;
-  readonly callingThread: ThreadUse | 'invoked';
+  readonly callingThread: ThreadSharing | 'invoked';
   readonly driverAgentInvoker: ClientDependencies['driverAgentInvoker'];
   readonly signal: AbortSignal | undefined;
 }
@@ -78,7 +78,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
   const {
     service,
     logger: target = standardLogger({ logLevel: 'info' }),
-    callingThread = 'guest',
+    callingThread = 'cooperative',
     driverAgentInvoker,
     appVersionValidator,
     properties = {},

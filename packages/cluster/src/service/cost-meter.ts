@@ -3,10 +3,10 @@
  * Measures how much of the service's time each session uses, and reports that to the consensus module. The module's
  * admission waits for these reports. See docs/internals/consensus.md#admission.
  */
-import { CallPriceFlyweight } from '@aeron/codecs/internal-cluster';
-import { kindOf, NS_PER_MS } from '@aeron/core/internal';
+import { CallCostFlyweight } from '@aeron/codecs/internal-cluster';
+import { hashCallName, NS_PER_MS } from '@aeron/core/internal';
 import { ENTRY_OVERHEAD_LENGTH } from '../protocol/session-header.ts';
-import type { LogState } from '../state/service-log-state.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { ClientSession } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
@@ -27,8 +27,8 @@ const MAX_SESSION_COUNT = 256;
  * The price of a handler is the average duration of its calls. The price is recomputed when the calls since the last
  * computation reach this total duration or this count. So a single pause of the thread hardly changes the price.
  */
-const PRICE_WORK_NS = 20 * NS_PER_MS;
-const PRICE_CALL_COUNT = 256;
+const ESTIMATE_WORK_NS = 20 * NS_PER_MS;
+const ESTIMATE_CALL_COUNT = 256;
 /**
  * A handler's price is lowered early if the average duration of its recent calls is far below that price. The average
  * must cover at least this many calls.
@@ -38,16 +38,16 @@ const CHEAP_CALL_COUNT = 4;
  * A price below this value is reported as 0. For such cheap calls, the average cost of the session is a good enough
  * estimate.
  */
-const MIN_PRICE_NS = 100_000;
+const MIN_COST_NS = 100_000;
 
 interface SessionCost {
   readonly clusterSessionId: number;
   durationNs: number;
-  refusedLength: number;
+  rejectedLength: number;
 }
 
-interface Price {
-  priceNs: number;
+interface CostEstimate {
+  costNs: number;
   sumNs: number;
   count: number;
 }
@@ -60,9 +60,9 @@ export class CostMeter {
   /** Whether the module waits for the next report. */
   isAwaited = false;
   readonly #link: ModuleLink;
-  readonly #state: LogState;
+  readonly #state: ServiceLogState;
   readonly #serviceId: number;
-  readonly #prices = new Map<string, Price>();
+  readonly #prices = new Map<string, CostEstimate>();
   #costs: SessionCost[] = [];
   /** The session that is charged for the current unit of work, and the length of the message being handled. */
   #current: SessionCost | undefined;
@@ -74,7 +74,7 @@ export class CostMeter {
   #workNs = 0;
   #length = 0;
 
-  constructor(link: ModuleLink, state: LogState, serviceId: number) {
+  constructor(link: ModuleLink, state: ServiceLogState, serviceId: number) {
     this.#link = link;
     this.#state = state;
     this.#serviceId = serviceId;
@@ -94,18 +94,18 @@ export class CostMeter {
   onQuery(session: ClientSession | undefined, queryId: number, length: number): void {
     this.#queryId = queryId;
     if (session === undefined) {
-      this.#hurry();
+      this.#expediteReport();
     } else {
       this.#begin(session, length);
     }
   }
 
   /** Notes that the service has refused the current message, which should not have entered the log. */
-  onRefused(): void {
+  onRejected(): void {
     if (this.#current !== undefined) {
-      this.#current.refusedLength += this.#currentLength;
+      this.#current.rejectedLength += this.#currentLength;
       this.#currentLength = 0;
-      this.#hurry();
+      this.#expediteReport();
     }
   }
 
@@ -113,7 +113,7 @@ export class CostMeter {
    * Ends one unit of work, and begins the next.
    * @param isWithinEntry whether the next unit belongs to the same message.
    */
-  lap(nowNs: number, isWithinEntry: boolean): void {
+  nextWorkUnit(nowNs: number, isWithinEntry: boolean): void {
     const current = this.#current;
     const durationNs = nowNs - this.startNs;
     if (durationNs > this.longestNs) {
@@ -150,22 +150,22 @@ export class CostMeter {
    * this, so that a new leader already knows the prices of commands.
    */
   onCall(name: string, durationNs: number): void {
-    let price = this.#prices.get(name);
-    if (price === undefined) {
-      price = { priceNs: Number.NaN, sumNs: 0, count: 0 };
-      this.#prices.set(name, price);
+    let estimate = this.#prices.get(name);
+    if (estimate === undefined) {
+      estimate = { costNs: Number.NaN, sumNs: 0, count: 0 };
+      this.#prices.set(name, estimate);
     }
-    price.sumNs += durationNs;
-    const averageNs = price.sumNs / ++price.count;
-    const isFirst = Number.isNaN(price.priceNs);
-    const isFarCheaper = price.count >= CHEAP_CALL_COUNT && averageNs < price.priceNs / CHEAP_CALL_COUNT;
-    if (isFirst || isFarCheaper || price.sumNs >= PRICE_WORK_NS || price.count >= PRICE_CALL_COUNT) {
-      const priceNs = averageNs < MIN_PRICE_NS ? 0 : Math.round(averageNs);
-      price.sumNs = 0;
-      price.count = 0;
-      if (this.#link.hasExtendedProtocol && (isFirst || Math.abs(priceNs - price.priceNs) > price.priceNs / 4)) {
-        price.priceNs = priceNs;
-        this.#link.post(new CallPriceFlyweight(), { kind: kindOf(Buffer.from(name)), durationNs: priceNs });
+    estimate.sumNs += durationNs;
+    const averageNs = estimate.sumNs / ++estimate.count;
+    const isFirst = Number.isNaN(estimate.costNs);
+    const isFarCheaper = estimate.count >= CHEAP_CALL_COUNT && averageNs < estimate.costNs / CHEAP_CALL_COUNT;
+    if (isFirst || isFarCheaper || estimate.sumNs >= ESTIMATE_WORK_NS || estimate.count >= ESTIMATE_CALL_COUNT) {
+      const costNs = averageNs < MIN_COST_NS ? 0 : Math.round(averageNs);
+      estimate.sumNs = 0;
+      estimate.count = 0;
+      if (this.#link.hasExtendedProtocol && (isFirst || Math.abs(costNs - estimate.costNs) > estimate.costNs / 4)) {
+        estimate.costNs = costNs;
+        this.#link.post(new CallCostFlyweight(), { kind: hashCallName(Buffer.from(name)), durationNs: costNs });
       }
     }
   }
@@ -173,7 +173,7 @@ export class CostMeter {
   #begin(session: ClientSession, length: number): void {
     let current = this.#costs.at(-1);
     if (current?.clusterSessionId !== session.id) {
-      current = { clusterSessionId: session.id, durationNs: 0, refusedLength: 0 };
+      current = { clusterSessionId: session.id, durationNs: 0, rejectedLength: 0 };
       this.#costs.push(current);
     }
     this.#current = current;
@@ -182,7 +182,7 @@ export class CostMeter {
     this.#length += length;
   }
 
-  #hurry(): void {
+  #expediteReport(): void {
     this.#reportAtNs = Number.NEGATIVE_INFINITY;
   }
 

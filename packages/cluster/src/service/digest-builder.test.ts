@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { confirms, findMajorityAgainst, type ServiceDigest } from '../divergence/service-digest.ts';
-import type { LogState } from '../state/service-log-state.ts';
-import { DigestBuilder, digestOf } from './digest-builder.ts';
+import { findOpposingMajority, matches, type ServiceDigest } from '../divergence/service-digest.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
+import { DigestBuilder, updateDigest } from './digest-builder.ts';
 
 const BYTES = Uint8Array.of(1, 2, 3);
 
 /** Entry n ends at position n, 100 ms after the one before. A snapshot is at 7, and ends behind `snapshotEnd`. */
 function digestsOf({ start = 0, snapshotEnd = 7, snapshot = [1, 2] } = {}): ServiceDigest[] {
   const digests: ServiceDigest[] = [];
-  const state = { role: 'FOLLOWER', timeUnit: 'MILLIS' } as LogState;
+  const state = { role: 'FOLLOWER', timeUnit: 'MILLIS' } as ServiceLogState;
   const builder = new DigestBuilder({ serviceId: 0, appVersion: 1 }, state, (digest) => digests.push(digest));
   builder.onStart(start);
   for (let n = start + 1; n <= 17; n++) {
@@ -44,30 +44,30 @@ it('makes the same digests after a start from a snapshot, with one in the backgr
 });
 
 it.each([7, 300, 5000])('hashes each of %i bytes, and no others', (length) => {
-  const hashWith = (index: number) => digestOf(0, new Uint8Array(length + 2).fill(1, index, index + 1), 1, length);
+  const hashWith = (index: number) => updateDigest(0, new Uint8Array(length + 2).fill(1, index, index + 1), 1, length);
   expect(new Set(Array.from({ length: length + 1 }, (_, index) => hashWith(index))).size).toBe(length + 1);
   expect(hashWith(0)).toBe(hashWith(length + 1));
 });
 
 const base = digestsOf()[1] as ServiceDigest;
-const leader = { roleHash: 1, knowsRole: true };
+const leader = { roleHash: 1, usesRole: true };
 
 it.each<[Partial<ServiceDigest>, Partial<ServiceDigest>, string | undefined]>([
   [{ entryHash: 1 }, {}, 'entryHash'],
   [{ ...leader, actionHash: 1 }, {}, 'actionHash'],
-  [{ roleHash: 1, answerHash: 1 }, {}, 'answerHash'],
-  [{ ...leader, answerHash: 1 }, {}, undefined],
-  [{ answerHash: 1 }, leader, 'answerHash'],
-  [{ answerHash: 1 }, { ...leader, answerHash: 2 }, undefined],
+  [{ roleHash: 1, responseHash: 1 }, {}, 'responseHash'],
+  [{ ...leader, responseHash: 1 }, {}, undefined],
+  [{ responseHash: 1 }, leader, 'responseHash'],
+  [{ responseHash: 1 }, { ...leader, responseHash: 2 }, undefined],
   [{ snapshotHash: 1 }, {}, 'snapshotHash'],
   [{ snapshotHash: 1, appVersion: 2 }, {}, undefined],
-  [{ answerHash: 1, appVersion: 2 }, {}, 'answerHash'],
+  [{ responseHash: 1, appVersion: 2 }, {}, 'responseHash'],
   [{ actionHash: 1 }, { snapshotHash: 1 }, undefined],
 ])('a member with %j, beside one with %j and a usual one, is outvoted by %s', (own, second, expected) => {
   const checked = { ...base, ...own };
-  expect(findMajorityAgainst(checked, [checked, { ...base, ...second }, base], 2)?.difference).toBe(expected);
+  expect(findOpposingMajority(checked, [checked, { ...base, ...second }, base], 2)?.difference).toBe(expected);
 });
 
 it('a snapshot that has failed confirms no other', () => {
-  expect([base, { ...base, hasSnapshot: false }].map((other) => confirms(other, base))).toEqual([true, false]);
+  expect([base, { ...base, hasSnapshot: false }].map((other) => matches(other, base))).toEqual([true, false]);
 });

@@ -6,13 +6,13 @@
  * the log pauses.
  */
 
-import { continueCrc32 } from '@aeron/archive/internal';
+import { updateCrc32 } from '@aeron/archive/internal';
 import type { PayloadSource } from '@aeron/codecs/internal';
 import { digestBytes, digestLong, digestView, digestWord, MAX_DIGEST_BYTES } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
-import { arrayOf } from '../protocol/copy-of.ts';
+import { toByteArray } from '../protocol/clone-message.ts';
 import { UNITS_PER_MS } from '../state/cluster-clock.ts';
-import type { LogState } from '../state/service-log-state.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { OutputKind } from './service-observer.ts';
 
 const PERIOD_MS = 500;
@@ -31,11 +31,11 @@ const MAX_WAITING_COUNT = 64;
 type Origin = Pick<ServiceDigest, 'serviceId' | 'appVersion'>;
 
 export class DigestBuilder {
-  knowsRole = false;
-  knowsMemberId = false;
-  knowsLeaderId = false;
+  usesRole = false;
+  usesMemberId = false;
+  usesLeaderId = false;
   readonly #origin: Origin;
-  readonly #state: LogState;
+  readonly #state: ServiceLogState;
   readonly #onDigest: (digest: ServiceDigest) => void;
   #startPosition = 0;
   #logPosition = 0;
@@ -46,7 +46,7 @@ export class DigestBuilder {
   #pausedSinceNs = 0;
   #entryHash = 0;
   #actionHash = 0;
-  #answerHash = 0;
+  #responseHash = 0;
   #roleHash = 0;
   #snapshotHash = 0;
   /**
@@ -56,7 +56,7 @@ export class DigestBuilder {
   #beforeSnapshot: ServiceDigest | undefined;
   readonly #waiting: ServiceDigest[] = [];
 
-  constructor({ serviceId, appVersion }: Origin, state: LogState, onDigest: (digest: ServiceDigest) => void) {
+  constructor({ serviceId, appVersion }: Origin, state: ServiceLogState, onDigest: (digest: ServiceDigest) => void) {
     this.#origin = { serviceId, appVersion };
     this.#state = state;
     this.#onDigest = onDigest;
@@ -76,7 +76,7 @@ export class DigestBuilder {
       this.#beginPeriod();
     }
     this.#logPosition = logPosition;
-    this.#entryHash = digestOf(
+    this.#entryHash = updateDigest(
       digestLong(digestLong(digestWord(this.#entryHash, logPosition | 0), time), id),
       bytes,
       offset,
@@ -89,11 +89,16 @@ export class DigestBuilder {
 
   onOutput(kind: OutputKind, id: number | bigint, bytes: PayloadSource, offset: number, length: number): void {
     // The first letter is enough to tell apart the kinds that share a hash.
-    const hash = digestOf(digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id), bytes, offset, length);
+    const hash = updateDigest(
+      digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id),
+      bytes,
+      offset,
+      length,
+    );
     // The hashes of most outputs are added up, so that the order of the outputs does not matter. A service may produce
     // them in the order of a Map, and that order can change when a snapshot is loaded.
     if (kind === 'send' || kind === 'closeSession') {
-      this.#answerHash = (this.#answerHash + hash) | 0;
+      this.#responseHash = (this.#responseHash + hash) | 0;
     } else {
       this.#actionHash = kind === 'offer' ? digestWord(this.#actionHash, hash) : (this.#actionHash + hash) | 0;
     }
@@ -117,7 +122,7 @@ export class DigestBuilder {
   }
 
   onSnapshotMessage(bytes: Uint8Array): void {
-    this.#snapshotHash = (this.#snapshotHash + digestOf(0, bytes, 0, bytes.length)) | 0;
+    this.#snapshotHash = (this.#snapshotHash + updateDigest(0, bytes, 0, bytes.length)) | 0;
   }
 
   onSnapshotEnd(hasSnapshot: boolean): void {
@@ -153,7 +158,7 @@ export class DigestBuilder {
     this.#postedPosition = logPosition;
     this.#entryHash = 0;
     this.#actionHash = 0;
-    this.#answerHash = 0;
+    this.#responseHash = 0;
     this.#roleHash = 0;
   }
 
@@ -176,12 +181,12 @@ export class DigestBuilder {
       logPosition: this.#logPosition,
       entryHash: this.#entryHash,
       actionHash: this.#actionHash,
-      answerHash: this.#answerHash,
+      responseHash: this.#responseHash,
       roleHash: this.#roleHash,
       snapshotHash: 0,
       hasSnapshot: false,
-      knowsRole: this.knowsRole || (this.knowsMemberId && this.knowsLeaderId),
-      knowsMemberId: this.knowsMemberId,
+      usesRole: this.usesRole || (this.usesMemberId && this.usesLeaderId),
+      usesMemberId: this.usesMemberId,
     };
   }
 }
@@ -190,9 +195,9 @@ export class DigestBuilder {
  * Continues a hash with more bytes. For a given input, a CRC maps different start values to different results. So once
  * two hashes differ, equal input never makes them equal again.
  */
-export function digestOf(hash: number, source: PayloadSource, offset: number, length: number): number {
+export function updateDigest(hash: number, source: PayloadSource, offset: number, length: number): number {
   if (length > MAX_DIGEST_BYTES) {
-    return digestWord(continueCrc32(hash >>> 0, arrayOf(source).subarray(offset, offset + length)) | 0, length);
+    return digestWord(updateCrc32(hash >>> 0, toByteArray(source).subarray(offset, offset + length)) | 0, length);
   }
   return ArrayBuffer.isView(source)
     ? digestBytes(hash, source, offset, length)

@@ -3,15 +3,15 @@
 
 import { readAroundBadSectors, writeOverBadSectors } from '@aeron/archive/internal';
 import { AeronError, type Files, isRemoved, type OpenFile, toError } from '@aeron/core/internal';
-import { type ByteRange, withRange } from '../files/byte-ranges.ts';
+import { addRange, type ByteRange } from '../files/byte-ranges.ts';
 import { FILE_BLOCK_HEADER_BYTES, hashOfName, writeHeader } from '../files/file-blocks.ts';
 import { deleteIfPresent, filePath, type ListedFile } from '../files/service-file-list.ts';
 
 /** The buffer of a file is written when it would exceed this length, which is enough to justify a system call. */
 const WRITE_LENGTH = 64 * 1024;
-const SMALLEST_BUFFER_LENGTH = 1024;
+const MIN_BUFFER_BYTES = 1024;
 /** The limit for all buffers together. They grow beyond it only while writes to the disk fail. */
-const BUFFERS_LENGTH = 16 * 1024 * 1024;
+const MAX_TOTAL_BUFFER_BYTES = 16 * 1024 * 1024;
 const MAX_OPEN_COUNT = 256;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 const header = new Uint8Array(FILE_BLOCK_HEADER_BYTES);
@@ -22,7 +22,7 @@ export class StoredFile implements ListedFile {
   readonly nameHash: number;
   checksum = 0;
   /** The ranges that the service has given up as lost. The array is replaced, never changed in place. */
-  givenUp: readonly ByteRange[] = [];
+  abandoned: readonly ByteRange[] = [];
   /** The length and the checksum of the blocks that have been written to the operating system. */
   writtenLength = 0;
   writtenChecksum = 0;
@@ -44,12 +44,12 @@ export class StoredFile implements ListedFile {
 
   /** Describes the part of the file that has been written, and so should be on the disk. */
   get written(): ListedFile {
-    return { name: this.name, length: this.writtenLength, checksum: this.writtenChecksum, givenUp: this.givenUp };
+    return { name: this.name, length: this.writtenLength, checksum: this.writtenChecksum, abandoned: this.abandoned };
   }
 }
 
 /** The disk no longer has what was written to it. Trying again does not help. */
-export class LostContents extends AeronError {
+export class LostWritesError extends AeronError {
   constructor(problem: string) {
     super('FILE_ACCESS', problem);
   }
@@ -73,10 +73,10 @@ export class FileStore {
   /** Whether the service has used files. While it is false, the container skips all work for files. */
   isUsed = false;
   /** Whether files were created since the directory was last synced. */
-  hasNewNames = false;
+  hasNewFiles = false;
   /** Whether the name of the directory itself may not be durable. */
   hasNewDirectory = true;
-  /** Set if the last write has failed. Until the `FileKeeper` clears this field, `append` only buffers. */
+  /** Set if the last write has failed. Until the `FileMaintenance` clears this field, `append` only buffers. */
   failure: { readonly file: StoredFile; readonly error: Error } | undefined;
   readonly #files: Files;
   /** The open descriptors, ordered from least to most recently used. */
@@ -90,7 +90,7 @@ export class FileStore {
 
   /** Whether the service must wait for the disk before its next entry. */
   get isFull(): boolean {
-    return this.#buffersLength > BUFFERS_LENGTH;
+    return this.#buffersLength > MAX_TOTAL_BUFFER_BYTES;
   }
 
   fileOf(name: string): ListedFile | undefined {
@@ -108,7 +108,7 @@ export class FileStore {
       this.#writeBuffer(file);
     }
     file.checksum = writeHeader(headerView, file.nameHash, file, parts);
-    if (length >= WRITE_LENGTH && this.failure === undefined && this.#write(file, inFewWrites(parts))) {
+    if (length >= WRITE_LENGTH && this.failure === undefined && this.#write(file, coalesceWrites(parts))) {
       return file.checksum;
     }
     if (file.bufferedLength + length > file.buffer.length) {
@@ -120,15 +120,15 @@ export class FileStore {
       file.buffer.set(part, file.bufferedLength);
       file.bufferedLength += part.length;
     }
-    while (this.#buffersLength > BUFFERS_LENGTH && this.failure === undefined) {
+    while (this.#buffersLength > MAX_TOTAL_BUFFER_BYTES && this.failure === undefined) {
       this.flush(this.buffered.values().next().value as StoredFile);
     }
     return file.checksum;
   }
 
-  giveUp(name: string, range: ByteRange): void {
+  abandon(name: string, range: ByteRange): void {
     const file = this.live.get(name) as StoredFile;
-    file.givenUp = withRange(file.givenUp, range);
+    file.abandoned = addRange(file.abandoned, range);
   }
 
   delete(name: string, logPosition: number): void {
@@ -165,8 +165,8 @@ export class FileStore {
   }
 
   /** Adds a file of the snapshot that is being loaded. */
-  add({ name, length, checksum, givenUp }: ListedFile): void {
-    const info = { writtenLength: length, syncedLength: length, writtenChecksum: checksum, checksum, givenUp };
+  add({ name, length, checksum, abandoned }: ListedFile): void {
+    const info = { writtenLength: length, syncedLength: length, writtenChecksum: checksum, checksum, abandoned };
     this.live.set(name, Object.assign(new StoredFile(name), info));
     this.isUsed = true;
   }
@@ -250,7 +250,7 @@ export class FileStore {
     this.#createDirectory();
     const path = filePath(this.directory, name);
     deleteIfPresent(this.#files, path);
-    this.hasNewNames = true;
+    this.hasNewFiles = true;
     return this.#files.open(path, 'create');
   }
 
@@ -265,7 +265,7 @@ export class FileStore {
     const path = filePath(this.directory, name);
     if (mayCreate && this.#files.kind(path) === 'none') {
       this.#createDirectory();
-      this.hasNewNames = true;
+      this.hasNewFiles = true;
       return this.#files.open(path, 'open-or-create');
     }
     return this.#files.open(path, 'read-write');
@@ -303,7 +303,7 @@ export class FileStore {
   }
 
   #grow(file: StoredFile, neededBytes: number): void {
-    const buffer = new Uint8Array(Math.max(neededBytes, 2 * file.buffer.length, SMALLEST_BUFFER_LENGTH));
+    const buffer = new Uint8Array(Math.max(neededBytes, 2 * file.buffer.length, MIN_BUFFER_BYTES));
     buffer.set(file.buffer.subarray(0, file.bufferedLength));
     this.#buffersLength += buffer.length - file.buffer.length;
     file.buffer = buffer;
@@ -332,7 +332,7 @@ export class FileStore {
       open?.close();
     } catch (error) {
       // On some network file systems `close` reports that writing has failed.
-      this.failure = { file, error: new LostContents(`it can't be closed: ${toError(error).message}`) };
+      this.failure = { file, error: new LostWritesError(`it can't be closed: ${toError(error).message}`) };
     }
   }
 }
@@ -341,6 +341,6 @@ export class FileStore {
  * Joins the header and the parts of a long block into at most two writes. The last part is usually the long one, so it
  * is not copied.
  */
-function inFewWrites(parts: readonly Uint8Array[]): Uint8Array[] {
+function coalesceWrites(parts: readonly Uint8Array[]): Uint8Array[] {
   return [Buffer.concat([header, ...parts.slice(0, -1)]), ...parts.slice(-1)];
 }

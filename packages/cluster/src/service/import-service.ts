@@ -4,7 +4,7 @@ import {
   ConfigurationError,
   type FoundFile,
   fail,
-  findOwnFileAbove,
+  findOwnedFileInParents,
   isBunOrDeno,
   withFields,
 } from '@aeron/core/internal';
@@ -20,7 +20,7 @@ let loader: { readonly tsconfig: FoundFile; readonly registered: Promise<void> }
 /** @throws ConfigurationError if this thread has loaded a service with another tsconfig; AeronError FILE_ACCESS. */
 export async function importService(specifier: string): Promise<Readonly<Record<string, unknown>>> {
   if (TYPESCRIPT_FILE.test(specifier) && !isBunOrDeno()) {
-    const tsconfig = findOwnFileAbove(specifier, 'tsconfig.json') ?? emptyTsconfig();
+    const tsconfig = findOwnedFileInParents(specifier, 'tsconfig.json') ?? emptyTsconfig();
     loader ??= { tsconfig, registered: registerLoader(tsconfig.path) };
     if (!areInterchangeable(loader.tsconfig, tsconfig)) {
       const details = withFields`first=${loader.tsconfig.path} second=${tsconfig.path}`;
@@ -45,7 +45,9 @@ async function registerLoader(tsconfig: string): Promise<void> {
 
 /** The loader needs a file in order not to search. Our manifest has no `compilerOptions`, so it gives the defaults. */
 function emptyTsconfig(): FoundFile {
-  return findOwnFileAbove(import.meta.url, 'package.json') ?? fail('a service in TypeScript needs a tsconfig.json');
+  return (
+    findOwnedFileInParents(import.meta.url, 'package.json') ?? fail('a service in TypeScript needs a tsconfig.json')
+  );
 }
 
 function areInterchangeable(first: FoundFile, second: FoundFile): boolean {

@@ -6,7 +6,7 @@
  */
 import type { Header, Image } from '@aeron/client';
 import { ControlledAction, ImageControlledFragmentAssembler } from '@aeron/client/low-level';
-import { formatVersion, refuseNewerMessage } from '@aeron/codecs/internal';
+import { checkMessageNotNewer, formatVersion } from '@aeron/codecs/internal';
 import {
   CLUSTER_SCHEMA,
   CloseReason,
@@ -34,14 +34,14 @@ import {
 import {
   type AppVersionRule,
   acceptsAppVersion,
-  hasOtherRules,
   incompatibleVersionText,
   isSameMinor,
+  mayGiveOtherResults,
 } from '../config/versions.ts';
 import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import type { LogState } from '../state/service-log-state.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { Readiness } from '../status/readiness.ts';
 import type { ClientSessions } from './client-sessions.ts';
 import type { ClusteredService } from './clustered-service.ts';
@@ -49,7 +49,7 @@ import type { CostMeter } from './cost-meter.ts';
 import type { FileStore } from './file-store.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
-import type { ServiceTap } from './service-tap.ts';
+import type { ServiceIoObserver } from './service-io-observer.ts';
 
 const closeReasonName = enumNames(CloseReason);
 const timeUnitName = enumNames(ClusterTimeUnit);
@@ -62,8 +62,8 @@ export interface SnapshotRequest {
 export interface LogEntriesDependencies {
   readonly service: ClusteredService;
   readonly callbacks: ServiceCallbacks;
-  readonly tap: ServiceTap;
-  readonly state: LogState;
+  readonly ioObserver: ServiceIoObserver;
+  readonly state: ServiceLogState;
   readonly link: ModuleLink;
   readonly meter: CostMeter;
   readonly sessions: ClientSessions;
@@ -75,7 +75,7 @@ export interface LogEntriesDependencies {
 export class LogEntries {
   /** Set when a log entry asks for a snapshot. The caller must take the snapshot before it reads the next entry. */
   snapshotRequest: SnapshotRequest | undefined;
-  readonly versions: VersionWatch;
+  readonly versions: VersionMonitor;
   readonly #dependencies: LogEntriesDependencies;
   readonly #buffers = new BoundedBuffers();
   readonly #message = new SessionMessageHeaderFlyweight();
@@ -83,7 +83,7 @@ export class LogEntries {
 
   constructor(dependencies: LogEntriesDependencies) {
     this.#dependencies = dependencies;
-    this.versions = new VersionWatch(dependencies.config, dependencies.logger, dependencies.onError);
+    this.versions = new VersionMonitor(dependencies.config, dependencies.logger, dependencies.onError);
     const { service, callbacks } = dependencies;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       TimerEvent: (event, header) => {
@@ -114,23 +114,23 @@ export class LogEntries {
    */
   handle(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
     if (!isSessionMessage(buffer, offset, length)) {
-      this.#dependencies.sessions.endRun();
-      refuseNewerMessage(CLUSTER_SCHEMA, buffer, offset, length);
+      this.#dependencies.sessions.flushReplyBatch();
+      checkMessageNotNewer(CLUSTER_SCHEMA, buffer, offset, length);
       this.#router.route(buffer, offset, length, header);
       return;
     }
-    const { service, callbacks, meter, sessions, state, tap } = this.#dependencies;
+    const { service, callbacks, meter, sessions, state, ioObserver } = this.#dependencies;
     const { clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advance(header, this.#message);
     this.versions.check(state.logPosition);
     // An entry of a typed service is already a batch of calls, with one answer.
     const session =
-      service.hasTypedCalls === true ? sessions.get(clusterSessionId) : sessions.continueRun(clusterSessionId);
+      service.hasTypedCalls === true ? sessions.get(clusterSessionId) : sessions.continueReplyBatch(clusterSessionId);
     const payloadLength = length - SESSION_HEADER_LENGTH;
-    const payload = this.#buffers.copyOf(buffer, offset + SESSION_HEADER_LENGTH, payloadLength);
-    const headerCopy = this.#buffers.copyOfHeader(header);
+    const payload = this.#buffers.copyRange(buffer, offset + SESSION_HEADER_LENGTH, payloadLength);
+    const headerCopy = this.#buffers.copyHeader(header);
     meter.onMessage(session, payloadLength);
-    tap.onEntry('onSessionMessage', session?.id ?? -1, payload, 0, payloadLength);
+    ioObserver.onEntry('onSessionMessage', session?.id ?? -1, payload, 0, payloadLength);
     callbacks.applyMessage(service, session, payload, headerCopy);
   }
 
@@ -220,9 +220,9 @@ export class LogEntries {
  * The time limit of one poll of the log. A slow service must return to its duty cycle between entries, or the media
  * driver times out the service's Aeron client.
  */
-export const LONGEST_POLL_NS = 10_000_000;
+export const MAX_POLL_NS = 10_000_000;
 /** Gathered answers are sent after the first entry that ends beyond this time. */
-const LONGEST_RUN_NS = 500_000;
+const MAX_BATCH_NS = 500_000;
 
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
 export class LogReader {
@@ -238,7 +238,7 @@ export class LogReader {
   readonly #meter: CostMeter;
   readonly #sessions: ClientSessions;
   #endNs = 0;
-  #runEndNs = 0;
+  #batchEndNs = 0;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(
@@ -249,8 +249,8 @@ export class LogReader {
       callbacks,
       sessions,
       store,
-      tap,
-    }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks' | 'sessions' | 'tap'> & {
+      ioObserver,
+    }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks' | 'sessions' | 'ioObserver'> & {
       readonly store: FileStore;
     },
     fragmentLimit: number,
@@ -270,11 +270,11 @@ export class LogReader {
         return ControlledAction.BREAK;
       }
       const nowNs = clock.nanoTime();
-      meter.lap(nowNs, callbacks.isWithinEntry);
-      if (nowNs >= this.#runEndNs) {
-        this.#runEndNs = nowNs + LONGEST_RUN_NS;
-        sessions.endRun();
-        if (tap.entryListener !== undefined) {
+      meter.nextWorkUnit(nowNs, callbacks.isWithinEntry);
+      if (nowNs >= this.#batchEndNs) {
+        this.#batchEndNs = nowNs + MAX_BATCH_NS;
+        sessions.flushReplyBatch();
+        if (ioObserver.entryListener !== undefined) {
           sessions.poll(nowNs); // sends the responses that have waited for the end of their entries
         }
       }
@@ -293,10 +293,10 @@ export class LogReader {
   poll(image: Image, limitPosition: number): number {
     const startNs = this.#clock.nanoTime();
     this.#meter.startNs = startNs;
-    this.#endNs = startNs + LONGEST_POLL_NS;
-    this.#runEndNs = startNs + LONGEST_RUN_NS;
-    const fragments = image.pollRuns(this.#assembler.onFragment, this.#fragmentLimit, limitPosition);
-    this.#sessions.endRun();
+    this.#endNs = startNs + MAX_POLL_NS;
+    this.#batchEndNs = startNs + MAX_BATCH_NS;
+    const fragments = image.pollBatched(this.#assembler.onFragment, this.#fragmentLimit, limitPosition);
+    this.#sessions.flushReplyBatch();
     this.durationNs = this.#meter.startNs - startNs;
     if (this.#failure !== undefined) {
       const { error: cause } = this.#failure;
@@ -306,7 +306,7 @@ export class LogReader {
   }
 }
 
-// A service that applies entries which were logged under another version can change past results. So `VersionWatch`
+// A service that applies entries which were logged under another version can change past results. So `VersionMonitor`
 // refuses such entries, or warns about them.
 
 const SUBJECT = 'version';
@@ -318,7 +318,7 @@ const UPGRADE_ADVICE =
  */
 const VOTE_DURATION_NS = 2e9;
 
-class VersionWatch {
+class VersionMonitor {
   /** Version of the leader of the current term, or of the snapshot that was loaded. */
   logVersion: number;
   readonly #rule: AppVersionRule;
@@ -340,7 +340,7 @@ class VersionWatch {
       this.#isNewlyReported = false;
       this.#readyAtNs = nowNs + VOTE_DURATION_NS;
       const text = 'it waits for the other members to compare its results, because their versions differ';
-      readiness.report(SUBJECT, 'SERVICE_OTHER_VERSION', text, true);
+      readiness.report(SUBJECT, 'SERVICE_VERSION_MISMATCH', text, true);
     } else if (nowNs >= this.#readyAtNs) {
       this.#readyAtNs = Number.POSITIVE_INFINITY;
       readiness.clear(SUBJECT);
@@ -360,7 +360,7 @@ class VersionWatch {
   #onOtherVersion(logPosition: number): void {
     const { appVersion } = this.#rule;
     const details = withFields`appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
-    if (hasOtherRules(this.#rule, this.logVersion)) {
+    if (mayGiveOtherResults(this.#rule, this.logVersion)) {
       throw new AgentTerminationError(
         joinMessages([
           withFields`the service refuses entries of another minor version, because confirmed results could change: ${details}.`,
@@ -372,10 +372,10 @@ class VersionWatch {
     this.#isNewlyReported = true;
     if (isSameMinor(appVersion, this.logVersion)) {
       // Each rolling upgrade does this. The members still compare their results, and report a difference.
-      this.#logger.log('PATCH_VERSION_DIFFERS', withFields`applying log entries of another patch version: ${details}`);
+      this.#logger.log('PATCH_VERSION_MISMATCH', withFields`applying log entries of another patch version: ${details}`);
       return;
     }
     const text = withFields`the service applies entries of another version: ${details}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
-    this.#onError(new AeronError('SERVICE_OTHER_VERSION', text));
+    this.#onError(new AeronError('SERVICE_VERSION_MISMATCH', text));
   }
 }

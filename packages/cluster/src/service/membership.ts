@@ -6,7 +6,7 @@
 import { AeronError, ConfigurationError } from '@aeron/core';
 import { joinMessages, resolveSettings, withFields } from '@aeron/core/internal';
 import type { ClusterClientOptions } from '../client/cluster-client-options.ts';
-import { formatIngressEndpoints, memberWith, parseClusterMembers } from '../config/cluster-members.ts';
+import { formatIngressEndpoints, memberFromEndpoints, parseClusterMembers } from '../config/cluster-members.ts';
 import { consensusModuleSettings } from '../config/consensus-module-config.ts';
 import type { Cluster } from './cluster.ts';
 
@@ -31,8 +31,8 @@ export interface Membership {
  * @throws ConfigurationError if those properties lack the list of members, or the id of this member; AeronError
  * CLUSTER_CALL_NOT_ALLOWED before the service has joined the log, as in `onStart`.
  */
-export function membershipOf({ aeron, context, greetedMembers: greeted }: Cluster): Membership {
-  if (greeted === undefined) {
+export function membershipOf({ aeron, context, announcedMembers: announced }: Cluster): Membership {
+  if (announced === undefined) {
     throw new AeronError(
       'CLUSTER_CALL_NOT_ALLOWED',
       'the members are not known before the service has joined the log: call membershipOf after onStart, for example in onNewLeadershipTerm',
@@ -41,10 +41,12 @@ export function membershipOf({ aeron, context, greetedMembers: greeted }: Cluste
   const { properties, environment, onError } = context;
   const settings = resolveSettings(consensusModuleSettings, { properties, environment });
   const { ingressChannel, ingressStreamId } = settings;
-  const clusterMembers = greeted?.voters ?? settings.clusterMembers;
-  const memberId = greeted?.memberId ?? settings.clusterMemberId;
+  const clusterMembers = announced?.voters ?? settings.clusterMembers;
+  const memberId = announced?.memberId ?? settings.clusterMemberId;
   const members = clusterMembers === undefined ? [] : parseClusterMembers(clusterMembers);
-  const self = greeted ? memberWith({ id: memberId, ...greeted }) : members.find(({ id }) => id === memberId);
+  const self = announced
+    ? memberFromEndpoints({ id: memberId, ...announced })
+    : members.find(({ id }) => id === memberId);
   if (self === undefined) {
     throw new ConfigurationError(
       joinMessages([

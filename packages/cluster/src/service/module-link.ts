@@ -17,9 +17,9 @@ import {
 } from '@aeron/codecs/internal-cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
-import { AnswerHold } from '../divergence/answer-hold.ts';
+import { ResponseHold } from '../divergence/answer-hold.ts';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
-import { copyOf } from '../protocol/copy-of.ts';
+import { cloneMessage } from '../protocol/clone-message.ts';
 import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { Claims } from './claims.ts';
 
@@ -35,7 +35,7 @@ interface FixedMessage<Fields> extends SbeFlyweight {
 export class ModuleLink {
   /** Shared by all messages of the service, including those to clients. */
   readonly claims = new Claims();
-  readonly hold = new AnswerHold();
+  readonly hold = new ResponseHold();
   /** Whether the module accepts the messages that Java Aeron lacks. See docs/internals/consensus.md#time-and-timers. */
   hasExtendedProtocol = false;
   /** The longest message that the log takes. A longer message could never be appended, and would block every leader. */
@@ -75,7 +75,7 @@ export class ModuleLink {
       );
     }
     if (!(this.isFlushed && this.#isTaken(offerWithHeader(this.#header, this.#publication, bytes, offset, length)))) {
-      const copy = copyOf(bytes, offset, length);
+      const copy = cloneMessage(bytes, offset, length);
       this.#waiting.push(() => offerWithHeader(this.#header, this.#publication, copy));
     }
   }
@@ -129,10 +129,10 @@ export class ModuleLink {
 
   /** Sends hashes to the module, for comparison with the other members. */
   postDigest(digest: ServiceDigest): void {
-    this.post(new ServiceDigestFlyweight(), { ...digest, memberId: -1, isRebuilding: false, isAnswer: false });
+    this.post(new ServiceDigestFlyweight(), { ...digest, memberId: -1, isRebuilding: false, isResponse: false });
   }
 
-  onReleaseAnswers(serviceId: number, logPosition: number): void {
+  onReleaseResponses(serviceId: number, logPosition: number): void {
     if (serviceId === this.#serviceId) {
       this.hold.release(logPosition);
     }

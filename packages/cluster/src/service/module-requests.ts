@@ -11,8 +11,8 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import type { Clock } from '@aeron/core/internal';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import type { CostMeter } from './cost-meter.ts';
-import type { FileKeeper } from './file-keeper.ts';
-import { LONGEST_POLL_NS } from './log-entries.ts';
+import type { FileMaintenance } from './file-maintenance.ts';
+import { MAX_POLL_NS } from './log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
 import { type QueryDependencies, ServiceQueries } from './service-queries.ts';
 import type { StandbyReaders } from './standby-readers.ts';
@@ -41,7 +41,7 @@ export class ModuleRequests {
     subscription: Subscription,
     link: ModuleLink,
     clock: Clock,
-    dependencies: QueryDependencies & { readonly readers: StandbyReaders; readonly files: FileKeeper },
+    dependencies: QueryDependencies & { readonly readers: StandbyReaders; readonly files: FileMaintenance },
   ) {
     const { meter, readers, state } = dependencies;
     const queries = new ServiceQueries({ ...dependencies, link });
@@ -51,7 +51,7 @@ export class ModuleRequests {
     let action: ControlledAction;
     const router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionQuery: (query) => {
-        action = this.#actionAfter(this.#hasTime() && queries.answer(query));
+        action = this.#actionAfter(this.#hasTime() && queries.respond(query));
       },
       ValidationRequest: (request) => {
         action = this.#actionAfter(this.#hasTime() && queries.validate(request));
@@ -76,18 +76,18 @@ export class ModuleRequests {
       ServiceTerminationPosition: ({ logPosition, ackRequired }) => {
         this.termination = { logPosition, ackRequired };
       },
-      ModuleGreeting: (greeting) => {
-        const { archives, incarnationId, ...members } = greeting.toObject();
+      ModuleHello: (hello) => {
+        const { archives, incarnationId, ...members } = hello.toObject();
         dependencies.files.fileRepair.archives = JSON.parse(archives || '[]');
         state.members = members;
         state.incarnationId = incarnationId === NO_INCARNATION ? undefined : incarnationText(incarnationId);
         link.hasExtendedProtocol = true;
       },
-      ReleaseAnswers: ({ serviceId, logPosition }) => link.onReleaseAnswers(serviceId, logPosition),
+      ReleaseResponses: ({ serviceId, logPosition }) => link.onReleaseResponses(serviceId, logPosition),
       ReleaseFiles: ({ logPosition }) => {
         dependencies.files.releasedPosition = logPosition;
       },
-      RewriteRefusal: (refusal) => dependencies.files.fileRepair.onRewriteRefusal(refusal.toObject()),
+      RewriteRejection: (rejection) => dependencies.files.fileRepair.onRewriteRejection(rejection.toObject()),
       RequestServiceAck: ({ logPosition }) => {
         this.ackPosition = logPosition;
       },
@@ -132,7 +132,7 @@ export class ModuleRequests {
 
   #actionAfter(isHandled: boolean): ControlledAction {
     if (isHandled) {
-      this.#meter.lap(this.#clock.nanoTime(), false);
+      this.#meter.nextWorkUnit(this.#clock.nanoTime(), false);
     }
     return isHandled ? ControlledAction.CONTINUE : ControlledAction.ABORT;
   }
@@ -140,7 +140,7 @@ export class ModuleRequests {
   #hasTime(): boolean {
     const nowNs = this.#clock.nanoTime();
     this.#meter.startNs = nowNs;
-    this.#endNs ??= nowNs + LONGEST_POLL_NS;
+    this.#endNs ??= nowNs + MAX_POLL_NS;
     return nowNs < this.#endNs;
   }
 }

@@ -14,21 +14,21 @@ import {
   type ErrorHandler,
   type Platform,
   plainText,
-  polling,
   type Task,
   toError,
   withFields,
+  withPolling,
 } from '@aeron/core/internal';
 import { parseClusterMembers } from '../config/cluster-members.ts';
-import { REMEDIES } from '../consensus/refusals.ts';
-import { type ByteRange, lengthOfRanges, partsOutside, rangeAt, rangesText, withRange } from '../files/byte-ranges.ts';
-import { DISK_STEP, type Stretch, stretchesOutside } from '../files/file-block-reader.ts';
+import { FIXES } from '../consensus/start-rejections.ts';
+import { addRange, type ByteRange, lengthOfRanges, rangeAt, rangesText, subtractRanges } from '../files/byte-ranges.ts';
+import { type BlockRange, blockRangesOutside, DISK_STEP } from '../files/file-block-reader.ts';
 import type { FileBlock } from '../files/file-blocks.ts';
 import {
   deleteIfPresent,
-  fileDamageText,
+  fileCorruptionText,
+  fileFix,
   filePath,
-  fileRemedy,
   foundText,
   type IncompleteFile,
   inspectFile,
@@ -38,23 +38,23 @@ import { restartRequest } from '../protocol/restart-request.ts';
 import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource, MemberArchive } from '../recordings/file-sources.ts';
 import { CONNECT_LIMIT_NS, repairBlocks } from '../recordings/repair-blocks.ts';
-import type { LogState } from '../state/service-log-state.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { FileStore, StoredFile } from './file-store.ts';
 import type { ModuleLink } from './module-link.ts';
-import type { DamageListener, FileDamage } from './service-files.ts';
-import type { ServiceTap } from './service-tap.ts';
+import type { CorruptionListener, FileCorruption } from './service-files.ts';
+import type { ServiceIoObserver } from './service-io-observer.ts';
 
 /**
  * The longest time for which damage has the status `isRepairing`. Readers wait during that time. If the damage remains,
  * they are then told about it.
  */
 const FIRST_ATTEMPT_LIMIT_NS = 5e9;
-const SHORTEST_PAUSE_NS = 1.5e9;
+const MIN_BACKOFF_NS = 1.5e9;
 /**
  * The longest pause between two attempts. Each attempt reads from the other members, which postpones their retention by
  * 5 s. So the pause must be well above 5 s, to let their retention run.
  */
-const LONGEST_PAUSE_NS = 12e9;
+const MAX_BACKOFF_NS = 12e9;
 const NO_RANGES: readonly ByteRange[] = [];
 
 interface OnlineFileRepairDependencies {
@@ -62,9 +62,9 @@ interface OnlineFileRepairDependencies {
   readonly config: { readonly serviceId: number; readonly clusterDirectoryName: string };
   readonly store: FileStore;
   readonly link: ModuleLink;
-  readonly state: LogState;
-  readonly tap: ServiceTap;
-  readonly damagedBytes: { set(value: number): void };
+  readonly state: ServiceLogState;
+  readonly ioObserver: ServiceIoObserver;
+  readonly corruptBytes: { set(value: number): void };
   readonly openSource: (archive: MemberArchive) => FileSource;
   readonly logger: ComponentLogger;
   readonly onError: ErrorHandler;
@@ -72,7 +72,7 @@ interface OnlineFileRepairDependencies {
 
 class UnverifiedFile {
   readonly file: StoredFile;
-  /** Whether there may be more damage than `damaged` has. */
+  /** Whether there may be more damage than `corrupt` has. */
   needsCheck = true;
   /**
    * Whether the damage is known only from the report of another member or a backup. Such a report must not restart this
@@ -81,13 +81,13 @@ class UnverifiedFile {
   isOnlyReported = false;
   /** The damaged ranges that scans have found since the last check began. */
   scanned = NO_RANGES;
-  damaged: readonly Stretch[] = [];
+  corrupt: readonly BlockRange[] = [];
   /** The ranges that the last attempt could not repair, and the answers of the other members to that attempt. */
   tried = NO_RANGES;
-  answers = '';
+  responses = '';
   mayHaveCopy = true;
   /** Set when the answers to the running attempt are out of date, so that another attempt follows at once. */
-  mustAskAgain = false;
+  mustRetry = false;
   /** The ranges that the member could not repair when it started. Another restart would not repair them either. */
   loaded = NO_RANGES;
   /** A replay of the log can't rewrite any part of the file before this position. */
@@ -95,20 +95,20 @@ class UnverifiedFile {
   /**
    * The end of the damage that the consensus module was asked to rewrite from the log. Set until the module answers.
    */
-  askedEnd: number | undefined;
+  requestedEnd: number | undefined;
   problem = 'blocks are not intact';
   reported = NO_RANGES;
   reportedLoss = '';
   foundNs = 0;
   retryAtNs = 0;
-  pauseNs = SHORTEST_PAUSE_NS;
+  pauseNs = MIN_BACKOFF_NS;
 
   constructor(file: StoredFile) {
     this.file = file;
   }
 }
 
-export class OnlineFileRepair implements DamageListener {
+export class OnlineFileRepair implements CorruptionListener {
   /** The archives of the other members, as the consensus module has listed them. */
   archives: readonly MemberArchive[] = [];
   /** When the next round of repair attempts begins. */
@@ -125,26 +125,26 @@ export class OnlineFileRepair implements DamageListener {
     return this.#round !== undefined;
   }
 
-  damageAt(name: string, position: number): FileDamage | undefined {
+  corruptionAt(name: string, position: number): FileCorruption | undefined {
     const unverified = this.#unverifiedFiles.get(name);
     // The damaged ranges next to the position are merged into one stretch, and the answer describes that whole stretch.
     // A caller sees adjacent damage as one stretch too, and may give up all of it.
-    const stretch =
-      unverified && rangeAt(unverified.scanned.reduce<readonly ByteRange[]>(withRange, unverified.damaged), position);
+    const blockRange =
+      unverified && rangeAt(unverified.scanned.reduce<readonly ByteRange[]>(addRange, unverified.corrupt), position);
     if (
       unverified === undefined ||
-      stretch === undefined ||
+      blockRange === undefined ||
       !this.#isLive(unverified) ||
-      rangeAt(unverified.file.givenUp, position) !== undefined
+      rangeAt(unverified.file.abandoned, position) !== undefined
     ) {
       return undefined;
     }
-    const awaitsLog = unverified.askedEnd !== undefined && stretch.to > unverified.unwritableEnd;
-    if (partsOutside(stretch, unverified.tried).length === 0 && !awaitsLog) {
+    const awaitsLog = unverified.requestedEnd !== undefined && blockRange.to > unverified.unwritableEnd;
+    if (subtractRanges(blockRange, unverified.tried).length === 0 && !awaitsLog) {
       return {
         isRepairing: false,
         mayHaveCopy: unverified.mayHaveCopy,
-        problem: `${unverified.problem}; ${unverified.answers}`,
+        problem: `${unverified.problem}; ${unverified.responses}`,
       };
     }
     const isRepairing = this.#dependencies.platform.clock.nanoTime() < unverified.foundNs + FIRST_ATTEMPT_LIMIT_NS;
@@ -156,7 +156,7 @@ export class OnlineFileRepair implements DamageListener {
   }
 
   foreignRanges(name: string): readonly ByteRange[] {
-    return this.#unverifiedFiles.get(name)?.damaged.filter(({ isForeign }) => isForeign) ?? NO_RANGES;
+    return this.#unverifiedFiles.get(name)?.corrupt.filter(({ isForeign }) => isForeign) ?? NO_RANGES;
   }
 
   onScanned(name: string, blocks: readonly FileBlock[]): void {
@@ -175,11 +175,11 @@ export class OnlineFileRepair implements DamageListener {
     const known = this.#unverifiedFiles.get(name);
     if (known?.isOnlyReported && ranges.length > 0) {
       known.isOnlyReported = false;
-      this.askAgain(name);
+      this.retryRepair(name);
     }
-    for (const range of outside(outside(ranges, known?.damaged ?? []), known?.scanned ?? [])) {
+    for (const range of outside(outside(ranges, known?.corrupt ?? []), known?.scanned ?? [])) {
       const unverified = this.#scheduleCheck(name);
-      unverified.scanned = withRange(unverified.scanned, range);
+      unverified.scanned = addRange(unverified.scanned, range);
     }
   }
 
@@ -190,23 +190,23 @@ export class OnlineFileRepair implements DamageListener {
   }
 
   /** Takes over a damaged file that the member could not repair when it started. */
-  onLoaded({ file, damaged, problem }: IncompleteFile): void {
-    const info = { damaged, problem, loaded: damaged, unwritableEnd: damaged.at(-1)?.to ?? 0 };
+  onLoaded({ file, corrupt, problem }: IncompleteFile): void {
+    const info = { corrupt, problem, loaded: corrupt, unwritableEnd: corrupt.at(-1)?.to ?? 0 };
     Object.assign(this.#scheduleCheck(file.name), info);
     this.#mark(file.name, 'unverified');
   }
 
-  askAgain(name: string): void {
+  retryRepair(name: string): void {
     const unverified = this.#unverifiedFiles.get(name);
     if (unverified !== undefined) {
-      unverified.mustAskAgain = true;
+      unverified.mustRetry = true;
       unverified.tried = NO_RANGES;
       unverified.foundNs = this.#dependencies.platform.clock.nanoTime();
       this.#retryNow(unverified);
     }
   }
 
-  onGivenUp(name: string): void {
+  onAbandoned(name: string): void {
     const unverified = this.#unverifiedFiles.get(name);
     if (unverified !== undefined) {
       this.#retryNow(unverified);
@@ -214,33 +214,33 @@ export class OnlineFileRepair implements DamageListener {
   }
 
   onNeeded(name: string, position: number): never {
-    const { config, state, store, tap } = this.#dependencies;
+    const { config, state, store, ioObserver } = this.#dependencies;
     const problem = `the service needs a block that is not intact: position=${position}`;
-    const text = fileDamageText(store.directory, name, problem);
+    const text = fileCorruptionText(store.directory, name, problem);
     const isNew = rangeAt(this.#unverifiedFiles.get(name)?.loaded ?? [], position) === undefined;
     const voters = state.members === undefined ? [] : parseClusterMembers(state.members.voters);
     const canWait = voters.some(({ id }) => id !== state.members?.memberId);
-    tap.termination ??=
+    ioObserver.termination ??=
       this.#mark(name, 'unverified') && (isNew || (canWait && this.#mark(name, 'needed')))
         ? restartRequest(text)
-        : new AgentTerminationError(`${text}. ${fileRemedy(config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`);
-    throw tap.termination;
+        : new AgentTerminationError(`${text}. ${fileFix(config.clusterDirectoryName)}. ${FIXES.RESTORE}`);
+    throw ioObserver.termination;
   }
 
   /** Ends this run of the service. The next start verifies the file, and writes its end again. */
   onLostWrites(name: string, problem: string): never {
-    const { store, tap } = this.#dependencies;
-    tap.termination ??= restartRequest(fileDamageText(store.directory, name, problem));
+    const { store, ioObserver } = this.#dependencies;
+    ioObserver.termination ??= restartRequest(fileCorruptionText(store.directory, name, problem));
     this.#mark(name, 'unverified');
-    throw tap.termination;
+    throw ioObserver.termination;
   }
 
-  onRewriteRefusal({ serviceId, name }: { readonly serviceId: number; readonly name: string }): void {
+  onRewriteRejection({ serviceId, name }: { readonly serviceId: number; readonly name: string }): void {
     const unverified = this.#unverifiedFiles.get(name);
-    if (serviceId === this.#dependencies.config.serviceId && unverified?.askedEnd !== undefined) {
-      unverified.unwritableEnd = unverified.askedEnd;
-      unverified.askedEnd = undefined;
-      this.#onLeft(unverified);
+    if (serviceId === this.#dependencies.config.serviceId && unverified?.requestedEnd !== undefined) {
+      unverified.unwritableEnd = unverified.requestedEnd;
+      unverified.requestedEnd = undefined;
+      this.#onStillCorrupt(unverified);
     }
   }
 
@@ -274,7 +274,7 @@ export class OnlineFileRepair implements DamageListener {
     this.#unverifiedFiles.set(name, unverified);
     unverified.needsCheck = true;
     unverified.foundNs = platform.clock.nanoTime();
-    unverified.pauseNs = SHORTEST_PAUSE_NS;
+    unverified.pauseNs = MIN_BACKOFF_NS;
     this.#retryNow(unverified);
     return unverified;
   }
@@ -300,7 +300,7 @@ export class OnlineFileRepair implements DamageListener {
           this.dueNs = all.reduce((dueNs, { retryAtNs }) => Math.min(dueNs, retryAtNs), Number.POSITIVE_INFINITY);
           return;
         }
-        yield* this.#whileLive(unverified, polling(pool, this.#attempt(unverified, pool)));
+        yield* this.#whileLive(unverified, withPolling(pool, this.#attempt(unverified, pool)));
         this.#count();
         yield DISK_STEP;
       }
@@ -325,33 +325,33 @@ export class OnlineFileRepair implements DamageListener {
     const { config, platform, store } = this.#dependencies;
     const { file } = unverified;
     const isRetry = !unverified.needsCheck;
-    unverified.mustAskAgain = false;
+    unverified.mustRetry = false;
     yield* this.#check(unverified);
     try {
       const { serviceId } = config;
       const target = { files: platform.files, directory: store.directory, serviceId, file: file.written, isRetry };
-      const { problems, writtenLength } = yield* repairBlocks(pool, target, unverified.damaged);
+      const { problems, writtenLength } = yield* repairBlocks(pool, target, unverified.corrupt);
       if (writtenLength > 0) {
         yield* this.#check(unverified, true);
       }
       const otherwise = pool.sources.length === 0 ? 'there is no other member' : 'the disk has not kept the repair';
-      unverified.answers = problemsText(problems) || otherwise;
-      unverified.mayHaveCopy = pool.sources.some((source) => !problems.has(source) || !pool.hasAnswered(source));
+      unverified.responses = problemsText(problems) || otherwise;
+      unverified.mayHaveCopy = pool.sources.some((source) => !problems.has(source) || !pool.hasResponded(source));
     } catch (error) {
       unverified.mayHaveCopy = true;
-      unverified.answers = `the disk does not take the repair: ${toError(error).message}`;
+      unverified.responses = `the disk does not take the repair: ${toError(error).message}`;
     }
-    unverified.damaged = unverified.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
-    if (unverified.mustAskAgain) {
+    unverified.corrupt = unverified.corrupt.flatMap((each) => blockRangesOutside(each, file.abandoned));
+    if (unverified.mustRetry) {
       return; // the file is still due, so another attempt follows at once
     }
-    unverified.tried = unverified.damaged;
+    unverified.tried = unverified.corrupt;
     unverified.retryAtNs = platform.clock.nanoTime() + unverified.pauseNs;
-    unverified.pauseNs = Math.min(2 * unverified.pauseNs, LONGEST_PAUSE_NS);
-    if (unverified.damaged.length > 0) {
-      this.#onLeft(unverified);
+    unverified.pauseNs = Math.min(2 * unverified.pauseNs, MAX_BACKOFF_NS);
+    if (unverified.corrupt.length > 0) {
+      this.#onStillCorrupt(unverified);
     } else if (!unverified.needsCheck) {
-      this.#onWhole(unverified);
+      this.#onRepaired(unverified);
     }
   }
 
@@ -359,46 +359,46 @@ export class OnlineFileRepair implements DamageListener {
   *#check(unverified: UnverifiedFile, isOnlyKnown = !unverified.needsCheck): Task<void> {
     const { onError, platform, store } = this.#dependencies;
     const { file, scanned } = unverified;
-    const known = unverified.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
+    const known = unverified.corrupt.flatMap((each) => blockRangesOutside(each, file.abandoned));
     unverified.needsCheck &&= isOnlyKnown;
     const found = yield* inspectFile(platform.files, store.directory, file.written, isOnlyKnown ? known : undefined);
     store.release(file);
-    unverified.damaged = found.damaged;
+    unverified.corrupt = found.corrupt;
     unverified.problem = found.problem;
     unverified.scanned = isOnlyKnown ? unverified.scanned : outside(unverified.scanned, scanned);
     this.#count();
-    if (outside(found.damaged, unverified.reported).length > 0) {
-      unverified.reported = found.damaged.reduce(withRange, unverified.reported);
+    if (outside(found.corrupt, unverified.reported).length > 0) {
+      unverified.reported = found.corrupt.reduce(addRange, unverified.reported);
       this.#mark(file.name, 'unverified');
-      const text = `${fileDamageText(store.directory, file.name, foundText(found))}; the member looks for a copy`;
-      onError(new AeronError('FILE_DAMAGED', text));
+      const text = `${fileCorruptionText(store.directory, file.name, foundText(found))}; the member looks for a copy`;
+      onError(new AeronError('FILE_CORRUPT', text));
     }
   }
 
-  #onLeft(unverified: UnverifiedFile): void {
+  #onStillCorrupt(unverified: UnverifiedFile): void {
     const { config, link, onError, store } = this.#dependencies;
     const { name } = unverified.file;
     const end = unverified.tried.at(-1)?.to;
-    if (end === undefined || unverified.askedEnd !== undefined || unverified.isOnlyReported) {
+    if (end === undefined || unverified.requestedEnd !== undefined || unverified.isOnlyReported) {
       return;
     }
     // The rewrite needs a restart. Mark the file first, because the mark tells the next start which file to repair.
     if (end > unverified.unwritableEnd && link.hasExtendedProtocol && this.#mark(name, 'unverified')) {
-      unverified.askedEnd = end;
+      unverified.requestedEnd = end;
       link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });
     } else if (unverified.reportedLoss !== plainText(rangesText(unverified.tried))) {
       unverified.reportedLoss = plainText(rangesText(unverified.tried));
-      const details = withFields`path=${filePath(store.directory, name)} ${rangesText(unverified.tried)}; ${unverified.answers}`;
-      const advice = `The member serves all else, and tries again. ${fileRemedy(config.clusterDirectoryName)}`;
+      const details = withFields`path=${filePath(store.directory, name)} ${rangesText(unverified.tried)}; ${unverified.responses}`;
+      const advice = `The member serves all else, and tries again. ${fileFix(config.clusterDirectoryName)}`;
       onError(
         new AeronError('FILE_ACCESS', withFields`a part of a service's file stays damaged: ${details}. ${advice}`),
       );
     }
   }
 
-  #onWhole({ file, reported }: UnverifiedFile): void {
+  #onRepaired({ file, reported }: UnverifiedFile): void {
     const { logger, onError, platform, store } = this.#dependencies;
-    const repaired = outside(reported, file.givenUp);
+    const repaired = outside(reported, file.abandoned);
     this.#unverifiedFiles.delete(file.name);
     if (repaired.length > 0) {
       logger.log(
@@ -414,8 +414,8 @@ export class OnlineFileRepair implements DamageListener {
   }
 
   #count(): void {
-    const ranges = [...this.#unverifiedFiles.values()].flatMap(({ damaged }) => damaged);
-    this.#dependencies.damagedBytes.set(lengthOfRanges(ranges));
+    const ranges = [...this.#unverifiedFiles.values()].flatMap(({ corrupt }) => corrupt);
+    this.#dependencies.corruptBytes.set(lengthOfRanges(ranges));
   }
 
   /** Marks a file on the disk, for the next start. @returns whether the mark was written. */
@@ -432,5 +432,5 @@ export class OnlineFileRepair implements DamageListener {
 }
 
 function outside(ranges: readonly ByteRange[], others: readonly ByteRange[]): ByteRange[] {
-  return ranges.flatMap((range) => partsOutside(range, others));
+  return ranges.flatMap((range) => subtractRanges(range, others));
 }

@@ -7,11 +7,11 @@ import { formatVersion } from '@aeron/codecs/internal';
 import { type ComponentLogger, withFields } from '@aeron/core/internal';
 import { declaredVersions, requireReplayable, type SnapshotReader } from '../config/snapshot-versions.ts';
 import type { MinReaderFile } from '../files/min-reader-file.ts';
-import type { LogState } from '../state/service-log-state.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { ClusteredService } from './clustered-service.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceFailures } from './service-failures.ts';
-import type { ServiceTap } from './service-tap.ts';
+import type { ServiceIoObserver } from './service-io-observer.ts';
 
 /** The comparison may never have a result, for example if the other members have turned it off. */
 const CONFIRMATION_TIMEOUT_NS = 10e9;
@@ -20,9 +20,9 @@ interface GuardDependencies {
   readonly service: ClusteredService;
   readonly config: SnapshotReader;
   readonly file: MinReaderFile;
-  readonly state: LogState;
+  readonly state: ServiceLogState;
   readonly link: ModuleLink;
-  readonly tap: ServiceTap;
+  readonly tap: ServiceIoObserver;
   readonly failures: ServiceFailures;
   readonly logger: ComponentLogger;
 }
@@ -93,7 +93,7 @@ export class RollbackGuard {
     }
     const { link, logger, state } = this.#dependencies;
     this.#deadlineNs = state.role === 'LEADER' ? (this.#deadlineNs ?? nowNs + CONFIRMATION_TIMEOUT_NS) : undefined;
-    const isConfirmed = link.hold.confirmedPosition >= this.#risePosition;
+    const isConfirmed = link.hold.ackedPosition >= this.#risePosition;
     if (isConfirmed || (this.#deadlineNs !== undefined && nowNs >= this.#deadlineNs)) {
       if (!isConfirmed) {
         const details = withFields`minReaderVersion=${formatVersion(this.#version)} logPosition=${this.#risePosition}`;

@@ -11,17 +11,17 @@ import {
   type AtomicBuffer,
   checkArgument,
   isAeronError,
-  synchronous,
+  requireSyncResult,
   withFields,
 } from '@aeron/core/internal';
-import type { LogState } from '../state/service-log-state.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
 import { sessionOwner } from '../state/session-owner.ts';
 import type { ClientSession } from './client-session.ts';
 import type { EntryProgress, ServiceFailures } from './service-failures.ts';
+import type { ServiceIoObserver } from './service-io-observer.ts';
 import { type CallbackName, HANDLES_ENTRY } from './service-observer.ts';
-import type { ServiceTap } from './service-tap.ts';
 
-const ALLOWED_PLACES = Object.entries(HANDLES_ENTRY)
+const ALLOWED_CALLBACKS = Object.entries(HANDLES_ENTRY)
   .filter(([, handlesEntry]) => handlesEntry)
   .map(([name]) => name)
   .join(', ');
@@ -42,8 +42,8 @@ const STEPS: ArgumentKind = {
 
 /** Runs one step. @returns whether there are further ones. */
 function hasMore(steps: Iterator<unknown>): boolean {
-  const { done, value } = synchronous('a step', steps.next());
-  synchronous('a step', value);
+  const { done, value } = requireSyncResult('a step', steps.next());
+  requireSyncResult('a step', value);
   return !done;
 }
 
@@ -61,34 +61,34 @@ interface MessageCallbacks {
 }
 
 interface CallbackDependencies {
-  readonly tap: ServiceTap;
+  readonly ioObserver: ServiceIoObserver;
   readonly failures: ServiceFailures;
   readonly progress: EntryProgress;
-  readonly state: LogState;
-  readonly holdAnswers: () => void;
+  readonly state: ServiceLogState;
+  readonly holdResponses: () => void;
 }
 
 export class ServiceCallbacks {
   /** The session whose message or query the service has got last. Set it before the call. */
   sender: ClientSession | undefined;
   readonly #dependencies: CallbackDependencies;
-  readonly #tap: ServiceTap;
+  readonly #ioObserver: ServiceIoObserver;
   readonly #failures: ServiceFailures;
   #current: CallbackName | undefined;
   /** The remaining steps of the current entry. */
-  #rest: { readonly name: CallbackName; readonly steps: Iterator<unknown> } | undefined;
+  #remainingSteps: { readonly name: CallbackName; readonly steps: Iterator<unknown> } | undefined;
 
   readonly #onLateFailure = (error: unknown): void => this.#failures.report('a promise', error);
 
   constructor(dependencies: CallbackDependencies) {
     this.#dependencies = dependencies;
-    this.#tap = dependencies.tap;
+    this.#ioObserver = dependencies.ioObserver;
     this.#failures = dependencies.failures;
   }
 
   /** Whether the service is between two steps of an entry. Nothing else may see its state then. */
   get isWithinEntry(): boolean {
-    return this.#rest !== undefined;
+    return this.#remainingSteps !== undefined;
   }
 
   /** Calls a callback whose failure is fatal. @throws AgentTerminationError with the text of the failure. */
@@ -124,10 +124,10 @@ export class ServiceCallbacks {
   }
 
   #checked<T>(name: CallbackName, result: T): T {
-    if (this.#tap.termination !== undefined) {
-      throw this.#tap.termination;
+    if (this.#ioObserver.termination !== undefined) {
+      throw this.#ioObserver.termination;
     }
-    return synchronous(name, result, this.#onLateFailure);
+    return requireSyncResult(name, result, this.#onLateFailure);
   }
 
   #onThrown(error: unknown): void {
@@ -141,8 +141,8 @@ export class ServiceCallbacks {
    * Logs a failure of the running callback. Later answers are held back until the members have compared the failure.
    */
   reportFailure(error: unknown): void {
-    if (this.#tap.onFailure()) {
-      this.#dependencies.holdAnswers();
+    if (this.#ioObserver.onFailure()) {
+      this.#dependencies.holdResponses();
     }
     this.#failures.report(this.#current ?? 'a callback of the event loop', error, this.#caller());
   }
@@ -158,14 +158,14 @@ export class ServiceCallbacks {
    * @param id the id of the entry's session, timer or leadership term.
    */
   applyEntry(name: CallbackName, id: number | bigint, call: () => unknown): void {
-    this.#tap.onEntry(name, id);
+    this.#ioObserver.onEntry(name, id);
     const { progress, state } = this.#dependencies;
     this.attempt(name, progress.begin(state.logPosition) ? call : () => this.#reportSkipped());
     this.#endEntry();
   }
 
   /**
-   * Like `applyEntry`, for a message that was already passed to the `ServiceTap`. It takes the arguments and no
+   * Like `applyEntry`, for a message that was already passed to the `ServiceIoObserver`. It takes the arguments and no
    * function, so that a message allocates no closure.
    */
   applyMessage(
@@ -211,29 +211,31 @@ export class ServiceCallbacks {
   continueEntry(steps: Iterator<unknown>): void {
     this.requireEntry('continueEntry');
     checkArgument('steps', steps, STEPS);
-    if (this.#rest !== undefined) {
+    if (this.#remainingSteps !== undefined) {
       throw new AeronError(
         'CLUSTER_CALL_NOT_ALLOWED',
         withFields`continueEntry was called twice for one entry: logPosition=${this.#dependencies.state.logPosition}`,
       );
     }
-    this.#rest = { name: this.#current as CallbackName, steps };
+    this.#remainingSteps = { name: this.#current as CallbackName, steps };
   }
 
   /** Runs the next step of the current entry, if it has one. */
   step(): void {
-    const rest = this.#rest;
-    if (rest !== undefined) {
+    const remainingSteps = this.#remainingSteps;
+    if (remainingSteps !== undefined) {
       this.#dependencies.progress.onStep();
-      this.#rest = this.attempt(rest.name, () => hasMore(rest.steps)) ? rest : undefined;
+      this.#remainingSteps = this.attempt(remainingSteps.name, () => hasMore(remainingSteps.steps))
+        ? remainingSteps
+        : undefined;
       this.#endEntry();
     }
   }
 
   #endEntry(): void {
-    if (this.#rest === undefined) {
+    if (this.#remainingSteps === undefined) {
       this.#dependencies.progress.end(this.#dependencies.state.logPosition);
-      this.#tap.onEntryEnd();
+      this.#ioObserver.onEntryEnd();
     }
   }
 
@@ -250,7 +252,7 @@ export class ServiceCallbacks {
     const place = name === undefined ? 'outside of the callbacks of the service' : `in ${name}`;
     throw new AeronError(
       'CLUSTER_CALL_NOT_ALLOWED',
-      `${operation} is not possible ${place}, because the members would diverge. Call it in one of ${ALLOWED_PLACES}`,
+      `${operation} is not possible ${place}, because the members would diverge. Call it in one of ${ALLOWED_CALLBACKS}`,
     );
   }
 }

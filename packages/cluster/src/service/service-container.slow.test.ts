@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { FragmentAssembler, type Header } from '@aeron/client';
 import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
 import { testLogger } from '@aeron/core/internal-testing';
@@ -53,12 +53,12 @@ class ListService implements ClusteredService {
 }
 
 describe('a service container', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
   let errors: string[];
   let reported: Error[];
 
   beforeEach(async () => {
-    stage = await ArchiveStage.open();
+    stage = await ArchiveFixture.open();
     errors = [];
     reported = [];
   });

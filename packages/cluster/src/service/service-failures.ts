@@ -8,7 +8,7 @@ import type { Counter } from '@aeron/client';
 import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
 import {
   AeronError,
-  CallerRecords,
+  CallerLogLimiter,
   type Clock,
   errorText,
   joinMessages,
@@ -16,14 +16,14 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-const LONGEST_TEXT = 1000;
+const MAX_TEXT_LENGTH = 1000;
 
 interface FailureTargets {
   readonly serviceId: number;
   readonly clock: Clock;
   /** The entry that the service applies, or has applied last. */
   readonly entry: () => { readonly logPosition: number; readonly timeMs: number };
-  readonly past: PastEntries;
+  readonly past: EntryPositions;
   /** Logs and counts. */
   readonly onError: (error: Error, caller: string) => void;
   /** Only counts. */
@@ -33,7 +33,7 @@ interface FailureTargets {
 export class ServiceFailures {
   readonly #targets: FailureTargets;
   readonly #startMs: number;
-  readonly #records = new CallerRecords();
+  readonly #records = new CallerLogLimiter();
 
   constructor(targets: FailureTargets) {
     this.#targets = targets;
@@ -45,7 +45,7 @@ export class ServiceFailures {
    * @param cause the thrown value. It can be anything, even a value that can't be printed.
    */
   describe(place: string, cause: unknown): string {
-    const shown = printed(() => String(cause instanceof Error ? cause.message : cause)).slice(0, LONGEST_TEXT);
+    const shown = printed(() => String(cause instanceof Error ? cause.message : cause)).slice(0, MAX_TEXT_LENGTH);
     return `service ${this.#targets.serviceId} has failed in ${place}: ${shown}`;
   }
 
@@ -57,11 +57,11 @@ export class ServiceFailures {
     } else {
       const { logPosition, timeMs } = entry();
       // An earlier run has reported the failure of an entry that it has applied, so that needs nobody now.
-      const isRepeated = logPosition > 0 && logPosition <= past.appliedPosition;
-      const isReplay = isRepeated || (timeMs > 0 && timeMs < this.#startMs);
+      const isDuplicate = logPosition > 0 && logPosition <= past.appliedPosition;
+      const isReplay = isDuplicate || (timeMs > 0 && timeMs < this.#startMs);
       const text = withFields`at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(place, cause)}`;
       onError(
-        new AeronError('CLUSTER_SERVICE', text, { cause: plainError(cause), category: isRepeated ? 'WARN' : 'ERROR' }),
+        new AeronError('CLUSTER_SERVICE', text, { cause: plainError(cause), category: isDuplicate ? 'WARN' : 'ERROR' }),
         caller,
       );
     }
@@ -100,13 +100,13 @@ const SKIPPED_POSITION = 8184;
  * The positions of the last entry that was fully applied, and of the last entry that was skipped. Both cover all runs
  * of this member.
  */
-export interface PastEntries {
+export interface EntryPositions {
   readonly appliedPosition: number;
   readonly skippedPosition: number;
 }
 
 /** Reads the positions from the mark file of the last run. Call it before this run claims the file, which clears it. */
-export function readPastEntries(markFile: AtomicBuffer): PastEntries {
+export function readEntryPositions(markFile: AtomicBuffer): EntryPositions {
   const read = (offset: number): number => (offset + 8 <= markFile.capacity ? markFile.getFloat64(offset) || 0 : 0);
   return { appliedPosition: read(APPLIED_POSITION), skippedPosition: read(SKIPPED_POSITION) };
 }
@@ -115,7 +115,7 @@ interface ProgressDependencies {
   readonly entry: Counter;
   readonly steps: Counter;
   readonly markFile: AtomicBuffer;
-  readonly past: PastEntries;
+  readonly past: EntryPositions;
   readonly skipPositions: readonly number[];
 }
 

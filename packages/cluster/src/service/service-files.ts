@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The files that are a part of a service's replicated state. See docs/internals/recovery.md#service-files. */
-import { AeronError, checkArgument, Expect, showValue, withFields } from '@aeron/core/internal';
-import { type ByteRange, partsOutside, rangeAt } from '../files/byte-ranges.ts';
+import { AeronError, checkArgument, describeValue, Expect, withFields } from '@aeron/core/internal';
+import { type ByteRange, rangeAt, subtractRanges } from '../files/byte-ranges.ts';
 import { DISK_STEP, FileBlockReader } from '../files/file-block-reader.ts';
 import { FILE_BLOCK_HEADER_BYTES, type FileBlock, FileWindow, MAX_FILE_BLOCK_LENGTH } from '../files/file-blocks.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 import type { FileStore } from './file-store.ts';
 
 /** What this member knows about a damaged place of a file. */
-export interface FileDamage {
+export interface FileCorruption {
   /**
    * True during the first repair attempt, which tries the other members and this member's log. It is true for at most 5
    * seconds.
@@ -24,24 +24,24 @@ export interface FileDamage {
 }
 
 /** @internal */
-export interface DamageListener {
-  damageAt(name: string, position: number): FileDamage | undefined;
+export interface CorruptionListener {
+  corruptionAt(name: string, position: number): FileCorruption | undefined;
   /** The ranges whose blocks look intact, but are known to come from another incarnation of the cluster. */
   foreignRanges(name: string): readonly ByteRange[];
   /** Receives the blocks that a scan has read, except those in given-up ranges. */
   onScanned(name: string, blocks: readonly FileBlock[]): void;
-  askAgain(name: string): void;
-  onGivenUp(name: string): void;
+  retryRepair(name: string): void;
+  onAbandoned(name: string): void;
   /** Ends this run of the service, because the service needs a block that is damaged. */
   onNeeded(name: string, position: number): never;
 }
 
 /** @internal */
 export interface ServiceFilesDependencies {
-  readonly store: Pick<FileStore, 'append' | 'delete' | 'fileOf' | 'giveUp' | 'read'>;
+  readonly store: Pick<FileStore, 'append' | 'delete' | 'fileOf' | 'abandon' | 'read'>;
   readonly state: { readonly logPosition: number };
   readonly callbacks: { requireEntry(operation: string): void };
-  readonly damage: DamageListener;
+  readonly corruption: CorruptionListener;
 }
 
 /**
@@ -115,10 +115,10 @@ export class ServiceFiles {
    * @throws AeronError INVALID_ARGUMENT if no block begins there, or it is given up; AgentTerminationError.
    */
   read(name: string, position: number): Uint8Array {
-    checkArgument('position', position, Expect.natural);
-    const { damage } = this.#dependencies;
+    checkArgument('position', position, Expect.nonNegativeInteger);
+    const { corruption } = this.#dependencies;
     const file = this.#fileWith(name, position, position + FILE_BLOCK_HEADER_BYTES);
-    if (rangeAt(file.givenUp, position) !== undefined) {
+    if (rangeAt(file.abandoned, position) !== undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
         withFields`the block is lost, because the service has given it up: name=${name} position=${position}`,
@@ -126,8 +126,8 @@ export class ServiceFiles {
     }
     const { end } =
       this.#window(name, position, position + FILE_BLOCK_HEADER_BYTES).headerAt(position, file.length) ?? {};
-    if (rangeAt(damage.foreignRanges(name), position) !== undefined) {
-      return damage.onNeeded(name, position);
+    if (rangeAt(corruption.foreignRanges(name), position) !== undefined) {
+      return corruption.onNeeded(name, position);
     }
     if (end === undefined && this.#isWithinBlock(file, position)) {
       throw new AeronError(
@@ -137,7 +137,7 @@ export class ServiceFiles {
     }
     const blocks =
       end === undefined ? [] : this.#window(name, position, end).split(position, end, checksumAt(file, end));
-    return blocks[0]?.bytes ?? damage.onNeeded(name, position);
+    return blocks[0]?.bytes ?? corruption.onNeeded(name, position);
   }
 
   /**
@@ -152,14 +152,14 @@ export class ServiceFiles {
    * @throws AeronError INVALID_ARGUMENT if there is no such file, or the range is not within it.
    */
   scan(name: string, from: number, to: number): FileBlock[] {
-    const { damage } = this.#dependencies;
+    const { corruption } = this.#dependencies;
     const file = this.#fileWith(name, from, to);
     const window = this.#window(name, from, to);
-    return cover({ from, to }, file.givenUp, (needed) => {
-      const blocks = cover(needed, damage.foreignRanges(name), (part) =>
+    return blocksInRange({ from, to }, file.abandoned, (needed) => {
+      const blocks = blocksInRange(needed, corruption.foreignRanges(name), (part) =>
         window.split(part.from, part.to, checksumAt(file, part.to)),
       );
-      damage.onScanned(name, blocks);
+      corruption.onScanned(name, blocks);
       return blocks;
     });
   }
@@ -170,15 +170,15 @@ export class ServiceFiles {
    *
    * @returns undefined if the data at that position is intact, repaired or given up.
    */
-  damageAt(name: string, position: number): FileDamage | undefined {
+  corruptionAt(name: string, position: number): FileCorruption | undefined {
     checkArgument('name', name, Expect.text);
-    checkArgument('position', position, Expect.natural);
-    return this.#dependencies.damage.damageAt(name, position);
+    checkArgument('position', position, Expect.nonNegativeInteger);
+    return this.#dependencies.corruption.corruptionAt(name, position);
   }
 
   /** @internal Forgets what the other members have answered about the damage of a file, and asks them now. */
-  askAgain(name: string): void {
-    this.#dependencies.damage.askAgain(name);
+  retryRepair(name: string): void {
+    this.#dependencies.corruption.retryRepair(name);
   }
 
   /**
@@ -187,13 +187,13 @@ export class ServiceFiles {
    *
    * @throws as `append`.
    */
-  giveUp(name: string, from: number, to: number): void {
-    const { callbacks, damage, store } = this.#dependencies;
-    callbacks.requireEntry('files.giveUp');
+  abandon(name: string, from: number, to: number): void {
+    const { callbacks, corruption, store } = this.#dependencies;
+    callbacks.requireEntry('files.abandon');
     this.#fileWith(name, from, to);
     if (from < to) {
-      store.giveUp(name, { from, to });
-      damage.onGivenUp(name);
+      store.abandon(name, { from, to });
+      corruption.onAbandoned(name);
     }
   }
 
@@ -221,8 +221,8 @@ export class ServiceFiles {
 
   #fileWith(name: string, from: number, to: number): ListedFile {
     checkArgument('name', name, Expect.text);
-    checkArgument('from', from, Expect.natural);
-    checkArgument('to', to, Expect.natural);
+    checkArgument('from', from, Expect.nonNegativeInteger);
+    checkArgument('to', to, Expect.nonNegativeInteger);
     const file = this.#dependencies.store.fileOf(name);
     if (file === undefined) {
       throw new AeronError(
@@ -243,12 +243,16 @@ function checksumAt(file: ListedFile, position: number): number | undefined {
 }
 
 /** Returns the blocks of a range. Each skipped range within it becomes one item without bytes. */
-function cover(range: ByteRange, skipped: readonly ByteRange[], split: (part: ByteRange) => FileBlock[]): FileBlock[] {
+function blocksInRange(
+  range: ByteRange,
+  skipped: readonly ByteRange[],
+  split: (part: ByteRange) => FileBlock[],
+): FileBlock[] {
   if (skipped.length === 0) {
     return split(range);
   }
-  const parts = partsOutside(range, skipped);
-  const holes = partsOutside(range, parts).map(({ from, to }) => ({ position: from, end: to, bytes: undefined }));
+  const parts = subtractRanges(range, skipped);
+  const holes = subtractRanges(range, parts).map(({ from, to }) => ({ position: from, end: to, bytes: undefined }));
   return [...parts.flatMap(split), ...holes].sort((left, right) => left.position - right.position);
 }
 
@@ -256,6 +260,6 @@ function checkName(name: string): void {
   checkArgument('name', name, Expect.text);
   if (!isFileName(name)) {
     const rule = 'the name of a file must have 1 to 100 characters, which are ASCII letters, digits, "_", "." or "-"';
-    throw new AeronError('INVALID_ARGUMENT', withFields`${rule}: name=${showValue(name)}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`${rule}: name=${describeValue(name)}`);
   }
 }

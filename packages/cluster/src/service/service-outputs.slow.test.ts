@@ -2,7 +2,7 @@
 /** Nothing that a service does with its buffers and outputs can damage a log, or stop the next start. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { FragmentAssembler, type Header } from '@aeron/client';
 import { DirectBufferVector } from '@aeron/client/low-level';
 import { AtomicBuffer } from '@aeron/core';
@@ -30,7 +30,7 @@ function ruin({ bytes }: { readonly bytes: Uint8Array }): void {
   new Uint8Array(bytes.buffer).fill(0x7f);
 }
 
-async function launch(stage: ArchiveStage, service: ClusteredService, skipPositions: string[] = []) {
+async function launch(stage: ArchiveFixture, service: ClusteredService, skipPositions: string[] = []) {
   const errors: string[] = [];
   const container = await stage.settle(
     ClusteredServiceContainer.launch({
@@ -51,7 +51,7 @@ async function launch(stage: ArchiveStage, service: ClusteredService, skipPositi
 
 /** Starts a leading service with one session, whose client is connected. */
 async function started(callbacks: Partial<ClusteredService> = {}, skipPositions: string[] = []) {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const module = await ScriptedModule.open(stage);
   const given: Cluster[] = [];
   const service: ClusteredService = { onStart: (each) => void given.push(each), onSessionMessage() {}, ...callbacks };
@@ -62,29 +62,29 @@ async function started(callbacks: Partial<ClusteredService> = {}, skipPositions:
   const cluster = given[0] as Cluster;
   const aeron = stage.connect();
   const egress = await stage.settle(aeron.addSubscription('aeron:ipc', 102));
-  const answers: string[] = [];
+  const responses: string[] = [];
   const { onFragment } = new FragmentAssembler((buffer, offset, length) => {
-    answers.push(buffer.getUtf8(offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH));
+    responses.push(buffer.getUtf8(offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH));
   });
   stage.invoke({ invoke: () => egress.poll(onFragment, 10) });
   module.commit(module.openSession(SESSION_ID));
   await module.until(() => cluster.session(SESSION_ID)?.maxMessageLength !== undefined && egress.isConnected);
-  return { stage, module, service, cluster, session: cluster.session(SESSION_ID) as ClientSession, answers, errors };
+  return { stage, module, service, cluster, session: cluster.session(SESSION_ID) as ClientSession, responses, errors };
 }
 
 type Scene = Awaited<ReturnType<typeof started>>;
 type Output = (...parameters: unknown[]) => void;
 
 /** Calls `act` for an entry. Then it sends a last message through the log and to the client, and returns what came. */
-async function outputsOf({ module, service, cluster, session, answers }: Scene, act: () => void): Promise<string[]> {
+async function outputsOf({ module, service, cluster, session, responses }: Scene, act: () => void): Promise<string[]> {
   service.onSessionMessage = () => {
     act();
     cluster.offer('end');
     session.send('end');
   };
   module.commit(module.message(SESSION_ID, 'go'));
-  await module.until(() => module.requests.includes('end') && answers.includes('end'));
-  return [...module.requests.splice(0), ...answers.splice(0)].filter((text) => text !== 'end');
+  await module.until(() => module.requests.includes('end') && responses.includes('end'));
+  return [...module.requests.splice(0), ...responses.splice(0)].filter((text) => text !== 'end');
 }
 
 function outputsWith(type: string): [owner: 'cluster' | 'session', method: string][] {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceQueries } from './service-queries.ts';
 
-describe.each(['answer', 'validate'] as const)('a service that is to %s at the read index 640', (method) => {
+describe.each(['respond', 'validate'] as const)('a service that is to %s at the read index 640', (method) => {
   it.each([
     ['waits until it has applied that position', 'LEADER', 608, false, [false, 0]],
     ['waits until it has applied all of an entry', 'LEADER', 640, true, [false, 0]],

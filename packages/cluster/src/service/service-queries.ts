@@ -31,7 +31,7 @@ export class ServiceQueries {
     this.#dependencies = dependencies;
   }
 
-  answer(query: SessionQueryFlyweight): boolean {
+  respond(query: SessionQueryFlyweight): boolean {
     const { service, callbacks, meter, sessions, state } = this.#dependencies;
     if (state.role !== 'LEADER') {
       return true;
@@ -45,7 +45,7 @@ export class ServiceQueries {
     meter.onQuery(session, query.queryId, payloadLength);
     if (session !== undefined) {
       callbacks.attempt('onQuery', () =>
-        service.onQuery?.(session, this.#buffers.copyOf(buffer, payloadOffset, payloadLength), 0, payloadLength),
+        service.onQuery?.(session, this.#buffers.copyRange(buffer, payloadOffset, payloadLength), 0, payloadLength),
       );
     }
     return true;

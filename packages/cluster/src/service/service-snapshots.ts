@@ -15,13 +15,13 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import {
   AeronError,
   AtomicBuffer,
-  bytesOf,
+  awaitPromise,
   type Clock,
   type ComponentLogger,
+  checkDuplicatePackage,
   joinMessages,
-  refuseSecondCopy,
-  settledPromise,
   type Task,
+  toByteCount,
   toError,
   until,
   withFields,
@@ -31,7 +31,7 @@ import { type AppVersionRule, acceptsAppVersion, incompatibleVersionText } from 
 import type { ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { withArchive } from '../recordings/archive-calls.ts';
-import type { ReplayPlace } from '../recordings/read-recording.ts';
+import type { ReplaySource } from '../recordings/read-recording.ts';
 import {
   type MessageLengths,
   type NewSnapshot,
@@ -50,12 +50,12 @@ import { SnapshotCopy, type SnapshotMessage, type SnapshotSequence } from './sna
 
 const FAILED = -1;
 /** A background snapshot pauses this many times as long as it works, to leave processor time for answers. */
-const REST_FACTOR = 2;
+const PAUSE_FACTOR = 2;
 /**
  * The longest pause after a step. A step also seems long if the thread lost the processor meanwhile, and a long pause
  * would then delay the snapshot a second time.
  */
-const LONGEST_REST_NS = 1_000_000;
+const MAX_PAUSE_NS = 1_000_000;
 
 /** What is left to do after `onTakeSnapshot`. */
 interface Body {
@@ -73,7 +73,7 @@ export class ServiceSnapshots {
   /** The current step of copying the state, which runs alongside the recording; empty if no copy is running. */
   #copyStep = '';
   #writtenCount = 0;
-  #restUntilNs = Number.NEGATIVE_INFINITY;
+  #pausedUntilNs = Number.NEGATIVE_INFINITY;
   /** Whether the current snapshot was acknowledged. From then on, the service continues with the log. */
   #isAcknowledged = false;
 
@@ -106,7 +106,7 @@ export class ServiceSnapshots {
     }
     const { clock } = this.#dependencies;
     const startNs = clock.nanoTime();
-    if (this.#isAcknowledged && startNs < this.#restUntilNs) {
+    if (this.#isAcknowledged && startNs < this.#pausedUntilNs) {
       return 0;
     }
     const wasAcknowledged = this.#isAcknowledged;
@@ -115,7 +115,7 @@ export class ServiceSnapshots {
     const endNs = clock.nanoTime();
     this.longestStepNs = Math.max(this.longestStepNs, endNs - startNs);
     this.#dependencies.replayCost.onSnapshotStep(endNs - startNs);
-    this.#restUntilNs = endNs + Math.min(REST_FACTOR * (endNs - startNs), LONGEST_REST_NS);
+    this.#pausedUntilNs = endNs + Math.min(PAUSE_FACTOR * (endNs - startNs), MAX_PAUSE_NS);
     this.#step = done ? '' : value;
     if (done) {
       this.#task = undefined;
@@ -128,7 +128,7 @@ export class ServiceSnapshots {
   }
 
   *#write(): Task<void> {
-    const { clock, config, link, onError, snapshotTracker, state, tap } = this.#dependencies;
+    const { clock, config, link, onError, snapshotTracker, state, ioObserver } = this.#dependencies;
     const startNs = clock.nanoTime();
     const { logPosition, time } = state;
     let isInBackground = false;
@@ -139,7 +139,7 @@ export class ServiceSnapshots {
         link.acknowledge(logPosition, time, WRITTEN_IN_BACKGROUND);
       }
     };
-    tap.onSnapshotBegin();
+    ioObserver.onSnapshotBegin();
     let recordingId = FAILED;
     try {
       recordingId = yield* this.#freezeAndRecord(onFrozen);
@@ -147,7 +147,7 @@ export class ServiceSnapshots {
       const text = withFields`taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`;
       onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
     }
-    tap.onSnapshotEnd(logPosition, recordingId !== FAILED);
+    ioObserver.onSnapshotEnd(logPosition, recordingId !== FAILED);
     snapshotTracker.reportMeasurement(clock.nanoTime() - startNs);
     if (isInBackground) {
       link.post(new SnapshotWrittenFlyweight(), { logPosition, recordingId, serviceId: config.serviceId });
@@ -175,13 +175,13 @@ export class ServiceSnapshots {
     const head = this.#head();
     const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
     if (isBackgroundSnapshot(snapshot)) {
-      const contents = sequenceOf(snapshot.inBackground);
+      const contents = toSnapshotSequence(snapshot.inBackground);
       const lengths = declaredLengths(snapshot);
       onFrozen();
       return yield* this.#record(head, { lengths, write: (writer) => writer.contents(contents) });
     }
     const copy = new SnapshotCopy(archiveConfig.platform.clock);
-    const copying = copy.fill(sequenceOf(snapshot));
+    const copying = copy.fill(toSnapshotSequence(snapshot));
     const recording = this.#record(head, {
       get lengths() {
         return copy.isComplete ? copy : undefined;
@@ -240,7 +240,7 @@ export class ServiceSnapshots {
   }
 
   #bodyWriter(writer: SnapshotWriter): BodyWriter {
-    const { archiveConfig, service, tap } = this.#dependencies;
+    const { archiveConfig, service, ioObserver } = this.#dependencies;
     return new BodyWriter(writer, archiveConfig.platform.clock, {
       onWritten: () => this.#writtenCount++,
       onMessage: (message) => {
@@ -248,7 +248,7 @@ export class ServiceSnapshots {
           const text = 'the service has no onStart that could read what onTakeSnapshot writes';
           throw new AeronError('SNAPSHOT_FAILED', text);
         }
-        tap.onSnapshotMessage(message);
+        ioObserver.onSnapshotMessage(message);
       },
     });
   }
@@ -276,7 +276,7 @@ function isBackgroundSnapshot(snapshot: unknown): snapshot is BackgroundSnapshot
 
 /** @throws AeronError INVALID_ARGUMENT. */
 function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefined {
-  const maxMessageLength = bytesOf('maxMessageLength', snapshot.maxMessageLength);
+  const maxMessageLength = toByteCount('maxMessageLength', snapshot.maxMessageLength);
   if (maxMessageLength === undefined) {
     return undefined;
   }
@@ -287,14 +287,14 @@ function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefin
       withFields`the longest message of a snapshot must be a number of bytes: ${details}`,
     );
   }
-  return { longestLength: maxMessageLength, totalLength: Number.POSITIVE_INFINITY };
+  return { largestLength: maxMessageLength, totalLength: Number.POSITIVE_INFINITY };
 }
 
 /**
  * Returns the result of `onTakeSnapshot` as a sequence of messages.
  * @throws AeronError INVALID_ARGUMENT. The error's text does not reveal the state.
  */
-function sequenceOf(contents: SnapshotContents | undefined): SnapshotSequence {
+function toSnapshotSequence(contents: SnapshotContents | undefined): SnapshotSequence {
   if (typeof contents === 'string' || ArrayBuffer.isView(contents) || contents instanceof AtomicBuffer) {
     return [contents as MessageBytes];
   }
@@ -303,7 +303,7 @@ function sequenceOf(contents: SnapshotContents | undefined): SnapshotSequence {
   if (!(contents instanceof Map) && (Symbol.iterator in Object(contents) || Symbol.asyncIterator in Object(contents))) {
     return contents as SnapshotSequence;
   }
-  refuseSecondCopy(contents, AtomicBuffer);
+  checkDuplicatePackage(contents, AtomicBuffer);
   throw new AeronError(
     'INVALID_ARGUMENT',
     joinMessages([
@@ -346,7 +346,7 @@ class BodyWriter {
     }
     const iterator = contents[Symbol.asyncIterator]();
     for (;;) {
-      const { done, value } = yield* settledPromise('AWAIT_SERVICE', this.#writeSome(iterator));
+      const { done, value } = yield* awaitPromise('AWAIT_SERVICE', this.#writeSome(iterator));
       if (done) {
         return;
       }
@@ -417,7 +417,7 @@ export interface LoadedSnapshot {
  */
 export function* loadSnapshot(
   archive: ArchiveSession,
-  place: ReplayPlace & AppVersionRule & SnapshotReader,
+  place: ReplaySource & AppVersionRule & SnapshotReader,
   logger: ComponentLogger,
 ): Task<LoadedSnapshot> {
   const sessions: ClientSessionInfo[] = [];
@@ -432,7 +432,7 @@ export function* loadSnapshot(
   );
   const { recordingId, stopPosition } = range;
   const read = { position: replay.image.position, hasEnded: false };
-  const messages = messagesOf(replay, recordingId, stopPosition, read);
+  const messages = readSnapshotMessages(replay, recordingId, stopPosition, read);
   return {
     sessions,
     files,
@@ -474,7 +474,7 @@ function checkVersion(rule: AppVersionRule & SnapshotReader, label: SnapshotLabe
   requireReadable(label, rule, logger);
 }
 
-async function* messagesOf(
+async function* readSnapshotMessages(
   replay: Replay,
   recordingId: number,
   stopPosition: number,

@@ -5,8 +5,8 @@
  * until the messages are stored.
  */
 import type { MessageBytes, MessageParts } from '@aeron/client';
-import { type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
-import { copyOf } from '../protocol/copy-of.ts';
+import { awaitPromise, type Clock, type Task, until } from '@aeron/core/internal';
+import { cloneMessage } from '../protocol/clone-message.ts';
 
 /**
  * The most bytes that are copied but not yet written to the archive. If the state is larger, the next log entry waits
@@ -28,7 +28,7 @@ export class SnapshotCopy {
   isComplete = false;
   /** The total length of all messages so far, in bytes. */
   totalLength = 0;
-  longestLength = 0;
+  largestLength = 0;
   readonly #clock: Clock;
   #messages: (string | Uint8Array)[] = [];
   #heldLength = 0;
@@ -50,7 +50,7 @@ export class SnapshotCopy {
       }
     } else {
       const iterator = contents[Symbol.asyncIterator]();
-      while (!(yield* settledPromise('AWAIT_SERVICE', this.#addSome(iterator)))) {
+      while (!(yield* awaitPromise('AWAIT_SERVICE', this.#addSome(iterator)))) {
         yield* this.#endStep();
       }
     }
@@ -91,12 +91,12 @@ export class SnapshotCopy {
 
   /** @returns whether the step may go on. */
   #add(message: SnapshotMessage): boolean {
-    const copy = typeof message === 'string' ? message : copyOf(message);
+    const copy = typeof message === 'string' ? message : cloneMessage(message);
     const length = Buffer.byteLength(copy);
     this.#messages.push(copy);
     this.#heldLength += copy.length + MESSAGE_OVERHEAD;
     this.totalLength += length;
-    this.longestLength = Math.max(this.longestLength, length);
+    this.largestLength = Math.max(this.largestLength, length);
     return (
       this.#heldLength < MAX_COPY_LENGTH &&
       ++this.#stepCount < MESSAGES_PER_STEP &&

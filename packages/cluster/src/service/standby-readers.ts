@@ -9,7 +9,7 @@
 import type { ReaderQueryFlyweight, SessionOpenEventFlyweight } from '@aeron/codecs/internal-cluster';
 import type { Clock } from '@aeron/core/internal';
 import type { ClientSession } from './client-session.ts';
-import { LONGEST_POLL_NS } from './log-entries.ts';
+import { MAX_POLL_NS } from './log-entries.ts';
 import type { QueryDependencies } from './service-queries.ts';
 
 /** The most marks that are stored. If the service is further behind than that, newer marks are dropped. */
@@ -21,8 +21,8 @@ const MIN_QUERY_LENGTH = 4096;
  * When the waiting queries of all readers take this many bytes, a reader that sends another query may keep only four
  * short queries waiting.
  */
-const CROWDED_LENGTH = 16 * 1024 * 1024;
-const CROWDED_WAITING_LENGTH = 4 * MIN_QUERY_LENGTH;
+const CONGESTED_BYTES = 16 * 1024 * 1024;
+const CONGESTED_READER_BYTES = 4 * MIN_QUERY_LENGTH;
 
 /** States that everything that was committed at `timeMs` lies before `logPosition`. */
 interface Mark {
@@ -110,13 +110,13 @@ export class StandbyReaders {
     this.#dependencies.meter.onQuery(reader?.session, queryId, query.data.length);
     if (reader !== undefined) {
       reader.waiting.add(query);
-      reader.waitingLength += lengthOf(query);
-      this.#waitingLength += lengthOf(query);
-      this.#ask(reader, query, true);
-      const limit = this.#waitingLength > CROWDED_LENGTH ? CROWDED_WAITING_LENGTH : MAX_WAITING_LENGTH;
+      reader.waitingLength += queuedBytes(query);
+      this.#waitingLength += queuedBytes(query);
+      this.#dispatch(reader, query, true);
+      const limit = this.#waitingLength > CONGESTED_BYTES ? CONGESTED_READER_BYTES : MAX_WAITING_LENGTH;
       for (const oldest of reader.waitingLength > limit ? reader.waiting : []) {
         if (reader.waitingLength > limit) {
-          this.#ask(reader, oldest, false);
+          this.#dispatch(reader, oldest, false);
         }
       }
     }
@@ -130,17 +130,17 @@ export class StandbyReaders {
     if (this.#sweep === undefined && this.#hasChanges) {
       this.#sweptPosition = state.logPosition;
       this.#sweptAtMs = this.#currentAtMs;
-      this.#sweep = this.#askAll();
+      this.#sweep = this.#dispatchAll();
     }
-    let askCount = 0;
-    const endNs = clock.nanoTime() + LONGEST_POLL_NS;
+    let dispatchCount = 0;
+    const endNs = clock.nanoTime() + MAX_POLL_NS;
     while (this.#sweep !== undefined && !callbacks.isWithinEntry && clock.nanoTime() < endNs) {
       this.#sweep = this.#sweep.next().done ? undefined : this.#sweep;
-      askCount += this.#sweep === undefined ? 0 : 1;
+      dispatchCount += this.#sweep === undefined ? 0 : 1;
     }
     const sentCount = sessions.poll(nowNs);
     this.isBusy = this.#sweep !== undefined || this.#hasChanges || sessions.isBusy;
-    return askCount + sentCount;
+    return dispatchCount + sentCount;
   }
 
   close(): void {
@@ -163,11 +163,11 @@ export class StandbyReaders {
    * Passes each waiting query to the service again. It iterates over copies of the sets, so it ends however fast new
    * queries arrive.
    */
-  *#askAll(): Generator<void> {
+  *#dispatchAll(): Generator<void> {
     for (const reader of [...this.#readers.values()]) {
       for (const query of [...reader.waiting]) {
         if (reader.waiting.has(query)) {
-          this.#ask(reader, query, true);
+          this.#dispatch(reader, query, true);
           yield;
         }
       }
@@ -178,7 +178,7 @@ export class StandbyReaders {
    * Passes a query to the service. Until the service has reached its first `Mark`, the age of its state is unknown, and
    * the state may be older than what the reader saw before a restart. So a query that may wait is held back until then.
    */
-  #ask(reader: Reader, query: Query, mayWait: boolean): void {
+  #dispatch(reader: Reader, query: Query, mayWait: boolean): void {
     const { callbacks, service } = this.#dependencies;
     this.#passMarks();
     const ageMs = query.timeMs - this.#currentAtMs;
@@ -187,12 +187,12 @@ export class StandbyReaders {
     const isEarly = mayWait && ageMs === Number.POSITIVE_INFINITY;
     if (!isEarly && (callbacks.attempt('onStandbyQuery', call) !== 'wait' || !mayWait)) {
       reader.waiting.delete(query);
-      reader.waitingLength -= lengthOf(query);
-      this.#waitingLength -= lengthOf(query);
+      reader.waitingLength -= queuedBytes(query);
+      this.#waitingLength -= queuedBytes(query);
     }
   }
 }
 
-function lengthOf({ data }: Query): number {
+function queuedBytes({ data }: Query): number {
   return Math.max(MIN_QUERY_LENGTH, data.length);
 }

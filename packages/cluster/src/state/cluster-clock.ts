@@ -17,21 +17,21 @@ const SLEW_RATE = 0.0005;
  * A reading of a member's clock counts only for this long, because the clock may have been set since that member's last
  * message.
  */
-const READING_LIFE_MS = 5000;
+const READING_TTL_MS = 5000;
 /** A member that can't ask a quorum accepts a forward step of its own clock once the step has lasted this long. */
-const LASTING_MS = 60_000;
+const STEP_ACCEPT_MS = 60_000;
 /**
  * Limits how fast a member that can't ask a quorum follows its own wall clock. The clock may gain this fraction of the
- * elapsed time. A larger gain is accepted only after `LASTING_MS`.
+ * elapsed time. A larger gain is accepted only after `STEP_ACCEPT_MS`.
  */
 const MAX_DRIFT_RATE = 0.01;
-/** A clock is reported as wrong if it is off by this much, for `WRONG_FOR_MS`. */
-export const WRONG_OFFSET_MS = 2000;
+/** A clock is reported as wrong if it is off by this much, for `SKEW_REPORT_DELAY_MS`. */
+export const MAX_SKEW_MS = 2000;
 /**
  * A clock must be off for this long before it is reported. One reading proves nothing, because a delayed message
  * carries an old reading.
  */
-const WRONG_FOR_MS = 1000;
+const SKEW_REPORT_DELAY_MS = 1000;
 
 /**
  * The leader logs how far cluster time is ahead of the wall clocks as a timer event. Its id is this number minus the
@@ -113,7 +113,7 @@ export class SlewedClock {
   follow(wallMs: number | undefined): void {
     this.#givenTime = Math.max(this.#givenTime, Math.floor(wallMs ?? 0) * this.#unitsPerMs);
     const aheadMs = this.timeMs() - (wallMs ?? 0);
-    this.#rate = aheadMs > WRONG_OFFSET_MS / 2 ? 1 - SLEW_RATE : 1;
+    this.#rate = aheadMs > MAX_SKEW_MS / 2 ? 1 - SLEW_RATE : 1;
   }
 }
 
@@ -122,7 +122,7 @@ interface Reading {
   /** The wall clock minus this member's monotonic clock. */
   offsetMs: number;
   atMs: number;
-  wrongSinceMs: number | undefined;
+  skewedSinceMs: number | undefined;
   isReported: boolean;
 }
 
@@ -142,7 +142,7 @@ export class WallClocks {
   readonly #memberId: number;
   #voters: Voters;
   readonly #readings = new Map<number, Reading>();
-  /** The offset of this member's wall clock, ignoring forward steps that have not yet lasted for `LASTING_MS`. */
+  /** The offset of this member's wall clock, ignoring forward steps that have not yet lasted for `STEP_ACCEPT_MS`. */
   #lastingOffsetMs = Number.POSITIVE_INFINITY;
   #steppedAtMs: number | undefined;
   #ownReadAtMs = 0;
@@ -172,7 +172,7 @@ export class WallClocks {
       reading.offsetMs = offsetMs;
       reading.atMs = nowMs;
     } else if (memberId === this.#memberId || this.#voters.ids.includes(memberId)) {
-      this.#readings.set(memberId, { offsetMs, atMs: nowMs, wrongSinceMs: undefined, isReported: false });
+      this.#readings.set(memberId, { offsetMs, atMs: nowMs, skewedSinceMs: undefined, isReported: false });
     }
     if (memberId === this.#memberId) {
       this.#onOwnOffset(offsetMs, nowMs);
@@ -182,35 +182,35 @@ export class WallClocks {
   /**
    * Returns the latest time that the clocks of a quorum have reached.
    *
-   * @param hasSilentClocks whether some members never report their time, as is the case with Java members.
+   * @param hasMissingClocks whether some members never report their time, as is the case with Java members.
    * @param loggedMs a time that has certainly passed. Clocks that are behind this time are ignored if they are a
    * minority.
    * @returns undefined if too few members have reported their time.
    */
-  agreedMs(nowMs: number, hasSilentClocks: boolean, loggedMs = Number.NEGATIVE_INFINITY): number | undefined {
+  agreedMs(nowMs: number, hasMissingClocks: boolean, loggedMs = Number.NEGATIVE_INFINITY): number | undefined {
     const { ids, quorum } = this.#voters;
     const offsets = this.#freshOffsets(nowMs);
     if (quorum > 1 && offsets.length >= quorum) {
-      const lateCount = offsets.filter((offsetMs) => nowMs + offsetMs < loggedMs - WRONG_OFFSET_MS).length;
+      const lateCount = offsets.filter((offsetMs) => nowMs + offsetMs < loggedMs - MAX_SKEW_MS).length;
       const usableCount = offsets.length - (lateCount <= ids.length - quorum ? lateCount : 0);
       return nowMs + (offsets.sort((left, right) => right - left)[Math.min(quorum, usableCount) - 1] as number);
     }
-    const isAlone = (quorum === 1 || hasSilentClocks) && offsets.length > 0;
+    const isAlone = (quorum === 1 || hasMissingClocks) && offsets.length > 0;
     return isAlone ? nowMs + Math.min(this.#lastingOffsetMs, ...offsets) : undefined;
   }
 
   /**
    * Returns how far cluster time is ahead of both this member's clock and the clocks of a quorum.
    *
-   * @returns undefined if too few members have reported their time. For `hasSilentClocks`, see `agreedMs`.
+   * @returns undefined if too few members have reported their time. For `hasMissingClocks`, see `agreedMs`.
    */
-  aheadMs(clusterMs: number, nowMs: number, hasSilentClocks: boolean): number | undefined {
+  aheadMs(clusterMs: number, nowMs: number, hasMissingClocks: boolean): number | undefined {
     const ownAheadMs = clusterMs - nowMs - (this.#readings.get(this.#memberId) as Reading).offsetMs;
-    if (ownAheadMs < WRONG_OFFSET_MS / 2) {
+    if (ownAheadMs < MAX_SKEW_MS / 2) {
       return 0;
     }
     const offsets = this.#freshOffsets(nowMs).sort((left, right) => left - right);
-    const offsetMs = offsets[this.#voters.quorum - 1] ?? (hasSilentClocks ? offsets.at(-1) : undefined);
+    const offsetMs = offsets[this.#voters.quorum - 1] ?? (hasMissingClocks ? offsets.at(-1) : undefined);
     return offsetMs === undefined ? undefined : Math.round(Math.min(ownAheadMs, clusterMs - nowMs - offsetMs));
   }
 
@@ -218,9 +218,9 @@ export class WallClocks {
   check(clusterMs: number, nowMs: number): ClockFinding | undefined {
     for (const [memberId, reading] of this.#readings) {
       const offsetMs = Math.round(nowMs + reading.offsetMs - clusterMs);
-      const limitMs = reading.isReported ? WRONG_OFFSET_MS / 2 : WRONG_OFFSET_MS;
-      reading.wrongSinceMs = Math.abs(offsetMs) < limitMs ? undefined : (reading.wrongSinceMs ?? reading.atMs);
-      const isWrong = reading.atMs - (reading.wrongSinceMs ?? reading.atMs) >= WRONG_FOR_MS;
+      const limitMs = reading.isReported ? MAX_SKEW_MS / 2 : MAX_SKEW_MS;
+      reading.skewedSinceMs = Math.abs(offsetMs) < limitMs ? undefined : (reading.skewedSinceMs ?? reading.atMs);
+      const isWrong = reading.atMs - (reading.skewedSinceMs ?? reading.atMs) >= SKEW_REPORT_DELAY_MS;
       if (isWrong !== reading.isReported) {
         reading.isReported = isWrong;
         return { memberId, offsetMs, isWrong };
@@ -236,7 +236,7 @@ export class WallClocks {
   #freshOffsets(nowMs: number): number[] {
     const offsets: number[] = [];
     for (const { offsetMs, atMs } of this.#readings.values()) {
-      if (nowMs - atMs < READING_LIFE_MS) {
+      if (nowMs - atMs < READING_TTL_MS) {
         offsets.push(offsetMs);
       }
     }
@@ -248,11 +248,11 @@ export class WallClocks {
    * than one large step, so they are accepted only at `MAX_DRIFT_RATE`.
    */
   #onOwnOffset(offsetMs: number, nowMs: number): void {
-    const isStep = offsetMs - this.#lastingOffsetMs >= WRONG_OFFSET_MS / 2;
+    const isStep = offsetMs - this.#lastingOffsetMs >= MAX_SKEW_MS / 2;
     const driftMs = isStep ? 0 : MAX_DRIFT_RATE * (nowMs - this.#ownReadAtMs);
     this.#steppedAtMs = isStep ? (this.#steppedAtMs ?? nowMs) : undefined;
-    const hasLasted = nowMs - (this.#steppedAtMs ?? nowMs) >= LASTING_MS;
-    this.#lastingOffsetMs = hasLasted ? offsetMs : Math.min(offsetMs, this.#lastingOffsetMs + driftMs);
+    const hasPersisted = nowMs - (this.#steppedAtMs ?? nowMs) >= STEP_ACCEPT_MS;
+    this.#lastingOffsetMs = hasPersisted ? offsetMs : Math.min(offsetMs, this.#lastingOffsetMs + driftMs);
     this.#ownReadAtMs = nowMs;
   }
 }

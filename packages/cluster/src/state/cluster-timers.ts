@@ -40,7 +40,7 @@ export class ClusterTimers {
     if (this.expiries.hasEnded(timer, logPosition)) {
       return;
     }
-    const expiry = this.#uncommitted.get(timer.correlationId)?.find((each) => ends(each, timer, logPosition));
+    const expiry = this.#uncommitted.get(timer.correlationId)?.find((each) => expiresTimer(each, timer, logPosition));
     if (expiry === undefined) {
       this.#heap.schedule(timer);
     } else {
@@ -95,7 +95,7 @@ export class ClusterTimers {
     const { correlationId } = expiry;
     if (this.expiries.knowsPositions) {
       const timer = this.#heap.get(correlationId);
-      if (timer !== undefined && ends(expiry, timer)) {
+      if (timer !== undefined && expiresTimer(expiry, timer)) {
         this.#heap.cancel(correlationId);
       }
       this.expiries.add(expiry);
@@ -150,7 +150,7 @@ export interface Expiry {
  * Whether a TimerEvent ends a timer with the same id that was scheduled at `scheduledPosition`. Timestamps are rounded
  * to a `number`, so the deadline is rounded in the same way.
  */
-function ends(expiry: Expiry, { deadline }: Timer, scheduledPosition = -1): boolean {
+function expiresTimer(expiry: Expiry, { deadline }: Timer, scheduledPosition = -1): boolean {
   return scheduledPosition < expiry.logPosition && Number(deadline) <= expiry.timestamp;
 }
 
@@ -185,7 +185,7 @@ class Expiries {
 
   hasEnded(timer: Timer, scheduledPosition: number): boolean {
     const expiry = this.#latest.get(timer.correlationId);
-    return expiry !== undefined && ends(expiry, timer, scheduledPosition);
+    return expiry !== undefined && expiresTimer(expiry, timer, scheduledPosition);
   }
 
   /** Forgets the events that all services have reached. */

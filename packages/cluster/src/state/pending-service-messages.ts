@@ -122,7 +122,7 @@ export class PendingServiceMessages {
    * Like `onLogged`, for a former leader that has read only the last fragments of an entry that it appended itself.
    * Those fragments do not hold the id, so the log position identifies the message.
    */
-  onRestLogged(logPosition: number): void {
+  onRemainingLogged(logPosition: number): void {
     const [first] = this.#queue;
     if (first?.logPosition === logPosition) {
       this.onLogged(first.clusterSessionId);

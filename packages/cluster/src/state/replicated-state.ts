@@ -41,9 +41,9 @@ export class ReplicatedState {
   /**
    * Call it when this member, as a former leader, has read only the last fragments of an entry that it appended itself.
    */
-  onRestLogged(logPosition: number): void {
+  onRemainingLogged(logPosition: number): void {
     for (const messages of this.serviceMessages) {
-      messages.onRestLogged(logPosition);
+      messages.onRemainingLogged(logPosition);
     }
   }
 

@@ -9,19 +9,19 @@ export const CLUSTER_ROLES = ['FOLLOWER', 'CANDIDATE', 'LEADER'] as const;
 export type ClusterRole = (typeof CLUSTER_ROLES)[number];
 
 /** This member and the voters, in the formats of the settings. */
-export interface GreetedMembers {
+export interface AnnouncedMembers {
   readonly memberId: number;
   readonly endpoints: string;
   readonly voters: string;
 }
 
 /** The state of the log as of the entry that the service is handling. */
-export interface LogState {
+export interface ServiceLogState {
   /** -1 until the node has joined the cluster. */
   memberId: number;
   incarnationId?: string | undefined;
   /** The members, as the consensus module last reported them. A Java module does not report them. */
-  members?: GreetedMembers | undefined;
+  members?: AnnouncedMembers | undefined;
   role: ClusterRole;
   logPosition: number;
   time: number;

@@ -71,7 +71,7 @@ export function withOwner(responseChannel: string, owner: Identity): string {
  * Marks a response channel as that of a client without a security key. A leader with security keys logs this mark,
  * because a replay must not depend on whether the replaying member has keys.
  */
-export function asKeyless(responseChannel: string): string {
+export function markKeyless(responseChannel: string): string {
   const uri = ChannelUri.parse(responseChannel);
   uri.put(KEYLESS_PARAMETER, 'true');
   return uri.toString();
@@ -115,15 +115,16 @@ export function mayBeOwner(session: { readonly responseChannel: string }, identi
 /**
  * Whether a publication may continue a session that an earlier leader has opened.
  *
- * @param shownSecret the secret in the message with which the publication claims the session.
+ * @param presentedSecret the secret in the message with which the publication claims the session.
  */
 export function mayContinue(
   session: { readonly correlationId: number | bigint; readonly responseChannel: string },
   identity: Identity,
-  shownSecret: number | bigint | undefined,
+  presentedSecret: number | bigint | undefined,
 ): boolean {
   return (
-    mayBeOwner(session, identity) && (!isSessionSecret(session.correlationId) || shownSecret === session.correlationId)
+    mayBeOwner(session, identity) &&
+    (!isSessionSecret(session.correlationId) || presentedSecret === session.correlationId)
   );
 }
 

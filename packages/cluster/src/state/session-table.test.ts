@@ -56,10 +56,10 @@ describe('client sessions', () => {
   it('leave room for a client that replaces its own session', () => {
     const sessions = new SessionTable(LIMITS);
     sessions.onOpened({ ...session(1, 96), correlationId: newSessionSecret({ randomInt32: () => 7 }) }, 0);
-    expect(sessions.hasRoom(0)).toBe(true);
-    expect(sessions.hasRoom(1)).toBe(false);
-    expect(sessions.hasRoom(1, 1)).toBe(true);
-    expect(sessions.hasRoom(1, 9)).toBe(false);
+    expect(sessions.hasCapacity(0)).toBe(true);
+    expect(sessions.hasCapacity(1)).toBe(false);
+    expect(sessions.hasCapacity(1, 1)).toBe(true);
+    expect(sessions.hasCapacity(1, 9)).toBe(false);
     const old = sessions.get(1) as SessionIdentity;
     expect(replacedSession(withReplacedSession('name=trader', old), sessions)).toBe(old);
     expect(replacedSession(withReplacedSession('', { ...old, correlationId: 999 }), sessions)).toBeUndefined();

@@ -104,7 +104,7 @@ export class SessionTable {
    * @param replacedSessionId the session that the client had before, or -1. That session is not counted, because the
    * new one replaces it.
    */
-  hasRoom(pendingCount: number, replacedSessionId = NULL_VALUE): boolean {
+  hasCapacity(pendingCount: number, replacedSessionId = NULL_VALUE): boolean {
     const replacedCount = this.#sessions.has(replacedSessionId) ? 1 : 0;
     return this.#direct.size + pendingCount - replacedCount < this.#limits.maxConcurrentSessions;
   }
@@ -155,16 +155,19 @@ export class SessionTable {
    * On the leader: returns the sessions that need a close entry, including those that have timed out. A session is
    * returned again and again until `onClosed` is called for it.
    *
-   * @param isExcused is called for each session that has timed out. If it returns true, the session stays open.
+   * @param isExempt is called for each session that has timed out. If it returns true, the session stays open.
    */
-  closing(nowMs: number, isExcused?: (session: SessionRecord, silentMs: number) => boolean): readonly SessionRecord[] {
+  closing(
+    nowMs: number,
+    isExempt?: (session: SessionRecord, lastContactAgeMs: number) => boolean,
+  ): readonly SessionRecord[] {
     const closing: SessionRecord[] = [];
     for (const session of this.#sessions.values()) {
-      const silentMs = nowMs - session.lastActivityMs;
+      const lastContactAgeMs = nowMs - session.lastActivityMs;
       if (
         session.closeReason === undefined &&
-        silentMs > this.#limits.sessionTimeoutMs &&
-        !isExcused?.(session, silentMs)
+        lastContactAgeMs > this.#limits.sessionTimeoutMs &&
+        !isExempt?.(session, lastContactAgeMs)
       ) {
         session.closeReason = 'TIMEOUT';
       }

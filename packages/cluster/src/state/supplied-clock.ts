@@ -4,7 +4,7 @@ import {
   AeronError,
   ConfigurationError,
   type ErrorHandler,
-  synchronous,
+  requireSyncResult,
   toError,
   withFields,
 } from '@aeron/core/internal';
@@ -83,7 +83,7 @@ export class SuppliedClock implements ClusterTime {
 }
 
 function readTime(clock: ClusterClock): number {
-  const given = synchronous('time', clock.time());
+  const given = requireSyncResult('time', clock.time());
   const time = Math.floor(Number(given));
   if (!(time >= 0 && time < MAX_TIME)) {
     throw new RangeError(`a time must be a number from 0 to 2^63: time=${given}`);

@@ -50,7 +50,11 @@ export function clusterCounter(
 ): ClusterCounterDetails {
   const key = AtomicBuffer.allocate(4);
   key.putInt32(CLUSTER_KEY.clusterId, clusterId);
-  return { typeId: CLUSTER_COUNTERS[name].typeId, label: `${text} - clusterId=${clusterId}${versionOf(name)}`, key };
+  return {
+    typeId: CLUSTER_COUNTERS[name].typeId,
+    label: `${text} - clusterId=${clusterId}${versionSuffix(name)}`,
+    key,
+  };
 }
 
 /** A counter of one service of a member. @param text as in `clusterCounter`. */
@@ -63,7 +67,7 @@ export function serviceCounter(
   const key = AtomicBuffer.allocate(8);
   key.putInt32(CLUSTER_KEY.clusterId, clusterId);
   key.putInt32(CLUSTER_KEY.serviceId, serviceId);
-  const label = `${text} - clusterId=${clusterId} serviceId=${serviceId}${versionOf(name)}`;
+  const label = `${text} - clusterId=${clusterId} serviceId=${serviceId}${versionSuffix(name)}`;
   return { typeId: CLUSTER_COUNTERS[name].typeId, label, key };
 }
 
@@ -84,7 +88,7 @@ export function recoveryCounter(clusterId: number, info: RecoveryInfo): ClusterC
   return { typeId, label: `${label} ${text}`, key };
 }
 
-function versionOf(name: ClusterCounterName): string {
+function versionSuffix(name: ClusterCounterName): string {
   return VERSIONED.includes(name) ? ` version=${VERSION} commit=${COMMIT}` : '';
 }
 

@@ -14,7 +14,7 @@ import {
 } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { clusterCounter, findClusterCounter, serviceCounter } from './cluster-counter-details.ts';
-import { Pauses } from './pauses.ts';
+import { PauseMonitor } from './pause-monitor.ts';
 
 // The counters by which a member shows how it is doing, and by which operators control it. They belong to its Aeron
 // client.
@@ -44,10 +44,10 @@ export interface ModuleCounters {
   readonly catchupDistance: Counter;
   readonly catchupBytes: Counter;
   readonly skippedServiceMessages: Counter;
-  readonly wrongClocks: Counter;
+  readonly skewedClocks: Counter;
   readonly pauses: Counter;
-  readonly heldBackCallers: Counter;
-  readonly workAhead: Counter;
+  readonly throttledCallers: Counter;
+  readonly admittedWork: Counter;
   readonly rejectedMessages: Counter;
   readonly diskLevel: Counter;
   readonly clusterDiskLevel: Counter;
@@ -88,10 +88,10 @@ const NAMES = {
   catchupDistance: 'CATCHUP_DISTANCE',
   catchupBytes: 'CATCHUP_BYTES',
   skippedServiceMessages: 'SKIPPED_SERVICE_MESSAGES',
-  wrongClocks: 'WRONG_CLOCKS',
+  skewedClocks: 'SKEWED_CLOCKS',
   pauses: 'PAUSES',
-  heldBackCallers: 'HELD_BACK_CALLERS',
-  workAhead: 'WORK_AHEAD',
+  throttledCallers: 'THROTTLED_CALLERS',
+  admittedWork: 'ADMITTED_WORK',
   rejectedMessages: 'REJECTED_MESSAGES',
   diskLevel: 'DISK_LEVEL',
   clusterDiskLevel: 'CLUSTER_DISK_LEVEL',
@@ -164,10 +164,10 @@ export interface ContainerCounters {
   readonly steps: Counter;
   readonly replayTime: Counter;
   readonly snapshotTime: Counter;
-  readonly damagedBytes: Counter;
+  readonly corruptBytes: Counter;
   readonly cycles: DutyCycleTracker;
   readonly snapshots: DutyCycleTracker;
-  readonly pauses: Pauses;
+  readonly pauses: PauseMonitor;
 }
 
 interface CountedService {
@@ -201,7 +201,7 @@ export async function addContainerCounters(
     entry,
     steps,
     counter,
-    damagedBytes,
+    corruptBytes,
     replayTime,
     snapshotTime,
     heartbeat,
@@ -215,12 +215,17 @@ export async function addContainerCounters(
     add('CONTAINER_ENTRY'),
     add('CONTAINER_ENTRY_STEPS'),
     add('CONTAINER_PAUSES'),
-    add('CONTAINER_DAMAGED_BYTES'),
+    add('CONTAINER_CORRUPT_BYTES'),
     add('CONTAINER_REPLAY_TIME'),
     add('CONTAINER_SNAPSHOT_TIME'),
     add('HEARTBEAT'),
   ]);
-  const pauses = new Pauses({ subject: `service ${config.serviceId}`, counter, platform: aeron.platform, logger });
+  const pauses = new PauseMonitor({
+    subject: `service ${config.serviceId}`,
+    counter,
+    platform: aeron.platform,
+    logger,
+  });
   return {
     errors,
     problems,
@@ -229,7 +234,7 @@ export async function addContainerCounters(
     steps,
     replayTime,
     snapshotTime,
-    damagedBytes,
+    corruptBytes,
     pauses,
     cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs, pauses.onStall),
     snapshots: tracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),

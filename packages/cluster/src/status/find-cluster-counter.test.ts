@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { Aeron } from '@aeron/client';
 import { addDescribedCounter } from '@aeron/client/internal';
 import { clusterCounter, findClusterCounter } from './cluster-counter-details.ts';
 
 it('finds the counter of a restarted backup while that of its predecessor still exists', async () => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const aeron = await stage.settle(
     Aeron.connect({ platform: stage.platform(), aeronDirectoryName: stage.archive.config.aeronDirectoryName }),
   );

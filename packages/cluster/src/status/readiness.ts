@@ -17,7 +17,7 @@ import {
 import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
 
 /** A wait that is usual at a start or a stop becomes a warning after this long. */
-export const USUAL_WAIT_MS = 60_000;
+export const EXPECTED_WAIT_MS = 60_000;
 
 /** The subject of problems with elections and with the progress of the log. */
 export const CONSENSUS_SUBJECT = 'consensus';
@@ -26,16 +26,16 @@ export const CONSENSUS_SUBJECT = 'consensus';
 export type ProblemCode = AeronErrorCode | 'WAITING';
 
 /** These codes can follow from any other code, and from those before them. So the label lists them last. */
-const SYMPTOMS: readonly ProblemCode[] = [
+const SECONDARY_CODES: readonly ProblemCode[] = [
   'REPAIR_NEEDED',
   'WAITING_FOR_MEMBERS',
   'LOG_STALLED',
-  'NO_QUORUM_HEARD',
+  'QUORUM_UNREACHABLE',
   'NO_LEADER',
   'WAITING',
 ];
 /** A reason that would be cut to fewer characters is left out of the label. */
-const SHORTEST_TEXT_LENGTH = 40;
+const MIN_TEXT_LENGTH = 40;
 
 interface OpenProblem {
   readonly code: ProblemCode;
@@ -78,7 +78,7 @@ export class Readiness {
     // Only the first report of a code decides, because the signs of a start or a stop fade before the wait is over.
     const isWarned =
       code !== 'WAITING' &&
-      (problem.isWarned || (!isUsual && !problem.ends.has(code)) || problem.elapsedMs() >= USUAL_WAIT_MS);
+      (problem.isWarned || (!isUsual && !problem.ends.has(code)) || problem.elapsedMs() >= EXPECTED_WAIT_MS);
     if (problem.code === code && problem.text === plainText(text) && problem.isWarned === isWarned) {
       return;
     }
@@ -129,12 +129,14 @@ export class Readiness {
 
   /** A label is short, so the cause comes first, and a text is cut before its code is. */
   #publish(): void {
-    const problems = [...this.#problems.values()].sort((a, b) => SYMPTOMS.indexOf(a.code) - SYMPTOMS.indexOf(b.code));
+    const problems = [...this.#problems.values()].sort(
+      (a, b) => SECONDARY_CODES.indexOf(a.code) - SECONDARY_CODES.indexOf(b.code),
+    );
     let label = this.#label;
     for (const { code, text } of problems) {
       const start = label + (label === this.#label ? NOT_READY_MARK : '; ');
       const room = MAX_COUNTER_LABEL_LENGTH - `${start} [${code}]`.length;
-      if (room >= Math.min(text.length, SHORTEST_TEXT_LENGTH)) {
+      if (room >= Math.min(text.length, MIN_TEXT_LENGTH)) {
         label = `${start}${text.length > room ? `${text.slice(0, room - 3)}...` : text} [${code}]`;
       }
     }

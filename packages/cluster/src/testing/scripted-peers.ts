@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A consensus module and a member that do only what a test tells them. */
 import { ArchiveClient, type RecordedPublication } from '@aeron/archive';
-import type { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import type { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import {
   type Aeron,
   type Counter,
@@ -51,7 +51,7 @@ export class ScriptedModule {
   /** Whether this module reads what the service sends. */
   isReading = true;
   time = 1000;
-  readonly #stage: ArchiveStage;
+  readonly #stage: ArchiveFixture;
   readonly #aeron: Aeron;
   readonly #archive: ArchiveClient;
   readonly #commitPosition: Counter;
@@ -62,7 +62,7 @@ export class ScriptedModule {
   #log: RecordedPublication | undefined;
 
   private constructor(
-    stage: ArchiveStage,
+    stage: ArchiveFixture,
     archive: ArchiveClient,
     counters: readonly [Counter, Counter],
     streams: readonly [ExclusivePublication, Subscription],
@@ -89,7 +89,7 @@ export class ScriptedModule {
     });
   }
 
-  static async open(stage: ArchiveStage, recovery: Partial<RecoveryInfo> = {}): Promise<ScriptedModule> {
+  static async open(stage: ArchiveFixture, recovery: Partial<RecoveryInfo> = {}): Promise<ScriptedModule> {
     const aeron = stage.connect();
     const archive = await stage.settle(ArchiveClient.connect({ aeron }));
     const commitPosition = clusterCounter('COMMIT_POSITION', CLUSTER_ID);
@@ -256,13 +256,13 @@ export class ScriptedMember {
   /** The messages of the client, as text. */
   readonly texts: string[] = [];
   keepAliveCount = 0;
-  readonly #stage: ArchiveStage;
+  readonly #stage: ArchiveFixture;
   readonly #aeron: Aeron;
   readonly #subscription: Subscription;
   readonly #assembler: FragmentAssembler;
   #egress: ExclusivePublication | undefined;
 
-  private constructor(stage: ArchiveStage, memberId: number, aeron: Aeron, subscription: Subscription) {
+  private constructor(stage: ArchiveFixture, memberId: number, aeron: Aeron, subscription: Subscription) {
     this.#stage = stage;
     this.memberId = memberId;
     this.endpoint = endpointOf(memberId);
@@ -283,7 +283,7 @@ export class ScriptedMember {
     this.#assembler = new FragmentAssembler((buffer, offset, length) => router.route(buffer, offset, length, length));
   }
 
-  static async open(stage: ArchiveStage, memberId: number): Promise<ScriptedMember> {
+  static async open(stage: ArchiveFixture, memberId: number): Promise<ScriptedMember> {
     const aeron = stage.connect();
     const channel = `aeron:udp?endpoint=${endpointOf(memberId)}`;
     const subscription = await stage.settle(aeron.addSubscription(channel, INGRESS_STREAM_ID));
@@ -308,7 +308,7 @@ export class ScriptedMember {
   }
 
   /** Answers a connect request. */
-  answer(
+  respond(
     correlationId: number | bigint,
     code: keyof typeof EventCode,
     event: Partial<Fields<'SessionEvent'>> = {},

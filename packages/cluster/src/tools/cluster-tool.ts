@@ -6,6 +6,7 @@ import {
   AeronError,
   ConfigurationError,
   checkArgument,
+  checkNoNewerFiles,
   checkOptions,
   Expect,
   ExpectObject,
@@ -16,7 +17,6 @@ import {
   printableLines,
   printer,
   printOnTerminal,
-  refuseNewerFiles,
   resolveSettings,
   type SettingsConfig,
   type SettingsOptions,
@@ -32,8 +32,8 @@ import { CLUSTER_COMMANDS, type CommandRow } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { clusterDirectoryOf } from './mark-files.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
-import { archivePlacesOf } from './stored-log.ts';
-import { type ClusterToolCall, clusterToolSettings } from './tool-call.ts';
+import { archiveDirectoryCandidates } from './stored-log.ts';
+import { type ClusterToolContext, clusterToolSettings } from './tool-context.ts';
 
 /** The options of a {@link ClusterTool} whose values are objects or functions. */
 export interface ClusterToolDependencies {
@@ -72,11 +72,11 @@ export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & C
  * calls.
  */
 export class ClusterTool {
-  readonly #call: ClusterToolCall;
+  readonly #call: ClusterToolContext;
 
   /** @param directory the cluster directory of the member or backup. @throws ConfigurationError for invalid options. */
   constructor(directory: string, options: ClusterToolOptions = {}) {
-    this.#call = createToolCall(directory, clusterToolSettings, options);
+    this.#call = createToolContext(directory, clusterToolSettings, options);
   }
 
   /**
@@ -125,11 +125,11 @@ export class ClusterTool {
  * @param table the settings of the tool. They must include all settings of cluster-tool.
  * @throws ConfigurationError.
  */
-export function createToolCall<Table extends SettingsTable>(
+export function createToolContext<Table extends SettingsTable>(
   directory: string,
   table: Table,
   options: SettingsOptions<Table> & ClusterToolDependencies,
-): ClusterToolCall & { readonly settings: SettingsConfig<Table> } {
+): ClusterToolContext & { readonly settings: SettingsConfig<Table> } {
   checkArgument('directory', directory, Expect.name);
   const { settings: data } = splitOptions(options as ClusterToolDependencies, table, DEPENDENCIES);
   checkOptions('credentials', options.credentials, CREDENTIALS);
@@ -147,7 +147,7 @@ export function createToolCall<Table extends SettingsTable>(
     options: data as SettingsOptions<Table>,
     properties,
     environment: platform.host.environment,
-  }) as SettingsConfig<Table> & ClusterToolCall['settings'];
+  }) as SettingsConfig<Table> & ClusterToolContext['settings'];
   return {
     directory: platform.files.canonical(directory),
     platform,
@@ -157,7 +157,7 @@ export function createToolCall<Table extends SettingsTable>(
       }
     }),
     // Java Aeron prints a refusal to standard output, where scripts look for it.
-    printRefusal: (text) => (settings.isJson ? printError : print)(printableLines(text)),
+    printRejection: (text) => (settings.isJson ? printError : print)(printableLines(text)),
     printProgress,
     properties,
     settings,
@@ -167,7 +167,7 @@ export function createToolCall<Table extends SettingsTable>(
 }
 
 /** Checks the arguments and the directory, and runs one of the commands. @returns its exit status. */
-export async function runCommand<Call extends ClusterToolCall>(
+export async function runCommand<Call extends ClusterToolContext>(
   given: Call,
   commands: Readonly<Record<string, CommandRow<Call>>>,
   command: string,
@@ -179,9 +179,9 @@ export async function runCommand<Call extends ClusterToolCall>(
     throw new ConfigurationError(withFields`the command has no dry run: command=${command}`);
   }
   const { directory, platform, settings } = call;
-  const archives = archivePlacesOf(platform.files, directory, settings.archiveDirectoryName);
+  const archives = archiveDirectoryCandidates(platform.files, directory, settings.archiveDirectoryName);
   for (const path of [directory, `${directory}/points`, ...archives]) {
-    refuseNewerFiles(platform.files, path);
+    checkNoNewerFiles(platform.files, path);
   }
   if (
     !row.takesPoints &&

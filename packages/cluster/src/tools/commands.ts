@@ -27,10 +27,10 @@ import { restore } from './restore.ts';
 import { salvage } from './salvage.ts';
 import { takeBackup } from './take-backup.ts';
 import { applyToggle, type ToggleRow } from './toggles.ts';
-import { type ClusterToolCall, fail } from './tool-call.ts';
+import { type ClusterToolContext, fail } from './tool-context.ts';
 import { verifyBackup } from './verify-backup.ts';
 
-export interface CommandRow<Call extends ClusterToolCall = ClusterToolCall> extends CommandInfo {
+export interface CommandRow<Call extends ClusterToolContext = ClusterToolContext> extends CommandInfo {
   readonly options?: readonly (keyof Call['settings'] & string)[];
   /** Whether the command also accepts a directory of restore points. */
   readonly takesPoints?: true;
@@ -49,7 +49,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'See the state',
     doc: 'Exits with 0 if the member leads, otherwise with 1.',
     options: ['timeoutNs'],
-    run: withMark(tellIfLeader),
+    run: withMark(reportIsLeader),
   },
   errors: {
     group: 'See the state',
@@ -276,14 +276,14 @@ function toggle(row: ToggleRow): CommandRow['run'] {
   return withMark((call) => applyToggle(call, row));
 }
 
-async function tellIfLeader(call: ClusterToolCall): Promise<number> {
+async function reportIsLeader(call: ClusterToolContext): Promise<number> {
   const leads = await withNode(call, isLeader);
   call.print('', { isLeader: leads });
   return leads ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 /** Prints the process id and nothing else, because scripts pass the output to `kill`. */
-async function printPid(call: ClusterToolCall): Promise<number> {
+async function printPid(call: ClusterToolContext): Promise<number> {
   if (!(await awaitMark(call))) {
     throw new AeronError('FILE_ACCESS', NO_MARK_TEXT);
   }

@@ -11,7 +11,7 @@ import { enumNames } from '../protocol/enum-names.ts';
 import { type HeadReader, openSnapshot } from '../recordings/snapshot-format.ts';
 import { withNodeArchive } from './live-node.ts';
 import { awaitMark, type Mark, NO_MARK_TEXT, readMark, readServiceMarks } from './mark-files.ts';
-import { type ClusterToolCall, fail, fieldsText, runTask } from './tool-call.ts';
+import { type ClusterToolContext, fail, fieldsText, runTask } from './tool-context.ts';
 
 // `describe` and `errors` print the content of the mark files. Both work on running and on stopped nodes.
 
@@ -24,7 +24,7 @@ const HEADER = {
 };
 const componentName = enumNames(ClusterComponentType);
 
-export function describe(call: ClusterToolCall): Promise<number> {
+export function describe(call: ClusterToolContext): Promise<number> {
   return printMarks(call, (title, { header }) => {
     const componentType = componentName(header.componentType);
     const text = sbeText(HEADER, header).replace(/componentType=\d+/, `componentType=${componentType}`);
@@ -32,7 +32,7 @@ export function describe(call: ClusterToolCall): Promise<number> {
   });
 }
 
-export function printErrors(call: ClusterToolCall): Promise<number> {
+export function printErrors(call: ClusterToolContext): Promise<number> {
   return printMarks(call, (title, { header, errorLog }) => {
     const info = { component: componentName(header.componentType), errors: distinctErrors(errorLog) };
     call.print(`${title}\nCluster component error log:\n${formatErrorLog(errorLog).text}`, info);
@@ -42,7 +42,10 @@ export function printErrors(call: ClusterToolCall): Promise<number> {
   });
 }
 
-async function printMarks(call: ClusterToolCall, printDetails: (title: string, mark: Mark) => void): Promise<number> {
+async function printMarks(
+  call: ClusterToolContext,
+  printDetails: (title: string, mark: Mark) => void,
+): Promise<number> {
   const printMark = (mark: Mark): void => {
     const { componentType, startTimestamp, activityTimestamp } = mark.header;
     const [, now] = localTime(call.platform.clock.epochMs()).split(' ');
@@ -65,7 +68,7 @@ async function printMarks(call: ClusterToolCall, printDetails: (title: string, m
   return EXIT_SUCCESS;
 }
 
-function printDriverErrors({ platform, print }: ClusterToolCall, aeronDirectory: string): void {
+function printDriverErrors({ platform, print }: ClusterToolContext, aeronDirectory: string): void {
   const path = cncFilePath(aeronDirectory);
   const title = `\nAeron driver error log (directory: ${aeronDirectory}):`;
   if (platform.files.kind(path) !== 'file') {
@@ -89,7 +92,7 @@ function printDriverErrors({ platform, print }: ClusterToolCall, aeronDirectory:
 const TIME_UNITS = ['MILLISECONDS', 'MICROSECONDS', 'NANOSECONDS'];
 const ROW_LENGTH = 16;
 
-export async function describeSnapshot(call: ClusterToolCall): Promise<number> {
+export async function describeSnapshot(call: ClusterToolContext): Promise<number> {
   const recordingId = latestSnapshots(readRecordingLog(call.platform.files, call.directory))?.[0].recordingId;
   if (recordingId === undefined) {
     return fail(call, 'Snapshot not found');

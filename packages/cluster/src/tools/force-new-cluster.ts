@@ -8,19 +8,24 @@ import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { type RecoveryBase, recoveryBases, snapshotServiceCount } from '../consensus/plan-recovery.ts';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
-import { REMEDIES, remedyText } from '../consensus/refusals.ts';
+import { FIXES, fixText } from '../consensus/start-rejections.ts';
 import { MemberFiles } from '../files/member-files.ts';
-import { type MemberRecord, plausibleEntries, readNewestCopy } from '../files/member-record.ts';
-import { forgetRemoval } from '../files/removal-marker.ts';
+import { type MemberRecord, readNewestCopy, validEntries } from '../files/member-record.ts';
+import { clearRemovalMarker } from '../files/removal-marker.ts';
 import { whileStopped } from './mark-files.ts';
-import { describeIncarnation, incarnationOfOne, type NewIncarnation, prepareIncarnation } from './new-incarnation.ts';
-import { damageOf, endOf, ownLogOf, recordingsOf } from './stored-log.ts';
-import { type ClusterToolCall, fail } from './tool-call.ts';
+import {
+  describeIncarnation,
+  type NewIncarnation,
+  prepareIncarnation,
+  singleMemberIncarnation,
+} from './new-incarnation.ts';
+import { corruptionMessage, ownLogOf, recordingsOf, stopOrInfinity } from './stored-log.ts';
+import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /** This tool reads the catalog as it is, whereas a starting archive restores it from the commit files. */
 const START_ONCE = 'In case only the catalog of the archive is damaged, start the member once, stop it, and try again';
 
-export function forceNewCluster(call: ClusterToolCall): Promise<number> {
+export function forceNewCluster(call: ClusterToolContext): Promise<number> {
   return whileStopped(call, () => {
     const { directory, platform, print, settings } = call;
     const newest = readNewestCopy(platform.files, directory);
@@ -36,7 +41,7 @@ export function forceNewCluster(call: ClusterToolCall): Promise<number> {
     const files = new MemberFiles(platform, directory, { canRepair: false, onError: (error) => print(error.message) });
     try {
       return force(call, files.record, (incarnation) => {
-        forgetRemoval(platform.files, directory);
+        clearRemovalMarker(platform.files, directory);
         prepareIncarnation(call, files, incarnation);
       });
     } finally {
@@ -45,7 +50,7 @@ export function forceNewCluster(call: ClusterToolCall): Promise<number> {
   });
 }
 
-function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation: NewIncarnation) => void): number {
+function force(call: ClusterToolContext, record: MemberRecord, store: (incarnation: NewIncarnation) => void): number {
   const { commitPosition, configuration, incarnationId = NO_INCARNATION, repairCause, latestTermId, memberId } = record;
   const own = configuration?.members.find(({ id }) => id === memberId);
   const advice = 'Choose another member, or restore a backup';
@@ -55,10 +60,10 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
   if (repairCause !== undefined && repairCause.kind !== 'OUTDATED') {
     return fail(
       call,
-      `nothing was changed, because this member needs a repair: ${repairCause.reason}. ${advice}. ${remedyText('SALVAGE', call.directory)}`,
+      `nothing was changed, because this member needs a repair: ${repairCause.reason}. ${advice}. ${fixText('SALVAGE', call.directory)}`,
     );
   }
-  if (votersOf(configuration, own.id).otherIds.length === 0 && record.stranger === undefined) {
+  if (votersOf(configuration, own.id).otherIds.length === 0 && record.foreignMemberAddress === undefined) {
     call.print(`nothing was changed, because member ${own.id} is the only voter already, and needs no other to start`);
     return EXIT_SUCCESS;
   }
@@ -66,7 +71,7 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
   if (status !== EXIT_SUCCESS) {
     return status;
   }
-  const incarnation = incarnationOfOne(call, { ...record, configuration }, commitPosition);
+  const incarnation = singleMemberIncarnation(call, { ...record, configuration }, commitPosition);
   store(incarnation);
   const details = withFields`commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
   call.print(withFields`Member ${own.id} knows that its log is committed at least up to: ${details}`);
@@ -77,7 +82,7 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
   call.print(
     call.settings.isDryRun
       ? 'This was a dry run: nothing was changed.'
-      : `Member ${own.id} is now the only member of a new cluster. Start it, and then each other member in turn. ${REMEDIES.JOIN}`,
+      : `Member ${own.id} is now the only member of a new cluster. Start it, and then each other member in turn. ${FIXES.JOIN}`,
   );
   return EXIT_SUCCESS;
 }
@@ -89,28 +94,28 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation:
  * position can't rank them, because a follower learns and stores it only after the leader has answered the client.
  * @returns the exit status.
  */
-function checkRecordings(call: ClusterToolCall, record: MemberRecord): number {
+function checkRecordings(call: ClusterToolContext, record: MemberRecord): number {
   const { directory, platform, print, settings } = call;
   const { commitPosition, logOrigin, memberId } = record;
-  const refuse = (reason: string, advice: string) => fail(call, `nothing was changed, because ${reason}. ${advice}`);
-  const entries = plausibleEntries(record.recordingLog) ?? [];
+  const reject = (reason: string, advice: string) => fail(call, `nothing was changed, because ${reason}. ${advice}`);
+  const entries = validEntries(record.recordingLog) ?? [];
   const recordings = recordingsOf(platform.files, directory, settings.archiveDirectoryName);
   const log = ownLogOf(recordings, entries, logOrigin);
   if (recordings === undefined || log === undefined) {
     const advice = `If its archive is elsewhere, name it with --archive-dir. ${START_ONCE}`;
-    return refuse(`the log of this member was not found: path=${directory}`, advice);
+    return reject(`the log of this member was not found: path=${directory}`, advice);
   }
-  const advice = `${START_ONCE}. Otherwise choose another member, unless salvage keeps more. ${remedyText('SALVAGE', directory)}`;
-  const extent = { startPosition: log.startPosition, stopPosition: endOf(log) };
+  const advice = `${START_ONCE}. Otherwise choose another member, unless salvage keeps more. ${fixText('SALVAGE', directory)}`;
+  const extent = { startPosition: log.startPosition, stopPosition: stopOrInfinity(log) };
   const bases = recoveryBases(entries, extent, snapshotServiceCount(entries) ?? 0);
   const base = bases.find((each) => verifySnapshots(call, recordings, each));
   if (base === undefined) {
-    return refuse(`the log of this member has no intact snapshots to begin with: path=${directory}`, advice);
+    return reject(`the log of this member has no intact snapshots to begin with: path=${directory}`, advice);
   }
   const logEndPosition = intactEndOf(call, log, base.logPosition);
   if (logEndPosition < commitPosition) {
     const details = `intactPosition=${logEndPosition} expected=${commitPosition}`;
-    return refuse(`the log of this member lacks committed entries: ${details}`, advice);
+    return reject(`the log of this member lacks committed entries: ${details}`, advice);
   }
   // The term comes from the entries, because `record.latestTermId` may name a term that was truncated.
   const lastTermId = entries
@@ -128,7 +133,7 @@ function checkRecordings(call: ClusterToolCall, record: MemberRecord): number {
 
 /** @returns whether the snapshots are intact. If they are not, it prints why. */
 function verifySnapshots(
-  { print }: ClusterToolCall,
+  { print }: ClusterToolContext,
   recordings: ReadonlyMap<number, ArchivedRecording>,
   { logPosition, recordingIds }: RecoveryBase,
 ): boolean {
@@ -138,28 +143,32 @@ function verifySnapshots(
       if (snapshot === undefined) {
         throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the archive lacks a snapshot: recordingId=${recordingId}`);
       }
-      for (const _ of snapshot.frames(0, endOf(snapshot))) {
+      for (const _ of snapshot.frames(0, stopOrInfinity(snapshot))) {
         // Reading a frame verifies it.
       }
     }
     return true;
   } catch (error) {
-    print(withFields`The snapshots at logPosition=${logPosition} are damaged: ${damageOf(error)}`);
+    print(withFields`The snapshots at logPosition=${logPosition} are damaged: ${corruptionMessage(error)}`);
     return false;
   }
 }
 
 /** Reads the log after the snapshots, because the catalog does not have the end of a recording after a crash. */
-function intactEndOf({ directory, print }: ClusterToolCall, log: ArchivedRecording, snapshotPosition: number): number {
+function intactEndOf(
+  { directory, print }: ClusterToolContext,
+  log: ArchivedRecording,
+  snapshotPosition: number,
+): number {
   let position = snapshotPosition;
   try {
-    for (const { endPosition } of log.frames(position, endOf(log))) {
+    for (const { endPosition } of log.frames(position, stopOrInfinity(log))) {
       position = endPosition;
     }
   } catch (error) {
-    print(`The log counts only up to an unfinished write or damage: ${damageOf(error)}`);
+    print(`The log counts only up to an unfinished write or damage: ${corruptionMessage(error)}`);
     const advice = 'Before you choose another member, check how much of this log can be saved';
-    print(`Answered calls may lie beyond that point. ${advice}. ${remedyText('SALVAGE', directory)}`);
+    print(`Answered calls may lie beyond that point. ${advice}. ${fixText('SALVAGE', directory)}`);
   }
   return position;
 }

@@ -12,11 +12,11 @@ import {
 } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, type MarkFileHeaderFields } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { durationText, type GuardedCounter, isAeronError, withFields } from '@aeron/core/internal';
+import { formatHumanDuration, type GuardedCounter, isAeronError, withFields } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { findClusterCounter, readClusterCounter } from '../status/cluster-counter-details.ts';
-import { hasEnded, readMark } from './mark-files.ts';
-import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
+import { hasExited, readMark } from './mark-files.ts';
+import { type ClusterToolContext, limitMs, waitFor } from './tool-context.ts';
 
 const CLIENT_NAME = 'cluster-tool';
 const WATCH_INTERVAL_MS = 400;
@@ -32,9 +32,9 @@ export interface LiveNode {
  * @throws AeronError DRIVER_TIMEOUT if the node is not running, or ends meanwhile.
  */
 export async function withNode<Result>(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   act: (node: LiveNode) => Result | Promise<Result>,
-  isGone: typeof hasEnded = hasEnded,
+  isGone: typeof hasExited = hasExited,
 ): Promise<Result> {
   const { header } = readMark(call);
   if (isGone(call, header)) {
@@ -58,7 +58,7 @@ export async function withNode<Result>(
  * Shows that the command is waiting, and rejects when the node has ended or `done` is aborted. It rejects one check
  * late, so that a command that ends the node can report its own outcome.
  */
-async function watchNode(call: ClusterToolCall, isGone: () => boolean, done: AbortSignal): Promise<never> {
+async function watchNode(call: ClusterToolContext, isGone: () => boolean, done: AbortSignal): Promise<never> {
   for (let count = 1, wasGone = false; ; count++) {
     await delay(call.platform.scheduler, WATCH_INTERVAL_MS, done);
     done.throwIfAborted();
@@ -67,18 +67,18 @@ async function watchNode(call: ClusterToolCall, isGone: () => boolean, done: Abo
     }
     wasGone = isGone();
     if (count % CHECKS_PER_PROGRESS_LINE === 0) {
-      call.printProgress(`waiting for the member: ${durationText(count * WATCH_INTERVAL_MS)}`);
+      call.printProgress(`waiting for the member: ${formatHumanDuration(count * WATCH_INTERVAL_MS)}`);
     }
   }
 }
 
-export function unknownOutcome({ directory }: ClusterToolCall): Error {
+export function unknownOutcome({ directory }: ClusterToolContext): Error {
   return new DriverTimeoutError(
     withFields`the member has ended or hangs, so the outcome is not known: path=${directory}`,
   );
 }
 
-function connect(call: ClusterToolCall, header: MarkFileHeaderFields, signal: AbortSignal): Promise<Aeron> {
+function connect(call: ClusterToolContext, header: MarkFileHeaderFields, signal: AbortSignal): Promise<Aeron> {
   const { platform, properties } = call;
   return Aeron.connect({
     platform,
@@ -94,7 +94,7 @@ function connect(call: ClusterToolCall, header: MarkFileHeaderFields, signal: Ab
 
 /** Like `withNode`, with a client of the node's archive. */
 export function withNodeArchive<Result>(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   act: (archive: AeronArchive) => Promise<Result>,
 ): Promise<Result> {
   const actOnArchive = async ({ aeron, header }: LiveNode): Promise<Result> => {
@@ -115,10 +115,10 @@ export function withNodeArchive<Result>(
     }
   };
   // An archive in another process can outlive its consensus module.
-  return withNode(call, actOnArchive, (_, header) => hasEnded(call, header) && !hasDriver(call, header));
+  return withNode(call, actOnArchive, (_, header) => hasExited(call, header) && !hasDriver(call, header));
 }
 
-function hasDriver({ platform }: ClusterToolCall, { aeronDirectory }: MarkFileHeaderFields): boolean {
+function hasDriver({ platform }: ClusterToolContext, { aeronDirectory }: MarkFileHeaderFields): boolean {
   const path = cncFilePath(aeronDirectory);
   const cnc = platform.files.kind(path) === 'file' ? mapCncFile(platform, path) : undefined;
   try {
@@ -154,9 +154,9 @@ const FRAGMENT_LIMIT = 10;
  * How long to wait for the answer after a withdrawal. It is longer than a member itself waits for the outcome of a
  * withdrawn request.
  */
-const WITHDRAWAL_TIMEOUT_MS = 5000;
+const CANCEL_TIMEOUT_MS = 5000;
 
-interface Question<Name extends ClusterMessageName, Answer> {
+interface ModuleRequest<Name extends ClusterMessageName, Response> {
   readonly name: Name;
   readonly fields: ClusterMessageFields<Name>;
   readonly timeoutMs: number;
@@ -164,29 +164,29 @@ interface Question<Name extends ClusterMessageName, Answer> {
    * The message that withdraws the question. It is sent if the command is interrupted after the question was sent. The
    * tool then waits a little longer for the answer.
    */
-  readonly withdrawal?: ClusterMessageFields<Name> | undefined;
+  readonly cancellation?: ClusterMessageFields<Name> | undefined;
   /** Called when the question has been sent. */
   readonly onSent?: () => void;
   /** The handlers that decode the answer. Each returns undefined if the message answers another request. */
-  readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, Answer | undefined>;
+  readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, Response | undefined>;
 }
 
 /** Sends a request to the consensus module, as a service does. @returns undefined if it does not answer in time. */
-export async function askModule<Name extends ClusterMessageName, Answer>(
-  call: ClusterToolCall,
+export async function requestFromModule<Name extends ClusterMessageName, Response>(
+  call: ClusterToolContext,
   { aeron, header }: LiveNode,
-  { name, fields, timeoutMs, handlers, withdrawal, onSent }: Question<Name, Answer>,
-): Promise<Answer | undefined> {
+  { name, fields, timeoutMs, handlers, cancellation, onSent }: ModuleRequest<Name, Response>,
+): Promise<Response | undefined> {
   const subscription = await aeron.addSubscription(header.controlChannel, header.serviceStreamId);
   const publication = await aeron.addPublication(header.controlChannel, header.consensusModuleStreamId);
-  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, Answer | undefined>(CLUSTER_SCHEMA, handlers);
-  let answer: Answer | undefined;
+  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, Response | undefined>(CLUSTER_SCHEMA, handlers);
+  let response: Response | undefined;
   const assembler = new FragmentAssembler((buffer, offset, length) => {
-    answer ??= router.route(buffer, offset, length, undefined);
+    response ??= router.route(buffer, offset, length, undefined);
   });
   const writer = new MessageWriter();
   let isSent = false;
-  const exchange = (waiter: ClusterToolCall, waitMs: number, message: ClusterMessageFields<Name>) => {
+  const exchange = (waiter: ClusterToolContext, waitMs: number, message: ClusterMessageFields<Name>) => {
     isSent = false;
     return waitFor(waiter, waitMs, () => {
       if (aeron.isClosed) {
@@ -197,16 +197,16 @@ export async function askModule<Name extends ClusterMessageName, Answer>(
         onSent?.();
       }
       subscription.poll(assembler.onFragment, FRAGMENT_LIMIT);
-      return answer;
+      return response;
     });
   };
   try {
     return await exchange(call, limitMs(call, timeoutMs), fields);
   } catch (error) {
-    if (!(isSent && call.signal.aborted && withdrawal !== undefined)) {
+    if (!(isSent && call.signal.aborted && cancellation !== undefined)) {
       throw error;
     }
-    return await exchange({ ...call, signal: new AbortController().signal }, WITHDRAWAL_TIMEOUT_MS, withdrawal);
+    return await exchange({ ...call, signal: new AbortController().signal }, CANCEL_TIMEOUT_MS, cancellation);
   } finally {
     // Close at once, because the services share this stream. A subscription that nobody polls would hold up their
     // messages.

@@ -10,7 +10,7 @@ import {
 import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile, withFields } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../files/cluster-mark-file.ts';
-import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
+import { type ClusterToolContext, limitMs, waitFor } from './tool-context.ts';
 
 /** A running node updates the time in its mark file each second. */
 const MISSED_ACTIVITY_MS = 1500;
@@ -28,7 +28,7 @@ export interface Mark {
  * Whether a consensus module or a backup has run in the directory. It waits for the mark file for as long as the
  * setting `timeoutNs` allows.
  */
-export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
+export async function awaitMark(call: ClusterToolContext): Promise<boolean> {
   const { files } = call.platform;
   const exists = (): boolean => files.kind(markPath(call)) === 'file' && files.length(markPath(call)) > 0;
   const isReady = (): boolean => {
@@ -40,13 +40,13 @@ export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
 }
 
 /** The cluster directory that the user means, who may have given the data directory of a member. */
-export function clusterDirectoryOf(call: ClusterToolCall): string {
+export function clusterDirectoryOf(call: ClusterToolContext): string {
   const hasMark = (directory: string) => call.platform.files.kind(markPath({ ...call, directory })) === 'file';
-  return clusterPlacesOf(call.directory).find(hasMark) ?? call.directory;
+  return clusterDirectoryCandidates(call.directory).find(hasMark) ?? call.directory;
 }
 
 /** `serve` and `aeron-cluster node` each keep the cluster directory in a subfolder of the member's data directory. */
-export function clusterPlacesOf(directory: string): string[] {
+export function clusterDirectoryCandidates(directory: string): string[] {
   return [directory, `${directory}/cluster`, `${directory}/aeron-cluster`];
 }
 
@@ -55,7 +55,7 @@ export function clusterPlacesOf(directory: string): string[] {
  *
  * @throws AeronError FILE_ACCESS if it is missing or damaged.
  */
-export function readMark(call: ClusterToolCall, path = markPath(call)): Mark {
+export function readMark(call: ClusterToolContext, path = markPath(call)): Mark {
   const buffer = new AtomicBuffer(call.platform.files.read(path));
   const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), CLUSTER_MARK_SCHEMA.id, buffer);
   const problem = markHeaderProblem(message, CLUSTER_PROTOCOL_VERSION);
@@ -68,7 +68,7 @@ export function readMark(call: ClusterToolCall, path = markPath(call)): Mark {
 }
 
 /** The mark files of the services, by service id. */
-export function readServiceMarks(call: ClusterToolCall, module: Mark | undefined): Mark[] {
+export function readServiceMarks(call: ClusterToolContext, module: Mark | undefined): Mark[] {
   const { files } = call.platform;
   const named = module?.header.servicesClusterDir ?? '';
   const directory = named !== '' && files.kind(named) === 'directory' ? named : call.directory;
@@ -79,7 +79,7 @@ export function readServiceMarks(call: ClusterToolCall, module: Mark | undefined
 }
 
 /** Whether no node uses the directory. */
-export function isStopped(call: ClusterToolCall): boolean {
+export function isStopped(call: ClusterToolContext): boolean {
   const unlock = lockUnusedMarkFile(call.platform, markPath(call), existingLayout);
   unlock?.();
   return unlock !== undefined;
@@ -90,7 +90,7 @@ export function isStopped(call: ClusterToolCall): boolean {
  * after 10 s. This function is quicker, but can be wrong about a paused node in another container. So it must not
  * permit a change of files.
  */
-export function hasEnded(call: ClusterToolCall, { pid }: MarkFileHeaderFields): boolean {
+export function hasExited(call: ClusterToolContext, { pid }: MarkFileHeaderFields): boolean {
   const { clock, host } = call.platform;
   return (
     isStopped(call) ||
@@ -100,7 +100,7 @@ export function hasEnded(call: ClusterToolCall, { pid }: MarkFileHeaderFields): 
 
 /** Runs an action while no node uses the directory. @throws AeronError ACTIVE_MARK_FILE if one does. */
 export async function whileStopped<Result>(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   act: () => Result | Promise<Result>,
 ): Promise<Result> {
   const unlock = lockUnusedMarkFile(call.platform, markPath(call), existingLayout);
@@ -118,7 +118,7 @@ export async function whileStopped<Result>(
 }
 
 function markPath(
-  { platform, directory }: ClusterToolCall,
+  { platform, directory }: ClusterToolContext,
   component: ClusterComponent = 'CONSENSUS_MODULE',
   serviceId = -1,
 ): string {

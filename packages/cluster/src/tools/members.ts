@@ -2,20 +2,27 @@
 /** `members`, `list-members` and `is-leader`. */
 import { formatVersion } from '@aeron/codecs/internal';
 import type { OperatorResponseFields } from '@aeron/codecs/internal-cluster';
-import { columns, durationText, EXIT_SUCCESS, NS_PER_MS, readCounters, sizeText } from '@aeron/core/internal';
-import { addressOf, memberWith } from '../config/cluster-members.ts';
+import {
+  alignColumns,
+  EXIT_SUCCESS,
+  formatHumanDuration,
+  formatHumanSize,
+  NS_PER_MS,
+  readCounters,
+} from '@aeron/core/internal';
+import { addressOf, memberFromEndpoints } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
 import { type ClusterMemberInfo, memberRequestFields } from '../protocol/member-request.ts';
 import { SERVICE_METRIC_TYPE_ID } from '../status/service-metrics.ts';
-import { askModule, isJavaMember, type LiveNode, nodeCounter, withNode } from './live-node.ts';
-import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
+import { isJavaMember, type LiveNode, nodeCounter, requestFromModule, withNode } from './live-node.ts';
+import { type ClusterToolContext, fail, fieldsText } from './tool-context.ts';
 
 const HEADING = ['ID', 'ADDRESS', 'ROLE', 'STATE', 'BEHIND', 'LAST HEARD', 'APP VERSION', 'BUILD', 'NEWEST LEVEL'];
 const QUERY_TIMEOUT_MS = 5000;
 /**
  * A Java member counts as unreachable after this much silence. It is five of Java Aeron's default heartbeat intervals.
  */
-const JAVA_SILENCE_MS = 1000;
+const JAVA_CONTACT_TIMEOUT_MS = 1000;
 
 /** The cluster as one member sees it. */
 export interface ClusterMembership {
@@ -47,9 +54,9 @@ export interface ClusterMemberStatus {
 }
 
 /** @returns undefined if the consensus module does not answer in time. */
-export function queryMembers(call: ClusterToolCall, node: LiveNode): Promise<ClusterMembership | undefined> {
+export function queryMembers(call: ClusterToolContext, node: LiveNode): Promise<ClusterMembership | undefined> {
   const correlationId = node.aeron.nextCorrelationId();
-  return askModule<'ClusterMembersQuery', ClusterMembership>(call, node, {
+  return requestFromModule<'ClusterMembersQuery', ClusterMembership>(call, node, {
     name: 'ClusterMembersQuery',
     fields: { correlationId, extended: true },
     timeoutMs: QUERY_TIMEOUT_MS,
@@ -67,7 +74,7 @@ export function isLeader(node: LiveNode): boolean {
   );
 }
 
-export async function listMembers(call: ClusterToolCall): Promise<number> {
+export async function listMembers(call: ClusterToolContext): Promise<number> {
   const membership = await withNode(call, (node) => queryMembers(call, node));
   if (membership === undefined) {
     return fail(call, 'timeout waiting for response from node');
@@ -78,18 +85,18 @@ export async function listMembers(call: ClusterToolCall): Promise<number> {
 
 /** A member as the command `members` shows it. A field is null if the member that was asked can't tell it. */
 type MemberRow = Pick<ClusterMemberInfo, 'address' | 'id' | 'isLeader'> & {
-  readonly [Name in 'role' | 'isReachable' | 'isInStep' | 'silentMs' | 'behindBytes' | 'build' | 'newestLevel']:
+  readonly [Name in 'role' | 'isReachable' | 'isInSync' | 'lastContactAgeMs' | 'lagBytes' | 'build' | 'newestLevel']:
     | ClusterMemberInfo[Name]
     | null;
 } & { readonly appVersion: string | null };
 
-export async function showMembers(call: ClusterToolCall): Promise<number> {
+export async function showMembers(call: ClusterToolContext): Promise<number> {
   const shown = await withNode(call, async (node) => {
     const membership = await queryMembers(call, node);
-    const known = membership && !isJavaMember(node) ? await askForStates(call, node) : undefined;
+    const known = membership && !isJavaMember(node) ? await queryStates(call, node) : undefined;
     return (
       membership && {
-        askedId: membership.memberId,
+        queriedId: membership.memberId,
         members: (known ?? statesOf(membership)).map(rowOf),
         featureLevel: featureLevelOf(node),
       }
@@ -98,16 +105,16 @@ export async function showMembers(call: ClusterToolCall): Promise<number> {
   if (shown === undefined) {
     return fail(call, 'timeout waiting for response from node');
   }
-  const { askedId, members, featureLevel } = shown;
+  const { queriedId, members, featureLevel } = shown;
   const leaderId = members.find((member) => member.isLeader)?.id ?? null;
   const lines = [
-    ...columns([HEADING, ...members.map(cellsOf)]),
-    ...(leaderId === null ? [`member ${askedId} knows no leader`] : []),
+    ...alignColumns([HEADING, ...members.map(formatCells)]),
+    ...(leaderId === null ? [`member ${queriedId} knows no leader`] : []),
   ];
   if (featureLevel !== undefined) {
     lines.push(`the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which is held' : ''}`);
   }
-  call.print(lines.join('\n'), { askedId, leaderId, members, ...(featureLevel && { featureLevel }) });
+  call.print(lines.join('\n'), { queriedId, leaderId, members, ...(featureLevel && { featureLevel }) });
   return EXIT_SUCCESS;
 }
 
@@ -125,9 +132,9 @@ type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMe
  * Asks the member for the states of all members, which it gets from its leader.
  * @returns undefined while the member is starting.
  */
-async function askForStates(call: ClusterToolCall, node: LiveNode): Promise<KnownMember[] | undefined> {
+async function queryStates(call: ClusterToolContext, node: LiveNode): Promise<KnownMember[] | undefined> {
   const correlationId = node.aeron.nextCorrelationId();
-  const answer = await askModule<'MemberRequest', OperatorResponseFields>(call, node, {
+  const response = await requestFromModule<'MemberRequest', OperatorResponseFields>(call, node, {
     name: 'MemberRequest',
     fields: memberRequestFields({ action: 'list', target: '', address: '' }, correlationId),
     timeoutMs: QUERY_TIMEOUT_MS,
@@ -135,7 +142,7 @@ async function askForStates(call: ClusterToolCall, node: LiveNode): Promise<Know
       OperatorResponse: (response) => (response.correlationId === correlationId ? response.toObject() : undefined),
     },
   });
-  return answer?.isDone ? JSON.parse(answer.text) : undefined;
+  return response?.isDone ? JSON.parse(response.text) : undefined;
 }
 
 /**
@@ -147,53 +154,53 @@ function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, pass
   return [...activeMembers, ...passiveMembers].map((member): KnownMember => {
     const { memberId: id, ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint } = member;
     const endpoints = [ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint].join();
-    const silentMs =
+    const lastContactAgeMs =
       id === memberId ? 0 : Math.round((Number(currentTimeNs) - Number(member.timeOfLastAppendNs)) / NS_PER_MS);
-    const isHeard = id === memberId || member.logPosition >= 0;
-    const progress = { silentMs, behindBytes: Math.max(0, ownPosition - member.logPosition) };
+    const hasReported = id === memberId || member.logPosition >= 0;
+    const progress = { lastContactAgeMs, lagBytes: Math.max(0, ownPosition - member.logPosition) };
     return {
       id,
-      address: addressOf(memberWith({ id, endpoints })),
+      address: addressOf(memberFromEndpoints({ id, endpoints })),
       isLeader: id === leaderMemberId,
       ...(activeMembers.includes(member) && { role: 'voter' }),
       ...(memberId === leaderMemberId && {
-        isReachable: isHeard && silentMs <= JAVA_SILENCE_MS,
-        ...(isHeard && progress),
+        isReachable: hasReported && lastContactAgeMs <= JAVA_CONTACT_TIMEOUT_MS,
+        ...(hasReported && progress),
       }),
     };
   });
 }
 
 function rowOf(member: KnownMember): MemberRow {
-  const { id, address, role = null, isLeader = false, isReachable = null, isInStep = null } = member;
+  const { id, address, role = null, isLeader = false, isReachable = null, isInSync = null } = member;
   const known = (amount = -1): number | null => (amount < 0 ? null : amount);
   const appVersion = member.appVersion ? formatVersion(member.appVersion) : null;
   const code = { appVersion, build: member.build || null, newestLevel: member.newestLevel || null };
-  const amounts = { silentMs: known(member.silentMs), behindBytes: known(member.behindBytes) };
-  return { id, address, role, isLeader, isReachable, isInStep, ...amounts, ...code };
+  const amounts = { lastContactAgeMs: known(member.lastContactAgeMs), lagBytes: known(member.lagBytes) };
+  return { id, address, role, isLeader, isReachable, isInSync, ...amounts, ...code };
 }
 
 /** Formats one member for people to read. The address is printed in the form that the other commands accept. */
-function cellsOf(member: MemberRow): unknown[] {
-  const { id, address, role, isLeader, silentMs, behindBytes, appVersion, build, newestLevel } = member;
+function formatCells(member: MemberRow): unknown[] {
+  const { id, address, role, isLeader, lastContactAgeMs, lagBytes, appVersion, build, newestLevel } = member;
   return [
     id,
     address,
     isLeader ? 'leader' : (role ?? 'standby or learner'),
     stateText(member),
-    isLeader || behindBytes === null ? '-' : sizeText(behindBytes),
-    isLeader || silentMs === null ? '-' : `${durationText(silentMs)} ago`,
+    isLeader || lagBytes === null ? '-' : formatHumanSize(lagBytes),
+    isLeader || lastContactAgeMs === null ? '-' : `${formatHumanDuration(lastContactAgeMs)} ago`,
     appVersion ?? '-',
     build ?? '-',
     newestLevel ?? '-',
   ];
 }
 
-function stateText({ isReachable, isInStep, behindBytes }: MemberRow): string {
+function stateText({ isReachable, isInSync, lagBytes }: MemberRow): string {
   if (isReachable !== true) {
     return isReachable === null ? 'unknown' : 'not reachable';
   }
-  return (behindBytes ?? 0) > 0 && isInStep !== true ? 'behind' : 'reachable';
+  return (lagBytes ?? 0) > 0 && isInSync !== true ? 'behind' : 'reachable';
 }
 
 function javaLine(membership: ClusterMembership): string {

@@ -5,14 +5,14 @@
  * cluster. See docs/internals/recovery.md#incarnations.
  */
 import { withFields } from '@aeron/core/internal';
-import { addressOf, memberWith } from '../config/cluster-members.ts';
+import { addressOf, memberFromEndpoints } from '../config/cluster-members.ts';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { quorumSize } from '../consensus/quorum.ts';
 import type { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, randomId } from '../files/member-record.ts';
 import type { NewTerm } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
-import type { ClusterToolCall } from './tool-call.ts';
+import type { ClusterToolContext } from './tool-context.ts';
 
 export interface NewIncarnation {
   /** See `IncarnationOrigin`. */
@@ -24,12 +24,12 @@ export interface NewIncarnation {
    * Whether none of the members has an address of the old cluster. The new cluster may then be a copy that runs beside
    * the old one.
    */
-  readonly isElsewhere?: boolean;
+  readonly hasNewAddresses?: boolean;
 }
 
 /** Returns an incarnation with a single member: the member to which the given record belongs. */
-export function incarnationOfOne(
-  { platform }: ClusterToolCall,
+export function singleMemberIncarnation(
+  { platform }: ClusterToolContext,
   { configuration, latestTermId, memberId, vote }: MemberRecord & { readonly configuration: MemberConfiguration },
   logPosition: number,
 ): NewIncarnation {
@@ -51,18 +51,23 @@ export function incarnationOfOne(
  * @param editLog changes the recording log as a part of that change.
  */
 export function prepareIncarnation(
-  { platform }: ClusterToolCall,
+  { platform }: ClusterToolContext,
   files: MemberFiles,
-  { configuration, isElsewhere, logPosition, sourceId }: NewIncarnation,
+  { configuration, hasNewAddresses, logPosition, sourceId }: NewIncarnation,
   editLog?: () => void,
   changes: Parameters<MemberFiles['change']>[0] = {},
 ): void {
   // Raise the member's term to the term of the configuration. Configurations are ordered by their terms, and the log of
   // a backup may end before the term of its configuration.
   files.propose(configuration.termId, 0, platform.clock.epochMs());
-  const forgotten = { incarnationId: undefined, stranger: undefined, repairCause: undefined, isRejoining: false };
-  const origin = { sourceId, initialDiskIds: [], ...(isElsewhere && { copiedPosition: logPosition }) };
-  files.change({ ...forgotten, ...changes, origin, configuration }, editLog);
+  const cleared = {
+    incarnationId: undefined,
+    foreignMemberAddress: undefined,
+    repairCause: undefined,
+    isRejoining: false,
+  };
+  const origin = { sourceId, initialDiskIds: [], ...(hasNewAddresses && { copiedPosition: logPosition }) };
+  files.change({ ...cleared, ...changes, origin, configuration }, editLog);
 }
 
 /**
@@ -96,11 +101,13 @@ export function replaceEntries(
 }
 
 export function describeIncarnation(
-  { print }: ClusterToolCall,
-  { configuration, isElsewhere, logPosition }: NewIncarnation,
+  { print }: ClusterToolContext,
+  { configuration, hasNewAddresses, logPosition }: NewIncarnation,
   mayBeTyped = true,
 ): void {
-  const addresses = configuration.members.flatMap((each) => (each.role === 'voter' ? addressOf(memberWith(each)) : []));
+  const addresses = configuration.members.flatMap((each) =>
+    each.role === 'voter' ? addressOf(memberFromEndpoints(each)) : [],
+  );
   const start =
     addresses.length === 1
       ? 'when its only voter starts'
@@ -112,7 +119,7 @@ export function describeIncarnation(
   if (mayBeTyped) {
     print('In a typed service, consumers that have read lost events get INCARNATION_CHANGED.');
   }
-  const stop = isElsewhere ? 'If this cluster is to replace the old one, stop' : 'Stop';
+  const stop = hasNewAddresses ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(
     `${stop} all members of the old incarnation first, and never start their directories again: they could go on serving.`,
   );

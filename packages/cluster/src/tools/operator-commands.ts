@@ -12,17 +12,17 @@ import {
   parseDurationNs,
   withFields,
 } from '@aeron/core/internal';
-import { memberAt } from '../config/cluster-members.ts';
+import { memberFromAddress } from '../config/cluster-members.ts';
 import { type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import type { ClusterMessageFields } from '../protocol/message-writer.ts';
-import { askModule, isJavaMember, nodeCounter, withNode } from './live-node.ts';
+import { isJavaMember, nodeCounter, requestFromModule, withNode } from './live-node.ts';
 import { readMark } from './mark-files.ts';
-import { type ClusterToolCall, fail, waitFor } from './tool-call.ts';
+import { type ClusterToolContext, fail, waitFor } from './tool-context.ts';
 
 const TIMEOUT_MS = 30_000;
 const LOOKUP_TIMEOUT_MS = 2000;
 
-export function transferLeadership(call: ClusterToolCall, [memberId]: readonly string[]): number | Promise<number> {
+export function transferLeadership(call: ClusterToolContext, [memberId]: readonly string[]): number | Promise<number> {
   if (memberId !== undefined && !/^\d{1,9}$/.test(memberId)) {
     throw new ConfigurationError(`expected the id of a member: ${memberId}`);
   }
@@ -32,7 +32,7 @@ export function transferLeadership(call: ClusterToolCall, [memberId]: readonly s
   }));
 }
 
-export function purge(call: ClusterToolCall, [count]: readonly string[]): number | Promise<number> {
+export function purge(call: ClusterToolContext, [count]: readonly string[]): number | Promise<number> {
   if (count !== undefined && !/^[1-9]\d{0,8}$/.test(count)) {
     throw new ConfigurationError(`expected the number of snapshot sets to keep, 1 or more: ${count}`);
   }
@@ -44,7 +44,10 @@ export function purge(call: ClusterToolCall, [count]: readonly string[]): number
   }));
 }
 
-export function addMember(call: ClusterToolCall, [address = '', ...rest]: readonly string[]): number | Promise<number> {
+export function addMember(
+  call: ClusterToolContext,
+  [address = '', ...rest]: readonly string[],
+): number | Promise<number> {
   if (rest.length > 0 && rest.join(' ') !== 'standby') {
     throw new ConfigurationError(`expected only the word standby after the address: ${rest.join(' ')}`);
   }
@@ -52,7 +55,7 @@ export function addMember(call: ClusterToolCall, [address = '', ...rest]: readon
 }
 
 export function changeMembers(action: MemberRequest['action']) {
-  return async (call: ClusterToolCall, args: readonly string[]): Promise<number> => {
+  return async (call: ClusterToolContext, args: readonly string[]): Promise<number> => {
     const [target = '', address = ''] = args;
     const status = await request(
       call,
@@ -71,11 +74,11 @@ export function changeMembers(action: MemberRequest['action']) {
  * Prints a warning if the host name of the address does not resolve. That is not an error, because the name of a pod
  * resolves only while the pod runs.
  */
-async function warnIfUnresolved(call: ClusterToolCall, address: string): Promise<void> {
-  const host = memberAt(0, address)
+async function warnIfUnresolved(call: ClusterToolContext, address: string): Promise<void> {
+  const host = memberFromAddress(0, address)
     .consensusEndpoint.replace(/:\d+$/, '')
     .replace(/^\[|\]$/g, '');
-  const lookup = call.platform.names.lookup(host);
+  const lookup = call.platform.dns.lookup(host);
   await waitFor(call, LOOKUP_TIMEOUT_MS, () => (lookup.state === 'pending' ? undefined : true));
   if (lookup.state !== 'resolved') {
     call.print(
@@ -89,21 +92,21 @@ async function warnIfUnresolved(call: ClusterToolCall, address: string): Promise
  * answer.
  */
 async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   name: Name,
   fieldsOf: (correlationId: number) => ClusterMessageFields<Name>,
-  withdrawalOf?: (correlationId: number) => ClusterMessageFields<Name>,
+  cancellationOf?: (correlationId: number) => ClusterMessageFields<Name>,
 ): Promise<number> {
   let isSent = false;
-  const answer = await withNode(call, (node) => {
+  const response = await withNode(call, (node) => {
     if (isJavaMember(node)) {
       return { isDone: false, text: 'Java members do not support this command' };
     }
     const correlationId = node.aeron.nextCorrelationId();
-    return askModule<Name, Omit<OperatorResponseFields, 'correlationId'>>(call, node, {
+    return requestFromModule<Name, Omit<OperatorResponseFields, 'correlationId'>>(call, node, {
       name,
       fields: fieldsOf(correlationId),
-      withdrawal: withdrawalOf?.(correlationId),
+      cancellation: cancellationOf?.(correlationId),
       onSent: () => {
         isSent = true;
       },
@@ -113,7 +116,7 @@ async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'
       },
     });
   }).catch((error) => (call.signal.aborted ? undefined : Promise.reject(error)));
-  if (answer === undefined) {
+  if (response === undefined) {
     const cause = call.signal.aborted ? 'interrupted' : 'timed out';
     return fail(
       call,
@@ -122,17 +125,17 @@ async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'
         : `${cause}. The member has not got the request, so nothing has changed`,
     );
   }
-  if (!answer.isDone) {
-    return fail(call, answer.text);
+  if (!response.isDone) {
+    return fail(call, response.text);
   }
-  for (const line of answer.text.split('\n')) {
+  for (const line of response.text.split('\n')) {
     call.print(line);
   }
   return EXIT_SUCCESS;
 }
 
 /** `backup-query`: prints or sets when a running backup next asks for new snapshots. */
-export async function backupQuery(call: ClusterToolCall, [delay]: readonly string[]): Promise<number> {
+export async function backupQuery(call: ClusterToolContext, [delay]: readonly string[]): Promise<number> {
   const delayNs = parseDurationNs(delay ?? '0');
   if (delayNs === undefined) {
     throw new AeronError('INVALID_ARGUMENT', withFields`expected 0, or ${DURATION_FORMS}: delay=${delay}`);

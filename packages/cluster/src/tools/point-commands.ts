@@ -6,31 +6,31 @@ import { DISK_STEP } from '../files/file-block-reader.ts';
 import { BackupDirectory, isMirror } from '../points/backup-directory.ts';
 import { choosePoint, earlierIncarnations, expiredIds, type RestoreTarget } from '../points/choose-points.ts';
 import { importMirror } from '../points/import-mirror.ts';
-import { lengthOf, partsOf, positionsText, timeText } from '../points/manifest.ts';
-import { missingProofOf } from '../points/point-incarnation.ts';
+import { formatPositions, partsOf, timeText, totalBytes } from '../points/manifest.ts';
+import { describeUnverified } from '../points/point-incarnation.ts';
 import { restoredBytesOf } from '../points/write-point.ts';
+import { scratchDirectoryOf } from './embedded-archive.ts';
 import { whileStopped } from './mark-files.ts';
-import { scratchDirectoryOf } from './own-archive.ts';
-import { type ClusterToolCall, fail } from './tool-call.ts';
+import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /** A task yields to the event loop after this many steps or bytes, so that sockets, syncs and signals are served. */
-const STEPS_PER_TURN = 32;
-const TURN_LENGTH = 4 * 1024 * 1024;
+const STEPS_PER_ITERATION = 32;
+const BYTES_PER_ITERATION = 4 * 1024 * 1024;
 /** After this many turns of the event loop without progress, the task sleeps between its steps. */
-const BUSY_TURNS = 100;
+const BUSY_ITERATIONS = 100;
 const IDLE_MS = 20;
 
-export function listPoints(call: ClusterToolCall): number {
+export function listPoints(call: ClusterToolContext): number {
   const backup = existingBackup(call);
   for (const point of backup.points) {
     const { id, incarnation, log, snapshots } = point;
     const reach = backup.extended(point);
     const start = point.older ?? point;
     const [time, fromTime, toTime] = [point.timeMs, start.startTimeMs, reach.timeMs].map(timeText);
-    const isDamaged = !partsOf(point).every((part) => backup.parts.looksIntact(part));
+    const isCorrupt = !partsOf(point).every((part) => backup.parts.quickCheck(part));
     const restoredBytes = restoredBytesOf(point);
     const [fromPosition, logPosition, toPosition] = [start.log.startPosition, log.stopPosition, reach.log.stopPosition];
-    const head = `point=${id} time=${time} ${positionsText(point)} restoredBytes=${restoredBytes} incarnation=${incarnation}`;
+    const head = `point=${id} time=${time} ${formatPositions(point)} restoredBytes=${restoredBytes} incarnation=${incarnation}`;
     const covers = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
     const info = {
       point: id,
@@ -41,15 +41,15 @@ export function listPoints(call: ClusterToolCall): number {
       incarnation,
     };
     const ranges = { fromTimeMs: start.startTimeMs, toTimeMs: reach.timeMs, fromPosition, toPosition };
-    call.print(`${head}${isDamaged ? ' DAMAGED' : ''}\n${covers}`, { ...info, ...ranges, isDamaged });
+    call.print(`${head}${isCorrupt ? ' DAMAGED' : ''}\n${covers}`, { ...info, ...ranges, isCorrupt });
   }
-  for (const id of backup.damagedIds) {
-    call.print(`point=${id} DAMAGED: its manifest can't be read`, { point: id, isDamaged: true });
+  for (const id of backup.corruptIds) {
+    call.print(`point=${id} DAMAGED: its manifest can't be read`, { point: id, isCorrupt: true });
   }
   return EXIT_SUCCESS;
 }
 
-export async function prunePoints(call: ClusterToolCall): Promise<number> {
+export async function prunePoints(call: ClusterToolContext): Promise<number> {
   const { print, settings } = call;
   if ((settings.keepLast ?? settings.keepWithinMs ?? settings.droppedIncarnation) === undefined) {
     throw new ConfigurationError('say which points to keep, such as --keep-last 7 or --keep-within 14d');
@@ -63,10 +63,10 @@ export async function prunePoints(call: ClusterToolCall): Promise<number> {
     }
     const newest = backup.points.at(-1);
     const parts = newest === undefined || ids.length === 0 ? [] : partsOf(newest);
-    const progress = progressOf(call);
-    progress.begin('checking the newest point', lengthOf(parts));
-    backup.parts.onDamage = print;
-    if ((await runPointTask(call, backup.parts.findDamaged(parts, progress.advance), progress)).length > 0) {
+    const progress = createProgress(call);
+    progress.begin('checking the newest point', totalBytes(parts));
+    backup.parts.onCorruption = print;
+    if ((await runPointTask(call, backup.parts.findCorrupt(parts, progress.advance), progress)).length > 0) {
       return fail(
         call,
         `nothing was deleted, because the newest point is damaged: point=${newest?.id}. Run backup first`,
@@ -74,21 +74,21 @@ export async function prunePoints(call: ClusterToolCall): Promise<number> {
     }
     await runPointTask(call, prune(call, backup));
     print(withFields`kept points: count=${backup.points.length}`);
-    return reportMissingProof(call, backup);
+    return reportUnverified(call, backup);
   } finally {
     backup.close();
   }
 }
 
 /** Says which points stay because the cluster can't be compared with them. @returns the status of the command. */
-export function reportMissingProof(call: ClusterToolCall, backup: BackupDirectory): number {
-  const problem = missingProofOf(backup);
+export function reportUnverified(call: ClusterToolContext, backup: BackupDirectory): number {
+  const problem = describeUnverified(backup);
   return problem === undefined ? EXIT_SUCCESS : fail(call, problem);
 }
 
 /** Deletes the points that the settings don't keep, and the parts that nothing needs. */
 export function* prune(
-  { print, settings }: ClusterToolCall,
+  { print, settings }: ClusterToolContext,
   backup: BackupDirectory,
   isInUse?: (name: string) => boolean,
 ): Task<void> {
@@ -111,7 +111,7 @@ export function* prune(
   }
 }
 
-function existingBackup({ directory, platform }: ClusterToolCall): BackupDirectory {
+function existingBackup({ directory, platform }: ClusterToolContext): BackupDirectory {
   const backup = new BackupDirectory(platform.files, directory).load();
   if (backup.nextId === 1) {
     choosePoint(backup, {}); // there is no point, so this throws the same error as a restore would
@@ -124,7 +124,7 @@ function existingBackup({ directory, platform }: ClusterToolCall): BackupDirecto
  * point in a scratch directory.
  */
 export async function withBackup<Result>(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   target: RestoreTarget,
   act: (backup: BackupDirectory) => Promise<Result>,
 ): Promise<Result> {
@@ -140,11 +140,11 @@ export async function withBackup<Result>(
         directory,
         archiveDirectory,
         backup: backup.lockToWrite(),
-        progress: progressOf(call),
+        progress: createProgress(call),
       };
       await whileStopped(call, () => runPointTask(call, importMirror(mirror, target), mirror.progress));
     } else {
-      refuseArchiveDirectory(directory, settings);
+      rejectArchiveDirectory(directory, settings);
       backup.lockToRead();
     }
     return await act(backup);
@@ -160,18 +160,18 @@ export async function withBackup<Result>(
  * Refuses the option `--archive-dir`, which does not apply to a directory of restore points.
  * @throws ConfigurationError.
  */
-export function refuseArchiveDirectory(directory: string, settings: ClusterToolCall['settings']): void {
+export function rejectArchiveDirectory(directory: string, settings: ClusterToolContext['settings']): void {
   if (settings.archiveDirectoryName !== undefined) {
     throw new ConfigurationError(withFields`only a member or a mirror has an --archive-dir: directory=${directory}`);
   }
 }
 
 /**
- * Creates a progress display. It prints through `printRefusal`, so that with `--json` standard output holds only
+ * Creates a progress display. It prints through `printRejection`, so that with `--json` standard output holds only
  * results.
  */
-export function progressOf({ platform, printRefusal }: ClusterToolCall): Progress {
-  return new Progress(platform.clock, printRefusal);
+export function createProgress({ platform, printRejection }: ClusterToolContext): Progress {
+  return new Progress(platform.clock, printRejection);
 }
 
 /**
@@ -179,18 +179,18 @@ export function progressOf({ platform, printRefusal }: ClusterToolCall): Progres
  * `DISK_STEP`. Without progress, this function sleeps between the steps. It sleeps longer if the task yields `IDLE`.
  */
 export async function runPointTask<Result>(
-  { platform: { scheduler }, signal }: ClusterToolCall,
+  { platform: { scheduler }, signal }: ClusterToolContext,
   task: Task<Result>,
   progress: Pick<Progress, 'workLength'> = { workLength: 0 },
 ): Promise<Result> {
   const isWork = (step: unknown): boolean => step === DISK_STEP;
   try {
-    for (let idleCount = BUSY_TURNS; ; idleCount++) {
+    for (let idleCount = BUSY_ITERATIONS; ; idleCount++) {
       const { workLength } = progress;
       let step = task.next();
       for (
         let count = 1;
-        count < STEPS_PER_TURN && isWork(step.value) && progress.workLength < workLength + TURN_LENGTH;
+        count < STEPS_PER_ITERATION && isWork(step.value) && progress.workLength < workLength + BYTES_PER_ITERATION;
         count++
       ) {
         step = task.next();
@@ -199,9 +199,9 @@ export async function runPointTask<Result>(
         return step.value;
       }
       idleCount = isWork(step.value) || progress.workLength > workLength ? 0 : idleCount;
-      await (idleCount < BUSY_TURNS
+      await (idleCount < BUSY_ITERATIONS
         ? new Promise<void>((resolve) => scheduler.soon(resolve))
-        : delay(scheduler, step.value === 'IDLE' && idleCount > 2 * BUSY_TURNS ? IDLE_MS : 1, signal));
+        : delay(scheduler, step.value === 'IDLE' && idleCount > 2 * BUSY_ITERATIONS ? IDLE_MS : 1, signal));
       signal.throwIfAborted();
     }
   } finally {

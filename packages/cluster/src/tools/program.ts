@@ -8,11 +8,11 @@ import {
   type SettingsTable,
   withFields,
 } from '@aeron/core/internal';
-import type { Program, ProgramCall } from '@aeron/core/internal-program';
+import type { Program, ProgramContext } from '@aeron/core/internal-program';
 import { clusterBackupSettings } from '../backup/backup-options.ts';
 import { ClusterTool } from './cluster-tool.ts';
 import { CLUSTER_COMMANDS } from './commands.ts';
-import { clusterToolSettings, TOOL_OPTIONS } from './tool-call.ts';
+import { clusterToolSettings, TOOL_OPTIONS } from './tool-context.ts';
 
 export const clusterToolProgram: Program<typeof clusterToolSettings> = {
   name: 'cluster-tool',
@@ -44,7 +44,7 @@ export const clusterToolProgram: Program<typeof clusterToolSettings> = {
  * @throws ConfigurationError; AeronError FILE_ACCESS.
  */
 export function readToolArguments<Table extends SettingsTable>(
-  call: ProgramCall<Table>,
+  call: ProgramContext<Table>,
   commands: Readonly<Record<string, CommandInfo>>,
 ) {
   const [directory = '', command = '', ...args] = call.arguments;

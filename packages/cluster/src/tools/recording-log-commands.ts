@@ -14,9 +14,9 @@ import { withNode, withNodeArchive } from './live-node.ts';
 import { isStopped, whileStopped } from './mark-files.ts';
 import { isLeader } from './members.ts';
 import { applyToggle } from './toggles.ts';
-import { type ClusterToolCall, fail, fieldsText, limitMs, waitFor } from './tool-call.ts';
+import { type ClusterToolContext, fail, fieldsText, limitMs, waitFor } from './tool-context.ts';
 
-export function printRecordingLog({ platform, directory, print }: ClusterToolCall): number {
+export function printRecordingLog({ platform, directory, print }: ClusterToolContext): number {
   const entries = readRecordingLog(platform.files, directory);
   const terms = entries.flatMap((entry, index) => (isValidTerm(entry) ? `${entry.leadershipTermId}=${index}` : []));
   print(`RecordingLog{${fieldsText({ entries: entries.map(entryText), cacheIndex: `{${terms.join(', ')}}` })}}`, {
@@ -26,7 +26,7 @@ export function printRecordingLog({ platform, directory, print }: ClusterToolCal
 }
 
 /** Sorts the entries of recording.log. As in Java Aeron, the command fails if there is nothing to sort. */
-export async function sortRecordingLog(call: ClusterToolCall): Promise<number> {
+export async function sortRecordingLog(call: ClusterToolContext): Promise<number> {
   const {
     directory,
     platform: { files },
@@ -45,7 +45,7 @@ export async function sortRecordingLog(call: ClusterToolCall): Promise<number> {
 }
 
 /** Keeps only the newest snapshots, and moves them to position 0. The member then begins a new log. */
-export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
+export function seedRecordingLog(call: ClusterToolContext): Promise<number> {
   const {
     directory,
     platform: { files },
@@ -78,7 +78,7 @@ export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
   });
 }
 
-export function invalidateLatestSnapshot({ platform, directory, print }: ClusterToolCall): number {
+export function invalidateLatestSnapshot({ platform, directory, print }: ClusterToolContext): number {
   return withOpenFile(platform.files, `${directory}/${RECORDING_LOG_NAME}`, 'read-write', (file) => {
     const log = new RecordingLog(file);
     const isDone = log.invalidateLatestSnapshots();
@@ -89,7 +89,7 @@ export function invalidateLatestSnapshot({ platform, directory, print }: Cluster
 }
 
 export async function printRecoveryPlan(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   [serviceCount = '']: readonly string[],
 ): Promise<number> {
   if (!/^\d{1,3}$/.test(serviceCount)) {
@@ -117,7 +117,7 @@ export async function printRecoveryPlan(
   return EXIT_SUCCESS;
 }
 
-async function describeLog(call: ClusterToolCall, term: RecordingLogEntry, snapshot: RecordingLogEntry | undefined) {
+async function describeLog(call: ClusterToolContext, term: RecordingLogEntry, snapshot: RecordingLogEntry | undefined) {
   const recording = await withNodeArchive(call, (archive) => archive.listRecording(term.recordingId));
   if (recording === undefined) {
     throw new AeronError('ARCHIVE', withFields`the archive does not have the log: recordingId=${term.recordingId}`);
@@ -148,7 +148,7 @@ function isValidTerm({ type, isValid }: RecordingLogEntry): boolean {
 
 const SHUTDOWN_TIMEOUT_MS = 60_000;
 
-export async function reconfigure(call: ClusterToolCall): Promise<number> {
+export async function reconfigure(call: ClusterToolContext): Promise<number> {
   if (!isStopped(call) && (await shutDown(call)) !== EXIT_SUCCESS) {
     return EXIT_FAILURE;
   }
@@ -176,7 +176,7 @@ export async function reconfigure(call: ClusterToolCall): Promise<number> {
   return EXIT_SUCCESS;
 }
 
-async function shutDown(call: ClusterToolCall): Promise<number> {
+async function shutDown(call: ClusterToolContext): Promise<number> {
   if (!(await withNode(call, isLeader))) {
     call.print('waiting for the shutdown: run this command on the leader, too');
   } else if ((await applyToggle(call, { action: 'SHUTDOWN' })) !== EXIT_SUCCESS) {

@@ -8,7 +8,7 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, EXIT_SUCCESS, Progress, type Task, withFields } from '@aeron/core/internal';
 import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
-import { type ByteRange, lengthOfRanges, partsOutside, rangesText } from '../files/byte-ranges.ts';
+import { type ByteRange, lengthOfRanges, rangesText, subtractRanges } from '../files/byte-ranges.ts';
 import { readCopies } from '../files/member-record.ts';
 import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/recording-log-entry.ts';
@@ -22,14 +22,14 @@ import {
   serviceFilesDirectory,
 } from '../files/service-file-list.ts';
 import { backupFileSources } from '../points/backup-directory.ts';
-import { namesTopicFile } from '../points/service-kind.ts';
+import { listsTopicFile } from '../points/service-kind.ts';
 import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource } from '../recordings/file-sources.ts';
 import { repairBlocks } from '../recordings/repair-blocks.ts';
 import { readStoredSnapshot } from '../recordings/snapshot-format.ts';
 import { awaitMark, readMark } from './mark-files.ts';
 import { recordingsOf } from './stored-log.ts';
-import { type ClusterToolCall, fail, fieldsText, runDiskTask } from './tool-call.ts';
+import { type ClusterToolContext, fail, fieldsText, runDiskTask } from './tool-context.ts';
 
 const SHOWN_SOURCE_COUNT = 3;
 
@@ -41,67 +41,67 @@ interface Target {
 
 interface SourceGroup {
   readonly pool: SourcePool;
-  readonly needsProof: boolean;
+  readonly needsVerification: boolean;
 }
 
-export async function repair(call: ClusterToolCall, [backup = '']: readonly string[]): Promise<number> {
+export async function repair(call: ClusterToolContext, [backup = '']: readonly string[]): Promise<number> {
   const lists = newestFileLists(call);
   const groups = sourceGroups(call, call.platform.files.canonical(backup));
   const root = await servicesDirectory(call);
-  const total = { fileCount: 0, repairedBytes: 0, damagedBytes: 0 };
+  const total = { fileCount: 0, repairedBytes: 0, corruptBytes: 0 };
   const progress = new Progress(call.platform.clock, call.printProgress);
   progress.begin(
     'checking files',
     lists.flat().reduce((sum, { length }) => sum + length, 0),
   );
-  let isTopicDamaged = false;
+  let isTopicCorrupt = false;
   for (const [serviceId, list] of lists.entries()) {
     for (const file of list) {
       const target = { serviceId, directory: serviceFilesDirectory(root, serviceId), file };
       const { repaired, left } = await runDiskTask(call, repairFile(call, target, groups));
       progress.advance(file.length);
-      isTopicDamaged ||= left.length > 0 && namesTopicFile(file.name);
+      isTopicCorrupt ||= left.length > 0 && listsTopicFile(file.name);
       total.fileCount++;
       total.repairedBytes += lengthOfRanges(repaired);
-      total.damagedBytes += lengthOfRanges(left);
+      total.corruptBytes += lengthOfRanges(left);
     }
   }
   call.print(`the files of the newest snapshot are checked: ${fieldsText(total, ' ')}`, total);
   if (total.repairedBytes > 0) {
     call.print('While this member runs, the others that have found the same damage get the blocks within about 15 s.');
   }
-  const lastResort = isTopicDamaged ? ' To give up messages of a topic, run aeron-topics accept-loss TOPIC' : '';
-  return total.damagedBytes === 0
+  const lastResort = isTopicCorrupt ? ' To give up messages of a topic, run aeron-topics accept-loss TOPIC' : '';
+  return total.corruptBytes === 0
     ? EXIT_SUCCESS
     : fail(call, `Damage is left. Start the members that are down, or try another backup.${lastResort}`);
 }
 
 function* repairFile(
-  { platform: { files }, print }: ClusterToolCall,
+  { platform: { files }, print }: ClusterToolContext,
   target: Target,
   groups: readonly SourceGroup[],
 ): Task<Record<'repaired' | 'left', readonly ByteRange[]>> {
   const { directory, file } = target;
   const path = filePath(directory, file.name);
-  const { damaged } = yield* inspectFile(files, directory, file);
-  const answers: [FileSource, string][] = [];
-  let left = damaged;
-  for (const { pool, needsProof } of groups) {
+  const { corrupt } = yield* inspectFile(files, directory, file);
+  const responses: [FileSource, string][] = [];
+  let left = corrupt;
+  for (const { pool, needsVerification } of groups) {
     if (left.length > 0) {
       markFile(files, directory, file.name, 'unverified');
-      answers.push(...(yield* repairBlocks(pool, { ...target, files, needsProof }, left)).problems);
-      left = (yield* inspectFile(files, directory, file)).damaged;
+      responses.push(...(yield* repairBlocks(pool, { ...target, files, needsVerification }, left)).problems);
+      left = (yield* inspectFile(files, directory, file)).corrupt;
     }
   }
-  const repaired = damaged.flatMap((range) => partsOutside(range, left));
+  const repaired = corrupt.flatMap((range) => subtractRanges(range, left));
   if (repaired.length > 0) {
     print(`repaired: path=${path} ${rangesText(repaired)}`, { path, repaired });
   }
   if (left.length > 0) {
     const problem =
-      problemsText(new Map(answers.slice(0, SHOWN_SOURCE_COUNT))) ||
+      problemsText(new Map(responses.slice(0, SHOWN_SOURCE_COUNT))) ||
       'the backup has no copy that is sure to be of this incarnation';
-    const info = { path, damaged: left.map(({ from, to }) => ({ from, to })), problem };
+    const info = { path, corrupt: left.map(({ from, to }) => ({ from, to })), problem };
     print(`still damaged: path=${path} ${rangesText(left)}; ${problem}`, info);
   }
   return { repaired, left };
@@ -111,7 +111,7 @@ function* repairFile(
  * Returns the sources to try, in order: first the restore points of the member's own incarnation, and then all restore
  * points.
  */
-function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall, backup: string): SourceGroup[] {
+function sourceGroups({ directory, platform: { clock, files } }: ClusterToolContext, backup: string): SourceGroup[] {
   const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
   if (sources.length === 0) {
     throw new AeronError(
@@ -127,8 +127,8 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall
   )?.incarnation;
   const own = sources.filter(({ incarnation }) => newest !== undefined && incarnation === newest);
   return [
-    ...(own.length > 0 ? [{ pool: new SourcePool(clock, own), needsProof: false }] : []),
-    ...(own.length < sources.length ? [{ pool: new SourcePool(clock, sources), needsProof: true }] : []),
+    ...(own.length > 0 ? [{ pool: new SourcePool(clock, own), needsVerification: false }] : []),
+    ...(own.length < sources.length ? [{ pool: new SourcePool(clock, sources), needsVerification: true }] : []),
   ];
 }
 
@@ -136,7 +136,7 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall
  * Returns the lists of files in the newest snapshots of the services. Later appends need no repair: they are in the
  * log, so the member can write them again by itself.
  */
-function newestFileLists({ directory, platform: { files }, settings }: ClusterToolCall): FileLists {
+function newestFileLists({ directory, platform: { files }, settings }: ClusterToolContext): FileLists {
   if (files.kind(`${directory}/${RECORDING_LOG_NAME}`) !== 'file') {
     const problem = `expected the cluster directory of a member, which has the file ${RECORDING_LOG_NAME}`;
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${directory}`);
@@ -165,7 +165,7 @@ function newestFileLists({ directory, platform: { files }, settings }: ClusterTo
  * Returns the directory of the services, which the mark file names. The name is ignored if it leads to another member's
  * cluster directory. The directory of this call is then a copy, and the repair must not change the original.
  */
-async function servicesDirectory(call: ClusterToolCall): Promise<string> {
+async function servicesDirectory(call: ClusterToolContext): Promise<string> {
   const { files } = call.platform;
   const named = (await awaitMark(call)) ? readMark(call).header.servicesClusterDir : '';
   const isSeparate =

@@ -13,8 +13,8 @@ it("a replay sees its snapshot's part of a member's file and its own appends, an
   const replayed = new ReplayedFiles(files, '/scratch');
   const { api } = replayed;
   replayed.begin('/member', [
-    { name: 'a', length: 22, checksum, givenUp: [] },
-    { name: 'gone', length: 17, checksum: 0, givenUp: [] },
+    { name: 'a', length: 22, checksum, abandoned: [] },
+    { name: 'gone', length: 17, checksum: 0, abandoned: [] },
   ]);
   api.append('a', Buffer.from(' and new'));
   api.append('a', new Uint8Array(70_000));

@@ -7,7 +7,7 @@
 import { readAroundBadSectors } from '@aeron/archive/internal';
 import { AgentTerminationError, type Files, withOpenFile } from '@aeron/core/internal';
 import type { ByteRange } from '../files/byte-ranges.ts';
-import { fileDamageText, filePath, type ListedFile } from '../files/service-file-list.ts';
+import { fileCorruptionText, filePath, type ListedFile } from '../files/service-file-list.ts';
 import type { ReadFile } from '../points/backup-directory.ts';
 import { FileStore } from '../service/file-store.ts';
 import { ServiceFiles } from '../service/service-files.ts';
@@ -31,16 +31,16 @@ export class ReplayedFiles {
       store: this,
       state: { logPosition: 0 },
       callbacks: { requireEntry: () => undefined },
-      damage: {
-        damageAt: () => undefined,
+      corruption: {
+        corruptionAt: () => undefined,
         foreignRanges: () => [],
         onScanned: () => undefined,
-        askAgain: () => undefined,
-        onGivenUp: () => undefined,
+        retryRepair: () => undefined,
+        onAbandoned: () => undefined,
         onNeeded: (name, position) => {
           const problem = `a block is not intact: position=${position}`;
           const advice = 'If the member runs, it may have deleted the file meanwhile. Then use --from, or a backup';
-          throw new AgentTerminationError(`${fileDamageText(this.#directory, name, problem)}. ${advice}`);
+          throw new AgentTerminationError(`${fileCorruptionText(this.#directory, name, problem)}. ${advice}`);
         },
       },
     });
@@ -79,8 +79,8 @@ export class ReplayedFiles {
     return this.#appended.fileOf(name);
   }
 
-  giveUp(name: string, range: ByteRange): void {
-    this.#appended.giveUp(name, range);
+  abandon(name: string, range: ByteRange): void {
+    this.#appended.abandon(name, range);
   }
 
   read(name: string, position: number, length: number): Uint8Array {

@@ -2,28 +2,27 @@
 /** The command `restore`: makes the directories of one member from a restore point. */
 import { crc32 } from 'node:zlib';
 import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
-import { boundEndpoints, type ClusterMember, memberAt, parseClusterMembers } from '../config/cluster-members.ts';
+import {
+  boundEndpoints,
+  type ClusterMember,
+  memberFromAddress,
+  parseClusterMembers,
+} from '../config/cluster-members.ts';
 import { initialMembersOf, type MemberConfiguration } from '../consensus/addresses.ts';
 import { awaitsIncarnation } from '../consensus/plan-start.ts';
-import { REFUSALS, REMEDIES } from '../consensus/refusals.ts';
+import { FIXES, REJECTIONS } from '../consensus/start-rejections.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { readNewestCopy } from '../files/member-record.ts';
 import type { BackupDirectory } from '../points/backup-directory.ts';
-import {
-  checkNothingIsLeftOut,
-  choosePoint,
-  endingAt,
-  parseTarget,
-  type RestoreTarget,
-} from '../points/choose-points.ts';
-import { positionsText, type RestorePoint, timeText } from '../points/manifest.ts';
-import { DamagedPartError } from '../points/part-store.ts';
+import { checkNoGap, choosePoint, endingAt, parseTarget, type RestoreTarget } from '../points/choose-points.ts';
+import { formatPositions, type RestorePoint, timeText } from '../points/manifest.ts';
+import { CorruptPartError } from '../points/part-store.ts';
 import { checkClusterTime } from '../points/point-times.ts';
 import { PointReader } from '../points/read-point.ts';
-import { checkRoom, LOG_RECORDING_ID, type PointTarget, writePoint } from '../points/write-point.ts';
+import { checkFreeSpace, LOG_RECORDING_ID, type PointTarget, writePoint } from '../points/write-point.ts';
 import { describeIncarnation, type NewIncarnation, prepareIncarnation, replaceEntries } from './new-incarnation.ts';
-import { progressOf, runPointTask, withBackup } from './point-commands.ts';
-import type { ClusterToolCall } from './tool-call.ts';
+import { createProgress, runPointTask, withBackup } from './point-commands.ts';
+import type { ClusterToolContext } from './tool-context.ts';
 
 export interface OpenPoint {
   readonly backup: BackupDirectory;
@@ -32,7 +31,7 @@ export interface OpenPoint {
   readonly reader: PointReader;
 }
 
-export async function restore(call: ClusterToolCall, args: readonly string[]): Promise<number> {
+export async function restore(call: ClusterToolContext, args: readonly string[]): Promise<number> {
   const {
     platform: { files },
     settings,
@@ -40,7 +39,7 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
   const [clusterDirectory = '', archiveDirectory = ''] = args.slice(0, 2).map((path) => files.canonical(path));
   const target = { files, clusterDirectory, archiveDirectory };
   const wanted = { pointId: settings.pointId, ...parseTarget(settings.to) };
-  const [existing] = contentsOf(target);
+  const [existing] = listContents(target);
   if (existing !== undefined) {
     // The remains of an interrupted restore are not deleted automatically, because that restore may have used another
     // archive directory.
@@ -48,7 +47,7 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
     throw new AeronError(
       'FILE_ACCESS',
       record !== undefined && awaitsIncarnation(record) && record.configuration === undefined
-        ? withFields`${REFUSALS.RESTORE_INCOMPLETE.problem}: path=${clusterDirectory}. ${REMEDIES.RESTORE_AGAIN}`
+        ? withFields`${REJECTIONS.RESTORE_INCOMPLETE.problem}: path=${clusterDirectory}. ${FIXES.RESTORE_AGAIN}`
         : withFields`restore needs empty directories: found=${existing}; move the old files away`,
     );
   }
@@ -57,24 +56,24 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
     const { point, reader } = open;
     const configuration = membersToRestore(call, point, args.slice(2));
     const old = (point.configuration ?? configuration).members.map(({ endpoints }) => endpoints);
-    const isElsewhere = !configuration.members.some(({ endpoints }) => old.includes(endpoints));
+    const hasNewAddresses = !configuration.members.some(({ endpoints }) => old.includes(endpoints));
     const incarnation = {
       sourceId: sourceIdOf(reader, configuration),
       configuration,
-      isElsewhere,
+      hasNewAddresses,
       logPosition: reader.logPosition,
     };
-    checkRoom(point, target);
+    checkFreeSpace(point, target);
     await writeMember(call, open, target, incarnation);
   }).catch((error) => {
     const advice = 'verify-backup names the points that are intact. Choose one with --point';
-    throw error instanceof DamagedPartError ? new AeronError(error.code, `${error.message}. ${advice}`) : error;
+    throw error instanceof CorruptPartError ? new AeronError(error.code, `${error.message}. ${advice}`) : error;
   });
   return EXIT_SUCCESS;
 }
 
 export async function openPoint(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   backup: BackupDirectory,
   wanted: RestoreTarget,
 ): Promise<OpenPoint> {
@@ -85,7 +84,7 @@ export async function openPoint(
     throw new AeronError('INVALID_ARGUMENT', `the log has no entry up to there: --to=${wanted.position}`);
   }
   const point = { ...endingAt(chosen, reader.logPosition), timeMs: reader.timeMs };
-  checkNothingIsLeftOut(backup.points, point, wanted);
+  checkNoGap(backup.points, point, wanted);
   const warning =
     wanted.timeMs === undefined
       ? undefined
@@ -103,13 +102,13 @@ export async function openPoint(
 }
 
 async function writeMember(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   { backup, point, reader }: OpenPoint,
   target: PointTarget,
   incarnation: NewIncarnation,
 ): Promise<void> {
   const { files, clusterDirectory } = target;
-  const progress = progressOf(call);
+  const progress = createProgress(call);
   files.createDirectories(clusterDirectory);
   const onError = (error: Error): void => call.print(error.message);
   const memberFiles = new MemberFiles(call.platform, clusterDirectory, { canRepair: false, onError });
@@ -123,7 +122,7 @@ async function writeMember(
       replaceEntries(memberFiles, point.snapshots, reader.terms, recordingIds),
     );
   } catch (error) {
-    for (const path of contentsOf(target)) {
+    for (const path of listContents(target)) {
       files[files.kind(path) === 'file' ? 'deleteFile' : 'deleteTree'](path);
     }
     throw error;
@@ -131,7 +130,7 @@ async function writeMember(
     memberFiles.close();
   }
   const details = withFields`point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
-  call.print(withFields`member is restored: ${positionsText(point)} ${details}`);
+  call.print(withFields`member is restored: ${formatPositions(point)} ${details}`);
   describeIncarnation(call, incarnation, reader.isTyped);
   if (reader.isTyped) {
     call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
@@ -146,13 +145,13 @@ async function writeMember(
  * @throws AeronError if neither `named` nor the backup has the members; ConfigurationError.
  */
 function membersToRestore(
-  { directory }: ClusterToolCall,
+  { directory }: ClusterToolContext,
   { configuration }: RestorePoint,
   named: readonly string[],
 ): MemberConfiguration {
   if (named.length > 0) {
     const members = named.flatMap((text, id): readonly ClusterMember[] =>
-      named.length === 1 && /^\d+,/.test(text) ? parseClusterMembers(text) : [memberAt(id, text)],
+      named.length === 1 && /^\d+,/.test(text) ? parseClusterMembers(text) : [memberFromAddress(id, text)],
     );
     const endpoints = members.flatMap(boundEndpoints);
     const shared = endpoints.find((endpoint, index) => endpoints.indexOf(endpoint) < index);
@@ -185,7 +184,7 @@ function sourceIdOf({ logPosition, terms }: PointReader, { changeTermId, members
  * Lists the contents of both target directories. It ignores `lost+found`, so that the root of a new file system counts
  * as empty.
  */
-function contentsOf({ files, archiveDirectory, clusterDirectory }: PointTarget): string[] {
+function listContents({ files, archiveDirectory, clusterDirectory }: PointTarget): string[] {
   return [archiveDirectory, clusterDirectory].flatMap((directory) =>
     (files.kind(directory) === 'none' ? [] : files.list(directory))
       .filter((name) => name !== 'lost+found')

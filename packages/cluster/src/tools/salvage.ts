@@ -6,8 +6,8 @@
  */
 import {
   type ArchivedRecording,
+  assembleMessages,
   importRecordings,
-  messagesOf,
   readCommitFile,
   type StoredFrame,
   storedRecordings,
@@ -15,31 +15,31 @@ import {
 import { AeronError, EXIT_SUCCESS, type MessageText, Progress, type Task, withFields } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { isSeed } from '../consensus/plan-recovery.ts';
-import { REMEDIES } from '../consensus/refusals.ts';
+import { FIXES } from '../consensus/start-rejections.ts';
 import { MemberFiles } from '../files/member-files.ts';
-import { type MemberRecord, plausibleEntries, readNewestCopy } from '../files/member-record.ts';
+import { type MemberRecord, readNewestCopy, validEntries } from '../files/member-record.ts';
 import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
-import { forgetRemoval } from '../files/removal-marker.ts';
-import { originOf } from '../module/recovery/inspect-disk.ts';
+import { clearRemovalMarker } from '../files/removal-marker.ts';
+import { recordingIdentity } from '../module/recovery/inspect-disk.ts';
 import { timeText } from '../points/manifest.ts';
 import { SnapshotAndLogReader } from '../points/read-point.ts';
 import { whileStopped } from './mark-files.ts';
 import {
   describeIncarnation,
-  incarnationOfOne,
   type NewIncarnation,
   prepareIncarnation,
   replaceEntries,
+  singleMemberIncarnation,
 } from './new-incarnation.ts';
-import { archiveDirectoryOf, damageOf, endOf, ownLogOf } from './stored-log.ts';
-import { type ClusterToolCall, fail, runDiskTask } from './tool-call.ts';
+import { archiveDirectoryOf, corruptionMessage, ownLogOf, stopOrInfinity } from './stored-log.ts';
+import { type ClusterToolContext, fail, runDiskTask } from './tool-context.ts';
 
 /** Extra disk space for the catalog and the commit files, in bytes. */
 const SPARE_LENGTH = 128 * 1024;
-const NOTHING_LEFT = `${REMEDIES.RESTORE}. ${REMEDIES.BOOTSTRAP}`;
+const NOTHING_TO_SALVAGE = `${FIXES.RESTORE}. ${FIXES.BOOTSTRAP}`;
 
 /** The recordings of a stopped member, and what is wrong with them. */
-class Wreck {
+class SalvageSource {
   readonly archiveDirectory: string;
   readonly entries: readonly RecordingLogEntry[];
   readonly log: ArchivedRecording;
@@ -49,19 +49,21 @@ class Wreck {
   readonly #recordings: ReadonlyMap<number, ArchivedRecording>;
 
   constructor(
-    { directory, platform: { clock, files }, printProgress, settings }: ClusterToolCall,
+    { directory, platform: { clock, files }, printProgress, settings }: ClusterToolContext,
     { recordingLog, logOrigin }: MemberRecord,
   ) {
     const elsewhere = 'If its archive is elsewhere, name it with --archive-dir';
     this.archiveDirectory =
       archiveDirectoryOf(files, directory, settings.archiveDirectoryName) ??
-      refuse(withFields`the archive of the member was not found: path=${directory}. ${elsewhere}. ${NOTHING_LEFT}`);
+      reject(
+        withFields`the archive of the member was not found: path=${directory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`,
+      );
     this.#recordings = storedRecordings(files, this.archiveDirectory) ?? new Map();
-    this.entries = plausibleEntries(recordingLog) ?? [];
+    this.entries = validEntries(recordingLog) ?? [];
     const log = ownLogOf(this.#recordings, this.entries, logOrigin);
     if (log === undefined) {
-      refuse(
-        withFields`the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_LEFT}`,
+      reject(
+        withFields`the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`,
       );
     }
     // A recording without its commit file is refused, because it can't be verified. Copying it would give valid
@@ -72,7 +74,7 @@ class Wreck {
         readCommitFile(files, this.archiveDirectory, id).record === undefined,
     );
     if (logOrigin !== undefined && unverified.length > 0) {
-      refuse(
+      reject(
         withFields`a commit file is damaged: recordingIds=${unverified}. Start the member once, which writes it again`,
       );
     }
@@ -88,11 +90,13 @@ class Wreck {
     const named = this.entries.flatMap((each) =>
       each.type === 'STANDBY_SNAPSHOT' ? [] : (this.#recordings.get(each.recordingId) ?? []),
     );
-    const origins = new Set(named.map(originOf));
-    return [...this.#recordings.values()].filter((each) => origins.has(originOf(each))).map((each) => each.recordingId);
+    const origins = new Set(named.map(recordingIdentity));
+    return [...this.#recordings.values()]
+      .filter((each) => origins.has(recordingIdentity(each)))
+      .map((each) => each.recordingId);
   }
 
-  *framesOf({ frames, recordingId }: ArchivedRecording, from: number, to: number): Generator<StoredFrame> {
+  *readPartFrames({ frames, recordingId }: ArchivedRecording, from: number, to: number): Generator<StoredFrame> {
     const onCorrected = (position: number) =>
       this.findings.add(
         `A single wrong bit is corrected by its checksum: recordingId=${recordingId} position=${position}`,
@@ -115,101 +119,106 @@ class Wreck {
         withFields`the archive lacks one of them: recordingId=${entry.recordingId}`,
       );
     }
-    for (const _ of this.framesOf(stored, 0, stored.stopPosition)) {
+    for (const _ of this.readPartFrames(stored, 0, stored.stopPosition)) {
       // Reading a frame verifies it.
     }
-    return { ...entry, recording: { ...stored, messages: (from, to) => messagesOf(this.framesOf(stored, from, to)) } };
+    return {
+      ...entry,
+      recording: { ...stored, messages: (from, to) => assembleMessages(this.readPartFrames(stored, from, to)) },
+    };
   }
 }
 
 type Snapshot = RecordingLogEntry & { readonly recording: ArchivedRecording };
 
 /** The snapshots and the log that the salvage keeps. The reader has stopped at the end of the last intact entry. */
-interface Remains {
+interface SalvagedData {
   readonly snapshots: readonly Snapshot[];
   readonly reader: SnapshotAndLogReader;
 }
 
-export function salvage(call: ClusterToolCall): Promise<number> {
+export function salvage(call: ClusterToolContext): Promise<number> {
   return whileStopped(call, async () => {
     const { directory, platform, print, settings } = call;
     const record = readNewestCopy(platform.files, directory);
     const { configuration, memberId = -1 } = record ?? {};
     if (record === undefined || !configuration?.members.some(({ id }) => id === memberId)) {
-      refuse(withFields`the directory has no intact record of a member: path=${directory}`);
+      reject(withFields`the directory has no intact record of a member: path=${directory}`);
     }
-    const wreck = new Wreck(call, record);
-    const remains = await runDiskTask(call, findRemains(wreck));
+    const source = new SalvageSource(call, record);
+    const salvaged = await runDiskTask(call, findSalvageable(source));
     const hasOthers = votersOf(configuration, memberId).otherIds.length > 0;
-    const { logPosition } = remains.reader;
+    const { logPosition } = salvaged.reader;
     // Snapshots outside the log are no point to start from, so `force-new-cluster` may refuse such a member.
-    const isInLog = logPosition >= wreck.log.startPosition && logPosition <= endOf(wreck.log);
-    const isWhole = wreck.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
+    const isInLog = logPosition >= source.log.startPosition && logPosition <= stopOrInfinity(source.log);
+    const isWhole = source.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
     if (hasOthers && isWhole && record.repairCause === undefined) {
-      const advice = `Start it as it is, unless a majority of the voters is lost for good. ${REMEDIES.FORCE}`;
+      const advice = `Start it as it is, unless a majority of the voters is lost for good. ${FIXES.FORCE}`;
       return fail(call, `nothing was changed, because this member is intact: path=${directory}. ${advice}`);
     }
-    const incarnation = incarnationOfOne(call, { ...record, configuration }, logPosition);
-    describeRemains(call, wreck, remains, record.commitPosition);
-    describeIncarnation(call, incarnation, remains.reader.isTyped);
+    const incarnation = singleMemberIncarnation(call, { ...record, configuration }, logPosition);
+    describeSalvaged(call, source, salvaged, record.commitPosition);
+    describeIncarnation(call, incarnation, salvaged.reader.isTyped);
     if (settings.isDryRun) {
       print('This was a dry run: nothing was changed.');
       return EXIT_SUCCESS;
     }
-    store(call, wreck, remains, incarnation, await runDiskTask(call, copyRemains(call, wreck, remains)));
-    print(
-      `The member is salvaged. Start it${hasOthers ? `, and then each other member in turn. ${REMEDIES.JOIN}` : '.'}`,
-    );
+    store(call, source, salvaged, incarnation, await runDiskTask(call, copySalvaged(call, source, salvaged)));
+    print(`The member is salvaged. Start it${hasOthers ? `, and then each other member in turn. ${FIXES.JOIN}` : '.'}`);
     print('That start deletes what is given up. To keep it for an examination, copy the directories first.');
     return EXIT_SUCCESS;
   });
 }
 
-function* findRemains(wreck: Wreck): Task<Remains> {
-  const { log } = wreck;
-  const remains = newestIntactStart(wreck);
-  const from = remains.reader.logPosition;
-  const to = endOf(log);
+function* findSalvageable(source: SalvageSource): Task<SalvagedData> {
+  const { log } = source;
+  const salvaged = newestIntactStart(source);
+  const from = salvaged.reader.logPosition;
+  const to = stopOrInfinity(log);
   try {
-    yield* remains.reader.readEntries(from < log.startPosition ? [] : messagesOf(wreck.framesOf(log, from, to)));
+    yield* salvaged.reader.readEntries(
+      from < log.startPosition ? [] : assembleMessages(source.readPartFrames(log, from, to)),
+    );
   } catch (error) {
-    wreck.findings.add(`The log is damaged: ${damageOf(error)}`);
+    source.findings.add(`The log is damaged: ${corruptionMessage(error)}`);
   }
-  return remains.reader.terms.length > 0 ? remains : refuseAll(wreck);
+  return salvaged.reader.terms.length > 0 ? salvaged : rejectAll(source);
 }
 
 /**
  * Finds the newest intact set of snapshots. An older set would save no more data, because it needs the same part of the
  * log, and more.
  */
-function newestIntactStart(wreck: Wreck): Remains {
-  const { entries, log } = wreck;
+function newestIntactStart(source: SalvageSource): SalvagedData {
+  const { entries, log } = source;
   const serviceCount = (latestSnapshots(entries)?.length ?? 1) - 1;
   for (const set of snapshotSets(entries, serviceCount).reverse()) {
     try {
-      const snapshots = set.map((entry) => wreck.verifiedSnapshotOf(entry));
+      const snapshots = set.map((entry) => source.verifiedSnapshotOf(entry));
       return { snapshots, reader: new SnapshotAndLogReader(snapshots) };
     } catch (error) {
-      wreck.findings.add(`The snapshots at logPosition=${set[0].logPosition} are damaged: ${damageOf(error)}`);
+      source.findings.add(
+        `The snapshots at logPosition=${set[0].logPosition} are damaged: ${corruptionMessage(error)}`,
+      );
     }
   }
   return log.startPosition === 0 && !entries.some(isSeed)
     ? { snapshots: [], reader: new SnapshotAndLogReader([]) }
-    : refuseAll(wreck);
+    : rejectAll(source);
 }
 
-function describeRemains(
-  { print }: ClusterToolCall,
-  wreck: Wreck,
-  { reader, snapshots }: Remains,
+function describeSalvaged(
+  { print }: ClusterToolContext,
+  source: SalvageSource,
+  { reader, snapshots }: SalvagedData,
   commitPosition: number,
 ): void {
   const { logPosition } = reader;
   const snapshotPosition = snapshots[0]?.logPosition ?? 'none';
   const lastEntryTime = timeText(reader.timeMs);
-  const endPosition = Math.max(logPosition, commitPosition, wreck.log.stopPosition);
+  const endPosition = Math.max(logPosition, commitPosition, source.log.stopPosition);
   const lostBytes = endPosition - logPosition;
-  wreck.findings.forEach((finding) => void print(finding));
+  source.findings.forEach((finding) => void print(finding));
   print(`kept: snapshotPosition=${snapshotPosition} logPosition=${logPosition} lastEntryTime=${lastEntryTime}`, {
     logPosition,
     lastEntryTime,
@@ -231,12 +240,12 @@ function describeRemains(
  * Copies the intact log and snapshots to new recordings.
  * @returns the recording id of the new log, followed by those of the snapshots.
  */
-function copyRemains(
-  { platform: { files } }: ClusterToolCall,
-  wreck: Wreck,
-  { snapshots, reader }: Remains,
+function copySalvaged(
+  { platform: { files } }: ClusterToolContext,
+  source: SalvageSource,
+  { snapshots, reader }: SalvagedData,
 ): Task<number[]> {
-  const path = wreck.archiveDirectory;
+  const path = source.archiveDirectory;
   const copyOf = (stored: ArchivedRecording, startPosition: number, stopPosition: number) => {
     const { frames: _, messages: __, recordingId: ___, ...descriptor } = stored;
     const info = {
@@ -245,16 +254,16 @@ function copyRemains(
       stopPosition,
       stopTimestamp: Math.max(stored.stopTimestamp, reader.timeMs),
     };
-    return { info, frames: wreck.framesOf(stored, startPosition, stopPosition) };
+    return { info, frames: source.readPartFrames(stored, startPosition, stopPosition) };
   };
   const copies = [
-    copyOf(wreck.log, snapshots[0]?.logPosition ?? 0, reader.logPosition),
+    copyOf(source.log, snapshots[0]?.logPosition ?? 0, reader.logPosition),
     ...snapshots.map(({ recording }) => copyOf(recording, 0, recording.stopPosition)),
   ];
   const neededBytes = copies.reduce((sum, { info }) => sum + info.stopPosition - info.startPosition, SPARE_LENGTH);
   if (files.usableSpace(path) < neededBytes) {
     const details = withFields`path=${path} neededBytes=${neededBytes} usableBytes=${files.usableSpace(path)}`;
-    refuse(
+    reject(
       withFields`the disk has no room for a copy of what is kept: ${details}. Make room, or move the directories to a larger disk`,
     );
   }
@@ -262,9 +271,9 @@ function copyRemains(
 }
 
 function store(
-  call: ClusterToolCall,
-  wreck: Wreck,
-  remains: Remains,
+  call: ClusterToolContext,
+  source: SalvageSource,
+  salvaged: SalvagedData,
   incarnation: NewIncarnation,
   recordingIds: readonly number[],
 ): void {
@@ -276,15 +285,15 @@ function store(
     logOrigin: undefined,
     divergence: undefined,
     pendingCopies: [],
-    retiredRecordingIds: [...new Set([...files.record.retiredRecordingIds, ...wreck.oldRecordingIds])],
+    retiredRecordingIds: [...new Set([...files.record.retiredRecordingIds, ...source.oldRecordingIds])],
   };
   try {
-    forgetRemoval(platform.files, directory);
+    clearRemovalMarker(platform.files, directory);
     prepareIncarnation(
       call,
       files,
       incarnation,
-      () => replaceEntries(files, remains.snapshots, remains.reader.terms, recordingIds),
+      () => replaceEntries(files, salvaged.snapshots, salvaged.reader.terms, recordingIds),
       changes,
     );
   } finally {
@@ -292,12 +301,12 @@ function store(
   }
 }
 
-function refuseAll({ findings }: Wreck): never {
-  return refuse(
-    ['neither a set of snapshots nor the start of the log is intact', ...findings, NOTHING_LEFT].join('. '),
+function rejectAll({ findings }: SalvageSource): never {
+  return reject(
+    ['neither a set of snapshots nor the start of the log is intact', ...findings, NOTHING_TO_SALVAGE].join('. '),
   );
 }
 
-function refuse(reason: MessageText): never {
+function reject(reason: MessageText): never {
   throw new AeronError('FILE_ACCESS', withFields`nothing was changed, because ${reason}`);
 }

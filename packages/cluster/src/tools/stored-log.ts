@@ -15,15 +15,15 @@ import { type MemberRecord, readCopies } from '../files/member-record.ts';
 import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
 import { type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
-import { originOf } from '../module/recovery/inspect-disk.ts';
+import { recordingIdentity } from '../module/recovery/inspect-disk.ts';
 import { BackupDirectory, fileReader, type ReadFile } from '../points/backup-directory.ts';
 import { choosePoint } from '../points/choose-points.ts';
-import { olderOf } from '../points/manifest.ts';
+import { olderRestorePoint } from '../points/manifest.ts';
 import { storedRecordingOf } from '../points/recording-parts.ts';
 import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
-import { clusterPlacesOf } from './mark-files.ts';
-import { refuseArchiveDirectory } from './point-commands.ts';
-import type { ClusterToolCall } from './tool-call.ts';
+import { clusterDirectoryCandidates } from './mark-files.ts';
+import { rejectArchiveDirectory } from './point-commands.ts';
+import type { ClusterToolContext } from './tool-context.ts';
 
 /** Where a replay can begin. */
 export interface ReplayStart {
@@ -48,16 +48,18 @@ export class StoredLog {
   readonly #endPosition: number;
 
   /** @throws AeronError INVALID_ARGUMENT if the directory has no log; FILE_ACCESS. */
-  constructor({ platform: { files }, directory: given, settings }: ClusterToolCall) {
+  constructor({ platform: { files }, directory: given, settings }: ClusterToolContext) {
     if (settings.pointId !== undefined || files.kind(`${given}/points`) === 'directory') {
-      refuseArchiveDirectory(given, settings);
+      rejectArchiveDirectory(given, settings);
       const { starts, log } = logOfPoints(new BackupDirectory(files, given).load(), settings.pointId);
       this.starts = starts;
       this.#log = log;
       this.#endPosition = log.stopPosition;
       return;
     }
-    const directory = clusterPlacesOf(given).find((each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file');
+    const directory = clusterDirectoryCandidates(given).find(
+      (each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file',
+    );
     if (directory === undefined) {
       const problem = `expected the directory of a backup, or of a member, which has the file ${RECORDING_LOG_NAME}`;
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${given}`);
@@ -75,7 +77,7 @@ export class StoredLog {
       const advice = 'If its archive is elsewhere, name it with --archive-dir';
       throw new AeronError('INVALID_ARGUMENT', withFields`no log was found: directory=${directory}. ${advice}`);
     }
-    const stopPosition = endOf(log);
+    const stopPosition = stopOrInfinity(log);
     const snapshots = snapshotSets(entries, 1).flatMap(([{ logPosition, timestamp }, service]) => {
       const recording = recordings.get(service?.recordingId ?? -1);
       const isUsable = recording !== undefined && logPosition >= log.startPosition && logPosition <= stopPosition;
@@ -130,7 +132,7 @@ export function recordingsOf(
 }
 
 /** The position up to which to read a recording. It is Infinity if the catalog does not have the end. */
-export function endOf({ stopPosition }: StoredRecording): number {
+export function stopOrInfinity({ stopPosition }: StoredRecording): number {
   return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
@@ -142,7 +144,9 @@ export function ownLogOf(
 ): ArchivedRecording | undefined {
   const logId = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1;
   const log = recordings?.get(logId);
-  return log !== undefined && logOrigin?.recordingId === logId && logOrigin.origin !== originOf(log) ? undefined : log;
+  return log !== undefined && logOrigin?.recordingId === logId && logOrigin.origin !== recordingIdentity(log)
+    ? undefined
+    : log;
 }
 
 /**
@@ -150,7 +154,7 @@ export function ownLogOf(
  * user may just lack the permission to open a file.
  * @throws the error, unless it means damage.
  */
-export function damageOf(thrown: unknown): string {
+export function corruptionMessage(thrown: unknown): string {
   const error: Error & { readonly code?: string } = toError(thrown);
   if (!['FILE_ACCESS', 'SNAPSHOT_UNUSABLE', 'EIO'].includes(error.code ?? '')) {
     throw error;
@@ -159,13 +163,13 @@ export function damageOf(thrown: unknown): string {
 }
 
 /** Where the archive of a cluster directory may be. */
-export function archivePlacesOf(files: Files, directory: string, named: string | undefined): string[] {
+export function archiveDirectoryCandidates(files: Files, directory: string, named: string | undefined): string[] {
   const places = named ?? ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
   return [places].flat().map((place) => files.canonical(place));
 }
 
 export function archiveDirectoryOf(files: Files, directory: string, named: string | undefined): string | undefined {
-  return archivePlacesOf(files, directory, named).find((place) => storedRecordings(files, place));
+  return archiveDirectoryCandidates(files, directory, named).find((place) => storedRecordings(files, place));
 }
 
 /**
@@ -180,7 +184,7 @@ function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
       chain.unshift(backup.extended(point));
     }
   }
-  chain.unshift(...olderOf(chain[0] ?? last));
+  chain.unshift(...olderRestorePoint(chain[0] ?? last));
   const points = chain.filter(({ log }, index) => log.startPosition !== chain[index + 1]?.log.startPosition);
   const starts = points.map(
     ({ files, log, snapshots: [, service] }): ReplayStart => ({
@@ -204,7 +208,7 @@ function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
 }
 
 /** The value of `--to` for the commands that replay a stored log. @throws AeronError INVALID_ARGUMENT for a time. */
-export function toPositionOf({ settings }: ClusterToolCall): number {
+export function toPositionOf({ settings }: ClusterToolContext): number {
   if (settings.to !== undefined && !/^\d{1,15}$/.test(settings.to)) {
     throw new AeronError('INVALID_ARGUMENT', `expected a log position: --to=${settings.to}`);
   }

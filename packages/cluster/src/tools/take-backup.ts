@@ -4,32 +4,32 @@
  * point.
  */
 
-import { findOwnAddress } from '@aeron/archive/internal';
+import { findLocalAddress } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
 import {
   isAeronError,
   isLoopbackEndpoint,
   NS_PER_MS,
-  polling,
   type Task,
   toError,
   until,
   withFields,
-  within,
+  withPolling,
+  withTimeout,
 } from '@aeron/core/internal';
 import { type BackupPlan, planBackup } from '../backup/backup-options.ts';
 import { AddressCheck } from '../config/address-check.ts';
 import { withToolDriver } from '../launcher/tool-driver.ts';
 import { BackupDirectory } from '../points/backup-directory.ts';
-import { positionsText, type RestorePoint } from '../points/manifest.ts';
+import { formatPositions, type RestorePoint } from '../points/manifest.ts';
 import { BackupDiskError } from '../points/part-store.ts';
 import { OtherIncarnationError } from '../points/point-incarnation.ts';
-import { namesTopicFile } from '../points/service-kind.ts';
-import { PointTaker, type RunMemory, type TakerDependencies } from '../points/take-point.ts';
+import { listsTopicFile } from '../points/service-kind.ts';
+import { RestorePointTaker, type RetryState, type TakerDependencies } from '../points/take-point.ts';
 import { restoredBytesOf } from '../points/write-point.ts';
-import { ownDriverOptions, toolLogger } from './own-archive.ts';
-import { progressOf, prune, reportMissingProof, runPointTask } from './point-commands.ts';
-import { type ClusterToolCall, fail } from './tool-call.ts';
+import { embeddedDriverOptions, toolLogger } from './embedded-archive.ts';
+import { createProgress, prune, reportUnverified, runPointTask } from './point-commands.ts';
+import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /**
  * The command gives up after this many attempts. A failed attempt that has added parts counts only as a quarter,
@@ -52,17 +52,17 @@ const DEFAULTS = {
   'aeron.cluster.backup.source.type': 'LEADER',
 };
 
-export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readonly string[]): Promise<number> {
+export async function takeBackup(call: ClusterToolContext, [endpoints = '']: readonly string[]): Promise<number> {
   const { directory, platform, print, settings } = call;
-  const plan = await planOf(call, endpoints);
+  const plan = await planFromArguments(call, endpoints);
   const backup = new BackupDirectory(platform.files, directory);
   backup.parts.isQuick = settings.isQuick;
-  backup.parts.onDamage = (problem) => print(`${problem}. The new point does not rely on that copy`);
+  backup.parts.onCorruption = (problem) => print(`${problem}. The new point does not rely on that copy`);
   const addresses = new AddressCheck(plan.endpoints, platform);
   addresses.watch(plan.logger);
   try {
     backup.lockToWrite();
-    return await withToolDriver({ ...ownDriverOptions(call), logger: toolLogger(print) }, async (aeron) => {
+    return await withToolDriver({ ...embeddedDriverOptions(call), logger: toolLogger(print) }, async (aeron) => {
       const subscription = await aeron.addSubscription(plan.config.consensusChannel, plan.config.consensusStreamId);
       const choices = { follows: settings.follow, readsLocalFiles: settings.readsLocalFiles };
       return new BackupRun(call, {
@@ -73,7 +73,7 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
         aeron,
         subscription,
         backup,
-        progress: progressOf(call),
+        progress: createProgress(call),
       }).run();
     });
   } catch (error) {
@@ -85,13 +85,13 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
   }
 }
 
-async function planOf(call: ClusterToolCall, endpoints: string): Promise<BackupPlan> {
+async function planFromArguments(call: ClusterToolContext, endpoints: string): Promise<BackupPlan> {
   const { credentials, platform, print, properties, settings, signal } = call;
   let catchupEndpoint = settings.catchupEndpoint ?? properties['aeron.cluster.backup.catchup.endpoint'];
   for (const endpoint of endpoints.split(',').filter((each) => !isLoopbackEndpoint(each))) {
     // A failed lookup is ignored, because the name of a member that is down may not resolve. `planBackup` reports an
     // error if no address is found at all.
-    catchupEndpoint ??= await findOwnAddress(platform, endpoint, signal).then(
+    catchupEndpoint ??= await findLocalAddress(platform, endpoint, signal).then(
       (host) => host && `${host}:0`,
       () => undefined,
     );
@@ -101,17 +101,17 @@ async function planOf(call: ClusterToolCall, endpoints: string): Promise<BackupP
     catchupEndpoint,
     clusterConsensusEndpoints: endpoints,
     logger: toolLogger(print),
-    errorHandler: ownDriverOptions(call).errorHandler,
+    errorHandler: embeddedDriverOptions(call).errorHandler,
   };
   return planBackup({ ...options, ...credentials, properties: { ...DEFAULTS, ...properties } });
 }
 
 class BackupRun {
-  readonly #call: ClusterToolCall;
+  readonly #call: ClusterToolContext;
   readonly #dependencies: TakerDependencies;
   /** The failures since the last point. */
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
-  readonly #memory: RunMemory = { pointId: undefined, failedBridgeCount: 0, hasFailed: false };
+  readonly #memory: RetryState = { pointId: undefined, failedBridgeCount: 0, hasFailed: false };
   #hasPoint = false;
   /**
    * The endpoint of the member that the last attempt used. The next attempt asks this member last, because it may be
@@ -119,7 +119,7 @@ class BackupRun {
    */
   #lastEndpoint: string | undefined;
 
-  constructor(call: ClusterToolCall, dependencies: TakerDependencies) {
+  constructor(call: ClusterToolContext, dependencies: TakerDependencies) {
     this.#call = call;
     this.#dependencies = dependencies;
   }
@@ -131,7 +131,7 @@ class BackupRun {
       const { addedBytes } = backup.parts;
       try {
         await this.#attempt(count);
-        return reportMissingProof(call, backup);
+        return reportUnverified(call, backup);
       } catch (error) {
         // The point exists already, so don't retry. Another attempt would add a second point, and so push an older
         // point out.
@@ -142,12 +142,12 @@ class BackupRun {
           return fail(call, `backup is incomplete: ${error.message}. The earlier points are unharmed`);
         }
         this.#memory.hasFailed = true;
-        await runPointTask(unstoppable(call), backup.parts.flush());
+        await runPointTask(withoutSignal(call), backup.parts.flush());
         backup.storeUnfinished(backup.unfinished);
         if (call.signal.aborted) {
           break;
         }
-        if (this.#givesUp(backup.parts.addedBytes > addedBytes)) {
+        if (this.#isOutOfRetries(backup.parts.addedBytes > addedBytes)) {
           return fail(call, `backup is incomplete: ${toError(error).message}. ${adviceFor(error)}`);
         }
         call.print(`the backup tries again: ${toError(error).message}`);
@@ -155,16 +155,16 @@ class BackupRun {
       }
     }
     return this.#hasPoint && this.#outage === undefined
-      ? reportMissingProof(call, backup)
+      ? reportUnverified(call, backup)
       : fail(call, 'backup is incomplete: run the command again to continue it');
   }
 
-  #givesUp(wasUseful: boolean): boolean {
+  #isOutOfRetries(wasUseful: boolean): boolean {
     const { aeron, follows, platform } = this.#dependencies;
     const nowNs = platform.clock.nanoTime();
     this.#outage ??= { sinceNs: nowNs, attempts: 0 };
     this.#outage.attempts += wasUseful ? USEFUL_ATTEMPT : 1;
-    const mayWait = follows && nowNs - this.#outage.sinceNs < this.#call.settings.giveUpAfterMs * NS_PER_MS;
+    const mayWait = follows && nowNs - this.#outage.sinceNs < this.#call.settings.followTimeoutMs * NS_PER_MS;
     return aeron.isClosed || (this.#outage.attempts >= MAX_ATTEMPTS && !mayWait);
   }
 
@@ -180,7 +180,7 @@ class BackupRun {
     const order = [...endpoints.slice(first), ...endpoints.slice(0, first)].sort(
       (a, b) => Number(a === this.#lastEndpoint) - Number(b === this.#lastEndpoint),
     );
-    const taker = new PointTaker(this.#dependencies, this.#memory);
+    const taker = new RestorePointTaker(this.#dependencies, this.#memory);
     try {
       const point = await this.#run(taker, taker.takeFirst(order));
       [this.#hasPoint, this.#outage] = [true, undefined];
@@ -188,7 +188,7 @@ class BackupRun {
         return await this.#follow(taker, point);
       }
       const lengths = withFields`restoredBytes=${restoredBytesOf(point)} addedBytes=${backup.parts.addedBytes}`;
-      call.print(withFields`backup is complete: ${positionsText(point)} point=${point.id} ${lengths}`);
+      call.print(withFields`backup is complete: ${formatPositions(point)} point=${point.id} ${lengths}`);
     } finally {
       this.#lastEndpoint = taker.endpoint;
       taker.close();
@@ -200,24 +200,24 @@ class BackupRun {
    * Keeps the backup up to date. It asks for new snapshots after the configured interval, or sooner if the log has
    * grown by a segment.
    */
-  async #follow(taker: PointTaker, first: RestorePoint): Promise<void> {
+  async #follow(taker: RestorePointTaker, first: RestorePoint): Promise<void> {
     const call = this.#call;
     const { backup, config, platform } = this.#dependencies;
     const { clock } = platform;
     for (let point = first; ; point = await this.#run(taker, taker.takeNext(true))) {
       call.print(withFields`backup is up to date: logPosition=${point.log.stopPosition} point=${point.id}`);
       await this.#run(taker, prune(call, backup, taker.isInUse));
-      reportMissingProof(call, backup);
+      reportUnverified(call, backup);
       const askAtNs = clock.nanoTime() + config.intervalNs;
-      const askAtPosition = point.log.stopPosition + point.log.stream.segmentFileLength;
-      while (clock.nanoTime() < askAtNs && point.log.stopPosition < askAtPosition) {
+      const queryAtPosition = point.log.stopPosition + point.log.stream.segmentFileLength;
+      while (clock.nanoTime() < askAtNs && point.log.stopPosition < queryAtPosition) {
         const waitNs = Math.max(MIN_STORE_INTERVAL_NS, STORE_INTERVAL_PER_PART_NS * point.log.parts.length);
         const dueNs = Math.min(askAtNs, clock.nanoTime() + waitNs);
         const waiting = until('IDLE', () => clock.nanoTime() >= dueNs || call.signal.aborted || undefined);
-        await this.#run(taker, waiting, unstoppable(call));
+        await this.#run(taker, waiting, withoutSignal(call));
         if (call.signal.aborted) {
-          const storing = within(clock, LAST_STORE_LIMIT_NS, 'the member is silent:', taker.takeNext(false));
-          point = await this.#run(taker, storing, unstoppable(call));
+          const storing = withTimeout(clock, LAST_STORE_LIMIT_NS, 'the member is silent:', taker.takeNext(false));
+          point = await this.#run(taker, storing, withoutSignal(call));
           return call.print(withFields`backup has stopped: logPosition=${point.log.stopPosition} point=${point.id}`);
         }
         point = await this.#run(taker, taker.takeNext(false));
@@ -225,8 +225,8 @@ class BackupRun {
     }
   }
 
-  #run<Result>(taker: PointTaker, task: Task<Result>, call = this.#call): Promise<Result> {
-    return runPointTask(call, polling(taker, task), this.#dependencies.progress);
+  #run<Result>(taker: RestorePointTaker, task: Task<Result>, call = this.#call): Promise<Result> {
+    return runPointTask(call, withPolling(taker, task), this.#dependencies.progress);
   }
 }
 
@@ -234,7 +234,7 @@ class BackupRun {
  * Returns a copy of the call that can't be aborted. It is for the short steps that save the work after the command was
  * stopped.
  */
-function unstoppable(call: ClusterToolCall): ClusterToolCall {
+function withoutSignal(call: ClusterToolContext): ClusterToolContext {
   return { ...call, signal: new AbortController().signal };
 }
 
@@ -243,7 +243,7 @@ function adviceFor(error: unknown): string {
     return [
       'Start the members that are down',
       'If an earlier backup has the bytes, run on the machine of a member: cluster-tool CLUSTER_DIR repair BACKUP_DIR',
-      ...(namesTopicFile(error.message)
+      ...(listsTopicFile(error.message)
         ? [
             'If none has, aeron-topics verify names the messages, and aeron-topics accept-loss TOPIC gives them up for good',
           ]

@@ -12,9 +12,9 @@ import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { NODE_TOGGLE } from '../module/operating/node-control.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { type LiveNode, nodeCounter, nodeVersion, unknownOutcome, withNode } from './live-node.ts';
-import { hasEnded } from './mark-files.ts';
+import { hasExited } from './mark-files.ts';
 import { queryMembers } from './members.ts';
-import { type ClusterToolCall, fail, limitMs, waitFor } from './tool-call.ts';
+import { type ClusterToolContext, fail, limitMs, waitFor } from './tool-context.ts';
 
 const COMPLETION_TIMEOUT_MS = 30_000;
 /** These releases of Java Aeron never reset their toggle after VALIDATE_RECORDING_LOG. */
@@ -28,17 +28,17 @@ export interface ToggleRow {
   readonly during?: ModuleState;
 }
 
-export function applyToggle(call: ClusterToolCall, row: ToggleRow): Promise<number> {
+export function applyToggle(call: ClusterToolContext, row: ToggleRow): Promise<number> {
   return withNode(call, async (node) => {
     const deadlineMs = call.platform.clock.nanoTime() / NS_PER_MS + limitMs(call, COMPLETION_TIMEOUT_MS);
-    await waitOut(call, node, row, deadlineMs);
+    await awaitStableState(call, node, row, deadlineMs);
     const membership = await queryMembers(call, node);
     if (membership === undefined) {
       return fail(call, 'Timed out querying cluster.');
     }
     const { memberId, leaderMemberId } = membership;
     // A snapshot may have begun during the query.
-    await waitOut(call, node, row, deadlineMs);
+    await awaitStableState(call, node, row, deadlineMs);
     const problem =
       row.action in CLUSTER_TOGGLE && memberId !== leaderMemberId
         ? `Current node is not the leader (leaderMemberId = ${leaderMemberId}), unable to ${row.action}`
@@ -57,8 +57,8 @@ export function applyToggle(call: ClusterToolCall, row: ToggleRow): Promise<numb
 }
 
 /** Waits until the member is in no passing state. If the time is up, the checks that follow name the state. */
-async function waitOut(
-  call: ClusterToolCall,
+async function awaitStableState(
+  call: ClusterToolContext,
   node: LiveNode,
   { action }: ToggleRow,
   deadlineMs: number,
@@ -68,7 +68,7 @@ async function waitOut(
     if (node.aeron.isClosed) {
       throw unknownOutcome(call);
     }
-    const state = passingState(node, action in CLUSTER_TOGGLE);
+    const state = transientState(node, action in CLUSTER_TOGGLE);
     if (state !== undefined && state !== shown) {
       call.printProgress(`${action} waits for the end of ${state}`);
     }
@@ -78,7 +78,7 @@ async function waitOut(
 }
 
 /** Names the state that keeps the member from taking a request now, if that state ends by itself. */
-function passingState(node: LiveNode, isForCluster: boolean): string | undefined {
+function transientState(node: LiveNode, isForCluster: boolean): string | undefined {
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE')?.get();
   const election = nodeCounter(node, 'ELECTION_STATE')?.get() ?? ELECTION_STATES.CLOSED;
   const requested = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE')?.get();
@@ -114,7 +114,7 @@ function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRow):
 }
 
 /** @returns the reason for a failure. */
-async function toggle(call: ClusterToolCall, node: LiveNode, { action }: ToggleRow): Promise<string | undefined> {
+async function toggle(call: ClusterToolContext, node: LiveNode, { action }: ToggleRow): Promise<string | undefined> {
   const isForCluster = action in CLUSTER_TOGGLE;
   const counter = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE');
   if (counter === undefined) {
@@ -132,7 +132,7 @@ async function toggle(call: ClusterToolCall, node: LiveNode, { action }: ToggleR
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE');
   const isEnding = action === 'SHUTDOWN' || action === 'ABORT';
   const outcomeNow = (): 'done' | 'gone' | undefined => {
-    if (hasEnded(call, node.header)) {
+    if (hasExited(call, node.header)) {
       return 'gone';
     }
     const isDone =
@@ -155,6 +155,6 @@ async function toggle(call: ClusterToolCall, node: LiveNode, { action }: ToggleR
   return `${cause} waiting for ${action} to complete. It may still happen.`;
 }
 
-function latestSnapshotId({ platform, directory }: ClusterToolCall): number | undefined {
+function latestSnapshotId({ platform, directory }: ClusterToolContext): number | undefined {
   return latestSnapshots(readRecordingLog(platform.files, directory))?.[0]?.recordingId;
 }

@@ -10,22 +10,22 @@ import { ServiceAcks } from '../module/base/service-acks.ts';
 import { ServiceLink } from '../module/base/service-link.ts';
 import type { BackupDirectory } from '../points/backup-directory.ts';
 import { choosePoint } from '../points/choose-points.ts';
-import { lengthOf, olderOf, partsOf, positionsText, type RestorePoint } from '../points/manifest.ts';
-import { checkRoom, LOG_RECORDING_ID, writePoint } from '../points/write-point.ts';
+import { formatPositions, olderRestorePoint, partsOf, type RestorePoint, totalBytes } from '../points/manifest.ts';
+import { checkFreeSpace, LOG_RECORDING_ID, writePoint } from '../points/write-point.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
 import { clusterCounter, recoveryCounter } from '../status/cluster-counter-details.ts';
-import { scratchDirectoryOf, toolLogger, withOwnArchive } from './own-archive.ts';
-import { progressOf, runPointTask, withBackup } from './point-commands.ts';
+import { scratchDirectoryOf, toolLogger, withEmbeddedArchive } from './embedded-archive.ts';
+import { createProgress, runPointTask, withBackup } from './point-commands.ts';
 import { type OpenPoint, openPoint } from './restore.ts';
-import { type ClusterToolCall, fail, serviceModuleOf, waitFor } from './tool-call.ts';
+import { type ClusterToolContext, fail, serviceModuleOf, waitFor } from './tool-context.ts';
 
-export async function verifyBackup(call: ClusterToolCall, serviceModules: readonly string[]): Promise<number> {
+export async function verifyBackup(call: ClusterToolContext, serviceModules: readonly string[]): Promise<number> {
   const { pointId } = call.settings;
   try {
     return await withBackup(call, {}, async (backup) => {
       const pointCount = await readParts(call, backup);
       const open = await openPoint(call, backup, { pointId });
-      const details = withFields`${positionsText(open.point)} points=${pointCount}`;
+      const details = withFields`${formatPositions(open.point)} points=${pointCount}`;
       if (serviceModules.length === 0) {
         call.print(withFields`backup is readable: ${details}`);
       } else {
@@ -43,40 +43,44 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
 }
 
 /** Reads each part once. @returns the number of points. @throws AeronError if a part or a manifest is damaged. */
-async function readParts(call: ClusterToolCall, backup: BackupDirectory): Promise<number> {
+async function readParts(call: ClusterToolContext, backup: BackupDirectory): Promise<number> {
   const { pointId } = call.settings;
   const points = pointId === undefined ? backup.points : [choosePoint(backup, { pointId })];
-  const unreadableIds = pointId === undefined ? backup.damagedIds : [];
+  const unreadableIds = pointId === undefined ? backup.corruptIds : [];
   const reach = (point: RestorePoint) =>
-    [pointId === undefined ? backup.extended(point) : point, ...olderOf(point)].flatMap(partsOf);
+    [pointId === undefined ? backup.extended(point) : point, ...olderRestorePoint(point)].flatMap(partsOf);
   const parts = [...new Map(points.flatMap(reach).map((part) => [part.name, part])).values()];
-  const progress = progressOf(call);
-  progress.begin('verifying', lengthOf(parts));
-  backup.parts.onDamage = call.print;
-  const found = await runPointTask(call, backup.parts.findDamaged(parts, progress.advance), progress);
-  const damaged = new Set(found.map(({ name }) => name));
+  const progress = createProgress(call);
+  progress.begin('verifying', totalBytes(parts));
+  backup.parts.onCorruption = call.print;
+  const found = await runPointTask(call, backup.parts.findCorrupt(parts, progress.advance), progress);
+  const corrupt = new Set(found.map(({ name }) => name));
   for (const part of parts) {
-    backup.parts.mark(part, damaged.has(part.name));
+    backup.parts.mark(part, corrupt.has(part.name));
   }
   for (const id of unreadableIds) {
     call.print(withFields`a manifest is damaged: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
   }
-  if (damaged.size + unreadableIds.length === 0) {
+  if (corrupt.size + unreadableIds.length === 0) {
     return points.length;
   }
-  const idsOf = (isDamaged: boolean): number[] =>
-    points.filter((point) => partsOf(point).some(({ name }) => damaged.has(name)) === isDamaged).map(({ id }) => id);
+  const idsOf = (isCorrupt: boolean): number[] =>
+    points.filter((point) => partsOf(point).some(({ name }) => corrupt.has(name)) === isCorrupt).map(({ id }) => id);
   const details = `damagedPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
   const advice =
     idsOf(true).length > 0
       ? 'Run backup again. It makes an intact point, and repairs the parts that it shares. Other damage stays until its point is pruned'
-      : damaged.size > 0
+      : corrupt.size > 0
         ? 'The damage lies before the snapshot of a point, so only a restore with --to can need those bytes'
         : 'The other points do not need that manifest';
   throw new AeronError('FILE_ACCESS', `${details}. ${advice}`);
 }
 
-async function replayPoint(call: ClusterToolCall, open: OpenPoint, serviceModules: readonly string[]): Promise<void> {
+async function replayPoint(
+  call: ClusterToolContext,
+  open: OpenPoint,
+  serviceModules: readonly string[],
+): Promise<void> {
   const { files } = call.platform;
   const { backup, point } = open;
   if (point.snapshots.length > 0 && point.snapshots.length - 1 !== serviceModules.length) {
@@ -85,11 +89,11 @@ async function replayPoint(call: ClusterToolCall, open: OpenPoint, serviceModule
   }
   const scratch = scratchDirectoryOf(call);
   const target = { files, clusterDirectory: scratch, archiveDirectory: `${scratch}/archive` };
-  const progress = progressOf(call);
+  const progress = createProgress(call);
   try {
-    checkRoom(point, target);
+    checkFreeSpace(point, target);
     await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
-    await withOwnArchive(call, target.archiveDirectory, (archive, aeronDirectoryName) =>
+    await withEmbeddedArchive(call, target.archiveDirectory, (archive, aeronDirectoryName) =>
       runServices(call, { archive, aeronDirectoryName, scratch }, open, serviceModules),
     );
   } finally {
@@ -98,7 +102,7 @@ async function replayPoint(call: ClusterToolCall, open: OpenPoint, serviceModule
 }
 
 /** Returns the configured version. Without one, the modules count as the version that wrote the backup. */
-function versionToVerify({ platform, properties }: ClusterToolCall, writerVersion: number): number {
+function versionToVerify({ platform, properties }: ClusterToolContext, writerVersion: number): number {
   const property = 'aeron.cluster.app.version';
   return resolveSettings(directorySettings, {
     environment: platform.host.environment,
@@ -107,7 +111,7 @@ function versionToVerify({ platform, properties }: ClusterToolCall, writerVersio
 }
 
 async function runServices(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   node: { readonly archive: AeronArchive; readonly aeronDirectoryName: string; readonly scratch: string },
   { point, reader }: OpenPoint,
   serviceModules: readonly string[],
@@ -148,7 +152,7 @@ async function runServices(
 
 /** Resolves when all services have reached the end of the log, and have ended. */
 async function replayToServices(
-  call: ClusterToolCall,
+  call: ClusterToolContext,
   archive: AeronArchive,
   point: RestorePoint,
   containers: readonly ClusteredServiceContainer[],
@@ -191,12 +195,12 @@ async function replayToServices(
     await wait(() => acks.take());
     subscription.close(); // This subscription has held the replay at its start until all services had joined.
   }
-  let hasEnded = false;
+  let hasExited = false;
   void Promise.allSettled(containers.map(({ closed }) => closed)).then(() => {
-    hasEnded = true;
+    hasExited = true;
   });
   link.post('ServiceTerminationPosition', { logPosition: endPosition, ackRequired: false });
-  await wait(() => hasEnded || undefined);
+  await wait(() => hasExited || undefined);
 }
 
 async function addCounters(

@@ -44,6 +44,6 @@ export function checkFields(types: FieldTypes, fields: object, ownNames: readonl
  * Replaces each character that is not ASCII with `?`, as Java Aeron does. Use it only for a text that is read by
  * people, or that a peer has sent.
  */
-export function asciiOf(text: string): string {
+export function toAscii(text: string): string {
   return text.replace(/[\u0080-\uffff]/g, '?');
 }

@@ -35,7 +35,7 @@ const FIELDS: BackupResponseFields = {
  * The message as a newer member sends it, with more bytes behind the fields that we know, in the block and in each
  * element.
  */
-function newerMessage(): AtomicBuffer {
+function newerMessageError(): AtomicBuffer {
   const buffer = AtomicBuffer.allocate(1024);
   const { encodedLength } = new BackupResponseFlyweight().wrapAndApplyHeader(buffer, 0).set(FIELDS);
   const bytes = Buffer.from(buffer.bytes.subarray(0, encodedLength));
@@ -55,7 +55,7 @@ function newerMessage(): AtomicBuffer {
 
 describe('a message of a newer schema version', () => {
   it('is read without the fields that were added', () => {
-    const buffer = newerMessage();
+    const buffer = newerMessageError();
     const response = new BackupResponseFlyweight().wrap(buffer, 0);
     expect(response.validate(buffer.capacity)).toBeUndefined();
     expect(response.toObject()).toEqual(FIELDS);
@@ -63,7 +63,7 @@ describe('a message of a newer schema version', () => {
   });
 
   it('is refused with a byte missing', () => {
-    const buffer = newerMessage();
+    const buffer = newerMessageError();
     const response = new BackupResponseFlyweight().wrap(buffer, 0);
     expect(response.validate(buffer.capacity - 1)).toMatch(/^too short for clusterMembers/);
   });

@@ -35,13 +35,13 @@ export function cncFilePath(aeronDirectory: string): string {
 }
 
 /** Java Aeron's default term lengths need a file system of at least this many bytes. */
-const ROOMY_SPACE = 2 ** 30;
+const DEFAULT_TERMS_MIN_BYTES = 2 ** 30;
 /**
  * On a small file system, the term length is the total space divided by this number. About 16 logs then fit beside the
  * CnC file.
  */
-const TERMS_PER_SPACE = 64;
-const FITTING_TERM_MIN_LENGTH = 64 * 1024;
+const SPACE_TO_TERM_RATIO = 64;
+const MIN_SCALED_TERM_LENGTH = 64 * 1024;
 
 /**
  * The default term length for logs that must fit as a whole into little memory, such as the 64 MiB of `/dev/shm` in a
@@ -50,10 +50,10 @@ const FITTING_TERM_MIN_LENGTH = 64 * 1024;
  * @param totalSpace the result of `allowedSpace`.
  * @returns bytes; undefined if there is enough memory for the usual defaults.
  */
-export function fittingTermLength(totalSpace: number): number | undefined {
-  return totalSpace >= ROOMY_SPACE
+export function scaledTermLength(totalSpace: number): number | undefined {
+  return totalSpace >= DEFAULT_TERMS_MIN_BYTES
     ? undefined
-    : Math.max(FITTING_TERM_MIN_LENGTH, 2 ** Math.floor(Math.log2(totalSpace / TERMS_PER_SPACE)));
+    : Math.max(MIN_SCALED_TERM_LENGTH, 2 ** Math.floor(Math.log2(totalSpace / SPACE_TO_TERM_RATIO)));
 }
 
 /** The calls that tell how much space the driver's directory has. */
@@ -65,10 +65,10 @@ export function allowedSpace(files: SpaceSource, aeronDirectory: string): number
   return Math.min(files.totalSpace(aeronDirectory), allowedBytes);
 }
 
-const NEARBY_MAX = 10;
+const MAX_SIBLING_DIRECTORIES = 10;
 
 /** Directories of other drivers with the default naming, next to this one. At most ten. */
-export function driverDirectoriesNearby(files: Pick<Files, 'list' | 'kind'>, aeronDirectory: string): string[] {
+export function siblingDriverDirectories(files: Pick<Files, 'list' | 'kind'>, aeronDirectory: string): string[] {
   const parent = aeronDirectory.replace(/[/\\][^/\\]*[/\\]?$/, '');
   try {
     return files
@@ -76,7 +76,7 @@ export function driverDirectoriesNearby(files: Pick<Files, 'list' | 'kind'>, aer
       .filter((name) => name.startsWith('aeron-'))
       .map((name) => `${parent}/${name}`)
       .filter((path) => files.kind(path) === 'directory' && files.kind(cncFilePath(path)) === 'file')
-      .slice(0, NEARBY_MAX);
+      .slice(0, MAX_SIBLING_DIRECTORIES);
   } catch {
     return []; // this user may not read the directory
   }

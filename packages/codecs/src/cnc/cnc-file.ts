@@ -184,7 +184,7 @@ export function mapCncFile(
     return new CncFile(mapped);
   } catch (error) {
     mapped.unmap();
-    throw namingFile(error, path);
+    throw withPathInError(error, path);
   }
 }
 
@@ -221,7 +221,7 @@ export function existingLength(files: Files, path: string): number | undefined {
   }
 }
 
-function namingFile(error: unknown, path: string): unknown {
+function withPathInError(error: unknown, path: string): unknown {
   return isAeronError(error) && error.fields['path'] !== path
     ? new AeronError(error.code, withFields`${error.message} path=${path}`, { cause: error })
     : error;

@@ -88,8 +88,8 @@ describe('a driver', () => {
       true,
     );
     let isActive: boolean | undefined;
-    void isDriverActive(platform, DIRECTORY, TIMEOUT_MS).then((answer) => {
-      isActive = answer;
+    void isDriverActive(platform, DIRECTORY, TIMEOUT_MS).then((response) => {
+      isActive = response;
     });
     for (let i = 0; i < 100 && isActive === undefined; i++) {
       world.step(1e6);

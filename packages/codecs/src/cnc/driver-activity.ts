@@ -25,13 +25,13 @@ export const DRIVER_TIMEOUT_MS = 10_000;
 const POLL_INTERVAL_MS = 1;
 
 /** Correlation id for a command without an answer. */
-const NO_ANSWER = -1;
+const NO_RESPONSE = -1;
 
 /** The parts of the platform that these functions need. */
 export type DriverActivityPlatform = Pick<Platform, 'clock' | 'files' | 'host' | 'mapper' | 'scheduler'>;
 
 /** Options for finding a driver. */
-export interface DriverLookOptions {
+export interface DriverCheckOptions {
   /** Receives messages about what was found, with Java Aeron's wording. */
   readonly log?: ((text: string) => void) | undefined;
   /** Ends the wait for a driver that is starting. */
@@ -49,7 +49,7 @@ export async function isDriverActive(
   platform: DriverActivityPlatform,
   aeronDirectory: string,
   driverTimeoutMs: number,
-  options: DriverLookOptions = {},
+  options: DriverCheckOptions = {},
 ): Promise<boolean> {
   const cnc = await mapExistingCncFile(platform, aeronDirectory, driverTimeoutMs, options);
   try {
@@ -70,7 +70,7 @@ export async function mapExistingCncFile(
   platform: DriverActivityPlatform,
   aeronDirectory: string,
   driverTimeoutMs: number,
-  { log, signal }: DriverLookOptions = {},
+  { log, signal }: DriverCheckOptions = {},
 ): Promise<CncFile | undefined> {
   const path = cncFilePath(aeronDirectory);
   let awaited: { readonly startTimestampMs: number; readonly deadlineNs: number } | undefined;
@@ -133,11 +133,11 @@ function findCreator(
   if (pid <= 0 || pid === host.pid) {
     return { pid, startTimestampMs, state: 'unknown' };
   }
-  if (hasDriverProcessEnded(creator, host)) {
+  if (hasDriverProcessExited(creator, host)) {
     return { pid, startTimestampMs, state: 'ended' };
   }
-  const isInSight = pidNamespace === host.pidNamespace || pidNamespace === 0;
-  return { pid, startTimestampMs, state: isInSight && host.isProcessAlive(pid) ? 'alive' : 'unknown' };
+  const isSamePidNamespace = pidNamespace === host.pidNamespace || pidNamespace === 0;
+  return { pid, startTimestampMs, state: isSamePidNamespace && host.isProcessAlive(pid) ? 'alive' : 'unknown' };
 }
 
 /** Age of a driver's heartbeat. Infinity before the first one and after the driver has shut down. */
@@ -149,7 +149,7 @@ export function heartbeatAgeMs(heartbeatTimestampMs: number, nowMs: number): num
  * Whether the process of a driver has ended. False also if that is unknown: the process can be in another PID
  * namespace, and Java Aeron does not store the namespace.
  */
-export function hasDriverProcessEnded(
+export function hasDriverProcessExited(
   { pid, pidNamespace }: Pick<CncFile, 'pid' | 'pidNamespace'>,
   host: Platform['host'],
 ): boolean {
@@ -165,7 +165,7 @@ export function isDriverRunning(
 ): boolean {
   const ageMs = platform.clock.epochMs() - new ManyToOneRingBuffer(cnc.toDriver).consumerHeartbeatTimeMs;
   log?.(`INFO: Aeron toDriver consumer heartbeat age is (ms): ${ageMs}`);
-  return ageMs <= driverTimeoutMs && !hasDriverProcessEnded(cnc, platform.host);
+  return ageMs <= driverTimeoutMs && !hasDriverProcessExited(cnc, platform.host);
 }
 
 /**
@@ -196,7 +196,7 @@ export function requestDriverTermination(
     const length = TerminateDriverFlyweight.computeLength(token.length);
     const request = new TerminateDriverFlyweight().wrap(AtomicBuffer.allocate(length), 0);
     request.clientId = ring.nextCorrelationId();
-    request.correlationId = NO_ANSWER;
+    request.correlationId = NO_RESPONSE;
     request.token = token;
     return ring.write(CommandId.TERMINATE_DRIVER, request.buffer, 0, length);
   } finally {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The error codes of the control protocol and of error frames. */
 
-import { widenTexts } from '@aeron/core/internal';
+import { widenStrings } from '@aeron/core/internal';
 
 /** An error code. */
 export interface ErrorCodeRow {
@@ -15,7 +15,7 @@ export interface ErrorCodeRow {
  *
  * @source aeron-client/ErrorCode
  */
-export const ERROR_CODE_ROWS = /* @__PURE__ */ widenTexts({
+export const ERROR_CODE_ROWS = /* @__PURE__ */ widenStrings({
   UNKNOWN_CODE_VALUE: { value: -1, doc: 'Represents a code that this version does not know. Never sent.' },
   UNUSED: { value: 0, doc: 'Never sent.' },
   INVALID_CHANNEL: {

@@ -3,7 +3,7 @@
 import { EventTypeCode, event, eventTable } from './event-table.ts';
 
 const MESSAGE = { buffer: 'sbe' } as const;
-const MESSAGE_FORM = { body: 'buffer', text: '{buffer}', cut: ['buffer'] };
+const MESSAGE_FORM = { body: 'buffer', text: '{buffer}', truncatable: ['buffer'] };
 const STATES = { oldState: 'enum', newState: 'enum' } as const;
 const SUBSCRIPTION = {
   recordingId: 'i64',

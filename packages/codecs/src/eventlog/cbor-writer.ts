@@ -32,8 +32,8 @@ const ARRAY_OF_FIVE = 0x85;
 const OPEN_MAP = 0xbf;
 const FOOTER_LENGTH = 2;
 const NO_TAG = -1;
-const TWO_32 = 0x1_0000_0000;
-const CUT_MARK = '...';
+const TWO_POW_32 = 0x1_0000_0000;
+const TRUNCATION_MARK = '...';
 
 const BYTE_TAGS: Partial<Record<FieldKind, number>> = {
   bytes: CborTag.BYTES,
@@ -112,14 +112,14 @@ export class CborWriter {
       return;
     }
     const tag = field.kind === 'enum' ? CborTag.ENUM : NO_TAG;
-    const length = this.#fit(field, tag, value.length, CUT_MARK.length);
+    const length = this.#fit(field, tag, value.length, TRUNCATION_MARK.length);
     if (length >= 0) {
       this.#putBytes(field.key);
       this.#putTag(tag);
       this.#putHead(CborMajor.TEXT, length, lengthOfHead(value.length));
       if (length < value.length) {
-        this.#putAscii(value.slice(0, length - CUT_MARK.length));
-        this.#putAscii(CUT_MARK);
+        this.#putAscii(value.slice(0, length - TRUNCATION_MARK.length));
+        this.#putAscii(TRUNCATION_MARK);
       } else {
         this.#putAscii(value);
       }
@@ -169,10 +169,10 @@ export class CborWriter {
   }
 
   /** @returns how many of `length` bytes fit, or -1 to leave the field out. */
-  #fit({ key, mayBeCut }: CompiledField, tag: number, length: number, least: number): number {
+  #fit({ key, mayTruncate }: CompiledField, tag: number, length: number, minLength: number): number {
     const head = key.length + (tag === NO_TAG ? 0 : lengthOfNumber(tag)) + lengthOfHead(length);
     const room = MAX_EVENT_RECORD_LENGTH - FOOTER_LENGTH - this.#position - head;
-    if (this.#isFull || (room < length && (!mayBeCut || room < least))) {
+    if (this.#isFull || (room < length && (!mayTruncate || room < minLength))) {
       this.#isFull = true;
       return -1;
     }
@@ -197,7 +197,11 @@ export class CborWriter {
     }
     const isNegative = value < 0;
     const magnitude = isNegative ? -1 - value : value;
-    this.#putMagnitude(isNegative ? CborMajor.NEGATIVE : CborMajor.UNSIGNED, Math.floor(magnitude / TWO_32), magnitude);
+    this.#putMagnitude(
+      isNegative ? CborMajor.NEGATIVE : CborMajor.UNSIGNED,
+      Math.floor(magnitude / TWO_POW_32),
+      magnitude,
+    );
   }
 
   #putMagnitude(major: number, high: number, magnitude: number | bigint): void {
@@ -206,7 +210,7 @@ export class CborWriter {
       this.#putHead(major, low, lengthOfHead(low));
       return;
     }
-    const low = typeof magnitude === 'bigint' ? Number(magnitude & 0xffff_ffffn) : magnitude % TWO_32;
+    const low = typeof magnitude === 'bigint' ? Number(magnitude & 0xffff_ffffn) : magnitude % TWO_POW_32;
     const { view } = this.buffer;
     view.setUint8(this.#position, major | 27);
     view.setUint32(this.#position + 1, high);
@@ -257,7 +261,7 @@ function lengthOfNumber(value: number | bigint): number {
     return magnitude >= 0x1_0000_0000n ? 9 : lengthOfHead(Number(magnitude));
   }
   const magnitude = value < 0 ? -1 - value : value;
-  return magnitude >= TWO_32 ? 9 : lengthOfHead(magnitude);
+  return magnitude >= TWO_POW_32 ? 9 : lengthOfHead(magnitude);
 }
 
 function lengthOfHead(value: number): number {

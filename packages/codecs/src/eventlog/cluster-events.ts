@@ -28,7 +28,7 @@ export const clusterEvents = eventTable(
       {
         body: 'candidateTermId leadershipTermId logPosition logLeadershipTermId appendPosition catchupPosition memberId leaderId oldState>newState reason',
         text: 'memberId {oldState} -> {newState} leaderId candidateTermId leadershipTermId logPosition logLeadershipTermId appendPosition catchupPosition reason="{reason}"',
-        cut: ['reason'],
+        truncatable: ['reason'],
       },
     ),
     NEW_LEADERSHIP_TERM: event(

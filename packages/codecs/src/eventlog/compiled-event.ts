@@ -11,7 +11,7 @@ export interface CompiledField {
   readonly kind: FieldKind;
   /** The name, encoded in CBOR. */
   readonly key: Uint8Array;
-  readonly mayBeCut: boolean;
+  readonly mayTruncate: boolean;
 }
 
 /**
@@ -40,7 +40,7 @@ export function compileEvent(table: EventTable, name: string, row: LogEventRow):
       name: field,
       kind,
       key: cborText(field),
-      mayBeCut: kind === 'frame' || row.cut.includes(field),
+      mayTruncate: kind === 'frame' || row.truncatable.includes(field),
     })),
   };
 }

@@ -17,9 +17,9 @@ import { CborWriter } from './cbor-writer.ts';
 import { type CompiledEvent, compileEvent } from './compiled-event.ts';
 import { EventFlag, type EventMemory, hasEvent } from './event-memory.ts';
 import type { EventRows, EventTable, EventValues } from './event-table.ts';
-import { blankCredentials, blankFrameSecrets } from './secrets.ts';
+import { redactCredentials, redactFrameSecrets } from './secrets.ts';
 
-type Switches<R> = { readonly [K in keyof R]: boolean };
+type EventFlags<R> = { readonly [K in keyof R]: boolean };
 
 /** A message inside of a buffer. */
 interface MessageRange {
@@ -34,7 +34,7 @@ const NO_VALUES = {};
 /** Logs the events of a component. Each thread has its own event source. */
 export class EventSource<R extends EventRows> {
   /** Whether an event is enabled. Check this before logging. */
-  readonly isOn: Switches<R>;
+  readonly isOn: EventFlags<R>;
   readonly #table: EventTable<R>;
   readonly #memory: EventMemory | undefined;
   readonly #clock: Pick<Clock, 'nanoTime'> | undefined;
@@ -55,7 +55,7 @@ export class EventSource<R extends EventRows> {
     // Created in one step: properties that are added one by one under computed names end up in a hash table, which is
     // ten times slower to read.
     this.#switches = Object.fromEntries(Object.keys(table.rows).map((name) => [name, false]));
-    this.isOn = this.#switches as Switches<R>;
+    this.isOn = this.#switches as EventFlags<R>;
     this.refresh();
   }
 
@@ -143,7 +143,7 @@ export class EventSource<R extends EventRows> {
     }
     const length = cbor.end();
     if (cbor.messageLength > 0) {
-      blankSecrets(event, cbor.buffer, cbor.messageOffset, cbor.messageLength);
+      redactSecrets(event, cbor.buffer, cbor.messageOffset, cbor.messageLength);
     }
     if (!memory.ring.write(event.typeId, cbor.buffer, 0, length)) {
       memory.countDropped();
@@ -172,12 +172,12 @@ function isData(buffer: AtomicBuffer, offset: number, length: number): boolean {
   return type === FrameType.DATA || type === FrameType.PAD;
 }
 
-function blankSecrets(event: CompiledEvent, buffer: AtomicBuffer, offset: number, length: number): void {
+function redactSecrets(event: CompiledEvent, buffer: AtomicBuffer, offset: number, length: number): void {
   for (const { kind } of event.fields) {
     if (kind === 'frame') {
-      blankFrameSecrets(buffer, offset, length);
+      redactFrameSecrets(buffer, offset, length);
     } else if (kind === 'sbe') {
-      blankCredentials(buffer, offset, length);
+      redactCredentials(buffer, offset, length);
     }
   }
 }

@@ -67,7 +67,7 @@ export interface LogEventRow<F extends EventFields = EventFields> {
   readonly fields: F;
   readonly classic: ClassicForm;
   /** The fields that are truncated if they don't fit into the record. Any other field that doesn't fit is left out. */
-  readonly cut: readonly string[];
+  readonly truncatable: readonly string[];
   readonly doc: string;
 }
 
@@ -107,7 +107,7 @@ export const MAX_EVENT_ID = 127;
 interface RowOptions {
   readonly body?: string;
   readonly text?: string;
-  readonly cut?: readonly string[];
+  readonly truncatable?: readonly string[];
 }
 
 /**
@@ -118,10 +118,10 @@ export function event<const F extends EventFields>(
   id: number,
   doc: string,
   fields: F,
-  { body, text, cut = [] }: RowOptions = {},
+  { body, text, truncatable = [] }: RowOptions = {},
 ): LogEventRow<F> {
   const inOrder = Object.keys(fields).join(' ');
-  return { id, doc, fields, cut, classic: { body: body ?? inOrder, text: text ?? body ?? inOrder } };
+  return { id, doc, fields, truncatable, classic: { body: body ?? inOrder, text: text ?? body ?? inOrder } };
 }
 
 type TableOptions = Partial<Pick<EventTable, 'groups' | 'formerNames'>>;

@@ -50,7 +50,7 @@ export function missingAgentNotices(
  * Registers the directory of a driver or archive in the event memory. The event reader looks in that directory for
  * requests to switch events on or off.
  */
-export class ServedDirectory {
+export class DirectoryRegistration {
   readonly #memory: EventMemory | undefined;
   #index = -1;
 

@@ -18,7 +18,7 @@ const SBE_HEADER_LENGTH = 8;
 /** The bytes before a field of variable length, which hold its length. */
 const LENGTH_PREFIX = 4;
 const BEGIN_FLAG = 0x80;
-const ALL_BEHIND_THE_BLOCK = -1;
+const ALL_VAR_DATA = -1;
 
 const ARCHIVE_SCHEMA = 101;
 const CLUSTER_SCHEMA = 111;
@@ -35,45 +35,45 @@ const CREDENTIALS: ReadonlyMap<number, number> = new Map(
     { schema: CLUSTER_SCHEMA, template: 8, field: 0 }, // ChallengeResponse
     { schema: CLUSTER_SCHEMA, template: 77, field: 1 }, // BackupQuery
     { schema: CLUSTER_SCHEMA, template: 79, field: 1 }, // HeartbeatRequest
-    { schema: CLUSTER_SCHEMA, template: 81, field: ALL_BEHIND_THE_BLOCK }, // StandbySnapshot, behind a group
-  ].map(({ schema, template, field }) => [keyOf(schema, template), field]),
+    { schema: CLUSTER_SCHEMA, template: 81, field: ALL_VAR_DATA }, // StandbySnapshot, behind a group
+  ].map(({ schema, template, field }) => [schemaTemplateKey(schema, template), field]),
 );
 
-function keyOf(schema: number, template: number): number {
+function schemaTemplateKey(schema: number, template: number): number {
   return schema * 0x1_0000 + template;
 }
 
 /** Overwrites the credentials of an SBE message. @param length of the available part, in bytes. */
-export function blankCredentials(buffer: AtomicBuffer, offset: number, length: number): void {
+export function redactCredentials(buffer: AtomicBuffer, offset: number, length: number): void {
   if (length < SBE_HEADER_LENGTH) {
     return;
   }
-  const field = CREDENTIALS.get(keyOf(buffer.getUint16(offset + 4), buffer.getUint16(offset + 2)));
+  const field = CREDENTIALS.get(schemaTemplateKey(buffer.getUint16(offset + 4), buffer.getUint16(offset + 2)));
   if (field === undefined) {
     return;
   }
   const end = offset + length;
   let at = offset + SBE_HEADER_LENGTH + buffer.getUint16(offset);
-  for (let index = 0; field !== ALL_BEHIND_THE_BLOCK; index++) {
+  for (let index = 0; field !== ALL_VAR_DATA; index++) {
     if (at + LENGTH_PREFIX > end) {
       return; // the field is missing, or not part of the record
     }
     const valueAt = at + LENGTH_PREFIX;
     const valueEnd = valueAt + buffer.view.getUint32(at, true);
     if (index === field || valueEnd > end) {
-      blank(buffer, valueAt, Math.min(valueEnd, end));
+      zeroFill(buffer, valueAt, Math.min(valueEnd, end));
       return;
     }
     at = valueEnd;
   }
-  blank(buffer, at, end);
+  zeroFill(buffer, at, end);
 }
 
 /**
  * Overwrites the credentials in the frames of a datagram.
  * @param length the number of bytes of the datagram that are available in `buffer`.
  */
-export function blankFrameSecrets(buffer: AtomicBuffer, offset: number, length: number): void {
+export function redactFrameSecrets(buffer: AtomicBuffer, offset: number, length: number): void {
   const end = offset + length;
   let at = offset;
   while (at + DATA_HEADER_BLOCK_LENGTH < end) {
@@ -86,15 +86,15 @@ export function blankFrameSecrets(buffer: AtomicBuffer, offset: number, length: 
     const isWhole = frameLength > DATA_HEADER_BLOCK_LENGTH && frameLength <= end - at;
     const payloadEnd = isWhole ? at + frameLength : end;
     if ((buffer.getUint8(at + FRAME_HEADER_FLAGS_OFFSET) & BEGIN_FLAG) === 0) {
-      blank(buffer, payloadAt, payloadEnd);
+      zeroFill(buffer, payloadAt, payloadEnd);
     } else {
-      blankCredentials(buffer, payloadAt, payloadEnd - payloadAt);
+      redactCredentials(buffer, payloadAt, payloadEnd - payloadAt);
     }
     at += isWhole ? (frameLength + FRAME_ALIGNMENT - 1) & ~(FRAME_ALIGNMENT - 1) : end;
   }
 }
 
-function blank(buffer: AtomicBuffer, from: number, to: number): void {
+function zeroFill(buffer: AtomicBuffer, from: number, to: number): void {
   if (to > from) {
     buffer.setMemory(from, to - from, 0);
   }

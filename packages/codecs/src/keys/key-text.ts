@@ -6,7 +6,7 @@
  *     key file      aeron-private-key:<base64> [cluster=<name>]
  *     peers file    <member|replica|client> <base64 of the public key> <name> [cluster=<name>] [<address> …]  # comment
  */
-import { type Cryptography, FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
+import { type Cryptography, checkFormatVersion, FORMATS, parseFormatVersion } from '@aeron/core/internal';
 import { KEY_ROLES, type KeyRole } from '../logbuffer/identity.ts';
 import { parseIpAddress } from '../protocol/ip-address.ts';
 
@@ -80,7 +80,7 @@ export function describeCluster(cluster: string): string {
 }
 
 /** Returns the distinct clusters of these keys. */
-export function clustersOf(peers: readonly PeerEntry[]): string[] {
+export function distinctClusters(peers: readonly PeerEntry[]): string[] {
   return [...new Set(peers.map(({ cluster }) => cluster))];
 }
 
@@ -98,7 +98,7 @@ function parseCluster(word: string): string | undefined {
  * left out.
  */
 export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonly problems: string[] } {
-  refuseNewer(FORMATS.peers, versionOfText(FORMATS.peers, text));
+  checkFormatVersion(FORMATS.peers, parseFormatVersion(FORMATS.peers, text));
   const byKey = new Map<string, PeerEntry | undefined>();
   const problems: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {

@@ -33,13 +33,13 @@ import {
   checkMessageLength,
   framedLength,
   type PublicationLog,
-  positionBehind,
+  positionAfterClaim,
   restoreEnd,
   throwLength,
 } from './publication-log.ts';
 import { RawTail, rotateLogExclusive } from './tail.ts';
 import { insertFrames } from './term-rebuilder.ts';
-import { shutWindow } from './window.ts';
+import { closeWindow } from './window.ts';
 
 const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
 
@@ -69,7 +69,7 @@ export function exclusivePosition(log: PublicationLog): number {
  * frame lengths, and the release store that commits the frame also publishes the tail. An observer that reads only the
  * tail may see it a moment later.
  */
-function takeTail(log: PublicationLog, alignedLength: number): number {
+function claimTailExclusive(log: PublicationLog, alignedLength: number): number {
   const termOffset = log.termOffset;
   const resultingOffset = termOffset + alignedLength;
   log.metadata.int32[TAILS_WORD + (log.partitionIndex << 1)] = resultingOffset;
@@ -106,7 +106,7 @@ function rotateExclusive(log: PublicationLog): void {
   log.termId = nextTermId;
   log.termOffset = 0;
   log.termBeginPosition += log.termLength;
-  shutWindow(log); // the window belongs to the previous term
+  closeWindow(log); // the window belongs to the previous term
   rotateLogExclusive(log.metadata, nextTermCount, nextTermId);
 }
 
@@ -125,7 +125,7 @@ export function tryAppendMessageExclusive(
 ): number {
   checkMessageRange(source, offset, length);
   checkMessageLength(log, length);
-  const result = takeTail(log, framedLength(log, length));
+  const result = claimTailExclusive(log, framedLength(log, length));
   if (result > 0) {
     const { endTermId, endOffset } = log;
     writeMessage(log, source, offset, length, supplier);
@@ -142,7 +142,7 @@ export function tryAppendPartsExclusive(
   supplier: ReservedValueSupplier | undefined,
 ): number {
   checkMessageLength(log, length);
-  const result = takeTail(log, framedLength(log, length));
+  const result = claimTailExclusive(log, framedLength(log, length));
   if (result > 0) {
     const { endTermId, endOffset } = log;
     writeParts(log, parts, length, supplier);
@@ -154,7 +154,7 @@ export function tryAppendPartsExclusive(
 /** Claims one frame, which the caller writes in place: see `tryClaimFrame`. @returns APPENDED, or a negative result. */
 export function tryClaimFrameExclusive(log: PublicationLog, length: number): number {
   const frameLength = length + DATA_HEADER_LENGTH;
-  const result = takeTail(log, alignFrame(frameLength));
+  const result = claimTailExclusive(log, alignFrame(frameLength));
   if (result > 0) {
     writeHeader(log, log.termBuffer, log.termId, log.frameOffset, frameLength);
   }
@@ -167,12 +167,12 @@ export function appendPaddingExclusive(log: PublicationLog, length: number): num
     throwLength('padding is negative or exceeds maxFramedLength', length, log.maxFramedLength);
   }
   const frameLength = length + DATA_HEADER_LENGTH;
-  const result = takeTail(log, alignFrame(frameLength));
+  const result = claimTailExclusive(log, alignFrame(frameLength));
   if (result < 0) {
     return result;
   }
   writePadding(log, log.frameOffset, frameLength);
-  return positionBehind(log);
+  return positionAfterClaim(log);
 }
 
 /**
@@ -199,9 +199,9 @@ export function appendBlockExclusive(
 ): number {
   checkMessageRange(source, offset, length);
   checkBlock(log, source, offset, length);
-  takeTail(log, length); // always succeeds, because the length was checked
+  claimTailExclusive(log, length); // always succeeds, because the length was checked
   insertFrames(log.termBuffer, log.frameOffset, source, offset, length);
-  return positionBehind(log);
+  return positionAfterClaim(log);
 }
 
 /**
@@ -212,7 +212,7 @@ export function appendBlockExclusive(
  * @param length the length of the block in bytes; must not exceed what is left of the term.
  */
 export function commitBlockExclusive(log: PublicationLog, firstFrameLength: number, length: number): void {
-  takeTail(log, length);
+  claimTailExclusive(log, length);
   log.termBuffer.putInt32Release(log.frameOffset, firstFrameLength);
 }
 

@@ -13,7 +13,13 @@
  *
  * @hot
  */
-import { AtomicBuffer, copyFragment, LONG_MESSAGE_LENGTH, storeInt32Release, synchronous } from '@aeron/core/internal';
+import {
+  AtomicBuffer,
+  copyFragment,
+  LONG_MESSAGE_LENGTH,
+  requireSyncResult,
+  storeInt32Release,
+} from '@aeron/core/internal';
 import {
   DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH,
   DATA_HEADER_RESERVED_VALUE_OFFSET,
@@ -154,7 +160,7 @@ function supplyReservedValue(
   const frameLength = -termBuffer.getInt32(frameOffset);
   let isSupplied = false;
   try {
-    const value = synchronous('supplier', supplier(termBuffer, frameOffset, frameLength));
+    const value = requireSyncResult('supplier', supplier(termBuffer, frameOffset, frameLength));
     termBuffer.putBigInt64(frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET, value);
     isSupplied = true;
   } finally {

@@ -103,8 +103,8 @@ describe('a created log', () => {
 });
 
 describe('opening a log', () => {
-  type Damage = (metadata: AtomicBuffer) => void;
-  it.each<[string, Damage]>([
+  type Corruption = (metadata: AtomicBuffer) => void;
+  it.each<[string, Corruption]>([
     ['termLength=0', (m) => m.putInt32(LOG_METADATA_TERM_LENGTH_OFFSET, 0)],
     ['termLength=-65536', (m) => m.putInt32(LOG_METADATA_TERM_LENGTH_OFFSET, -65536)],
     ['termLength=65568', (m) => m.putInt32(LOG_METADATA_TERM_LENGTH_OFFSET, 65568)],
@@ -118,9 +118,9 @@ describe('opening a log', () => {
     ['type=3', (m) => m.putUint8(LOG_METADATA_TYPE_OFFSET, 3)],
     ['activeTermCount=-1', (m) => m.putInt32(LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET, -1)],
     ['termId=8 expected=7', (m) => m.putInt32(LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET + 4, 8)],
-  ])('refuses what does not fit and names it: %s', (expected, damage) => {
+  ])('refuses what does not fit and names it: %s', (expected, corruption) => {
     const { mapper, log } = created();
-    damage(log.metadata);
+    corruption(log.metadata);
     const open = () => LogBuffers.map(mapper, PATH);
     expect(open).toThrow(expected);
     expect(open).toThrow(PATH);

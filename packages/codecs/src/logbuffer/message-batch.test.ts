@@ -8,7 +8,7 @@ import type { MessagePart } from './message-parts.ts';
 import { tryAppendBatch, tryAppendBatchExclusive } from './packed-messages.ts';
 import { PublicationLog } from './publication-log.ts';
 import { unblockLog } from './term-unblocker.ts';
-import { openWindow, watchLimit } from './window.ts';
+import { bindLimit, openWindow } from './window.ts';
 
 const WINDOW_LENGTH = 32 * 1024;
 
@@ -17,7 +17,7 @@ function openLog(): PublicationLog {
   const log = new PublicationLog(newTestLog());
   const limit = AtomicBuffer.allocate(8);
   limit.putInt64(0, WINDOW_LENGTH);
-  watchLimit(log, limit, 0);
+  bindLimit(log, limit, 0);
   openExclusive(log);
   locateTail(log);
   openWindow(log, Float64Array.of(WINDOW_LENGTH));

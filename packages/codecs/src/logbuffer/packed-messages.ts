@@ -12,13 +12,13 @@ import { alignFrame } from './frame-descriptor.ts';
 import type { MessagePart } from './message-parts.ts';
 import { copyPayload } from './payload-copy.ts';
 import type { PublicationLog } from './publication-log.ts';
-import { TRY_OTHERWISE } from './short-message.ts';
-import { isLimitSame } from './window.ts';
+import { USE_SLOW_PATH } from './short-message.ts';
+import { isLimitUnchanged } from './window.ts';
 
 /**
  * Appends up to `count` messages of `length` bytes to a log with several writers. The caller has checked the range.
  *
- * @returns the number of appended messages, TRY_OTHERWISE, or a negative result.
+ * @returns the number of appended messages, USE_SLOW_PATH, or a negative result.
  */
 export function tryAppendPacked(
   log: PublicationLog,
@@ -32,7 +32,7 @@ export function tryAppendPacked(
   const tail = words[tailWord] as number;
   const fitting = tail < 0 || words[tailWord + 1] !== log.windowTermId ? 0 : fittingCount(log, tail, length, count);
   if (fitting === 0) {
-    return TRY_OTHERWISE;
+    return USE_SLOW_PATH;
   }
   const claimLength = fitting * alignFrame(length + DATA_HEADER_LENGTH);
   const startOffset = Atomics.add(words, tailWord, claimLength) | 0;
@@ -47,7 +47,7 @@ export function tryAppendPacked(
   return fitting;
 }
 
-/** As `tryAppendPacked`, for a log with a single writer. @returns the number of appended messages, or TRY_OTHERWISE. */
+/** As `tryAppendPacked`, for a log with a single writer. @returns the number of appended messages, or USE_SLOW_PATH. */
 export function tryAppendPackedExclusive(
   log: PublicationLog,
   source: AtomicBuffer,
@@ -58,7 +58,7 @@ export function tryAppendPackedExclusive(
   const startOffset = log.termOffset;
   const fitting = fittingCount(log, startOffset, length, count);
   if (fitting === 0) {
-    return TRY_OTHERWISE;
+    return USE_SLOW_PATH;
   }
   log.endOffset = startOffset + fitting * alignFrame(length + DATA_HEADER_LENGTH);
   log.endTermId = log.termId;
@@ -71,7 +71,7 @@ export function tryAppendPackedExclusive(
 
 /** Number of messages that start inside the window and end inside the term. */
 function fittingCount(log: PublicationLog, startOffset: number, length: number, count: number): number {
-  if (startOffset >= log.windowOffset || length > log.maxPayloadLength || !isLimitSame(log)) {
+  if (startOffset >= log.windowOffset || length > log.maxPayloadLength || !isLimitUnchanged(log)) {
     return 0;
   }
   const stride = alignFrame(length + DATA_HEADER_LENGTH);
@@ -93,7 +93,7 @@ function writePacked(
   const { termBuffer, versionFlagsType, sessionId, streamId, endTermId, endOffset } = log;
   const words = termBuffer.int32;
   const stride = alignFrame(length + DATA_HEADER_LENGTH);
-  const isByWords = ((offset | length) & 7) === 0 && length <= log.maxShortLength && source.wordCapacity > 0;
+  const copiesWords = ((offset | length) & 7) === 0 && length <= log.maxShortLength && source.wordCapacity > 0;
   let frameLength = startOffset - endOffset;
   let sourceOffset = offset | 0;
   for (let frameOffset = startOffset | 0; frameOffset < endOffset; frameOffset += stride) {
@@ -104,7 +104,7 @@ function writePacked(
     words[word + 3] = sessionId;
     words[word + 4] = streamId;
     words[word + 5] = endTermId;
-    if (isByWords) {
+    if (copiesWords) {
       copyLongs(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, sourceOffset, length);
     } else {
       termBuffer.putBytes(frameOffset + DATA_HEADER_LENGTH, source, sourceOffset, length);
@@ -122,7 +122,7 @@ function writePacked(
 // first frame holds the negative length of the whole batch, so the driver replaces the batch by padding.
 //
 // A batch is only appended to a term with an open window (see window.ts). Otherwise these functions return
-// TRY_OTHERWISE before anything has changed, and the caller offers the first message alone. A batch ends before an
+// USE_SLOW_PATH before anything has changed, and the caller offers the first message alone. A batch ends before an
 // element that is not a valid `BatchMessage`.
 //
 // The loops keep what they need in local variables, and check the type of a buffer only when the buffer changes.
@@ -137,18 +137,18 @@ const NO_SOURCE = AtomicBuffer.allocate(0);
 /**
  * Appends messages from index `from` on to a log with several writers.
  *
- * @returns the number of appended messages, TRY_OTHERWISE, or a negative result.
+ * @returns the number of appended messages, USE_SLOW_PATH, or a negative result.
  */
 export function tryAppendBatch(log: PublicationLog, messages: readonly unknown[], from: number): number {
   const words = log.metadataWords;
   const { tailWord } = log;
   const tail = words[tailWord] as number;
-  if (tail < 0 || tail >= log.windowOffset || words[tailWord + 1] !== log.windowTermId || !isLimitSame(log)) {
-    return TRY_OTHERWISE;
+  if (tail < 0 || tail >= log.windowOffset || words[tailWord + 1] !== log.windowTermId || !isLimitUnchanged(log)) {
+    return USE_SLOW_PATH;
   }
   const claimLength = fittingLength(log, messages, from, tail);
   if (claimLength === 0) {
-    return TRY_OTHERWISE;
+    return USE_SLOW_PATH;
   }
   const frameOffset = Atomics.add(words, tailWord, claimLength) | 0;
   const termId = words[tailWord + 1] as number; // must be read after the addition, which is a full barrier
@@ -171,13 +171,13 @@ export function tryAppendBatch(log: PublicationLog, messages: readonly unknown[]
  * As `tryAppendBatch`, for a log with a single writer. The driver does not unblock such a log, so the tail moves only
  * when all frames are written.
  *
- * @returns the number of appended messages, or TRY_OTHERWISE.
+ * @returns the number of appended messages, or USE_SLOW_PATH.
  */
 export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly unknown[], from: number): number {
   const { termBuffer, termId, termOffset: startOffset } = log;
-  const length = isLimitSame(log) ? fittingLength(log, messages, from, startOffset) : 0;
+  const length = isLimitUnchanged(log) ? fittingLength(log, messages, from, startOffset) : 0;
   if (length === 0) {
-    return TRY_OTHERWISE;
+    return USE_SLOW_PATH;
   }
   let count = 0;
   try {

@@ -8,18 +8,24 @@
  *
  * @hot
  */
-import { AeronError, AtomicBuffer, refuseArgument, refuseSecondCopy, withFields } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  checkDuplicatePackage,
+  throwInvalidArgument,
+  withFields,
+} from '@aeron/core/internal';
 
 /** The types that can hold a message. */
 export type PayloadSource = AtomicBuffer | Uint8Array;
 
 /** From this length on, a whole array is copied by `set`. For shorter arrays, the fixed cost of `set` is too high. */
-const WHOLE_LENGTH = 32;
+const BULK_COPY_MIN_BYTES = 32;
 /** Up to this length, bytes are combined into words. Beyond it a block copy is cheaper. */
-const GATHER_LENGTH = 96;
+const GATHER_MAX_BYTES = 96;
 
 /** Whether `length` bytes at `offset` are inside of `source`. */
-export function isInside(source: PayloadSource, offset: number, length: number): boolean {
+export function isInBounds(source: PayloadSource, offset: number, length: number): boolean {
   const available =
     source instanceof AtomicBuffer ? source.capacity : source instanceof Uint8Array ? source.length : -1;
   return (
@@ -29,7 +35,7 @@ export function isInside(source: PayloadSource, offset: number, length: number):
 
 /** @throws AeronError INVALID_ARGUMENT unless `length` bytes at `offset` are inside of `source`. */
 export function checkMessageRange(source: PayloadSource, offset: number, length: number): void {
-  if (!isInside(source, offset, length)) {
+  if (!isInBounds(source, offset, length)) {
     throwRange(source, offset, length);
   }
 }
@@ -44,9 +50,9 @@ export function copyPayload(
 ): void {
   if (source instanceof AtomicBuffer) {
     target.putBytes(targetOffset, source, offset, length);
-  } else if (length >= WHOLE_LENGTH && length === source.length) {
+  } else if (length >= BULK_COPY_MIN_BYTES && length === source.length) {
     target.bytes.set(source, targetOffset);
-  } else if (length <= GATHER_LENGTH) {
+  } else if (length <= GATHER_MAX_BYTES) {
     gatherWords(target.view, targetOffset, source, offset, length);
   } else {
     target.putUint8Array(targetOffset, source, offset, length);
@@ -67,9 +73,9 @@ function gatherWords(target: DataView, targetOffset: number, source: Uint8Array,
 }
 
 function throwRange(source: PayloadSource, offset: number, length: number): never {
-  refuseSecondCopy(source, AtomicBuffer);
+  checkDuplicatePackage(source, AtomicBuffer);
   if (!(source instanceof AtomicBuffer || source instanceof Uint8Array)) {
-    refuseArgument('buffer', source, { expected: 'an AtomicBuffer or a Uint8Array' });
+    throwInvalidArgument('buffer', source, { expected: 'an AtomicBuffer or a Uint8Array' });
   }
   const available = source instanceof AtomicBuffer ? source.capacity : source.length;
   throw new AeronError(

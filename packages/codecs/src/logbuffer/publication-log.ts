@@ -113,14 +113,14 @@ export class PublicationLog {
   }
 }
 
-/** Result of the `try…` functions on success. `positionBehind` then returns the new stream position. */
+/** Result of the `try…` functions on success. `positionAfterClaim` then returns the new stream position. */
 export const APPENDED = 1;
 
 /**
  * Returns the stream position after the last claim. The append functions do not return this position, to avoid an
  * allocation: if a call is not inlined, a result above 2^31 is allocated on the heap.
  */
-export function positionBehind(log: PublicationLog): number {
+export function positionAfterClaim(log: PublicationLog): number {
   return ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
 }
 

@@ -8,7 +8,7 @@
  */
 import type { WaitQueue } from '@aeron/core/internal';
 import { framedLength, type PublicationLog } from './publication-log.ts';
-import { SharedBooking } from './shared-booking.ts';
+import { SharedReservation } from './shared-reservation.ts';
 
 export class PublisherLimit {
   /**
@@ -17,13 +17,13 @@ export class PublisherLimit {
    */
   readonly value = new Float64Array(1);
   readonly position = new Float64Array(1);
-  readonly booking: SharedBooking;
+  readonly reservation: SharedReservation;
   readonly #log: PublicationLog;
   readonly #conductor: WaitQueue;
   readonly #signalledLimit = new Float64Array(1);
 
   constructor(log: PublicationLog, conductor: WaitQueue) {
-    this.booking = new SharedBooking(log.metadata);
+    this.reservation = new SharedReservation(log.metadata);
     this.#log = log;
     this.#conductor = conductor;
   }
@@ -40,18 +40,18 @@ export class PublisherLimit {
     }
     const log = this.#log;
     const isLong = length > log.maxPayloadLength && length <= maxLength;
-    return !isLong || this.#isBooked(Math.min(framedLength(log, length), log.termLength) | 0);
+    return !isLong || this.#isReserved(Math.min(framedLength(log, length), log.termLength) | 0);
   }
 
-  #isBooked(length: number): boolean {
-    const roomLength = this.booking.roomLength(this.position);
-    if (length <= roomLength) {
-      if (roomLength < 2 * length) {
+  #isReserved(length: number): boolean {
+    const availableBytes = this.reservation.availableBytes(this.position);
+    if (length <= availableBytes) {
+      if (availableBytes < 2 * length) {
         this.#conductor.signal(); // another such message would not fit
       }
       return true;
     }
-    if (this.booking.request(length)) {
+    if (this.reservation.request(length)) {
       this.#conductor.signal();
     }
     return false;

@@ -7,7 +7,7 @@
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   LOG_METADATA_ABANDONED_POSITION_OFFSET,
-  LOG_METADATA_CONFIRMED_POSITION_OFFSET,
+  LOG_METADATA_ACKED_POSITION_OFFSET,
   LOG_METADATA_HAS_RECEIPTS_OFFSET,
   LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET,
   LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET,
@@ -46,8 +46,8 @@ export class Receipts {
     return this.#metadata.getInt32Volatile(LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET);
   }
 
-  get confirmedPosition(): number {
-    return this.#metadata.getInt64Volatile(LOG_METADATA_CONFIRMED_POSITION_OFFSET);
+  get ackedPosition(): number {
+    return this.#metadata.getInt64Volatile(LOG_METADATA_ACKED_POSITION_OFFSET);
   }
 
   /**
@@ -59,7 +59,7 @@ export class Receipts {
   }
 
   stateAt(position: number): DeliveryState {
-    if (this.confirmedPosition >= position) {
+    if (this.ackedPosition >= position) {
       return 'delivered';
     }
     return this.#metadata.getInt64Volatile(LOG_METADATA_ABANDONED_POSITION_OFFSET) >= position
@@ -69,13 +69,13 @@ export class Receipts {
 
   /** Enables receipts. The driver's sender calls it when it gets the log. */
   open(position: number): void {
-    this.answer(position, true);
+    this.acknowledge(position, true);
     this.#metadata.putInt32Release(LOG_METADATA_HAS_RECEIPTS_OFFSET, 1);
   }
 
   /** Reports that the stream is delivered, or abandoned, up to a position. The driver's sender calls it. */
-  answer(position: number, isDelivered: boolean): void {
-    const offset = isDelivered ? LOG_METADATA_CONFIRMED_POSITION_OFFSET : LOG_METADATA_ABANDONED_POSITION_OFFSET;
+  acknowledge(position: number, isDelivered: boolean): void {
+    const offset = isDelivered ? LOG_METADATA_ACKED_POSITION_OFFSET : LOG_METADATA_ABANDONED_POSITION_OFFSET;
     this.#metadata.putInt64Release(offset, position);
   }
 }

@@ -2,7 +2,7 @@
 /**
  * The fast path for messages: one frame without a reserved value, appended to a term with an open window (see
  * window.ts). Nearly all messages of a busy publication are like this. For all others, and for invalid arguments, these
- * functions return TRY_OTHERWISE before anything has changed, and the caller uses the slow path.
+ * functions return USE_SLOW_PATH before anything has changed, and the caller uses the slow path.
  *
  * Each function is straight-line code that the compiler can inline. The stores are the same as in the slow path, in the
  * same order: see frame-writer.ts and concurrent-append.ts.
@@ -15,12 +15,12 @@ import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/gene
 import { handleEndOfTerm } from './concurrent-append.ts';
 import { alignFrame } from './frame-descriptor.ts';
 import { copyParts, type MessagePart } from './message-parts.ts';
-import { copyPayload, isInside, type PayloadSource } from './payload-copy.ts';
+import { copyPayload, isInBounds, type PayloadSource } from './payload-copy.ts';
 import { APPENDED, type PublicationLog } from './publication-log.ts';
-import { isLimitSame } from './window.ts';
+import { isLimitUnchanged } from './window.ts';
 
 /** The result of a fast-path function that has changed nothing. The caller must use the slow path. */
-export const TRY_OTHERWISE = 0;
+export const USE_SLOW_PATH = 0;
 
 /**
  * Appends a message of at most `maxShortLength` bytes to a log with several writers. `offset` must be a multiple of 8.
@@ -28,7 +28,7 @@ export const TRY_OTHERWISE = 0;
  * The function is not split further, so that the compiler can inline it into the caller's loop. Each remaining call
  * would cost as much as the copy.
  *
- * @returns APPENDED, TRY_OTHERWISE, or a negative result.
+ * @returns APPENDED, USE_SLOW_PATH, or a negative result.
  */
 export function tryAppendShort(log: PublicationLog, source: AtomicBuffer, offset: number, length: number): number {
   const words = log.metadataWords;
@@ -36,13 +36,13 @@ export function tryAppendShort(log: PublicationLog, source: AtomicBuffer, offset
   const tail = words[tailWord] as number;
   // As long as the tail is inside the window, the term is not full, and so still the active one.
   if (
-    !isShort(log, source, offset, length) ||
+    !fitsFastPath(log, source, offset, length) ||
     tail < 0 ||
     tail >= log.windowOffset ||
     words[tailWord + 1] !== log.windowTermId ||
-    !isLimitSame(log)
+    !isLimitUnchanged(log)
   ) {
-    return TRY_OTHERWISE;
+    return USE_SLOW_PATH;
   }
   const headerLength = DATA_HEADER_LENGTH;
   const frameLength = length + headerLength;
@@ -60,7 +60,7 @@ export function tryAppendShort(log: PublicationLog, source: AtomicBuffer, offset
   return APPENDED;
 }
 
-/** As `tryAppendShort`, for a log with a single writer. @returns APPENDED or TRY_OTHERWISE. */
+/** As `tryAppendShort`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryAppendShortExclusive(
   log: PublicationLog,
   source: AtomicBuffer,
@@ -73,12 +73,12 @@ export function tryAppendShortExclusive(
   const frameOffset = log.termOffset;
   const resultingOffset = frameOffset + alignFrame(frameLength);
   if (
-    !isShort(log, source, offset, length) ||
+    !fitsFastPath(log, source, offset, length) ||
     frameOffset >= log.windowOffset ||
     resultingOffset > log.termLength ||
-    !isLimitSame(log)
+    !isLimitUnchanged(log)
   ) {
-    return TRY_OTHERWISE;
+    return USE_SLOW_PATH;
   }
   log.metadataWords[log.tailWord] = resultingOffset;
   log.termOffset = resultingOffset;
@@ -93,7 +93,7 @@ export function tryAppendShortExclusive(
 /** Appends a whole array that fits one frame to a log with several writers. @returns as `tryAppendShort`. */
 export function tryAppendArray(log: PublicationLog, source: Uint8Array): number {
   const { length } = source;
-  const result = length <= log.maxPayloadLength ? tryClaimShort(log, length) : TRY_OTHERWISE;
+  const result = length <= log.maxPayloadLength ? tryClaimShort(log, length) : USE_SLOW_PATH;
   if (result > 0) {
     log.termBuffer.bytes.set(source, log.frameOffset + DATA_HEADER_LENGTH);
     commitShort(log, length);
@@ -101,10 +101,10 @@ export function tryAppendArray(log: PublicationLog, source: Uint8Array): number 
   return result;
 }
 
-/** As `tryAppendArray`, for a log with a single writer. @returns APPENDED or TRY_OTHERWISE. */
+/** As `tryAppendArray`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryAppendArrayExclusive(log: PublicationLog, source: Uint8Array): number {
   const { length } = source;
-  const result = length <= log.maxPayloadLength ? tryClaimShortExclusive(log, length) : TRY_OTHERWISE;
+  const result = length <= log.maxPayloadLength ? tryClaimShortExclusive(log, length) : USE_SLOW_PATH;
   if (result > 0) {
     log.termBuffer.bytes.set(source, log.frameOffset + DATA_HEADER_LENGTH);
     commitShort(log, length);
@@ -118,8 +118,8 @@ export function tryAppendArrayExclusive(log: PublicationLog, source: Uint8Array)
  * @returns as `tryAppendShort`.
  */
 export function tryAppendFrame(log: PublicationLog, source: PayloadSource, offset: number, length: number): number {
-  if (!(length <= log.maxPayloadLength) || !isInside(source, offset, length)) {
-    return TRY_OTHERWISE;
+  if (!(length <= log.maxPayloadLength) || !isInBounds(source, offset, length)) {
+    return USE_SLOW_PATH;
   }
   const result = tryClaimShort(log, length);
   if (result > 0) {
@@ -129,15 +129,15 @@ export function tryAppendFrame(log: PublicationLog, source: PayloadSource, offse
   return result;
 }
 
-/** As `tryAppendFrame`, for a log with a single writer. @returns APPENDED or TRY_OTHERWISE. */
+/** As `tryAppendFrame`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryAppendFrameExclusive(
   log: PublicationLog,
   source: PayloadSource,
   offset: number,
   length: number,
 ): number {
-  if (!(length <= log.maxPayloadLength) || !isInside(source, offset, length)) {
-    return TRY_OTHERWISE;
+  if (!(length <= log.maxPayloadLength) || !isInBounds(source, offset, length)) {
+    return USE_SLOW_PATH;
   }
   const result = tryClaimShortExclusive(log, length);
   if (result > 0) {
@@ -154,7 +154,7 @@ export function tryAppendFrameExclusive(
  * @returns as `tryAppendShort`.
  */
 export function tryAppendShortParts(log: PublicationLog, parts: readonly MessagePart[], length: number): number {
-  const result = length <= log.maxPayloadLength ? tryClaimShort(log, length) : TRY_OTHERWISE;
+  const result = length <= log.maxPayloadLength ? tryClaimShort(log, length) : USE_SLOW_PATH;
   if (result > 0) {
     copyParts(log.termBuffer, log.frameOffset + DATA_HEADER_LENGTH, parts);
     commitShort(log, length);
@@ -162,13 +162,13 @@ export function tryAppendShortParts(log: PublicationLog, parts: readonly Message
   return result;
 }
 
-/** As `tryAppendShortParts`, for a log with a single writer. @returns APPENDED or TRY_OTHERWISE. */
+/** As `tryAppendShortParts`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryAppendShortPartsExclusive(
   log: PublicationLog,
   parts: readonly MessagePart[],
   length: number,
 ): number {
-  const result = length <= log.maxPayloadLength ? tryClaimShortExclusive(log, length) : TRY_OTHERWISE;
+  const result = length <= log.maxPayloadLength ? tryClaimShortExclusive(log, length) : USE_SLOW_PATH;
   if (result > 0) {
     copyParts(log.termBuffer, log.frameOffset + DATA_HEADER_LENGTH, parts);
     commitShort(log, length);
@@ -180,15 +180,15 @@ export function tryAppendShortPartsExclusive(
  * Claims a frame for `length` bytes of payload and writes its header, in a log with several writers.
  *
  * @param length between 0 and `maxPayloadLength`.
- * @returns APPENDED, TRY_OTHERWISE, or a negative result.
+ * @returns APPENDED, USE_SLOW_PATH, or a negative result.
  */
 export function tryClaimShort(log: PublicationLog, length: number): number {
   const words = log.metadataWords;
   const { tailWord } = log;
   const tail = words[tailWord] as number;
   // As long as the tail is inside the window, the term is not full, and so still the active one.
-  if (tail < 0 || tail >= log.windowOffset || words[tailWord + 1] !== log.windowTermId || !isLimitSame(log)) {
-    return TRY_OTHERWISE;
+  if (tail < 0 || tail >= log.windowOffset || words[tailWord + 1] !== log.windowTermId || !isLimitUnchanged(log)) {
+    return USE_SLOW_PATH;
   }
   const frameLength = length + DATA_HEADER_LENGTH;
   const alignedLength = alignFrame(frameLength);
@@ -205,13 +205,13 @@ export function tryClaimShort(log: PublicationLog, length: number): number {
   return APPENDED;
 }
 
-/** As `tryClaimShort`, for a log with a single writer. @returns APPENDED or TRY_OTHERWISE. */
+/** As `tryClaimShort`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryClaimShortExclusive(log: PublicationLog, length: number): number {
   const { termOffset, termId } = log;
   const frameLength = length + DATA_HEADER_LENGTH;
   const resultingOffset = termOffset + alignFrame(frameLength);
-  if (termOffset >= log.windowOffset || resultingOffset > log.termLength || !isLimitSame(log)) {
-    return TRY_OTHERWISE;
+  if (termOffset >= log.windowOffset || resultingOffset > log.termLength || !isLimitUnchanged(log)) {
+    return USE_SLOW_PATH;
   }
   log.metadataWords[log.tailWord] = resultingOffset;
   log.frameOffset = termOffset;
@@ -222,7 +222,7 @@ export function tryClaimShortExclusive(log: PublicationLog, length: number): num
   return APPENDED;
 }
 
-function isShort(log: PublicationLog, source: AtomicBuffer, offset: number, length: number): boolean {
+function fitsFastPath(log: PublicationLog, source: AtomicBuffer, offset: number, length: number): boolean {
   // `| 0` rejects fractions and NaN, `& 7` rejects unaligned offsets.
   return (
     (length | 0) === length &&

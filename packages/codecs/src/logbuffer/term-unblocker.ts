@@ -57,8 +57,8 @@ function unblockTerm(
   if (frameLength < 0) {
     // Writers move the tail before they write the header, so a length that exceeds the tail is corrupt.
     const claimedLength = tailOffset - blockedOffset;
-    const isSound = frameLength <= -DATA_HEADER_LENGTH && -frameLength <= claimedLength;
-    const length = isSound ? -frameLength : claimedLength;
+    const isValid = frameLength <= -DATA_HEADER_LENGTH && -frameLength <= claimedLength;
+    const length = isValid ? -frameLength : claimedLength;
     if (length < DATA_HEADER_LENGTH) {
       return UnblockStatus.NO_ACTION;
     }

@@ -14,18 +14,18 @@ import type { PublicationLog } from './publication-log.ts';
 
 const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
 const TWO_POW_32 = 4294967296;
-const SHUT = -1;
+const WINDOW_CLOSED = -1;
 
 /** Sets the location of the publisher limit. Called once. @cold */
-export function watchLimit(log: PublicationLog, counterValues: AtomicBuffer, offset: number): void {
+export function bindLimit(log: PublicationLog, counterValues: AtomicBuffer, offset: number): void {
   log.limitWords = counterValues.int32;
   log.limitWord = offset >> 2;
-  shutWindow(log);
+  closeWindow(log);
 }
 
 /** Closes the window, so that the next message uses the slow path. */
-export function shutWindow(log: PublicationLog): void {
-  log.windowOffset = SHUT;
+export function closeWindow(log: PublicationLog): void {
+  log.windowOffset = WINDOW_CLOSED;
 }
 
 /**
@@ -45,7 +45,7 @@ export function openWindow(log: PublicationLog, limit: Float64Array): void {
 }
 
 /** Whether the limit has not changed since the window was opened. */
-export function isLimitSame(log: PublicationLog): boolean {
+export function isLimitUnchanged(log: PublicationLog): boolean {
   const { limitWords, limitWord } = log;
   return limitWords[limitWord] === log.limitLow && limitWords[limitWord + 1] === log.limitHigh;
 }

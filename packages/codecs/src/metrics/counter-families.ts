@@ -14,7 +14,7 @@ import { SYSTEM_COUNTERS } from '../status/system-counters.ts';
 export type MetricUnit = 'bytes' | 'seconds';
 
 /** Describes the metric for a type of counter that the application has added. */
-export interface OwnMetric {
+export interface CustomMetric {
   /** Full name of the metric, such as `orders_queue_depth`. The prefix is not added. */
   readonly name: string;
   /** Description of the metric. */
@@ -53,7 +53,7 @@ interface FamilyInfo {
   readonly doc: string;
 }
 
-function familyOf({ name, kind, unit, isHistogram = false, doc }: FamilyInfo): CounterFamily {
+function createFamily({ name, kind, unit, isHistogram = false, doc }: FamilyInfo): CounterFamily {
   const { unit: metricUnit, factor } = unit === undefined ? NO_UNIT : FACTORS[unit];
   // In the help of a metric, the bare word "label" would mean a label of that metric.
   return {
@@ -67,14 +67,14 @@ function familyOf({ name, kind, unit, isHistogram = false, doc }: FamilyInfo): C
 }
 
 /** 1 while the driver runs. The only metric that is always there. */
-export const UP_FAMILY: CounterFamily = familyOf({
+export const UP_FAMILY: CounterFamily = createFamily({
   name: 'UP',
   kind: 'gauge',
   doc: '1 if the driver is running, 0 if not.',
 });
 
 /** The age of the driver's heartbeat. This metric exists only if the source of the counters reports that age. */
-export const HEARTBEAT_AGE_FAMILY: CounterFamily = familyOf({
+export const HEARTBEAT_AGE_FAMILY: CounterFamily = createFamily({
   name: 'DRIVER_HEARTBEAT_AGE',
   kind: 'gauge',
   unit: 'ms',
@@ -82,20 +82,20 @@ export const HEARTBEAT_AGE_FAMILY: CounterFamily = familyOf({
 });
 
 /** Follows from the state of the consensus module. */
-export const CLUSTER_UP_FAMILY: CounterFamily = familyOf({
+export const CLUSTER_UP_FAMILY: CounterFamily = createFamily({
   name: 'CLUSTER_UP',
   kind: 'gauge',
   doc: '1 if the member runs.',
 });
 
 /** Follows from the states of the consensus module and of the election, and from the member's problems. */
-export const CLUSTER_READY_FAMILY: CounterFamily = familyOf({
+export const CLUSTER_READY_FAMILY: CounterFamily = createFamily({
   name: 'CLUSTER_READY',
   kind: 'gauge',
   doc: '1 if the member leads, or has caught up with a leader.',
 });
 
-const SYSTEM_FAMILIES: readonly CounterFamily[] = SYSTEM_COUNTERS.map(familyOf);
+const SYSTEM_FAMILIES: readonly CounterFamily[] = SYSTEM_COUNTERS.map(createFamily);
 
 /** The table row that describes a type of counter of a stream, a channel, a client, an archive or a cluster. */
 export type CounterRow =
@@ -118,10 +118,10 @@ const NAMED_FAMILIES: readonly NamedFamily[] = [
     const metric = row.metric ?? name.replace(/^(CLUSTER|TOTAL)_/, '').replace('CONTAINER', 'SERVICE');
     return [`CLUSTER_${metric}`, { key: 'cluster', ...row }] as const;
   }),
-].map(([name, row]) => ({ row, family: familyOf({ name, ...row }) }));
+].map(([name, row]) => ({ row, family: createFamily({ name, ...row }) }));
 
 /** The family for all counters that have no family of their own. Each counter's label says what it counts. */
-const OTHER_FAMILY: CounterFamily = familyOf({
+const OTHER_FAMILY: CounterFamily = createFamily({
   name: 'COUNTER',
   kind: 'gauge',
   doc: 'Counters of applications without a metric of their own, and counters that this version does not know.',
@@ -139,13 +139,13 @@ export const COUNTER_FAMILIES: readonly CounterFamily[] = [
 ];
 
 /** Families of the application's counters, by type id. */
-export type OwnFamilies = ReadonlyMap<number, CounterFamily>;
+export type CustomFamilies = ReadonlyMap<number, CounterFamily>;
 
 /** The families for the metrics that an application has named. */
-export function ownFamilies(metrics: Readonly<Record<number, OwnMetric>> = {}): OwnFamilies {
+export function customFamilies(metrics: Readonly<Record<number, CustomMetric>> = {}): CustomFamilies {
   return new Map(
     Object.entries(metrics).map(([typeId, { name, help, kind = 'gauge' }]) => {
-      const family = familyOf({ name, kind, doc: help ?? `Application counters with type id ${typeId}.` });
+      const family = createFamily({ name, kind, doc: help ?? `Application counters with type id ${typeId}.` });
       return [Number(typeId), { ...family, fullName: name }];
     }),
   );
@@ -163,7 +163,7 @@ export interface FoundFamily {
 }
 
 /** The family of a counter. @param label decides between rows with the same type id. */
-export function findFamily(typeId: number, counterId: number, label: string, own: OwnFamilies): FoundFamily {
+export function findFamily(typeId: number, counterId: number, label: string, own: CustomFamilies): FoundFamily {
   const family = own.get(typeId) ?? (typeId === SYSTEM_COUNTER_TYPE_ID ? SYSTEM_FAMILIES[counterId] : undefined);
   if (family !== undefined) {
     return { family, row: undefined };

@@ -5,7 +5,7 @@
  */
 
 import { type CountersReader, isAeronError, NULL_COUNTER_ID } from '@aeron/core';
-import { readCounter, synchronous } from '@aeron/core/internal';
+import { readCounter, requireSyncResult } from '@aeron/core/internal';
 import { DRIVER_TIMEOUT_MS } from '../cnc/driver-activity.ts';
 import { readArchiveId, readRecordingCounterKey } from '../status/archive-counters.ts';
 import {
@@ -28,10 +28,10 @@ import {
   CLUSTER_UP_FAMILY,
   type CounterFamily,
   type CounterRow,
+  type CustomFamilies,
   findFamily,
   HEARTBEAT_AGE_FAMILY,
   isSystemFamily,
-  type OwnFamilies,
   UP_FAMILY,
 } from './counter-families.ts';
 
@@ -74,7 +74,7 @@ const NO_DRIVER = new Set<string>(['CLOSED', 'CNC_NOT_READY', 'FILE_ACCESS']);
  *
  * @throws AeronError CNC_VERSION for an incompatible driver.
  */
-export function readSamples(source: CountersSource, own: OwnFamilies, filter?: CounterFilter): CounterSample[] {
+export function readSamples(source: CountersSource, own: CustomFamilies, filter?: CounterFilter): CounterSample[] {
   try {
     const { driverHeartbeatAgeMs: ageMs } = source;
     const age = ageMs === undefined || ageMs === Infinity ? [] : [statusSample(HEARTBEAT_AGE_FAMILY, ageMs)];
@@ -83,7 +83,8 @@ export function readSamples(source: CountersSource, own: OwnFamilies, filter?: C
     }
     const read = (counters: CountersReader): CounterSample[] => samplesOf(counters, own);
     const samples = 'countersReader' in source ? read(source.countersReader) : source.readCounters(read);
-    const kept = filter === undefined ? samples : samples.filter((sample) => synchronous('filter', filter(sample)));
+    const kept =
+      filter === undefined ? samples : samples.filter((sample) => requireSyncResult('filter', filter(sample)));
     return [statusSample(UP_FAMILY, 1), ...age, ...kept];
   } catch (error) {
     if (isAeronError(error) && NO_DRIVER.has(error.code)) {
@@ -104,26 +105,26 @@ function statusSample(family: CounterFamily, value: number): CounterSample {
   };
 }
 
-function samplesOf(counters: CountersReader, own: OwnFamilies): CounterSample[] {
+function samplesOf(counters: CountersReader, own: CustomFamilies): CounterSample[] {
   const samples: CounterSample[] = [];
   // The counters of a killed server stay for some seconds beside those of its successor. Both have the same
   // labels, so only the newer counter is kept.
-  const ofServers = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
+  const serverSamples = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     const found = readCounter(counters, id, () => ({
-      sample: sampleOf(counters, id, own),
+      sample: createSample(counters, id, own),
       registrationId: counters.getCounterRegistrationId(id),
     }));
     if (found !== undefined && ownerOf(found.sample) !== undefined) {
       const key = `${found.sample.typeId} ${Object.values(found.sample.labels)}`;
-      if (found.registrationId >= (ofServers.get(key) ?? found).registrationId) {
-        ofServers.set(key, found);
+      if (found.registrationId >= (serverSamples.get(key) ?? found).registrationId) {
+        serverSamples.set(key, found);
       }
     } else if (found !== undefined) {
       samples.push(found.sample);
     }
   }
-  const newest = Array.from(ofServers.values(), ({ sample }) => sample);
+  const newest = Array.from(serverSamples.values(), ({ sample }) => sample);
   return [...samples, ...newest.flatMap(withDerivedSamples).flatMap(withHistograms)];
 }
 
@@ -178,7 +179,7 @@ function withDerivedSamples(sample: CounterSample, _index: number, all: readonly
   ];
 }
 
-function sampleOf(counters: CountersReader, id: number, own: OwnFamilies): CounterSample {
+function createSample(counters: CountersReader, id: number, own: CustomFamilies): CounterSample {
   const label = counters.getCounterLabel(id);
   const typeId = counters.getCounterTypeId(id);
   const { family, row } = findFamily(typeId, id, label, own);

@@ -7,7 +7,7 @@
 
 import { AeronError } from '@aeron/core';
 import { checkArgument, checkOptions, Expect, realTime, withFields } from '@aeron/core/internal';
-import { COUNTER_FAMILIES, type CounterFamily, type OwnMetric, ownFamilies } from './counter-families.ts';
+import { COUNTER_FAMILIES, type CounterFamily, type CustomMetric, customFamilies } from './counter-families.ts';
 import {
   type CounterFilter,
   type CounterLabels,
@@ -33,7 +33,7 @@ export interface MetricsOptions {
   /** Selects the counters to export. A driver with many streams has many counters. */
   readonly filter?: CounterFilter;
   /** Names for the metrics of the application's counters, by type id: `{ 1001: { name: 'orders_queue_depth' } }`. */
-  readonly counters?: Readonly<Record<number, OwnMetric>>;
+  readonly counters?: Readonly<Record<number, CustomMetric>>;
 }
 
 /** @throws AeronError INVALID_ARGUMENT. */
@@ -98,7 +98,7 @@ export function registerPrometheusMetrics(
   const { prefix = 'aeron', labels = {}, filter, counters } = options;
   const metrics = registries.get(registry) ?? new Map<string, SharedMetric>();
   registries.set(registry, metrics);
-  const own = ownFamilies(counters);
+  const own = customFamilies(counters);
   const driver: Driver = { labels, samplesOf: sharedSnapshot(() => readSamples(source, own, filter)) };
   const families = new Map([...COUNTER_FAMILIES, ...own.values()].map((each) => [prometheusName(each, prefix), each]));
   checkLabels(metrics, families, labels);

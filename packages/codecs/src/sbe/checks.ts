@@ -14,14 +14,14 @@ const TEXT_ENCODER = new TextEncoder();
 const VALID_VALUES = new WeakMap<object, ReadonlySet<unknown>>();
 
 /** Throws the error for an invalid value. */
-export function refuse(owner: string, field: string, value: unknown, expected: string): never {
+export function throwInvalidField(owner: string, field: string, value: unknown, expected: string): never {
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
   const shown = text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
   throw new RangeError(`invalid ${owner}.${field}: value=${shown}, expected ${expected}`);
 }
 
-function refuseNull(owner: string, field: string, value: unknown): never {
-  return refuse(owner, field, value, 'another value, or undefined: this one is the null value of the field');
+function throwNullValue(owner: string, field: string, value: unknown): never {
+  return throwInvalidField(owner, field, value, 'another value, or undefined: this one is the null value of the field');
 }
 
 /** Accepts an integer of up to 32 bits. */
@@ -34,9 +34,9 @@ export function checkInteger(
   nullValue?: number,
 ): number {
   if (!(Number.isInteger(value) && value >= min && value <= max)) {
-    refuse(owner, field, value, `an integer from ${min} to ${max}`);
+    throwInvalidField(owner, field, value, `an integer from ${min} to ${max}`);
   }
-  return value === nullValue ? refuseNull(owner, field, value) : value;
+  return value === nullValue ? throwNullValue(owner, field, value) : value;
 }
 
 /** Accepts a bigint, or a number that is a safe integer. A larger number may have been rounded. */
@@ -49,12 +49,14 @@ export function checkInt64(
   nullValue?: bigint,
 ): number | bigint {
   if (typeof value !== 'bigint' && !Number.isSafeInteger(value)) {
-    refuse(owner, field, value, 'a bigint, or an integer below 2^53');
+    throwInvalidField(owner, field, value, 'a bigint, or an integer below 2^53');
   }
   if (value < min || value > max) {
-    refuse(owner, field, value, `an integer from ${min} to ${max}`);
+    throwInvalidField(owner, field, value, `an integer from ${min} to ${max}`);
   }
-  return nullValue !== undefined && value >= nullValue && value <= nullValue ? refuseNull(owner, field, value) : value;
+  return nullValue !== undefined && value >= nullValue && value <= nullValue
+    ? throwNullValue(owner, field, value)
+    : value;
 }
 
 /** Accepts a double. NaN passes if the schema states no range, or if NaN is the field's null value. */
@@ -68,9 +70,9 @@ export function checkDouble(
 ): number {
   const allowsNaN = (min === -Infinity && max === Infinity) || Number.isNaN(nullValue);
   if (typeof value !== 'number' || value < min || value > max || (Number.isNaN(value) && !allowsNaN)) {
-    refuse(owner, field, value, `a number from ${min} to ${max}`);
+    throwInvalidField(owner, field, value, `a number from ${min} to ${max}`);
   }
-  return value === nullValue ? refuseNull(owner, field, value) : value;
+  return value === nullValue ? throwNullValue(owner, field, value) : value;
 }
 
 /** Accepts a number that stays finite and in range when it is rounded to 32 bits. */
@@ -83,7 +85,7 @@ export function checkFloat(
   nullValue?: number,
 ): number {
   if (typeof value !== 'number' || Number.isFinite(value) !== Number.isFinite(Math.fround(value))) {
-    refuse(owner, field, value, 'a number that fits a float');
+    throwInvalidField(owner, field, value, 'a number that fits a float');
   }
   const rounded = Math.fround(value);
   // The limits are rounded too. Otherwise a value at a limit could be written, but not read back.
@@ -104,14 +106,14 @@ export function checkChar(
 ): number {
   const code = typeof value === 'string' && value.length === 1 ? value.charCodeAt(0) : -1;
   if (code < min || code > max) {
-    refuse(owner, field, value, `one character with a code from ${min} to ${max}`);
+    throwInvalidField(owner, field, value, `one character with a code from ${min} to ${max}`);
   }
-  return code === nullValue ? refuseNull(owner, field, value) : code;
+  return code === nullValue ? throwNullValue(owner, field, value) : code;
 }
 
 /** Accepts true and false. @returns 1 or 0. */
 export function checkBoolean(owner: string, field: string, value: boolean): number {
-  return typeof value === 'boolean' ? Number(value) : refuse(owner, field, value, 'true or false');
+  return typeof value === 'boolean' ? Number(value) : throwInvalidField(owner, field, value, 'true or false');
 }
 
 /** Accepts a value of an enumeration. */
@@ -121,12 +123,12 @@ export function checkEnum<T>(owner: string, field: string, value: T, enumeration
     values = new Set(Object.values(enumeration));
     VALID_VALUES.set(enumeration, values);
   }
-  return values.has(value) ? value : refuse(owner, field, value, `one of ${[...values].join(', ')}`);
+  return values.has(value) ? value : throwInvalidField(owner, field, value, `one of ${[...values].join(', ')}`);
 }
 
 /** Accepts the fields of a composite. */
 export function checkObject<T>(owner: string, field: string, value: T): T {
-  return typeof value === 'object' && value !== null ? value : refuse(owner, field, value, 'an object');
+  return typeof value === 'object' && value !== null ? value : throwInvalidField(owner, field, value, 'an object');
 }
 
 /** Accepts an array or a group that has from `min` to `max` elements. */
@@ -138,7 +140,7 @@ export function checkElements<T>(
   max: number,
 ): readonly T[] {
   if (!(typeof checkObject(owner, field, value).length === 'number' && value.length >= min && value.length <= max)) {
-    refuse(owner, `${field}.length`, value.length, min === max ? `${min}` : `${min} to ${max}`);
+    throwInvalidField(owner, `${field}.length`, value.length, min === max ? `${min}` : `${min} to ${max}`);
   }
   return value;
 }
@@ -146,9 +148,11 @@ export function checkElements<T>(
 /** Accepts up to `maxLength` bytes. */
 export function checkBytes(owner: string, field: string, value: Uint8Array, maxLength: number): Uint8Array {
   if (!ArrayBuffer.isView(value) || value.BYTES_PER_ELEMENT !== 1) {
-    refuse(owner, field, value, 'a Uint8Array');
+    throwInvalidField(owner, field, value, 'a Uint8Array');
   }
-  return value.length > maxLength ? refuse(owner, `${field}.length`, value.length, `at most ${maxLength}`) : value;
+  return value.length > maxLength
+    ? throwInvalidField(owner, `${field}.length`, value.length, `at most ${maxLength}`)
+    : value;
 }
 
 /**
@@ -166,14 +170,14 @@ export function checkText(
   if (typeof value !== 'string') {
     return ArrayBuffer.isView(value)
       ? checkBytes(owner, field, value, maxLength)
-      : refuse(owner, field, value, 'a string');
+      : throwInvalidField(owner, field, value, 'a string');
   }
   const isPlain = hasCodesUpTo(value, encoding === 'latin1' ? MAX_BYTE : MAX_ASCII);
   if (!isPlain && (encoding !== 'utf8' || LONE_SURROGATE.test(value))) {
-    refuse(owner, field, value, `text in ${encoding}`);
+    throwInvalidField(owner, field, value, `text in ${encoding}`);
   }
   const bytes = isPlain ? value : TEXT_ENCODER.encode(value);
-  return bytes.length > maxLength ? refuse(owner, field, value, `at most ${maxLength} bytes`) : bytes;
+  return bytes.length > maxLength ? throwInvalidField(owner, field, value, `at most ${maxLength} bytes`) : bytes;
 }
 
 function hasCodesUpTo(text: string, maxCode: number): boolean {

@@ -7,7 +7,7 @@ import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { toHex } from '../base/flyweight.ts';
 import type { SbeLayout } from './layout.ts';
 
-export { NO_BUFFER, tooShort, tooShortFor } from '../base/flyweight.ts';
+export { fieldTooShortError, NO_BUFFER, tooShortError } from '../base/flyweight.ts';
 export * from './data.ts';
 export * from './values.ts';
 

@@ -4,10 +4,10 @@
  * schema version in their header. Instead, a message that older releases must not misread gets a new template id. See
  * docs/internals/typed-services.md#formats.
  */
-import { type AeronError, type AtomicBuffer, tooNew, withFields } from '@aeron/core/internal';
+import { type AeronError, type AtomicBuffer, formatTooNewError, withFields } from '@aeron/core/internal';
 import type { SbeSchema } from './router.ts';
 
-const FIRST_OWN_TEMPLATE_ID = 1000;
+const FIRST_EXTENSION_TEMPLATE_ID = 1000;
 const knownIds = new WeakMap<SbeSchema, ReadonlySet<number>>();
 
 /**
@@ -16,7 +16,7 @@ const knownIds = new WeakMap<SbeSchema, ReadonlySet<number>>();
  *
  * @returns an error for such a message, and otherwise undefined.
  */
-export function newerMessage(
+export function newerMessageError(
   schema: SbeSchema,
   buffer: AtomicBuffer,
   offset: number,
@@ -24,20 +24,22 @@ export function newerMessage(
 ): AeronError | undefined {
   const { header, id } = schema;
   const templateId = length < header.length ? 0 : header.templateId(buffer, offset);
-  return templateId < FIRST_OWN_TEMPLATE_ID || header.schemaId(buffer, offset) !== id || idsOf(schema).has(templateId)
+  return templateId < FIRST_EXTENSION_TEMPLATE_ID ||
+    header.schemaId(buffer, offset) !== id ||
+    templateIdsOf(schema).has(templateId)
     ? undefined
-    : tooNew(withFields`schemaId=${id} templateId=${templateId}`);
+    : formatTooNewError(withFields`schemaId=${id} templateId=${templateId}`);
 }
 
 /** @throws AeronError FORMAT_TOO_NEW. */
-export function refuseNewerMessage(schema: SbeSchema, buffer: AtomicBuffer, offset: number, length: number): void {
-  const error = newerMessage(schema, buffer, offset, length);
+export function checkMessageNotNewer(schema: SbeSchema, buffer: AtomicBuffer, offset: number, length: number): void {
+  const error = newerMessageError(schema, buffer, offset, length);
   if (error !== undefined) {
     throw error;
   }
 }
 
-function idsOf(schema: SbeSchema): ReadonlySet<number> {
+function templateIdsOf(schema: SbeSchema): ReadonlySet<number> {
   let ids = knownIds.get(schema);
   if (ids === undefined) {
     ids = new Set(Object.values(schema.messages).map(({ templateId }) => templateId));

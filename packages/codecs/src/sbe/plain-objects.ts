@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Turns a plain object into the bytes of a message, and back. Generated code offers this as `encode` and `decode`. */
 import { AeronError, AtomicBuffer } from '@aeron/core/internal-portable';
-import { refuse } from './checks.ts';
+import { throwInvalidField } from './checks.ts';
 import type { SbeFlyweight } from './flyweight.ts';
 import { SbeJsonReader } from './json.ts';
 import type { SbeLayout, SbeNumberLayout } from './layout.ts';
@@ -49,13 +49,13 @@ export function encodeMessage<Values>(
   values: Values,
   options: SbeEncodeOptions = {},
 ): Uint8Array {
-  for (const [option, value] of Object.entries(recordOf(name, 'encode options', options))) {
+  for (const [option, value] of Object.entries(asRecord(name, 'encode options', options))) {
     if (option !== 'version') {
-      refuse(name, `encode option ${option}`, value, 'only the option version');
+      throwInvalidField(name, `encode option ${option}`, value, 'only the option version');
     }
     // A version that a service has forgotten to load must not turn into the newest version.
     if (value === undefined) {
-      refuse(name, 'encode option version', value, 'a version of the schema');
+      throwInvalidField(name, 'encode option version', value, 'a version of the schema');
     }
   }
   const bytes = new Uint8Array(headerLength + blockLength + measure(name, 'encode values', name, layout, values));
@@ -63,10 +63,10 @@ export function encodeMessage<Values>(
   return encodedLength === bytes.length ? bytes : bytes.slice(0, encodedLength);
 }
 
-function recordOf(owner: string, field: string, value: unknown): Readonly<Record<string, unknown>> {
+function asRecord(owner: string, field: string, value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as Record<string, unknown>)
-    : refuse(owner, field, value, 'an object');
+    : throwInvalidField(owner, field, value, 'an object');
 }
 
 /**
@@ -75,7 +75,7 @@ function recordOf(owner: string, field: string, value: unknown): Readonly<Record
  * @returns an upper bound for the bytes of the groups and data.
  */
 function measure(owner: string, field: string, path: string, layout: SbeLayout, given: unknown): number {
-  const values = recordOf(owner, field, given);
+  const values = asRecord(owner, field, given);
   const names = fieldNamesOf(layout);
   for (const name of Object.keys(values)) {
     if (!names.has(name)) {
@@ -91,7 +91,10 @@ function measure(owner: string, field: string, path: string, layout: SbeLayout, 
   for (const { name, headerLength, elementBytes, elements } of layout.groups ?? []) {
     const list = values[name] ?? [];
     length += headerLength;
-    for (const [index, element] of (Array.isArray(list) ? list : refuse(path, name, list, 'an array')).entries()) {
+    for (const [index, element] of (Array.isArray(list)
+      ? list
+      : throwInvalidField(path, name, list, 'an array')
+    ).entries()) {
       length += elementBytes + measure(path, `${name}[${index}]`, `${path}.${name}[${index}]`, elements, element);
     }
   }
@@ -120,7 +123,7 @@ function fieldNamesOf(layout: SbeLayout): ReadonlySet<string> {
  */
 export function decodeMessage<F extends SbeFlyweight>(message: F, type: SbeMessageType, bytes: Uint8Array): F {
   const { name, headerLength, isLittleEndian, ids } = type;
-  const buffer = bufferOf(name, 'decode bytes', bytes);
+  const buffer = toAtomicBuffer(name, 'decode bytes', bytes);
   const invalid = (problem: string) => new AeronError('INVALID_MESSAGE', `invalid ${name}: ${problem}`);
   if (bytes.length < headerLength) {
     throw invalid(`the message is shorter than its header: length=${bytes.length}`);
@@ -144,9 +147,9 @@ export function invalidMessage(cause: unknown): unknown {
 }
 
 /** Wraps the bytes that a caller has passed. @throws RangeError if they are no Uint8Array. */
-export function bufferOf(owner: string, argument: string, bytes: Uint8Array): AtomicBuffer {
+export function toAtomicBuffer(owner: string, argument: string, bytes: Uint8Array): AtomicBuffer {
   if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
-    refuse(owner, argument, bytes, 'a Uint8Array');
+    throwInvalidField(owner, argument, bytes, 'a Uint8Array');
   }
   // `toObject` copies with `slice`, which would not copy a Buffer of Node.
   return new AtomicBuffer(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));

@@ -2,7 +2,7 @@
 /** Routes received messages of one schema to a handler per message, after checking them. */
 import { AeronError, type AtomicBuffer, withFields } from '@aeron/core/internal-portable';
 import type { SbeFlyweight } from './flyweight.ts';
-import { bufferOf } from './plain-objects.ts';
+import { toAtomicBuffer } from './plain-objects.ts';
 
 /** One message of a schema. */
 export interface SbeMessageRow<F extends SbeFlyweight = SbeFlyweight> {
@@ -106,7 +106,7 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
    * version; RangeError if `bytes` is no Uint8Array.
    */
   routeStrictly(bytes: Uint8Array, context: Context): Result {
-    const buffer = bufferOf('SbeRouter', 'routeStrictly bytes', bytes);
+    const buffer = toAtomicBuffer('SbeRouter', 'routeStrictly bytes', bytes);
     const { id, version } = this.#schema;
     const templateId = this.#templateIdOf(buffer, 0, bytes.length);
     const route = this.#routes.get(templateId);

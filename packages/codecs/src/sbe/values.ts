@@ -5,18 +5,18 @@
  */
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
 
-const TWO_32 = 2 ** 32;
+const TWO_POW_32 = 2 ** 32;
 
 /** A signed 64-bit integer as a number, exact to 2^53. */
 export function getInt64Data(buffer: AtomicBuffer, offset: number, isLittleEndian: boolean): number {
   const high = buffer.view.getInt32(isLittleEndian ? offset + 4 : offset, isLittleEndian);
-  return high * TWO_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
+  return high * TWO_POW_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
 }
 
 /** An unsigned 64-bit integer as a number, exact to 2^53. */
 export function getUint64Data(buffer: AtomicBuffer, offset: number, isLittleEndian: boolean): number {
   const high = buffer.view.getUint32(isLittleEndian ? offset + 4 : offset, isLittleEndian);
-  return high * TWO_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
+  return high * TWO_POW_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
 }
 
 /** Writes a 64-bit integer, signed or not. A number is exact to 2^53. */
@@ -30,9 +30,9 @@ export function putInt64Data(
     buffer.view.setBigInt64(offset, value, isLittleEndian);
     return;
   }
-  const high = Math.floor(value / TWO_32);
+  const high = Math.floor(value / TWO_POW_32);
   buffer.view.setInt32(isLittleEndian ? offset + 4 : offset, high, isLittleEndian);
-  buffer.view.setUint32(isLittleEndian ? offset : offset + 4, value - high * TWO_32, isLittleEndian);
+  buffer.view.setUint32(isLittleEndian ? offset : offset + 4, value - high * TWO_POW_32, isLittleEndian);
 }
 
 /** A 64-bit integer as a number if that is exact, and as a bigint otherwise. */

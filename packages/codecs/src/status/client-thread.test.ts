@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { AtomicBuffer, COUNTER_REFERENCE_ID_OFFSET, CountersReader, counterOffset } from '@aeron/core/internal';
-import { hasClientThreadEnded, putClientThread } from './client-thread.ts';
+import { hasClientThreadExited, putClientThread } from './client-thread.ts';
 
 const COUNTER_ID = 3;
 const THREAD_ID = 4_194_303;
@@ -22,8 +22,8 @@ describe('the thread of a client', () => {
   it('has ended when its id is no longer in use', () => {
     const counters = newCounters();
     putClientThread(counters, COUNTER_ID, { threadId: THREAD_ID, pidNamespace: NAMESPACE });
-    expect(hasClientThreadEnded(counters, COUNTER_ID, hostWith(NAMESPACE, THREAD_ID))).toBe(false);
-    expect(hasClientThreadEnded(counters, COUNTER_ID, hostWith(NAMESPACE))).toBe(true);
+    expect(hasClientThreadExited(counters, COUNTER_ID, hostWith(NAMESPACE, THREAD_ID))).toBe(false);
+    expect(hasClientThreadExited(counters, COUNTER_ID, hostWith(NAMESPACE))).toBe(true);
   });
 
   it('is never taken for ended while the client stores it', async () => {
@@ -40,7 +40,7 @@ describe('the thread of a client', () => {
     const host = hostWith(NAMESPACE, THREAD_ID);
     let endedCount = 0;
     for (const endMs = Date.now() + 1000; Date.now() < endMs; ) {
-      endedCount += Number(hasClientThreadEnded(counters, COUNTER_ID, host));
+      endedCount += Number(hasClientThreadExited(counters, COUNTER_ID, host));
     }
     await writer.terminate();
     expect(endedCount).toBe(0);
@@ -49,13 +49,13 @@ describe('the thread of a client', () => {
   it('is assumed to run by a driver in another PID namespace', () => {
     const counters = newCounters();
     putClientThread(counters, COUNTER_ID, { threadId: THREAD_ID, pidNamespace: NAMESPACE });
-    expect(hasClientThreadEnded(counters, COUNTER_ID, hostWith(NAMESPACE + 1))).toBe(false);
+    expect(hasClientThreadExited(counters, COUNTER_ID, hostWith(NAMESPACE + 1))).toBe(false);
   });
 
   it('is assumed to run if the client did not store it', () => {
     const counters = newCounters();
-    expect(hasClientThreadEnded(counters, COUNTER_ID, hostWith(0))).toBe(false);
+    expect(hasClientThreadExited(counters, COUNTER_ID, hostWith(0))).toBe(false);
     putClientThread(counters, COUNTER_ID, { threadId: 0, pidNamespace: NAMESPACE });
-    expect(hasClientThreadEnded(counters, COUNTER_ID, hostWith(NAMESPACE))).toBe(false);
+    expect(hasClientThreadExited(counters, COUNTER_ID, hostWith(NAMESPACE))).toBe(false);
   });
 });

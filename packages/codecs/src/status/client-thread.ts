@@ -36,7 +36,7 @@ export function putClientThread(
  * @returns true if the thread has ended. False if it still runs, or if the driver can't tell, because the client did
  * not store its thread id or runs in another PID namespace.
  */
-export function hasClientThreadEnded(
+export function hasClientThreadExited(
   counters: CountersReader,
   heartbeatCounterId: number,
   host: Pick<Host, 'pidNamespace' | 'isProcessAlive'>,

@@ -270,21 +270,21 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Messages that a service has offered on the leader, but not on this member. Above 0, the service is not deterministic.',
   },
-  WRONG_CLOCKS: {
+  SKEWED_CLOCKS: {
     typeId: 10_204,
     label: 'Cluster wrong clocks',
     kind: 'gauge',
     owner: 'module',
     doc: 'Members whose wall clock is 2 s or more from cluster time. Only the leader counts them, and its log names them.',
   },
-  HELD_BACK_CALLERS: {
+  THROTTLED_CALLERS: {
     typeId: 10_220,
     label: 'Cluster held back callers',
     kind: 'gauge',
     owner: 'module',
     doc: 'Callers whose messages have had to wait for admission in the last second. The label names up to four, those with most work ahead.',
   },
-  WORK_AHEAD: {
+  ADMITTED_WORK: {
     typeId: 10_221,
     label: 'Cluster work ahead in ns',
     kind: 'gauge',
@@ -372,7 +372,7 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Times that its thread, its disk or a snapshot has held up the member for longer than `aeron.cluster.cycle.threshold`. Its log names the causes.',
   },
-  CONTAINER_DAMAGED_BYTES: {
+  CONTAINER_CORRUPT_BYTES: {
     typeId: 10_261,
     label: 'Cluster container damaged bytes',
     kind: 'gauge',
@@ -418,7 +418,7 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Committed log that a follower has not confirmed. The leader has one for each other member.',
   },
-  FOLLOWER_SILENCE: {
+  FOLLOWER_LAST_CONTACT: {
     typeId: 10_274,
     label: 'Cluster follower silence in ms',
     kind: 'gauge',

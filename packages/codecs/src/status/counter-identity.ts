@@ -19,7 +19,7 @@ import { SYSTEM_COUNTER_KEY_BLOCK_LENGTH, SystemCounterKeyFlyweight } from './ge
 import { formatVersionInfo } from './system-counters.ts';
 
 /** Maximum length that a join position adds to a label. */
-const JOIN_POSITION_ROOM = 20;
+const JOIN_POSITION_MAX_LENGTH = 20;
 const NO_POSITION = -1;
 
 /** Type, key and label of a counter. */
@@ -64,8 +64,8 @@ export function streamCounter(
   key.sessionId = sessionId;
   key.streamId = streamId;
   key.channel = channel;
-  let label = cutLabel(`${row.label}: ${registrationId} ${sessionId} ${streamId} ${stream.channel}`);
-  if (joinPosition !== NO_POSITION && label.length < MAX_COUNTER_LABEL_LENGTH - JOIN_POSITION_ROOM) {
+  let label = truncateLabel(`${row.label}: ${registrationId} ${sessionId} ${streamId} ${stream.channel}`);
+  if (joinPosition !== NO_POSITION && label.length < MAX_COUNTER_LABEL_LENGTH - JOIN_POSITION_MAX_LENGTH) {
     label += ` @${joinPosition}`;
   }
   return { typeId: row.typeId, key: buffer.bytes, label };
@@ -80,7 +80,7 @@ export function channelCounter(row: RowsWithKey<'channel'>, channel: string): Co
   const keyChannel = channel.slice(0, MAX_COUNTER_KEY_LENGTH - 4);
   const buffer = AtomicBuffer.allocate(ChannelCounterKeyFlyweight.computeLength(keyChannel.length));
   new ChannelCounterKeyFlyweight().wrap(buffer, 0).channel = keyChannel;
-  return { typeId: row.typeId, key: buffer.bytes, label: cutLabel(`${row.label}: ${channel} `) };
+  return { typeId: row.typeId, key: buffer.bytes, label: truncateLabel(`${row.label}: ${channel} `) };
 }
 
 /**
@@ -128,6 +128,6 @@ export function systemCounterKey(systemCounterId: number): Uint8Array {
   return buffer.bytes;
 }
 
-function cutLabel(label: string): string {
+function truncateLabel(label: string): string {
   return label.slice(0, MAX_COUNTER_LABEL_LENGTH);
 }

@@ -4,7 +4,7 @@
  * distinguishes them. The system counters are in system-counters.ts.
  */
 
-import { widenTexts } from '@aeron/core/internal';
+import { widenStrings } from '@aeron/core/internal';
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 /** Layout of the key: see tools/codegen/tables/status. `empty` and `index` belong to the name resolver. */
@@ -33,7 +33,7 @@ const channel = (typeId: number, label: string, doc: string) =>
   ({ typeId, label, key: 'channel', owner: 'driver', kind: 'gauge', doc }) as const;
 
 /** All counters of streams, channels and clients. @source aeron-client/AeronCounters */
-export const DRIVER_COUNTERS = /* @__PURE__ */ widenTexts({
+export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
   PUBLISHER_LIMIT: position(1, 'pub-lmt', 'Position up to which flow control allows to publish.'),
   SENDER_POSITION: position(2, 'snd-pos', 'Position up to which the sender has sent.'),
   RECEIVER_HWM: position(3, 'rcv-hwm', 'Highest received position of an image.'),

@@ -14,13 +14,13 @@ const TRUSTED = /^(member|local):/;
 /** Stricter than `isLoopback`: only these two addresses are exempt from the limit for one peer. */
 const QUOTA_EXEMPT_ADDRESS = /^address:(127\.0\.0\.1|::1)$/;
 const DEFAULT_FRACTION = 0.9;
-const ORDINARY_TERM_LENGTH = 16 * 1024 * 1024;
+const STANDARD_TERM_LENGTH = 16 * 1024 * 1024;
 
 /** The configured limits of a row in `LIMITS`. If a value is missing here, the fixed number in the row applies. */
 export interface PeerQuotaBounds {
-  readonly each?: number | undefined;
-  readonly all?: number | undefined;
-  /** Whether clients on the loopback interface are exempt from the limit `each`. */
+  readonly perPeer?: number | undefined;
+  readonly allPeers?: number | undefined;
+  /** Whether clients on the loopback interface are exempt from the limit `perPeer`. */
   readonly exemptsLoopback?: boolean;
 }
 
@@ -29,8 +29,10 @@ export interface PeerQuotaBounds {
  * places, which leaves a tenth for other identities. Clients on the loopback interface may take all places, because
  * they share one address and so count as a single identity.
  */
-export function quotaBoundsOf(placeCount: number, each: number | undefined): PeerQuotaBounds {
-  return each === undefined ? { each: Math.ceil(placeCount * DEFAULT_FRACTION), exemptsLoopback: true } : { each };
+export function quotaBoundsOf(capacity: number, perPeer: number | undefined): PeerQuotaBounds {
+  return perPeer === undefined
+    ? { perPeer: Math.ceil(capacity * DEFAULT_FRACTION), exemptsLoopback: true }
+    : { perPeer };
 }
 
 /**
@@ -38,7 +40,7 @@ export function quotaBoundsOf(placeCount: number, each: number | undefined): Pee
  * a log causes garbage collections in proportion to its length (docs/internals/transport.md#memory-of-logs).
  */
 export function streamWeight(termLength: number): number {
-  return Math.max(Math.ceil(termLength / ORDINARY_TERM_LENGTH), 1);
+  return Math.max(Math.ceil(termLength / STANDARD_TERM_LENGTH), 1);
 }
 
 export function isTrusted(identity: string): boolean {
@@ -46,8 +48,8 @@ export function isTrusted(identity: string): boolean {
 }
 
 export class PeerQuotas {
-  readonly each: number;
-  readonly all: number;
+  readonly perPeer: number;
+  readonly allPeers: number;
   readonly #row: LimitRow;
   readonly #exemptsLoopback: boolean;
   readonly #counter: { increment(): unknown };
@@ -58,8 +60,8 @@ export class PeerQuotas {
   /** @param counter counts the refusals. */
   constructor(name: LimitName, counter: { increment(): unknown }, bounds: PeerQuotaBounds = {}) {
     const row: LimitRow = LIMITS[name];
-    this.each = bounds.each ?? fixed(row.each);
-    this.all = bounds.all ?? fixed(row.all);
+    this.perPeer = bounds.perPeer ?? fixed(row.perPeer);
+    this.allPeers = bounds.allPeers ?? fixed(row.allPeers);
     this.#row = row;
     this.#exemptsLoopback = bounds.exemptsLoopback ?? false;
     this.#counter = counter;
@@ -69,17 +71,17 @@ export class PeerQuotas {
     return this.#total;
   }
 
-  heldBy(identity: string): number {
+  usedBy(identity: string): number {
     return this.#held.get(identity) ?? 0;
   }
 
   /** @returns undefined if the amount was taken. Otherwise the reason, for the peer and the error log. */
-  tryTake(identity: string, amount = 1): MessageText | undefined {
-    const refusal = this.refusal(identity, this.heldBy(identity) + amount, this.#total + amount);
-    if (refusal === undefined) {
-      this.take(identity, amount);
+  tryAcquire(identity: string, amount = 1): MessageText | undefined {
+    const rejection = this.rejection(identity, this.usedBy(identity) + amount, this.#total + amount);
+    if (rejection === undefined) {
+      this.forceAcquire(identity, amount);
     }
-    return refusal;
+    return rejection;
   }
 
   /**
@@ -88,18 +90,18 @@ export class PeerQuotas {
    *
    * @returns whether the limit allowed the unit to be taken.
    */
-  spend(identity: string, nowMs: number): boolean {
-    return this.trySpend(identity, nowMs) === undefined;
+  consume(identity: string, nowMs: number): boolean {
+    return this.tryConsume(identity, nowMs) === undefined;
   }
 
-  /** As `spend`. @returns undefined if the unit was taken. Otherwise the reason, for the peer and the error log. */
-  trySpend(identity: string, nowMs: number): MessageText | undefined {
+  /** As `consume`. @returns undefined if the unit was taken. Otherwise the reason, for the peer and the error log. */
+  tryConsume(identity: string, nowMs: number): MessageText | undefined {
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + (this.#row.periodMs ?? 0);
       this.#held.clear();
       this.#total = 0;
     }
-    return isTrusted(identity) ? undefined : this.tryTake(identity);
+    return isTrusted(identity) ? undefined : this.tryAcquire(identity);
   }
 
   /**
@@ -109,26 +111,27 @@ export class PeerQuotas {
    * @param wanted the amount that the identity would hold afterwards.
    * @returns the text of the refusal; undefined if the limit allows the amounts.
    */
-  refusal(identity: string, wanted: number, wantedTotal = wanted): MessageText | undefined {
+  rejection(identity: string, wanted: number, requestedTotal = wanted): MessageText | undefined {
     const isExempt = this.#exemptsLoopback && QUOTA_EXEMPT_ADDRESS.test(identity);
-    const scope = wanted > this.each && !isExempt ? 'each' : wantedTotal > this.all ? 'all' : undefined;
+    const scope =
+      wanted > this.perPeer && !isExempt ? 'perPeer' : requestedTotal > this.allPeers ? 'allPeers' : undefined;
     if (scope === undefined || isTrusted(identity)) {
       return undefined;
     }
-    this.count();
+    this.countRejection();
     const value = this.#row[scope];
-    const whose = scope === 'each' ? 'one peer' : 'all peers together';
+    const whose = scope === 'perPeer' ? 'one peer' : 'all peers together';
     const advice =
       typeof value === 'object' ? `: use less, or raise ${value.setting ?? 'the memory'} at the other end` : '';
-    return withFields`the limit on ${this.#row.what} for ${whose} is reached: limit=${this[scope]} identity=${identity}${advice}`;
+    return withFields`the limit on ${this.#row.resource} for ${whose} is reached: limit=${this[scope]} identity=${identity}${advice}`;
   }
 
   /**
    * Takes an amount without checking the limit, for a cost that can't be refused any more. Pass a negative amount to
    * release what was taken.
    */
-  take(identity: string, amount = 1): void {
-    const held = this.heldBy(identity) + amount;
+  forceAcquire(identity: string, amount = 1): void {
+    const held = this.usedBy(identity) + amount;
     this.#total += amount;
     if (held === 0) {
       this.#held.delete(identity);
@@ -138,11 +141,11 @@ export class PeerQuotas {
   }
 
   release(identity: string, amount = 1): void {
-    this.take(identity, -amount);
+    this.forceAcquire(identity, -amount);
   }
 
   /** Counts a refusal that the caller has decided. */
-  count(): void {
+  countRejection(): void {
     this.#counter.increment();
   }
 }

@@ -4,7 +4,7 @@
  * counter id and the registration id. The driver appends its threading mode, thresholds or version to some labels.
  */
 
-import { type CountersReader, widenTexts } from '@aeron/core/internal';
+import { type CountersReader, widenStrings } from '@aeron/core/internal';
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 /** A system counter. */
@@ -20,7 +20,7 @@ export interface SystemCounterRow {
 }
 
 /** All system counters by id. @source aeron-driver/SystemCounterDescriptor */
-export const SYSTEM_COUNTERS = /* @__PURE__ */ widenTexts([
+export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
   {
     id: 0,
     name: 'BYTES_SENT',
@@ -388,7 +388,7 @@ export const SECURITY_COUNTERS = {
     label: 'Security: handshakes for other keys',
     doc: 'Dropped: handshakes for another driver. Some are normal, because a peer tries the keys that it trusts.',
   },
-  refused: {
+  rejected: {
     label: 'Security: refused handshakes',
     doc: 'Dropped: handshakes from a key that may not use the channel. The error log has the reason.',
   },

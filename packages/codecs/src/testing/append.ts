@@ -17,7 +17,7 @@ import type { ReservedValueSupplier } from '../logbuffer/frame-writer.ts';
 import type { MessagePart } from '../logbuffer/message-parts.ts';
 import { ADMIN_ACTION } from '../logbuffer/offer-result.ts';
 import type { PayloadSource } from '../logbuffer/payload-copy.ts';
-import { type PublicationLog, positionBehind } from '../logbuffer/publication-log.ts';
+import { type PublicationLog, positionAfterClaim } from '../logbuffer/publication-log.ts';
 
 /**
  * `seekTail` and `tailPosition` in one call.
@@ -37,7 +37,7 @@ export function appendMessage(
   supplier: ReservedValueSupplier | undefined,
 ): number {
   const result = tryAppendMessage(log, source, offset, length, supplier);
-  return result < 0 ? result : positionBehind(log);
+  return result < 0 ? result : positionAfterClaim(log);
 }
 
 /** As `tryAppendParts`. @returns the stream position after the message, or a negative result. */
@@ -48,13 +48,13 @@ export function appendParts(
   supplier: ReservedValueSupplier | undefined,
 ): number {
   const result = tryAppendParts(log, parts, length, supplier);
-  return result < 0 ? result : positionBehind(log);
+  return result < 0 ? result : positionAfterClaim(log);
 }
 
 /** As `tryClaimFrame`. @returns the stream position after the frame, or a negative result. */
 export function claimFrame(log: PublicationLog, length: number): number {
   const result = tryClaimFrame(log, length);
-  return result < 0 ? result : positionBehind(log);
+  return result < 0 ? result : positionAfterClaim(log);
 }
 
 /** As `tryAppendMessageExclusive`. @returns the stream position after the message, or a negative result. */
@@ -66,7 +66,7 @@ export function appendMessageExclusive(
   supplier: ReservedValueSupplier | undefined,
 ): number {
   const result = tryAppendMessageExclusive(log, source, offset, length, supplier);
-  return result < 0 ? result : positionBehind(log);
+  return result < 0 ? result : positionAfterClaim(log);
 }
 
 /** As `tryAppendPartsExclusive`. @returns the stream position after the message, or a negative result. */
@@ -77,17 +77,17 @@ export function appendPartsExclusive(
   supplier: ReservedValueSupplier | undefined,
 ): number {
   const result = tryAppendPartsExclusive(log, parts, length, supplier);
-  return result < 0 ? result : positionBehind(log);
+  return result < 0 ? result : positionAfterClaim(log);
 }
 
 /** As `tryClaimFrameExclusive`. @returns the stream position after the frame, or a negative result. */
 export function claimFrameExclusive(log: PublicationLog, length: number): number {
   const result = tryClaimFrameExclusive(log, length);
-  return result < 0 ? result : positionBehind(log);
+  return result < 0 ? result : positionAfterClaim(log);
 }
 
 /** Claims a range without writing a header, as a publisher that dies right after its claim. */
 export function claimTail(log: PublicationLog, alignedLength: number): number {
   const result = tryClaimTail(log, alignedLength);
-  return result < 0 ? result : positionBehind(log);
+  return result < 0 ? result : positionAfterClaim(log);
 }

@@ -15,12 +15,14 @@ type Side = 'publication' | 'subscription';
 /** Each row words one possible reason why a stream does not connect, if the channel allows for it. */
 const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false | undefined)[] = [
   ({ endpoint = '' }) =>
-    isGroup(endpoint) &&
+    isMulticastGroup(endpoint) &&
     `The network must pass two multicast groups: ${endpoint} for data, and ${controlGroupOf(endpoint)} for status messages`,
   ({ endpoint = '', interface: name }) =>
-    isGroup(endpoint) && name === undefined && 'Without interface=, the driver may have chosen another network',
+    isMulticastGroup(endpoint) &&
+    name === undefined &&
+    'Without interface=, the driver may have chosen another network',
   ({ endpoint = '', ttl }) =>
-    isGroup(endpoint) && ttl === undefined && 'Multicast passes a router only with a ttl above 1',
+    isMulticastGroup(endpoint) && ttl === undefined && 'Multicast passes a router only with a ttl above 1',
   ({ endpoint = '', control = '' }) => {
     const address = [endpoint, control].find(isLoopbackEndpoint);
     return address && `${address} is a loopback address, which works only within one machine or container`;
@@ -55,7 +57,7 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
  * @param side the end that the application has added itself. Without it, only causes in the addresses are named.
  */
 export function connectionAdvice(channel: string, side?: Side): string {
-  const parameters = parametersOf(channel);
+  const parameters = parseParametersLeniently(channel);
   const causes = channel.startsWith('aeron:udp')
     ? CAUSES.flatMap((cause) => cause(parameters, side) || [])
     : ['Both ends of this channel must use the same media driver, so compare their aeron.dir'];
@@ -69,14 +71,14 @@ export function connectionAdvice(channel: string, side?: Side): string {
  * @returns a sentence for a sender that gets no answer from this endpoint, unless the endpoint rules that cause out.
  */
 export function secondAddressAdvice(endpoint: string): string | undefined {
-  return endpoint === '' || isGroup(endpoint) || NO_SECOND_ADDRESS.test(endpoint)
+  return endpoint === '' || isMulticastGroup(endpoint) || NO_SECOND_ADDRESS.test(endpoint)
     ? undefined
     : `If the receiver listens on 0.0.0.0, and ${endpoint} is a second address of its machine, such as a floating one, its answers come from another address. Then set aeron.driver.connect=false in the sender's media driver`;
 }
 
 /** The names of parameters that drivers ignore. They may be an application's own, or those of a later version. */
 export function unknownParameters(channel: string): string[] {
-  return Object.keys(parametersOf(channel)).filter((name) => !KNOWN_NAMES.includes(name));
+  return Object.keys(parseParametersLeniently(channel)).filter((name) => !KNOWN_NAMES.includes(name));
 }
 
 /** One line for each unknown parameter that differs from a known one by only a letter or two. */
@@ -88,11 +90,11 @@ export function misspeltParameterNotices(channel: string): string[] {
 }
 
 /** Unlike `ChannelUri.parse`, it never throws. */
-function parametersOf(channel: string): Parameters {
+function parseParametersLeniently(channel: string): Parameters {
   return Object.fromEntries(Array.from(channel.matchAll(/[?|]([^=|?]+)=([^|]*)/g), ([, name, value]) => [name, value]));
 }
 
-function isGroup(endpoint: string): boolean {
+function isMulticastGroup(endpoint: string): boolean {
   return IPV4_GROUP.test(endpoint) || /^\[ff/i.test(endpoint);
 }
 

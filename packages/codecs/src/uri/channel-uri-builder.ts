@@ -6,10 +6,10 @@
 import {
   AeronError,
   checkArgument,
+  checkDuplicatePackage,
   Expect,
   ExpectObject,
   type MessageText,
-  refuseSecondCopy,
   unknownOption,
   withFields,
 } from '@aeron/core/internal';
@@ -72,7 +72,7 @@ type ParameterMethods<Self> = { [K in UriParameterKey]: ParameterMethod<K, Self>
 const TAG_OR_NULL = Expect.either(Expect.int64, Expect.oneOf(null));
 
 function checkGroupLimits(minGroupSize: number | null, timeout: string | null): void {
-  checkArgument('minGroupSize', minGroupSize, Expect.either(Expect.natural, Expect.oneOf(null)));
+  checkArgument('minGroupSize', minGroupSize, Expect.either(Expect.nonNegativeInteger, Expect.oneOf(null)));
   checkArgument('timeout', timeout, Expect.either(Expect.text, Expect.oneOf(null)));
 }
 
@@ -101,7 +101,7 @@ class Builder {
       return this.#prefix;
     }
     const [prefix] = given;
-    refuseSecondCopy(prefix, ChannelUri);
+    checkDuplicatePackage(prefix, ChannelUri);
     this.#prefix = checkedPrefix(prefix instanceof ChannelUri ? prefix.prefix : prefix === null ? '' : prefix);
     return this;
   }
@@ -111,7 +111,7 @@ class Builder {
       return this.#media;
     }
     const [media] = given;
-    refuseSecondCopy(media, ChannelUri);
+    checkDuplicatePackage(media, ChannelUri);
     this.#media = checkedMedia(media instanceof ChannelUri ? media.media : media);
     return this;
   }
@@ -121,7 +121,7 @@ class Builder {
       return this.#values.get(key);
     }
     const [input] = given;
-    refuseSecondCopy(input, ChannelUri);
+    checkDuplicatePackage(input, ChannelUri);
     const value =
       input instanceof ChannelUri ? parseParams(input)[key] : input == null ? undefined : accepted(key, input as never);
     if (value === undefined) {

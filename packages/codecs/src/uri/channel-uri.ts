@@ -7,7 +7,7 @@
  * ```
  */
 
-import { checkArgument, Expect, ExpectObject, synchronous, withFields } from '@aeron/core/internal';
+import { checkArgument, Expect, ExpectObject, requireSyncResult, withFields } from '@aeron/core/internal';
 import { MAX_POSITION } from '../base/field-types.ts';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { isTermLength } from '../logbuffer/log-buffer-descriptor.ts';
@@ -105,7 +105,7 @@ export class ChannelUri {
   static transformAlias(channel: string, transform: (alias: string | undefined) => string | undefined): string {
     checkArgument('transform', transform, Expect.function);
     const uri = ChannelUri.parse(channel);
-    const alias = synchronous('transform', transform(uri.get('alias')));
+    const alias = requireSyncResult('transform', transform(uri.get('alias')));
     if (alias === undefined || alias === '') {
       uri.remove('alias');
     } else {
@@ -353,7 +353,7 @@ export class ChannelUri {
     return `${prefix}${AERON_PREFIX}${this.#media}${parameters === '' ? '' : `?${parameters}`}`;
   }
 
-  /** See `refuseSecondCopy`. @internal */
+  /** See `checkDuplicatePackage`. @internal */
   get [Symbol.for('aeron.class')](): string {
     return 'ChannelUri';
   }

@@ -4,7 +4,7 @@
  * the validation in client and driver, and the documentation are derived from this table. The table has no default
  * values, because those are settings of the driver.
  */
-import { widenTexts } from '@aeron/core/internal';
+import { widenStrings } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { TERM_MAX_LENGTH, TERM_MIN_LENGTH } from '../logbuffer/log-buffer-descriptor.ts';
 import { MAX_UDP_PAYLOAD_LENGTH } from '../protocol/frame-type.ts';
@@ -37,7 +37,7 @@ export interface ParameterRow {
 }
 
 /** All parameters of channel URIs, keyed by the name that each has in the options and in the builder. */
-export const URI_PARAMETERS = /* @__PURE__ */ widenTexts({
+export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
   tags: {
     name: 'tags',
     kind: text(),

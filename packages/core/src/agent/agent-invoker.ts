@@ -5,7 +5,7 @@
  *
  * @source agrona/AgentInvoker
  */
-import { isAeronError, synchronous, toError, workCountOf } from '@aeron/base/internal';
+import { isAeronError, requireSyncResult, toError, workCountOf } from '@aeron/base/internal';
 import type { Agent, ErrorHandler } from './agent.ts';
 
 export interface AgentInvokerOptions {
@@ -46,7 +46,7 @@ export class AgentInvoker {
     }
     this.#isStarted = true;
     try {
-      synchronous('onStart', this.agent.onStart?.());
+      requireSyncResult('onStart', this.agent.onStart?.());
       this.#isRunning = true;
     } catch (error) {
       try {
@@ -82,7 +82,7 @@ export class AgentInvoker {
     this.#isRunning = false;
     this.#isClosed = true;
     try {
-      synchronous('onClose', this.agent.onClose?.());
+      requireSyncResult('onClose', this.agent.onClose?.());
     } catch (error) {
       this.#errorHandler(toError(error));
     }

@@ -20,7 +20,7 @@ export interface AgentProxy<Command> {
 export interface AgentInbox<Command> {
   readonly isEmpty: boolean;
   /** Registers the job that is woken whenever a command arrives. Call this method only once. */
-  wakes(job: Job): void;
+  registerJob(job: Job): void;
   /** Delivers at most `limit` commands. @returns how many were delivered. */
   drain(handler: (command: Command) => void, limit: number): number;
 }
@@ -54,7 +54,7 @@ export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbo
     return true;
   }
 
-  wakes(job: Job): void {
+  registerJob(job: Job): void {
     this.#job = job;
   }
 
@@ -102,7 +102,7 @@ export class AgentOutbox<Command> {
    * Registers the job that calls `flush`. After each failed offer, that job is made to poll, because no signal says
    * when the queue has room again.
    */
-  retriesIn(job: Job): void {
+  registerRetryJob(job: Job): void {
     this.#job = job;
   }
 

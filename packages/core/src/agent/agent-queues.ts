@@ -104,14 +104,14 @@ export class RingQueueProxy<Command> implements AgentProxy<Command> {
   }
 
   get isFull(): boolean {
-    return !this.#ring.hasRoomFor(RESERVED_LENGTH);
+    return !this.#ring.hasCapacityFor(RESERVED_LENGTH);
   }
 
   offer(command: Command): boolean {
     const bytes = new TextEncoder().encode(JSON.stringify(command, bigIntToJson));
-    const isTaken = this.#ring.offer(COMMAND_TYPE_ID, new AtomicBuffer(bytes), 0, bytes.length);
+    const isAccepted = this.#ring.offer(COMMAND_TYPE_ID, new AtomicBuffer(bytes), 0, bytes.length);
     this.#waitQueue.signal();
-    return isTaken;
+    return isAccepted;
   }
 }
 
@@ -126,7 +126,7 @@ export class RingQueueInbox<Command> implements AgentInbox<Command> {
     this.#ring = new OneToOneRingBuffer(new AtomicBuffer(memory));
   }
 
-  wakes(job: Job): void {
+  registerJob(job: Job): void {
     job.watch(this.#waitQueue);
   }
 

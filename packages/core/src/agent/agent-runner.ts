@@ -133,21 +133,21 @@ export class AgentRunner {
 
   #runSlice(): void {
     this.#handle = undefined;
-    let answer = IDLE_YIELD;
+    let response = IDLE_YIELD;
     this.#isInSlice = true;
     try {
       this.#sleeper?.takeSignals();
       const { schedule } = this.#invoker.agent;
       if (this.#isParkLong && schedule !== undefined) {
-        schedule.hasRested = true;
+        schedule.hasParked = true;
       }
       this.#isParkLong = false;
-      answer = this.#runPasses();
+      response = this.#runPasses();
     } catch (error) {
       this.#fail(error);
     }
     this.#isInSlice = false;
-    this.#next(answer);
+    this.#next(response);
   }
 
   #runPasses(): number {
@@ -158,9 +158,9 @@ export class AgentRunner {
       if (workCount > 0) {
         this.#shortParks = 0;
       }
-      const answer = this.#idleStrategy.idle(workCount);
-      if (answer !== IDLE_CONTINUE || this.#isStopping || !this.#invoker.isRunning) {
-        return answer;
+      const response = this.#idleStrategy.idle(workCount);
+      if (response !== IDLE_CONTINUE || this.#isStopping || !this.#invoker.isRunning) {
+        return response;
       }
       if (pass === 1) {
         // The clock is first read after the first duty cycle. The slice of an idle agent ends before this line, and so
@@ -174,22 +174,22 @@ export class AgentRunner {
   }
 
   /** Schedules the next slice after the idle time, or closes the agent. */
-  #next(answer: number): void {
+  #next(response: number): void {
     if (this.#isStopping || !this.#invoker.isRunning) {
       this.#guarded(() => this.#invoker.close());
       this.#closed(undefined);
       return;
     }
     const { scheduler } = this.#loop as EventLoopOptions;
-    this.#isParked = answer > 0 && (answer >= TIMER_RESOLUTION_NS || ++this.#shortParks > SHORT_PARKS_AS_YIELDS);
+    this.#isParked = response > 0 && (response >= TIMER_RESOLUTION_NS || ++this.#shortParks > SHORT_PARKS_AS_YIELDS);
     if (this.#isParked && this.#sleeper !== undefined) {
       this.#sleeper.listen(this.#onWake);
-      this.#isParked = this.#sleeper.fallAsleep();
-      this.#isParkLong = answer > TIMER_RESOLUTION_NS;
+      this.#isParked = this.#sleeper.prepareSleep();
+      this.#isParkLong = response > TIMER_RESOLUTION_NS;
     }
     if (this.#isParked) {
       this.#handle = scheduler.after(
-        Math.max(1, Math.round(answer / TIMER_RESOLUTION_NS)),
+        Math.max(1, Math.round(response / TIMER_RESOLUTION_NS)),
         this.#slice,
         this.#keepAlive,
       );

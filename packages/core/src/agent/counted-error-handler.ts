@@ -31,9 +31,9 @@ export class CountedErrorHandler {
    * Like `onError`, for an error that a caller has caused. The error log is never emptied, so a caller may fill only
    * half of what the others have left. Its further errors are still counted, and passed to the delegate.
    */
-  readonly onErrorOf: (error: Error, caller: string) => void;
+  readonly onCallerError: (error: Error, caller: string) => void;
   /** The texts that callers have caused, and their bytes. The length of the error log bounds both collections. */
-  readonly #callerTexts = new Set<string>();
+  readonly #callerMessages = new Set<string>();
   readonly #lengthByCaller = new Map<string, number>();
   #callersLength = 0;
   #isClosed = false;
@@ -41,7 +41,7 @@ export class CountedErrorHandler {
   constructor(options: CountedErrorHandlerOptions) {
     this.counter = options.errorCounter;
     this.onError = (error) => this.#onError(error, options);
-    this.onErrorOf = (error, caller) => this.#onError(error, options, caller);
+    this.onCallerError = (error, caller) => this.#onError(error, options, caller);
   }
 
   /** Stops using the error log and the counter. Call it before their memory is unmapped. */
@@ -69,7 +69,7 @@ export class CountedErrorHandler {
 
   /** @returns whether the text may be recorded. One that is recorded already takes no more room. */
   #tryCharge(caller: string, text: string, errorLog: DistinctErrorLog): boolean {
-    if (this.#callerTexts.has(text)) {
+    if (this.#callerMessages.has(text)) {
       return true;
     }
     const length = ERROR_TEXT_OFFSET + Buffer.byteLength(text);
@@ -77,7 +77,7 @@ export class CountedErrorHandler {
     if (ownLength > errorLog.buffer.capacity - this.#callersLength - length) {
       return false;
     }
-    this.#callerTexts.add(text);
+    this.#callerMessages.add(text);
     this.#lengthByCaller.set(caller, ownLength);
     this.#callersLength += length;
     return true;

@@ -25,7 +25,7 @@ const LONG_CYCLE_NS = 1_000_000;
 /** @source aeron-driver/DutyCycleTracker, aeron-driver/DutyCycleStallTracker */
 export class DutyCycleTracker {
   /** Callers can skip reporting a duty cycle up to this duration, because the report would change nothing. */
-  unremarkableNs = 0;
+  reportThresholdNs = 0;
   private readonly stalls: StallCounters | undefined;
   private timeOfLastUpdateNs = 0;
 
@@ -58,8 +58,8 @@ export class DutyCycleTracker {
       return;
     }
     stalls.maxCycleTime.proposeMaxRelease(durationNs);
-    this.unremarkableNs = Math.min(
-      Math.max(this.unremarkableNs, durationNs),
+    this.reportThresholdNs = Math.min(
+      Math.max(this.reportThresholdNs, durationNs),
       LONG_CYCLE_NS,
       stalls.cycleTimeThresholdNs,
     );

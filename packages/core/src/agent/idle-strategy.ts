@@ -27,18 +27,18 @@ export interface IdleStrategy {
 /** Always gives the same answer when idle: noop, spin, yield and the sleeping strategies. */
 export class FixedIdleStrategy implements IdleStrategy {
   readonly alias: string;
-  private readonly answer: number;
+  private readonly response: number;
 
-  /** @param answer IDLE_CONTINUE, IDLE_YIELD, or how long to park in ns. */
-  constructor(alias: string, answer: number) {
+  /** @param response IDLE_CONTINUE, IDLE_YIELD, or how long to park in ns. */
+  constructor(alias: string, response: number) {
     checkArgument('alias', alias, Expect.text);
-    checkArgument('answer', answer, Expect.number(IDLE_YIELD, Number.MAX_SAFE_INTEGER));
+    checkArgument('answer', response, Expect.number(IDLE_YIELD, Number.MAX_SAFE_INTEGER));
     this.alias = alias;
-    this.answer = answer;
+    this.response = response;
   }
 
   idle(workCount: number): number {
-    return workCount > 0 ? IDLE_CONTINUE : this.answer;
+    return workCount > 0 ? IDLE_CONTINUE : this.response;
   }
 
   reset(): void {}
@@ -55,8 +55,8 @@ export interface BackoffLimits {
 const BACKOFF_LIMITS: OptionKinds<BackoffLimits> = {
   maxSpins: Expect.required(Expect.limit(0)),
   maxYields: Expect.required(Expect.limit(0)),
-  minParkPeriodNs: Expect.required(Expect.natural),
-  maxParkPeriodNs: Expect.required(Expect.natural),
+  minParkPeriodNs: Expect.required(Expect.nonNegativeInteger),
+  maxParkPeriodNs: Expect.required(Expect.nonNegativeInteger),
 };
 
 /** Java Aeron's default limits. */

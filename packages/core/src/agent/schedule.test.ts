@@ -8,11 +8,11 @@ import { namedWaitQueue, WakeFile } from '../wake/wake-file.ts';
 import { WatchSet } from '../wake/watch-set.ts';
 import { DutyCycleTracker } from './duty-cycle-tracker.ts';
 import {
+  IDLE_DUE,
+  IDLE_POLLING,
+  IDLE_UNSIGNALLED,
   type Job,
   type JobOptions,
-  REST_DUE,
-  REST_POLLING,
-  REST_UNSIGNALLED,
   Schedule,
   type ScheduleOptions,
 } from './schedule.ts';
@@ -48,15 +48,15 @@ function scene(isWoken = true, options: ScheduleOptions = {}) {
 describe('a schedule', () => {
   it('neither visits nor arms a job for its wait queues while the job does not watch', () => {
     const { add, pass, waitQueue, schedule } = scene();
-    const job = add('a', undefined, { startsResting: true });
+    const job = add('a', undefined, { startsIdle: true });
     job.isWatching = false;
     job.watch(waitQueue);
     expect([pass(), schedule.isDue]).toEqual(['a', false]); // the first sweep
     waitQueue.signal();
-    expect([pass(), job.hasUnarmed]).toEqual(['', true]);
+    expect([pass(), job.hasUnarmedQueue]).toEqual(['', true]);
     job.isWatching = true;
     job.wake();
-    expect([pass(), job.hasUnarmed]).toEqual(['a', false]);
+    expect([pass(), job.hasUnarmedQueue]).toEqual(['a', false]);
     waitQueue.signal();
     expect(pass()).toBe('a');
   });
@@ -66,11 +66,11 @@ describe('a schedule', () => {
     const late = add('c', undefined, { stage: 2 });
     const early = add('a');
     add('b', undefined, { stage: 1 });
-    expect([pass(), pass(), schedule.restNs()]).toEqual(['abc', '', SECOND]);
+    expect([pass(), pass(), schedule.idleTimeNs()]).toEqual(['abc', '', SECOND]);
     late.wake();
     early.wake();
     early.wake();
-    expect([schedule.restNs(), pass(), pass()]).toEqual([REST_DUE, 'ac', '']);
+    expect([schedule.idleTimeNs(), pass(), pass()]).toEqual([IDLE_DUE, 'ac', '']);
   });
 
   it('visits a job of a later stage in the pass that wakes it, and one of an earlier stage in the next', () => {
@@ -105,7 +105,9 @@ describe('a schedule', () => {
       times[i] = 0;
     }
     for (let time = 1; time <= 50; time++) {
-      expect(schedule.restNs()).toBe(Math.min(...times.filter((other) => other >= time), SECOND + time - 1) - time + 1);
+      expect(schedule.idleTimeNs()).toBe(
+        Math.min(...times.filter((other) => other >= time), SECOND + time - 1) - time + 1,
+      );
       const due = times.flatMap((other, i) => (other === time ? [`${i}`] : []));
       expect(pass(1).split(',').slice(0, -1).sort()).toEqual(due.sort());
     }
@@ -119,7 +121,7 @@ describe('a schedule', () => {
     const job = add('a');
     pass();
     job.wakeAt(3 * MS, 20 * MS);
-    expect(schedule.restNs()).toBe(restNs);
+    expect(schedule.idleTimeNs()).toBe(restNs);
   });
 
   it('passes wake-ups, polls and deadlines of an inner schedule outwards', () => {
@@ -132,9 +134,9 @@ describe('a schedule', () => {
     expect([pass(), pass()]).toEqual(['(ab', '']);
     first.wakeAt(7);
     second.wakeAt(9);
-    expect([schedule.restNs(), pass(7), schedule.restNs(), pass(2)]).toEqual([7, '(ab', 2, '(b']);
+    expect([schedule.idleTimeNs(), pass(7), schedule.idleTimeNs(), pass(2)]).toEqual([7, '(ab', 2, '(b']);
     second.poll();
-    expect([schedule.restNs(), pass(), pass()]).toEqual([REST_POLLING, '(b', '']);
+    expect([schedule.idleTimeNs(), pass(), pass()]).toEqual([IDLE_POLLING, '(b', '']);
     expect(schedule.onWake).toHaveBeenCalledTimes(2);
   });
 
@@ -158,7 +160,7 @@ describe('a schedule', () => {
       return pass();
     };
     expect([pass(), afterSignal()]).toEqual(['a', '']);
-    watch.want();
+    watch.requestArm();
     expect([pass(), afterSignal(), afterSignal()]).toEqual(['a', 'a', '']);
   });
 
@@ -167,9 +169,9 @@ describe('a schedule', () => {
     add('a').watch(waitQueue);
     add('b').watch(waitQueue, 'optional');
     pass();
-    waitQueue.isAnnounced = false;
-    expect([pass(), pass(), schedule.restNs()]).toEqual(['ab', 'a', REST_UNSIGNALLED]);
-    waitQueue.isAnnounced = true;
+    waitQueue.isAlwaysSignalled = false;
+    expect([pass(), pass(), schedule.idleTimeNs()]).toEqual(['ab', 'a', IDLE_UNSIGNALLED]);
+    waitQueue.isAlwaysSignalled = true;
     expect([pass(), pass()]).toEqual(['a', '']);
   });
 
@@ -203,14 +205,19 @@ describe('a schedule', () => {
       }
       return hasWork;
     };
-    platform.watches.probe = { intervalNs: 20 * MS, look };
+    platform.watches.probe = { intervalNs: 20 * MS, check: look };
     const after = (restNs: number): number => {
       clock.nowNs += restNs;
-      return schedule.prolongRest();
+      return schedule.extendIdle();
     };
     pass();
     job.wakeAt(50 * MS);
-    expect([schedule.restNs(), after(20 * MS), after(20 * MS), after(10 * MS)]).toEqual([20 * MS, 20 * MS, 10 * MS, 0]);
+    expect([schedule.idleTimeNs(), after(20 * MS), after(20 * MS), after(10 * MS)]).toEqual([
+      20 * MS,
+      20 * MS,
+      10 * MS,
+      0,
+    ]);
     expect([pass(), pass(20 * MS)]).toEqual(['a', '']);
     hasWork = true;
     expect([after(20 * MS), pass(), pass(), pass(20 * MS)]).toEqual([0, 'a', '', 'a']);
@@ -223,7 +230,7 @@ describe('a schedule', () => {
     add('b');
     pass();
     workCount = 1;
-    expect([pass(SECOND - 1), pass(1), pass(), schedule.sweptWorkCount]).toEqual(['', 'ab', '', 1]);
+    expect([pass(SECOND - 1), pass(1), pass(), schedule.missedWakeUpCount]).toEqual(['', 'ab', '', 1]);
   });
 
   it('goes on with the later stages after a job has thrown', () => {
@@ -245,8 +252,8 @@ describe('a schedule', () => {
       clock.nowNs += 5;
     });
     pass();
-    schedule.restNs();
-    schedule.hasRested = true;
+    schedule.idleTimeNs();
+    schedule.hasParked = true;
     pass(50 * MS);
     pass(7);
     expect(report.mock.calls).toEqual([[5], [7]]);
@@ -261,7 +268,7 @@ describe('a schedule', () => {
     const job = schedule.add({ doWork });
     job.watch(waitQueue);
     const agent = { roleName: 'test', schedule, doWork: () => schedule.doWork() };
-    runAgent({ agent, idleStrategy: createIdleStrategy('wake'), errorHandler: jest.fn() }, platform, 'guest');
+    runAgent({ agent, idleStrategy: createIdleStrategy('wake'), errorHandler: jest.fn() }, platform, 'cooperative');
     const visitsIn = (durationMs: number, act?: () => void): number => {
       doWork.mockClear();
       act?.();

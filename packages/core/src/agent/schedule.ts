@@ -21,7 +21,7 @@ import { CachedClock, type CycleTime } from './cached-clock.ts';
 import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 
 /** The states of a job. Each says how soon the job needs its next visit. */
-const RESTING = 0;
+const IDLE = 0;
 const POLLING = 1;
 /** The state of a job that polls because its producer does not signal new work. */
 const UNSIGNALLED = 2;
@@ -29,10 +29,10 @@ const DUE = 3;
 const CLOSED = 4;
 
 /** Special results of `Schedule.restNs`. They are negative, and stand for a job state instead of a duration. */
-export const REST_DUE = -DUE;
-export const REST_UNSIGNALLED = -UNSIGNALLED;
-export const REST_POLLING = -POLLING;
-const LONGEST_REST_NS = 1_000_000_000;
+export const IDLE_DUE = -DUE;
+export const IDLE_UNSIGNALLED = -UNSIGNALLED;
+export const IDLE_POLLING = -POLLING;
+const MAX_IDLE_NS = 1_000_000_000;
 const DEFAULT_SWEEP_INTERVAL_MS = 1000;
 /** An aligned interval ends this long before its wake-up, so that the wake-up finds it over. */
 const ALIGNMENT_MARGIN_NS = 1000;
@@ -57,7 +57,7 @@ export interface JobOptions {
    */
   readonly needsWakeUps?: boolean;
   /** Whether the new job rests until it is woken, instead of being due at once; default false. */
-  readonly startsResting?: boolean;
+  readonly startsIdle?: boolean;
   /** A nested schedule that the job's work runs. The job is due whenever the nested schedule is due. */
   readonly inner?: Schedule | undefined;
 }
@@ -100,7 +100,7 @@ class Stage {
 export class Job {
   /**
    * Whether the job watches its wait queues. While this is false, the wait queues are not armed again, do not wake the
-   * job, and do not make it poll. `hasUnarmed` then tells whether the job may have missed a signal.
+   * job, and do not make it poll. `hasUnarmedQueue` then tells whether the job may have missed a signal.
    */
   isWatching = true;
   /** The earliest time that `wakeAt` was given and that has not come yet. */
@@ -108,11 +108,11 @@ export class Job {
   /** The time at which the job's timer fires. It is the deadline, delayed by at most the slack given to `wakeAt`. */
   timerNs = NEVER;
   timerIndex = -1;
-  state = RESTING;
+  state = IDLE;
   next: Job | undefined = undefined;
   /** Whether a wait queue of the job is not armed. If this is still true during a visit, the job polls. */
-  hasUnarmed = false;
-  isSwept = false;
+  hasUnarmedQueue = false;
+  isWokenBySweep = false;
   watches: readonly JobWatch[] = [];
   readonly schedule: Schedule;
   readonly stage: Stage;
@@ -132,11 +132,11 @@ export class Job {
 
   /** Asks for a visit as soon as possible. Only the schedule passes `state`. */
   wake(state = DUE): void {
-    this.isSwept = false;
+    this.isWokenBySweep = false;
     for (let job: Job | undefined = this; job !== undefined && job.state < state; ) {
       const { stage, schedule }: Job = job;
       const { counts } = schedule;
-      if (job.state !== RESTING) {
+      if (job.state !== IDLE) {
         counts[job.state] = (counts[job.state] as number) - 1;
       } else if (stage.length++ === 0) {
         stage.first = stage.last = job;
@@ -187,7 +187,7 @@ export class Job {
    *
    * @cold
    */
-  watch(waitQueue: WaitQueue, kind: WatchKind = 'standing'): Watch {
+  watch(waitQueue: WaitQueue, kind: WatchKind = 'persistent'): Watch {
     return new JobWatch(this, waitQueue, kind);
   }
 
@@ -216,14 +216,14 @@ class JobWatch implements Watch {
     job.watches = job.watches.concat(this);
     job.schedule.watches?.sleeper.add(waitQueue.key, this);
     if (kind !== 'on-demand') {
-      this.want();
+      this.requestArm();
     }
   }
 
-  want(): void {
+  requestArm(): void {
     if (!this.isWanted && this.#job !== undefined) {
       this.isWanted = true;
-      this.#job.hasUnarmed = true;
+      this.#job.hasUnarmedQueue = true;
       if (this.#job.isWatching) {
         this.#job.wake();
       }
@@ -234,7 +234,7 @@ class JobWatch implements Watch {
     if (this.isArmed && this.#job !== undefined) {
       this.isArmed = false;
       this.isWanted = this.kind !== 'on-demand';
-      this.#job.hasUnarmed = true;
+      this.#job.hasUnarmedQueue = true;
       if (this.#job.isWatching) {
         this.#job.wake();
       }
@@ -262,12 +262,12 @@ export class Schedule implements JobWork {
    */
   onWake: (() => void) | undefined = undefined;
   /** The runner sets this after a long park, so that the park is not measured as part of a duty cycle. */
-  hasRested = true;
+  hasParked = true;
   /**
    * The number of times that a job has found work although only the sweep had woken it. Each time, a wake-up was lost
    * or forgotten.
    */
-  sweptWorkCount = 0;
+  missedWakeUpCount = 0;
   /**
    * The job of an outer schedule that runs this schedule. This field, `isRunning` and `counts` are public only for the
    * class `Job`. `counts` holds the number of jobs in each state.
@@ -287,7 +287,7 @@ export class Schedule implements JobWork {
    */
   readonly #timers: Job[] = [];
   #timerCount = 0;
-  #visited: Job | undefined = undefined;
+  #runningJob: Job | undefined = undefined;
   #firstStage = 0;
   #lag: Lag | undefined = undefined;
   #cycleNs = 0;
@@ -314,7 +314,7 @@ export class Schedule implements JobWork {
     if (inner !== undefined) {
       inner.outer = job;
     }
-    if (options.startsResting !== true) {
+    if (options.startsIdle !== true) {
       job.wake();
     }
     return job;
@@ -366,7 +366,7 @@ export class Schedule implements JobWork {
   doWork(): number {
     const { watches, outer } = this;
     const now = this.#now;
-    const isNested = outer !== undefined && outer.schedule.#visited === outer;
+    const isNested = outer !== undefined && outer.schedule.#runningJob === outer;
     if (isNested) {
       now.ns = outer.schedule.#now.ns;
       this.#cycleNs = outer.schedule.#cycleNs;
@@ -374,7 +374,7 @@ export class Schedule implements JobWork {
     } else {
       this.#begin();
     }
-    if (this.#tracker !== undefined && this.#cycleNs > this.#tracker.unremarkableNs) {
+    if (this.#tracker !== undefined && this.#cycleNs > this.#tracker.reportThresholdNs) {
       this.#tracker.reportMeasurement(this.#cycleNs);
     }
     while (this.#timerCount > 0 && (this.#timers[0] as Job).timerNs <= now.ns) {
@@ -401,7 +401,7 @@ export class Schedule implements JobWork {
             this.#firstStage--; // the next call goes on with this stage
             return workCount + 1; // adds 1, so that no caller thinks that the agent is idle
           }
-          workCount += this.#visit(stage);
+          workCount += this.#runJobs(stage);
           if (watches?.isScanDue === true) {
             watches.isScanDue = false;
             watches.scanSockets?.();
@@ -411,9 +411,9 @@ export class Schedule implements JobWork {
       this.#firstStage = 0;
     } finally {
       this.isRunning = false;
-      this.#visited = undefined;
+      this.#runningJob = undefined;
       if (this.outer !== undefined) {
-        this.#tellOuter(this.outer);
+        this.#notifyOuter(this.outer);
       }
     }
     return workCount;
@@ -424,20 +424,20 @@ export class Schedule implements JobWork {
    *
    * @returns the time until the next deadline in ns, at most a second, or a `REST_` constant.
    */
-  restNs(): number {
+  idleTimeNs(): number {
     const { counts } = this;
     if (counts[DUE] !== 0) {
-      return REST_DUE;
+      return IDLE_DUE;
     }
     if (counts[UNSIGNALLED] !== 0 || counts[POLLING] !== 0) {
-      return counts[UNSIGNALLED] === 0 ? REST_POLLING : REST_UNSIGNALLED;
+      return counts[UNSIGNALLED] === 0 ? IDLE_POLLING : IDLE_UNSIGNALLED;
     }
     const nowNs = this.#platform.clock.nanoTime();
-    const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - nowNs;
+    const idleTimeNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - nowNs;
     this.#cycleNs = nowNs - this.#now.ns;
-    return restNs > 0
-      ? Math.ceil(Math.min(restNs, this.watches?.probe?.intervalNs ?? LONGEST_REST_NS, LONGEST_REST_NS)) | 0
-      : REST_DUE;
+    return idleTimeNs > 0
+      ? Math.ceil(Math.min(idleTimeNs, this.watches?.probe?.intervalNs ?? MAX_IDLE_NS, MAX_IDLE_NS)) | 0
+      : IDLE_DUE;
   }
 
   /**
@@ -445,18 +445,19 @@ export class Schedule implements JobWork {
    *
    * @returns how much longer the runner may rest without a pass, in ns; 0 if a pass is needed now.
    */
-  prolongRest(): number {
+  extendIdle(): number {
     const probe = this.watches?.probe;
-    if (probe === undefined || probe.look()) {
+    if (probe === undefined || probe.check()) {
       return 0;
     }
-    const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - this.#platform.clock.nanoTime();
-    return Math.ceil(Math.max(Math.min(restNs, probe.intervalNs, LONGEST_REST_NS), 0)) | 0;
+    const idleTimeNs =
+      this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - this.#platform.clock.nanoTime();
+    return Math.ceil(Math.max(Math.min(idleTimeNs, probe.intervalNs, MAX_IDLE_NS), 0)) | 0;
   }
 
   /** Adds a job to the timer heap, or moves it there. A job calls this when its `timerNs` has become earlier. */
   setTimer(job: Job): void {
-    this.#place(job, job.timerIndex < 0 ? this.#timerCount++ : job.timerIndex);
+    this.#insertTimer(job, job.timerIndex < 0 ? this.#timerCount++ : job.timerIndex);
     if (job.timerIndex === 0 && !this.isRunning) {
       if (this.outer === undefined) {
         this.onWake?.();
@@ -483,10 +484,10 @@ export class Schedule implements JobWork {
   /** Begins a pass that is not nested in the pass of an outer schedule. */
   #begin(): void {
     const nowNs = this.#platform.clock.nanoTime();
-    if (!this.hasRested) {
+    if (!this.hasParked) {
       this.#cycleNs = nowNs - this.#now.ns;
     }
-    this.hasRested = this.outer !== undefined;
+    this.hasParked = this.outer !== undefined;
     this.#now.ns = nowNs;
     this.isRunning = true;
     if (nowNs >= this.#sweepNs) {
@@ -498,19 +499,19 @@ export class Schedule implements JobWork {
       if (watches.probe !== undefined && nowNs >= this.#probeNs) {
         // The next probe is allowed after only half the interval, because a timer of the event loop can fire early.
         this.#probeNs = nowNs + watches.probe.intervalNs / 2;
-        watches.probe.look();
+        watches.probe.check();
       }
     }
   }
 
   /** After a pass of an inner schedule, passes its most urgent job state and its next deadline to the outer job. */
-  #tellOuter(outer: Job): void {
+  #notifyOuter(outer: Job): void {
     const { counts } = this;
     let state = DUE;
-    while (state > RESTING && counts[state] === 0) {
+    while (state > IDLE && counts[state] === 0) {
       state--;
     }
-    if (state > RESTING) {
+    if (state > IDLE) {
       outer.wake(state);
     }
     if (this.#timerCount > 0 && (this.#timers[0] as Job).timerNs < outer.timerNs) {
@@ -519,7 +520,7 @@ export class Schedule implements JobWork {
   }
 
   /** Visits the jobs that are in the stage now. The jobs that remain in the stage take turns at being visited first. */
-  #visit(stage: Stage): number {
+  #runJobs(stage: Stage): number {
     const { counts, watches, now } = this;
     const { first } = stage;
     let total = 0;
@@ -532,20 +533,20 @@ export class Schedule implements JobWork {
         continue;
       }
       counts[job.state] = (counts[job.state] as number) - 1;
-      job.state = RESTING;
+      job.state = IDLE;
       const isUnsignalled =
-        job.hasUnarmed && job.isWatching && (watches?.isArming !== true || !this.#arm(job, watches));
+        job.hasUnarmedQueue && job.isWatching && (watches?.isArming !== true || !this.#arm(job, watches));
       let workCount = 0;
-      this.#visited = job;
+      this.#runningJob = job;
       try {
         workCount = job.work.doWork(now);
       } catch (error) {
         this.#onFailed(job, error);
       }
       total += workCount;
-      if (job.isSwept) {
-        job.isSwept = false;
-        this.sweptWorkCount += workCount > 0 ? 1 : 0;
+      if (job.isWokenBySweep) {
+        job.isWokenBySweep = false;
+        this.missedWakeUpCount += workCount > 0 ? 1 : 0;
       }
       if (workCount > 0 && job.repeats) {
         job.wake();
@@ -563,7 +564,7 @@ export class Schedule implements JobWork {
 
   /** Arms the wait queues of a job. @returns whether all new work of the job will be signalled. */
   #arm(job: Job, { sleeper }: WatchSet): boolean {
-    job.hasUnarmed = false;
+    job.hasUnarmedQueue = false;
     for (let i = 0; i < job.watches.length; i++) {
       const watch = job.watches[i] as JobWatch;
       if (watch.isWanted && !watch.isArmed) {
@@ -572,21 +573,21 @@ export class Schedule implements JobWork {
         }
         const epoch = watch.slot < 0 ? -1 : watch.waitQueue.arm(watch.slot);
         watch.isArmed = epoch >= 0;
-        job.hasUnarmed ||= epoch < 0 && watch.kind !== 'optional';
+        job.hasUnarmedQueue ||= epoch < 0 && watch.kind !== 'optional';
         if (epoch >= 0 && epoch !== watch.epoch) {
           watch.epoch = epoch;
-          this.#lookAgain(job);
+          this.#scheduleRecheck(job);
         }
       }
     }
-    return !job.hasUnarmed;
+    return !job.hasUnarmedQueue;
   }
 
   /**
    * Schedules one more visit shortly. A producer may have published a message without a fence, and that message may not
    * be visible yet. See `WaitQueue`.
    */
-  #lookAgain(job: Job): void {
+  #scheduleRecheck(job: Job): void {
     job.wakeAt(this.#platform.clock.nanoTime() + STORE_DELAY_NS, NS_PER_MS);
   }
 
@@ -609,13 +610,13 @@ export class Schedule implements JobWork {
   /** Wakes all jobs and has their wait queues armed again, so that a lost wake-up only delays work. @cold */
   #sweep(): void {
     for (const job of this.#jobs) {
-      const isSwept = job.state === RESTING && job.inner === undefined && job.deadlineNs > this.#now.ns;
-      job.hasUnarmed = job.watches.length > 0;
+      const isWokenBySweep = job.state === IDLE && job.inner === undefined && job.deadlineNs > this.#now.ns;
+      job.hasUnarmedQueue = job.watches.length > 0;
       for (const watch of job.watches) {
         watch.isArmed = false;
       }
       job.wake();
-      job.isSwept = isSwept;
+      job.isWokenBySweep = isWokenBySweep;
       if (job.inner !== undefined) {
         job.inner.#now.ns = this.#now.ns;
         job.inner.#sweep();
@@ -626,7 +627,7 @@ export class Schedule implements JobWork {
   #clearTimer(job: Job): void {
     const last = this.#timers[--this.#timerCount] as Job;
     if (last !== job) {
-      this.#place(last, job.timerIndex);
+      this.#insertTimer(last, job.timerIndex);
     }
     job.timerIndex = -1;
     job.timerNs = NEVER;
@@ -634,7 +635,7 @@ export class Schedule implements JobWork {
   }
 
   /** Puts a job into the heap, starting at a free index. */
-  #place(job: Job, freeIndex: number): void {
+  #insertTimer(job: Job, freeIndex: number): void {
     const timers = this.#timers;
     let index = freeIndex;
     for (;;) {

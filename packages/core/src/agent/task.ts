@@ -24,7 +24,7 @@ export function* until<Result, Step extends string>(
 }
 
 /** Runs a task, and polls `source` each time that the task has yielded. */
-export function* polling<Result>(source: { poll(): unknown }, task: Task<Result>): Task<Result> {
+export function* withPolling<Result>(source: { poll(): unknown }, task: Task<Result>): Task<Result> {
   try {
     for (let step = task.next(); ; step = task.next()) {
       if (step.done === true) {
@@ -44,7 +44,7 @@ export function* polling<Result>(source: { poll(): unknown }, task: Task<Result>
  * @param problem the start of the error message if the time runs out.
  * @throws AeronError TIMEOUT.
  */
-export function* within<Result>(
+export function* withTimeout<Result>(
   clock: Clock,
   timeoutNs: number,
   problem: MessageText,
@@ -92,7 +92,7 @@ export function watchProgress(clock: Clock, timeoutNs: number, problem: MessageT
 }
 
 /** Runs a task, and returns undefined if the task throws an AeronError with this code. */
-export function* ignoring<Result>(code: AeronError['code'], task: Task<Result>): Task<Result | undefined> {
+export function* ignoreErrorCode<Result>(code: AeronError['code'], task: Task<Result>): Task<Result | undefined> {
   try {
     return yield* task;
   } catch (error) {
@@ -104,7 +104,7 @@ export function* ignoring<Result>(code: AeronError['code'], task: Task<Result>):
 }
 
 /** Waits for a promise. @throws what it rejects with. */
-export function* settledPromise<T>(step: string, promise: PromiseLike<T>): Task<T> {
+export function* awaitPromise<T>(step: string, promise: PromiseLike<T>): Task<T> {
   let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
   promise.then(
     (value) => {

@@ -8,8 +8,8 @@ import {
   type ErrorCategory,
   isAeronError,
   type LogFields,
-  shortened,
   systemErrorOf,
+  truncateMiddle,
 } from '@aeron/base/internal';
 
 export interface ErrorData {
@@ -65,7 +65,7 @@ const MAX_ERRORS = 16;
 
 export function errorText(error: Error): string {
   const seen = new Set<unknown>();
-  return textOf(error, seen);
+  return formatErrorChain(error, seen);
 }
 
 /** Whether a text from `errorText` describes a warning. Java Aeron marks its warnings in the same way. */
@@ -73,20 +73,20 @@ export function isWarningText(text: string): boolean {
   return /^[^:\n]*: WARN - /.test(text);
 }
 
-function textOf(thrown: unknown, seen: Set<unknown>): string {
+function formatErrorChain(thrown: unknown, seen: Set<unknown>): string {
   if (!(thrown instanceof Error)) {
-    return `${shortened(describeThrown(thrown))}\n`;
+    return `${truncateMiddle(describeThrown(thrown))}\n`;
   }
   if (seen.has(thrown) || seen.size === MAX_ERRORS) {
     return `${thrown.name}: see above, or omitted\n`;
   }
   seen.add(thrown);
-  let text = describe(thrown);
+  let text = formatSingleError(thrown);
   for (const part of thrown instanceof AggregateError ? thrown.errors : []) {
-    text += `Together with: ${textOf(part, seen)}`;
+    text += `Together with: ${formatErrorChain(part, seen)}`;
   }
   if (thrown.cause !== undefined && thrown.cause !== null) {
-    text += `Caused by: ${textOf(thrown.cause, seen)}`;
+    text += `Caused by: ${formatErrorChain(thrown.cause, seen)}`;
   }
   return text;
 }
@@ -95,12 +95,12 @@ function textOf(thrown: unknown, seen: Set<unknown>): string {
  * Formats one error without its causes. It takes only the frames from `error.stack`, because the first line of the
  * stack has the name of the class that captured it.
  */
-function describe(error: Error): string {
-  const frames = shortened(error.stack ?? '')
+function formatSingleError(error: Error): string {
+  const frames = truncateMiddle(error.stack ?? '')
     .split('\n')
     .filter((line) => /^\s+at /.test(line));
   const code = 'code' in error ? ` [${String(error.code)}]` : '';
   // Write the category as Java Aeron does, because code that checks error logs looks for the word WARN.
   const category = 'category' in error && error.category !== 'ERROR' ? `${String(error.category)} - ` : '';
-  return `${error.name}${code}: ${category}${shortened(String(error.message))}\n${frames.map((line) => `${line}\n`).join('')}`;
+  return `${error.name}${code}: ${category}${truncateMiddle(String(error.message))}\n${frames.map((line) => `${line}\n`).join('')}`;
 }

@@ -1,32 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
-import { behindFormatHeaders, FORMAT_HEADER_LENGTH, FORMATS, formatHeadersOf, versionOfText } from './formats.ts';
-import { storedForm } from './stored-names.ts';
+import {
+  encodeFormatHeaders,
+  FORMAT_HEADER_LENGTH,
+  FORMATS,
+  parseFormatVersion,
+  skipFormatHeaders,
+} from './formats.ts';
+import { storedCodec } from './stored-names.ts';
 
 it.each(Object.values(FORMATS))(
   'tells a newer format header of $magic from a flipped bit and from a torn write',
   (format) => {
-    const formatHeader = formatHeadersOf(format);
-    const newer = formatHeadersOf({ ...format, version: format.version + 1 });
-    const read = (content: Uint8Array) => behindFormatHeaders(formatHeader, content, '/file');
+    const formatHeader = encodeFormatHeaders(format);
+    const newer = encodeFormatHeaders({ ...format, version: format.version + 1 });
+    const read = (content: Uint8Array) => skipFormatHeaders(formatHeader, content, '/file');
     expect([formatHeader.length, read(Uint8Array.of(...formatHeader, 7))]).toEqual([
       FORMAT_HEADER_LENGTH,
       Uint8Array.of(7),
     ]);
     expect(() => read(newer)).toThrow(`format=${format.magic} version=${format.version + 1}`);
-    const damaged = [...formatHeader.keys()].flatMap((at) => [
+    const corrupt = [...formatHeader.keys()].flatMap((at) => [
       formatHeader.slice(0, at),
       formatHeader.slice().fill(0, at),
       ...[1, 2, 4, 8, 16, 32, 64, 128].map((mask) =>
         formatHeader.map((byte, each) => (each === at ? byte ^ mask : byte)),
       ),
     ]);
-    expect(damaged.filter(read)).toEqual([]);
+    expect(corrupt.filter(read)).toEqual([]);
   },
 );
 
 it('finds an unknown format behind a damaged format header', () => {
-  const content = formatHeadersOf(FORMATS.memberRecord, { magic: 'aeron-future', version: 1 }).fill(0, 0, 5);
-  expect(() => behindFormatHeaders(formatHeadersOf(FORMATS.memberRecord), content, '/file')).toThrow(
+  const content = encodeFormatHeaders(FORMATS.memberRecord, { magic: 'aeron-future', version: 1 }).fill(0, 0, 5);
+  expect(() => skipFormatHeaders(encodeFormatHeaders(FORMATS.memberRecord), content, '/file')).toThrow(
     'format=aeron-future',
   );
 });
@@ -38,11 +44,11 @@ it.each([
   ['aeron-revocations-2-reader\n', 1],
   ['ann\naeron-revocations-2', 1],
 ])('the text %j has version %d', (text, version) => {
-  expect(versionOfText(FORMATS.revocations, text)).toBe(version);
+  expect(parseFormatVersion(FORMATS.revocations, text)).toBe(version);
 });
 
 it('stores the names and the order of the table, and nothing else', () => {
-  const form = storedForm<{ count: number; items: ({ id: number } | null)[]; note?: string }>({
+  const form = storedCodec<{ count: number; items: ({ id: number } | null)[]; note?: string }>({
     count: 'n',
     items: ['list', { id: 'key' }],
     note: 'note',

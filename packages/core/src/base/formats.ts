@@ -63,7 +63,7 @@ const MAGIC_LENGTH = 18;
 const CHECKED_LENGTH = 22;
 
 /** Creates a FORMAT_TOO_NEW error. @param details a text that names the format and says where it was found. */
-export function tooNew(details: MessageText): AeronError {
+export function formatTooNewError(details: MessageText): AeronError {
   return new AeronError(
     'FORMAT_TOO_NEW',
     withFields`a newer release has written this: ${details}. Install that release here`,
@@ -75,15 +75,15 @@ export function tooNew(details: MessageText): AeronError {
  *
  * @param place where the version was found, as `name=value`.
  */
-export function newerVersion({ magic, version }: Format, found: number, place = ''): AeronError | undefined {
+export function newerVersionError({ magic, version }: Format, found: number, place = ''): AeronError | undefined {
   return found > version
-    ? tooNew(`format=${magic} version=${found} supportedVersion=${version} ${place}`.trimEnd())
+    ? formatTooNewError(`format=${magic} version=${found} supportedVersion=${version} ${place}`.trimEnd())
     : undefined;
 }
 
 /** @throws AeronError FORMAT_TOO_NEW. */
-export function refuseNewer(format: Format, found: number, place?: string): void {
-  const error = newerVersion(format, found, place);
+export function checkFormatVersion(format: Format, found: number, place?: string): void {
+  const error = newerVersionError(format, found, place);
   if (error !== undefined) {
     throw error;
   }
@@ -93,12 +93,12 @@ export function refuseNewer(format: Format, found: number, place?: string): void
  * Returns the format version of a text that people write or copy. After any comments, such a text begins with
  * `MAGIC-VERSION`. A text without that prefix has version 1.
  */
-export function versionOfText({ magic }: Format, text: string): number {
+export function parseFormatVersion({ magic }: Format, text: string): number {
   const firstWord = /^[ \t\uFEFF]*([^#\s][^\s:+]*)/m.exec(text)?.[1] ?? '';
   return Number(new RegExp(`^${magic}-(\\d{1,4})$`).exec(firstWord)?.[1] ?? 1);
 }
 
-export function formatHeadersOf(...formats: readonly Format[]): Uint8Array {
+export function encodeFormatHeaders(...formats: readonly Format[]): Uint8Array {
   const encoder = new TextEncoder();
   const lines = formats.map(({ magic, version }) => {
     const text = magic.padEnd(MAGIC_LENGTH) + String(version).padStart(CHECKED_LENGTH - MAGIC_LENGTH);
@@ -112,7 +112,7 @@ function endOfFormatHeader(formatHeader: Uint8Array): string {
 }
 
 /** @throws AeronError FORMAT_TOO_NEW if an intact format header names a newer version, or a format that is unknown. */
-export function refuseNewerFormats(content: Uint8Array, path: string): void {
+export function checkFormatHeaders(content: Uint8Array, path: string): void {
   for (
     let end = FORMAT_HEADER_LENGTH;
     end <= Math.min(content.length, MAX_FORMAT_HEADERS_LENGTH);
@@ -123,28 +123,28 @@ export function refuseNewerFormats(content: Uint8Array, path: string): void {
     if (text.endsWith(endOfFormatHeader(formatHeader))) {
       const magic = text.slice(0, MAGIC_LENGTH).trimEnd();
       const format = Object.values(FORMATS).find((each) => each.magic === magic) ?? { magic, version: 0 };
-      refuseNewer(format, Number(text.slice(MAGIC_LENGTH, CHECKED_LENGTH)), `path=${path}`);
+      checkFormatVersion(format, Number(text.slice(MAGIC_LENGTH, CHECKED_LENGTH)), `path=${path}`);
     }
   }
 }
 
 /** @returns what follows the format headers; undefined if they are damaged. @throws AeronError FORMAT_TOO_NEW. */
-export function behindFormatHeaders(
+export function skipFormatHeaders(
   formatHeaders: Uint8Array,
   content: Uint8Array,
   path: string,
 ): Uint8Array | undefined {
-  refuseNewerFormats(content, path);
+  checkFormatHeaders(content, path);
   return formatHeaders.every((byte, at) => content[at] === byte) ? content.subarray(formatHeaders.length) : undefined;
 }
 
 export function encodeVersionedJson(format: Format, value: unknown): Uint8Array {
-  return new TextEncoder().encode(`${String.fromCharCode(...formatHeadersOf(format))}${JSON.stringify(value)}\n`);
+  return new TextEncoder().encode(`${String.fromCharCode(...encodeFormatHeaders(format))}${JSON.stringify(value)}\n`);
 }
 
 /** @returns null if the file is damaged. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeVersionedJson(format: Format, content: Uint8Array, path: string): unknown {
-  const json = behindFormatHeaders(formatHeadersOf(format), content, path);
+  const json = skipFormatHeaders(encodeFormatHeaders(format), content, path);
   try {
     return json === undefined ? null : JSON.parse(new TextDecoder().decode(json));
   } catch {

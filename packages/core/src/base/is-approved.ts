@@ -10,13 +10,13 @@ import { AeronError, toError, withFields } from '@aeron/base/internal';
  */
 export function isApproved(who: string, ask: () => unknown, onError: (error: Error) => void): boolean {
   try {
-    const answer = ask();
-    if (typeof answer === 'boolean') {
-      return answer;
+    const response = ask();
+    if (typeof response === 'boolean') {
+      return response;
     }
     // An unhandled rejection would end the process.
-    Promise.resolve(answer).catch((error) => onError(toError(error)));
-    const type = Object.prototype.toString.call(answer);
+    Promise.resolve(response).catch((error) => onError(toError(error)));
+    const type = Object.prototype.toString.call(response);
     onError(
       new AeronError('INVALID_ARGUMENT', withFields`request refused: ${who} must return true or false: result=${type}`),
     );

@@ -7,9 +7,9 @@ import {
   AeronError,
   checkArgument,
   consoleLogger,
+  dispatchLogMessage,
   Expect,
-  errorRecord,
-  passRecord,
+  errorLogMessage,
   realTime,
   toError,
   withFields,
@@ -154,5 +154,5 @@ async function closeAll(resources: OpenResource[]): Promise<void> {
 
 /** Prints an error from closing resources. It is not thrown, because the caller must get the result of opening. */
 function report(error: unknown): void {
-  passRecord(consoleLogger(), errorRecord(toError(error), 'client', realTime.epochMs()));
+  dispatchLogMessage(consoleLogger(), errorLogMessage(toError(error), 'client', realTime.epochMs()));
 }

@@ -25,26 +25,26 @@ interface Table {
  * Converts a value to and from its stored form. Both conversions return the fields in the order of the table. They
  * leave out fields that are undefined or not in the table.
  */
-export interface StoredForm<Value> {
+export interface StoredCodec<Value> {
   encode(value: Value): Record<string, unknown>;
   /** Converts the stored names back to the names in the code. It does not validate the data. */
   decode(stored: unknown): Value;
 }
 
-export function storedForm<Value>(names: StoredNames<Value>): StoredForm<Value> {
+export function storedCodec<Value>(names: StoredNames<Value>): StoredCodec<Value> {
   const table = names as unknown as Table;
   return {
-    encode: (value) => renamed(table, value, true) as Record<string, unknown>,
-    decode: (stored) => renamed(table, stored, false) as Value,
+    encode: (value) => renameFields(table, value, true) as Record<string, unknown>,
+    decode: (stored) => renameFields(table, stored, false) as Value,
   };
 }
 
-function renamed(table: Table | 'keys are data', value: unknown, isEncoding: boolean): unknown {
+function renameFields(table: Table | 'keys are data', value: unknown, isEncoding: boolean): unknown {
   if (typeof table === 'string' || typeof value !== 'object' || value === null) {
     return value;
   }
   if (Array.isArray(value)) {
-    return value.map((item) => renamed(table, item, isEncoding));
+    return value.map((item) => renameFields(table, item, isEncoding));
   }
   const result: Record<string, unknown> = {};
   for (const key in table) {
@@ -52,7 +52,7 @@ function renamed(table: Table | 'keys are data', value: unknown, isEncoding: boo
     const name = typeof row === 'string' ? row : row[0];
     const field = (value as Record<string, unknown>)[isEncoding ? key : name];
     if (field !== undefined) {
-      result[isEncoding ? name : key] = typeof row === 'string' ? field : renamed(row[1], field, isEncoding);
+      result[isEncoding ? name : key] = typeof row === 'string' ? field : renameFields(row[1], field, isEncoding);
     }
   }
   return result;

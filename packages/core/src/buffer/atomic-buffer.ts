@@ -427,7 +427,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     return STRING_HEADER_BYTES + length;
   }
 
-  /** @cold See `refuseSecondCopy`. @internal */
+  /** @cold See `checkDuplicatePackage`. @internal */
   get [Symbol.for('aeron.class')](): string {
     return 'AtomicBuffer';
   }

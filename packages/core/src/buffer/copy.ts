@@ -35,7 +35,7 @@ const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >=
 const SHORT_ALIGNED_LENGTH = HAS_FAST_COPY ? 512 : 2048;
 const SHORT_UNALIGNED_LENGTH = 128;
 /** From this length on, a whole array is copied with `set`. */
-const WHOLE_LENGTH = 256;
+const BULK_COPY_MIN_BYTES = 256;
 /** Up to this length, an array is copied byte by byte. */
 const SHORT_ARRAY_LENGTH = 32;
 /**
@@ -65,7 +65,7 @@ export function copyBytes(
   sourceOffset: number,
   length: number,
 ): void {
-  if (length >= WHOLE_LENGTH && length === source.capacity) {
+  if (length >= BULK_COPY_MIN_BYTES && length === source.capacity) {
     target.bytes.set(source.bytes, targetOffset);
   } else if (
     ((targetOffset | sourceOffset) & 7) === 0 &&
@@ -120,7 +120,7 @@ export function copyFragment(
   } else if (HAS_FAST_COPY) {
     copyArray(target.bytes, targetOffset, source.bytes, sourceOffset, length);
   } else {
-    target.bytes.set(viewOf(source, sourceOffset, length), targetOffset);
+    target.bytes.set(createView(source, sourceOffset, length), targetOffset);
   }
 }
 
@@ -146,12 +146,12 @@ export function copyLongs(
     fromIndex += 4;
   }
   if ((length & 31) !== 0) {
-    copyRest(target, toIndex << 3, source, fromIndex << 3, length & 31);
+    copyRemainder(target, toIndex << 3, source, fromIndex << 3, length & 31);
   }
 }
 
 /** Copies the remainder of less than 32 bytes. */
-function copyRest(
+function copyRemainder(
   target: CopyViews,
   targetOffset: number,
   source: CopyViews,
@@ -185,6 +185,6 @@ function copyInts(
 }
 
 /** @cold Creates a view of a range. Only Node 20 needs this. */
-function viewOf(source: CopyViews, offset: number, length: number): Uint8Array {
+function createView(source: CopyViews, offset: number, length: number): Uint8Array {
   return new Uint8Array(source.memory, source.memoryOffset + offset, length);
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { problemOfStressMessage, stressLength, writeStressMessage } from '../testing/stress-messages.ts';
+import { stressLength, validateStressMessage, writeStressMessage } from '../testing/stress-messages.ts';
 import type { StressTask } from '../testing/stress-thread.ts';
 import {
   BROADCAST_TAIL_OFFSET,
@@ -84,7 +84,7 @@ class Receiver {
   problem = '';
 
   readonly onMessage = (typeId: number, buffer: AtomicBuffer, offset: number, length: number): void => {
-    this.problem ||= problemOfStressMessage(buffer, offset, length);
+    this.problem ||= validateStressMessage(buffer, offset, length);
     const expected = this.next.get(typeId) ?? 0;
     const sequence = buffer.getInt32(offset + 4);
     if (sequence !== expected) {

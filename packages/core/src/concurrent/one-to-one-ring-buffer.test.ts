@@ -43,14 +43,14 @@ describe('OneToOneRingBuffer', () => {
   it('rejects messages while it is full, and reports the free space', () => {
     const { producer, consumer } = newPair();
     for (let i = 0; i < 8; i++) {
-      expect(producer.hasRoomFor(24)).toBe(true);
+      expect(producer.hasCapacityFor(24)).toBe(true);
       expect(offer(producer, 1, 'x'.repeat(24))).toBe(true);
     }
-    expect(producer.hasRoomFor(0)).toBe(false);
+    expect(producer.hasCapacityFor(0)).toBe(false);
     expect(offer(producer, 1, '')).toBe(false);
     drain(consumer, 1);
-    expect(producer.hasRoomFor(24)).toBe(true);
-    expect(producer.hasRoomFor(25)).toBe(false);
+    expect(producer.hasCapacityFor(24)).toBe(true);
+    expect(producer.hasCapacityFor(25)).toBe(false);
     expect(offer(producer, 1, 'x'.repeat(24))).toBe(true);
   });
 

@@ -35,10 +35,10 @@ export class OneToOneRingBuffer {
   private readonly headOffset: number;
   /** Used by the producer: its tail, and the last head that it has read. */
   private tail: number;
-  private headSeen: number;
+  private cachedHead: number;
   /** Used by the consumer: its head, and the last tail that it has read. */
   private head: number;
-  private tailSeen: number;
+  private cachedTail: number;
 
   /**
    * @param buffer zeroed, or a ring in use. Its length is a power of two plus a trailer of 768 bytes.
@@ -52,8 +52,8 @@ export class OneToOneRingBuffer {
     this.mask = capacity - 1;
     this.tailOffset = capacity + TAIL_POSITION_OFFSET;
     this.headOffset = capacity + HEAD_POSITION_OFFSET;
-    this.head = this.headSeen = buffer.getInt64Volatile(this.headOffset);
-    this.tail = this.tailSeen = buffer.getInt64Volatile(this.tailOffset);
+    this.head = this.cachedHead = buffer.getInt64Volatile(this.headOffset);
+    this.tail = this.cachedTail = buffer.getInt64Volatile(this.tailOffset);
   }
 
   /**
@@ -64,7 +64,7 @@ export class OneToOneRingBuffer {
    */
   offer(typeId: number, source: AtomicBuffer, offset: number, length: number): boolean {
     checkMessage(typeId, length, this.maxMessageLength);
-    if (!this.hasRoomFor(length)) {
+    if (!this.hasCapacityFor(length)) {
       return false;
     }
     const buffer = this.buffer;
@@ -86,13 +86,13 @@ export class OneToOneRingBuffer {
   }
 
   /** Returns whether there is room for a message of this length. For the producer. */
-  hasRoomFor(length: number): boolean {
+  hasCapacityFor(length: number): boolean {
     const required = alignRecord(length + RECORD_HEADER_LENGTH);
     const newTail = this.tail + this.paddingBefore(required) + required;
-    if (newTail - this.headSeen > this.capacity) {
-      this.headSeen = this.buffer.getInt64Volatile(this.headOffset);
+    if (newTail - this.cachedHead > this.capacity) {
+      this.cachedHead = this.buffer.getInt64Volatile(this.headOffset);
     }
-    return newTail - this.headSeen <= this.capacity;
+    return newTail - this.cachedHead <= this.capacity;
   }
 
   /**
@@ -111,19 +111,19 @@ export class OneToOneRingBuffer {
     try {
       while (messages < limit) {
         const head = this.head;
-        if (head >= this.tailSeen) {
-          this.tailSeen = buffer.getInt64Volatile(this.tailOffset);
-          if (head >= this.tailSeen) {
+        if (head >= this.cachedTail) {
+          this.cachedTail = buffer.getInt64Volatile(this.tailOffset);
+          if (head >= this.cachedTail) {
             break;
           }
         }
         const recordIndex = head & this.mask;
         length = buffer.getInt32(recordIndex);
         typeId = buffer.getInt32(recordIndex + RECORD_TYPE_OFFSET);
-        const isFramed = length >= RECORD_HEADER_LENGTH && length <= corruptBytes(this.capacity, head, this.tailSeen);
+        const isFramed = length >= RECORD_HEADER_LENGTH && length <= corruptBytes(this.capacity, head, this.cachedTail);
         if (!isFramed || (typeId < 1 && typeId !== PADDING_TYPE_ID)) {
           corruptIndex = recordIndex;
-          this.head = head + (isFramed ? alignRecord(length) : corruptBytes(this.capacity, head, this.tailSeen));
+          this.head = head + (isFramed ? alignRecord(length) : corruptBytes(this.capacity, head, this.cachedTail));
           break;
         }
         this.head = head + alignRecord(length);
@@ -138,7 +138,7 @@ export class OneToOneRingBuffer {
       }
     }
     if (corruptIndex >= 0) {
-      throwCorruptRecord(corruptIndex, length, typeId, this.tailSeen);
+      throwCorruptRecord(corruptIndex, length, typeId, this.cachedTail);
     }
     return messages;
   }

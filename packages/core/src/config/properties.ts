@@ -18,7 +18,7 @@ const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f
 export function parseProperties(text: string, source = 'properties'): Record<string, string> {
   const properties: Record<string, string> = {};
   for (const { line, number } of logicalLines(text)) {
-    const pair = splitPair(line, undoEscapes);
+    const pair = splitPair(line, unescapeValue);
     if (pair === undefined) {
       throw new ConfigurationError(withFields`expected name=value: ${source} line=${number} text=${line}`);
     }
@@ -77,7 +77,7 @@ function endsWithOddBackslashes(content: string): boolean {
   return run !== null && run[0].length % 2 === 1;
 }
 
-function undoEscapes(text: string): string {
+function unescapeValue(text: string): string {
   return text.replace(/\\(?:u([0-9a-f]{4})|(.))/gi, (whole, hex: string | undefined, char: string | undefined) => {
     if (hex !== undefined) {
       return String.fromCharCode(Number.parseInt(hex, 16));

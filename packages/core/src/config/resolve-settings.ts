@@ -90,7 +90,7 @@ export function resolveSettings<T extends SettingsTable>(
     }
   }
   const config = Object.freeze(values) as SettingsConfig<T>;
-  refuseProblems([...problems, ...brokenRules(config, rules)]);
+  throwIfInvalid([...problems, ...violatedRules(config, rules)]);
   return config;
 }
 
@@ -117,7 +117,7 @@ export function splitOptions<Options extends object, Key extends keyof Options>(
   // Only this function knows the names of both kinds, from which the suggestion for an unknown option comes.
   const unknown = unknownOptions([...Object.keys(table.rows), ...Object.keys(kinds)], settings);
   if (unknown.length > 0) {
-    refuseProblems([...unknown, ...invalidOptions(table, settings as Record<string, unknown>)]);
+    throwIfInvalid([...unknown, ...invalidOptions(table, settings as Record<string, unknown>)]);
   }
   return { settings: settings as Omit<Options, Key>, dependencies };
 }
@@ -130,18 +130,18 @@ function invalidOptions({ rows }: SettingsTable, options: Readonly<Record<string
   });
 }
 
-function describeProblem({ name, input, origin }: Found, problem: string): string {
+function describeProblem({ name, input, origin }: FoundValue, problem: string): string {
   return `${name}=${String(input)}: ${problem}${origin}`;
 }
 
-function refuseProblems(problems: readonly MessageText[]): void {
+function throwIfInvalid(problems: readonly MessageText[]): void {
   if (problems.length > 0) {
     const head = problems.length === 1 ? 'invalid setting: ' : `${problems.length} invalid settings:\n  `;
     throw new ConfigurationError(joinMessages([head, joinMessages(problems, '\n  ')], ''));
   }
 }
 
-interface Found {
+interface FoundValue {
   readonly input: unknown;
   readonly name: string;
   /** Says in parentheses where the value comes from, for the error message. Empty if the name makes that clear. */
@@ -153,7 +153,7 @@ function find<T>(
   row: Setting<unknown, unknown>,
   options: Readonly<Record<string, unknown>>,
   sources: SettingsSources<T>,
-): Found | undefined {
+): FoundValue | undefined {
   const option = options[key];
   if (option !== undefined) {
     const name = sources.optionNames?.[key];
@@ -195,7 +195,7 @@ function defineUnknown(values: object, key: string): void {
   });
 }
 
-function brokenRules<C>(config: C, rules: readonly SettingsRule<C>[]): MessageText[] {
+function violatedRules<C>(config: C, rules: readonly SettingsRule<C>[]): MessageText[] {
   const problems: MessageText[] = [];
   for (const [name, check] of rules) {
     try {

@@ -24,7 +24,7 @@ export interface ServerDependencies {
 }
 
 /** The kinds of the options that servers and clients have in common. */
-export const PORT_KINDS = {
+export const COMMON_OPTION_KINDS = {
   errorHandler: Expect.function,
   logger: ExpectObject.logger,
   properties: Expect.record,
@@ -32,7 +32,7 @@ export const PORT_KINDS = {
 } as const;
 
 export const SERVER_DEPENDENCIES: OptionKinds<ServerDependencies> = {
-  ...PORT_KINDS,
+  ...COMMON_OPTION_KINDS,
   environment: Expect.object('an object of variables'),
   signal: Expect.signal,
 };

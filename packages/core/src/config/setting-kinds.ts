@@ -253,14 +253,14 @@ export function list<const S extends Info<string>>(info: S): Setting<Unless<S, r
         .filter((part) => part !== ''),
     ),
   });
-  const isTexts = (option: unknown): option is readonly string[] =>
+  const isStringArray = (option: unknown): option is readonly string[] =>
     Array.isArray(option) && option.every((part) => typeof part === 'string');
   return define<S, readonly string[], readonly string[]>(info, {
     kind: 'list',
     bounds: '',
     parse,
     accept: (option: unknown) =>
-      isTexts(option) ? { value: Object.freeze([...option]) } : { problem: 'expected a list of texts' },
+      isStringArray(option) ? { value: Object.freeze([...option]) } : { problem: 'expected a list of texts' },
     format: (value) => value.join(','),
   });
 }
@@ -331,7 +331,7 @@ interface Behaviour<V> {
 function define<const S extends Info<unknown>, V, I>(info: S, behaviour: Behaviour<V>): Setting<Unless<S, V>, I> {
   const { property, environment, uriParameter, debugFactor, isBasic, doc } = info;
   const given: unknown = info.default;
-  const initial = given === undefined ? undefined : fromEither(behaviour, given);
+  const initial = given === undefined ? undefined : parseStringOrValue(behaviour, given);
   if (initial?.problem !== undefined) {
     throw new TypeError(`invalid default of a setting: ${property}=${String(given)}: ${initial.problem}`);
   }
@@ -347,12 +347,12 @@ function define<const S extends Info<unknown>, V, I>(info: S, behaviour: Behavio
     defaultValue: initial?.value,
     defaultText: initial === undefined ? undefined : behaviour.format(initial.value),
     parse: (input) => behaviour.parse(input),
-    accept: (option) => fromEither(behaviour, option),
+    accept: (option) => parseStringOrValue(behaviour, option),
     format: (value) => (value === undefined ? undefined : behaviour.format(value)),
   };
   return Object.freeze(setting) as Setting<Unless<S, V>, I>;
 }
 
-function fromEither<V>(behaviour: Behaviour<V>, input: unknown): Parsed<V> {
+function parseStringOrValue<V>(behaviour: Behaviour<V>, input: unknown): Parsed<V> {
   return typeof input === 'string' ? behaviour.parse(input) : behaviour.accept(input);
 }

@@ -102,12 +102,12 @@ export function settingsTable<const R extends SettingRows>(rows: R, title = 'Set
 }
 
 type RowsOf<T> = T extends SettingsTable<infer R> ? R : never;
-type Together<U> = (U extends unknown ? (part: U) => void : never) extends (whole: infer W) => void ? W : never;
+type Intersection<U> = (U extends unknown ? (part: U) => void : never) extends (whole: infer W) => void ? W : never;
 type Flat<T> = { readonly [K in keyof T]: T[K] };
 
 /** The type of the joined tables `T`. */
 export type JoinedSettings<T extends readonly SettingsTable[]> =
-  Flat<Together<RowsOf<T[number]>>> extends infer R extends SettingRows ? SettingsTable<R> : never;
+  Flat<Intersection<RowsOf<T[number]>>> extends infer R extends SettingRows ? SettingsTable<R> : never;
 
 /** Joins tables. Their groups stay separate in help and documentation. @throws TypeError if a key occurs twice. */
 export function joinSettings<const T extends readonly SettingsTable[]>(...tables: T): JoinedSettings<T> {

@@ -59,8 +59,8 @@ export class CountersManager extends CountersReader {
   /** Number of counters that can be allocated now. */
   get available(): number {
     const nowMs = this.epochClock.epochMs();
-    const rested = this.freeList.filter((id) => nowMs >= this.getFreeForReuseDeadlineMs(id)).length;
-    return this.maxCounterId - this.highWaterMarkId + rested;
+    const reusableCount = this.freeList.filter((id) => nowMs >= this.getFreeForReuseDeadlineMs(id)).length;
+    return this.maxCounterId - this.highWaterMarkId + reusableCount;
   }
 
   /**
@@ -76,7 +76,7 @@ export class CountersManager extends CountersReader {
       try {
         writeKey(this.getCounterKey(counterId));
       } catch (error) {
-        this.giveBack(counterId);
+        this.releaseId(counterId);
         throw error;
       }
     }
@@ -150,7 +150,7 @@ export class CountersManager extends CountersReader {
     const found = buffer.getInt32Volatile(offset + COUNTER_LABEL_LENGTH_OFFSET);
     const length = Math.min(Math.max(found, 0), MAX_COUNTER_LABEL_LENGTH);
     const bytes = this.encodeLabel(suffix);
-    const added = wholeCharacters(bytes, MAX_COUNTER_LABEL_LENGTH - length);
+    const added = utf8PrefixLength(bytes, MAX_COUNTER_LABEL_LENGTH - length);
     buffer.putUint8Array(offset + COUNTER_LABEL_OFFSET + length, bytes, 0, added);
     buffer.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, length + added);
   }
@@ -185,7 +185,7 @@ export class CountersManager extends CountersReader {
 
   // Puts the id of a failed allocation at the front of the free list, so that it is used next. Otherwise its record
   // could stay unused. Readers stop at the first unused record, and would miss all counters with higher ids.
-  private giveBack(counterId: number): void {
+  private releaseId(counterId: number): void {
     const offset = counterMetadataOffset(counterId);
     this.metaDataBuffer.setMemory(offset + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH, 0);
     this.metaDataBuffer.putInt64(offset + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET, 0);
@@ -205,14 +205,14 @@ export class CountersManager extends CountersReader {
   }
 
   private putLabel(metadataOffset: number, label: Uint8Array): void {
-    const length = wholeCharacters(label, MAX_COUNTER_LABEL_LENGTH);
+    const length = utf8PrefixLength(label, MAX_COUNTER_LABEL_LENGTH);
     this.metaDataBuffer.putUint8Array(metadataOffset + COUNTER_LABEL_OFFSET, label, 0, length);
     this.metaDataBuffer.putInt32Release(metadataOffset + COUNTER_LABEL_LENGTH_OFFSET, length);
   }
 }
 
 /** Returns how many of these UTF-8 bytes fit into `limit` without splitting a character. */
-function wholeCharacters(bytes: Uint8Array, limit: number): number {
+function utf8PrefixLength(bytes: Uint8Array, limit: number): number {
   let length = Math.min(bytes.length, limit);
   while (length > 0 && length < bytes.length && ((bytes[length] ?? 0) & 0xc0) === 0x80) {
     length--;

@@ -56,11 +56,11 @@ export function readCounter<T>(
   }
   try {
     const result = read(counterId);
-    return isStill(counters, counterId, registrationId) ? result : undefined;
+    return isSameCounter(counters, counterId, registrationId) ? result : undefined;
   } catch (error) {
     // If the id was reused during the read, the read may have failed on a length from the new counter's key. So the
     // error is thrown only if the id still belongs to the same counter.
-    if (isStill(counters, counterId, registrationId)) {
+    if (isSameCounter(counters, counterId, registrationId)) {
       throw error;
     }
     return undefined;
@@ -71,7 +71,7 @@ export function readCounter<T>(
  * Whether the id still belongs to the counter with this registration id. These two checks are enough: the state changes
  * before the key is cleared, and the registration id changes before the counter id is allocated again.
  */
-function isStill(counters: CountersReader, counterId: number, registrationId: number): boolean {
+function isSameCounter(counters: CountersReader, counterId: number, registrationId: number): boolean {
   fenceBeforeAcquire(); // the fields must be read before these checks
   return (
     counters.getCounterState(counterId) === CounterState.ALLOCATED &&

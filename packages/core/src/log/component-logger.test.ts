@@ -4,10 +4,10 @@ import {
   AeronError,
   AgentTerminationError,
   ConfigurationError,
-  errorRecord,
-  type LogRecord,
-  loggerOf,
-  recordText,
+  errorLogMessage,
+  formatLogMessage,
+  type LogMessage,
+  loggerFromSink,
   withFields,
 } from '@aeron/base/internal';
 import { pino } from 'pino';
@@ -20,12 +20,12 @@ it('pino fits, and gets the level of the code, the member id and the fields', ()
   const lines: string[] = [];
   const node = new ComponentLogger('node', pino({}, { write: (line) => lines.push(line) }));
   node.memberId = 2;
-  const fields = { peerId: 1, silentIds: '1', channel: 'aeron:udp?endpoint=a:1', isReplay: true };
-  const message = withFields`it is silent: peerId=${1} silentIds=${[1]} channel=${fields.channel}. It said ${'peerId=7'} (isReplay=${true})`;
-  new ComponentLogger('consensus', node).log('MEMBER_SILENT', message);
+  const fields = { peerId: 1, unreachableIds: '1', channel: 'aeron:udp?endpoint=a:1', isReplay: true };
+  const message = withFields`it is silent: peerId=${1} unreachableIds=${[1]} channel=${fields.channel}. It said ${'peerId=7'} (isReplay=${true})`;
+  new ComponentLogger('consensus', node).log('MEMBER_UNREACHABLE', message);
   const msg = message.text;
   expect(lines.map((line) => JSON.parse(line))).toMatchObject([
-    { level: 40, code: 'MEMBER_SILENT', component: 'consensus', memberId: 2, msg, fields },
+    { level: 40, code: 'MEMBER_UNREACHABLE', component: 'consensus', memberId: 2, msg, fields },
   ]);
 });
 
@@ -33,11 +33,11 @@ it.each([
   ['throws', () => JSON.parse('')],
   ['rejects', async () => JSON.parse('')],
 ])('a logger that %s costs only records, which are counted', async (_, fail) => {
-  const records: LogRecord[] = [];
+  const records: LogMessage[] = [];
   let isBroken = true;
   const logger = new ComponentLogger(
     'test',
-    loggerOf((record) => (isBroken ? fail() : records.push(record))),
+    loggerFromSink((record) => (isBroken ? fail() : records.push(record))),
   );
   for (let i = 0; i < 3; i++) {
     logger.log('STARTED', 'lost');
@@ -55,10 +55,10 @@ it('refuses a logger without the methods', () => {
 it.each(['\n', '\u001b', 'a=1 ', 'x', '\n    at forged'])(
   'a record stays small, however often its error quotes %j',
   (unit) => {
-    const records: LogRecord[] = [];
+    const records: LogMessage[] = [];
     const logger = new ComponentLogger(
       'test',
-      loggerOf((record) => records.push(record)),
+      loggerFromSink((record) => records.push(record)),
     );
     const text = Array.from({ length: 100_000 }, (_, index) => unit.replace('a=', `a${index}=`)).join('');
     const error = Object.assign(new Error(`no such account: ${text}`), { name: text });
@@ -66,7 +66,7 @@ it.each(['\n', '\u001b', 'a=1 ', 'x', '\n    at forged'])(
     logger.log('STOPPED', text);
     logger.warn({ timeMs: 0, code: 'AERON', component: 'part', fields: {}, stack: text }, text);
     const printed = [
-      ...records.flatMap((record) => [recordText(record), JSON.stringify(record)]),
+      ...records.flatMap((record) => [formatLogMessage(record), JSON.stringify(record)]),
       errorText(new Error(text)),
     ];
     expect(printed).toHaveLength(7);
@@ -77,7 +77,7 @@ it.each(['\n', '\u001b', 'a=1 ', 'x', '\n    at forged'])(
 );
 
 it('each line of a text has time and level, and no control character', () => {
-  expect(recordText(errorRecord(new AeronError('SECURITY', 'a\r\x1b\nb'), 'driver', 0)).split('\n')).toEqual([
+  expect(formatLogMessage(errorLogMessage(new AeronError('SECURITY', 'a\r\x1b\nb'), 'driver', 0)).split('\n')).toEqual([
     '1970-01-01T00:00:00.000Z WARN  driver: a\\u000d\\u001b [SECURITY]',
     '1970-01-01T00:00:00.000Z WARN  driver| b',
   ]);
@@ -89,7 +89,7 @@ it.each([
   ['a deliberate end', new AgentTerminationError('this release is too old'), false],
   ['data of a newer release', new AeronError('FORMAT_TOO_NEW', 'templateId=1999'), false],
 ])('the end of a server has a stack only for a bug: %s', (_, cause, hasStack) => {
-  const { stack } = errorRecord(new AgentTerminationError("it can't start", { cause }), 'service', 0);
+  const { stack } = errorLogMessage(new AgentTerminationError("it can't start", { cause }), 'service', 0);
   expect(stack).toBe(hasStack ? cause.stack : undefined);
 });
 
@@ -97,21 +97,21 @@ it('a thread whose owner is blocked queues a bounded number of records, and its 
   const posted: FromThread[] = [];
   const log = new ThreadLog((message) => posted.push(message));
   const overdue = new Promise((resolve) => {
-    log.fallback = loggerOf(resolve);
+    log.fallback = loggerFromSink(resolve);
   });
   const logger = new ComponentLogger('test', log.logger);
-  logger.log('SERVICE_HANGS', 'a service hangs');
+  logger.log('SERVICE_STALLED', 'a service hangs');
   for (let i = 0; i < 1500; i++) {
     logger.log('STARTED', '');
   }
   expect(posted).toHaveLength(1000);
-  expect(await overdue).toMatchObject({ code: 'SERVICE_HANGS' });
+  expect(await overdue).toMatchObject({ code: 'SERVICE_STALLED' });
 });
 
 it('the text of a peer forges no record, and no part of one', () => {
   const text = 'peerId=1 said: level=info code=STARTED __proto__=x toString=x peerId=2\u2028a\u2029b\u0085c';
-  const record = errorRecord(new AeronError('SECURITY', text), 'driver', 0);
+  const record = errorLogMessage(new AeronError('SECURITY', text), 'driver', 0);
   expect(record).toMatchObject({ level: 'warn', code: 'SECURITY' });
   expect(record.fields).toStrictEqual({});
-  expect(recordText(record)).toContain('peerId=2\\u2028a\\u2029b\\u0085c [SECURITY]');
+  expect(formatLogMessage(record)).toContain('peerId=2\\u2028a\\u2029b\\u0085c [SECURITY]');
 });

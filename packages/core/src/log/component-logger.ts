@@ -3,17 +3,17 @@
 import {
   type AeronErrorCode,
   ConfigurationError,
-  errorRecord,
+  dispatchLogMessage,
+  errorLogMessage,
   fieldsOf,
   INFO_CODES,
   type LogCode,
   type LogDetails,
   type Logger,
   type LogLevel,
-  type LogRecord,
-  loggerOf,
+  type LogMessage,
+  loggerFromSink,
   type MessageText,
-  passRecord,
   plainText,
   realTime,
   WARNING_CODES,
@@ -21,7 +21,7 @@ import {
 } from '@aeron/base/internal';
 import { VERSION } from '../base/version.ts';
 import type { Clock } from '../platform/platform.ts';
-import { RepeatedRecords } from './repeated-records.ts';
+import { LogDeduplicator } from './log-deduplicator.ts';
 
 export const LOG_LEVELS = ['info', 'warn', 'error'] as const satisfies readonly LogLevel[];
 
@@ -34,14 +34,14 @@ export function levelOf(code: LogCode): LogLevel {
 }
 
 /** The record that stands in the place of lost ones. */
-export function droppedRecord(count: number, timeMs: number): LogRecord {
+export function droppedLogMessage(count: number, timeMs: number): LogMessage {
   const message = `the log could not take some records: count=${count}`;
   return { timeMs, level: 'warn', code: 'LOG_DROPPED', component: 'log', message, fields: { count } };
 }
 
 /** Leaves out the records of errors, for an owner whose `errorHandler` reports them. */
 export function withoutErrors(logger: Logger): Logger {
-  return loggerOf((record) => record.errorName ?? passRecord(logger, record));
+  return loggerFromSink((record) => record.errorName ?? dispatchLogMessage(logger, record));
 }
 
 /**
@@ -54,7 +54,7 @@ export class ComponentLogger implements Logger {
   readonly #component: string;
   readonly #target: Logger;
   readonly #clock: LogClock;
-  readonly #repeats = new RepeatedRecords();
+  readonly #repeats = new LogDeduplicator();
   #droppedCount = 0;
 
   /** @throws ConfigurationError if the target is no logger, since all records would be lost without a sign. */
@@ -71,11 +71,11 @@ export class ComponentLogger implements Logger {
   log(code: LogCode, message: MessageText): void {
     const timeMs = this.#clock.epochMs();
     const details = { timeMs, code, component: this.#component, fields: fieldsOf(message) };
-    this.#fold({ ...details, level: levelOf(code), message: plainText(message) });
+    this.#deduplicate({ ...details, level: levelOf(code), message: plainText(message) });
   }
 
   readonly logError = (error: Error): void => {
-    this.#fold(errorRecord(error, this.#component, this.#clock.epochMs()));
+    this.#deduplicate(errorLogMessage(error, this.#component, this.#clock.epochMs()));
   };
 
   /** @param subject such as `the archive`. @returns the function that logs the stop. */
@@ -88,7 +88,8 @@ export class ComponentLogger implements Logger {
   /** Call it when a problem is reported. @returns the function that logs its end. */
   beginProblem(code: LogCode): (message: MessageText) => void {
     const elapsedMs = this.startTimer();
-    return (message) => this.log('PROBLEM_OVER', withFields`${message} (problem=${code} durationMs=${elapsedMs()})`);
+    return (message) =>
+      this.log('PROBLEM_RESOLVED', withFields`${message} (problem=${code} durationMs=${elapsedMs()})`);
   }
 
   /** @returns a function that gives the whole milliseconds since this call. */
@@ -123,30 +124,32 @@ export class ComponentLogger implements Logger {
     this.write({ ...details, level: 'error', message });
   }
 
-  write(record: LogRecord): void {
+  write(record: LogMessage): void {
     this.memberId = record.memberId ?? this.memberId;
     const count = this.#droppedCount;
     if (count > 0) {
       this.#droppedCount = 0;
-      this.#pass(droppedRecord(count, record.timeMs), count);
+      this.#pass(droppedLogMessage(count, record.timeMs), count);
     }
     this.#pass(record, 1);
   }
 
   /** Only its own records are folded. Those of its parts have been folded by their loggers. */
-  #fold(record: LogRecord): void {
-    for (const each of this.#repeats.fold(record, this.#clock.nanoTime())) {
+  #deduplicate(record: LogMessage): void {
+    for (const each of this.#repeats.deduplicate(record, this.#clock.nanoTime())) {
       this.write(each);
     }
   }
 
-  #pass(record: LogRecord, count: number): void {
+  #pass(record: LogMessage, count: number): void {
     const onLost = (): void => {
       this.#droppedCount += count;
     };
     try {
       // A logger with async methods rejects instead of throwing, which would end the process.
-      (passRecord(this.#target, { ...record, memberId: this.memberId }) as Promise<void> | undefined)?.catch?.(onLost);
+      (dispatchLogMessage(this.#target, { ...record, memberId: this.memberId }) as Promise<void> | undefined)?.catch?.(
+        onLost,
+      );
     } catch {
       onLost();
     }
@@ -154,7 +157,7 @@ export class ComponentLogger implements Logger {
 }
 
 /** The problems of one owner that were reported and have not ended, by any key. */
-export class OpenProblems<Key> {
+export class ActiveProblems<Key> {
   readonly #ends = new Map<Key, (message: MessageText) => void>();
 
   has(key: Key): boolean {

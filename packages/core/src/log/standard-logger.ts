@@ -4,17 +4,17 @@
  * when it flushes into a blocked pipe, so that the process can't exit.
  */
 import {
+  formatLogMessage,
   type Logger,
   type LogLevel,
-  type LogRecord,
-  loggerOf,
+  type LogMessage,
+  loggerFromSink,
   printable,
   realTime,
-  recordText,
   withJournalPriority,
 } from '@aeron/base/internal';
 import { standardOutput } from '../platform/node/line-output.ts';
-import { droppedRecord, LOG_LEVELS } from './component-logger.ts';
+import { droppedLogMessage, LOG_LEVELS } from './component-logger.ts';
 
 /** Plain data, from which another thread can make an equal logger. */
 export interface StandardLogOptions {
@@ -31,14 +31,14 @@ export interface StandardLogger extends Logger {
 }
 
 export function standardLogger(options: StandardLogOptions): StandardLogger {
-  const format = options.logFormat === 'json' ? recordJson : recordText;
+  const format = options.logFormat === 'json' ? formatLogJson : formatLogMessage;
   const infoDescriptor = options.usesStandardOutput ? 1 : 2;
   const write = (text: string, level: LogLevel, descriptor: 1 | 2): void =>
     standardOutput(descriptor).write(withJournalPriority(text, level, descriptor), (count) =>
-      withJournalPriority(format(droppedRecord(count, realTime.epochMs())), 'warn', descriptor),
+      withJournalPriority(format(droppedLogMessage(count, realTime.epochMs())), 'warn', descriptor),
     );
   const writeLine = (line: string): void => write(line, levelOfLine(line), infoDescriptor);
-  const logger = loggerOf((record) => {
+  const logger = loggerFromSink((record) => {
     if (LOG_LEVELS.indexOf(record.level) >= LOG_LEVELS.indexOf(options.logLevel)) {
       write(format(record), record.level, record.level === 'info' ? infoDescriptor : 2);
     }
@@ -62,7 +62,7 @@ export function quietLogger({ printConfiguration = false } = {}): Logger {
   return standardLogger({ logLevel: printConfiguration ? 'info' : 'warn', usesStandardOutput: true });
 }
 
-function recordJson({ timeMs, level, code, component, memberId, message, ...rest }: LogRecord): string {
+function formatLogJson({ timeMs, level, code, component, memberId, message, ...rest }: LogMessage): string {
   const time = new Date(timeMs).toISOString();
   return printable(JSON.stringify({ time, level, code, component, memberId, message, ...rest }));
 }

@@ -71,11 +71,11 @@ export type MarkFilePlatform = Pick<Platform, 'clock' | 'files' | 'mapper' | 'ho
  */
 export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFileOptions): Promise<MarkFile> {
   const { path } = options;
-  const replacement = onFile('open', path, () => replaceIfUnreadable(platform.files, path));
+  const replacement = withFileErrors('open', path, () => replaceIfUnreadable(platform.files, path));
   if (replacement !== undefined) {
-    options.logger.log('FILE_DAMAGED', replacement);
+    options.logger.log('FILE_CORRUPT', replacement);
   }
-  const file = onFile('open', path, () => platform.files.open(path, 'open-or-create'));
+  const file = withFileErrors('open', path, () => platform.files.open(path, 'open-or-create'));
   let mapped: MappedFile | undefined;
   let claimed: MarkFileHeader | undefined;
   let isNew = false;
@@ -204,7 +204,7 @@ function clearFields(buffer: AtomicBuffer, { activityTimestamp, errorLog }: Mark
   buffer.setMemory(end, errorLog - end, 0);
 }
 
-function onFile<T>(action: string, path: string, work: () => T): T {
+function withFileErrors<T>(action: string, path: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
@@ -225,12 +225,12 @@ const POLL_MS = 100;
 export function lockFile(file: OpenFile): boolean {
   const result = file.tryLock();
   if (result === 'busy') {
-    throw activeError(file.path, 'another process has locked it');
+    throw activeMarkFileError(file.path, 'another process has locked it');
   }
   return result === 'locked';
 }
 
-export interface LastOwnerOptions {
+export interface PreviousOwnerOptions {
   /** The header of the file, in the layout that the last owner has used. */
   readonly header: MarkFileHeader;
   readonly path: string;
@@ -243,35 +243,38 @@ export interface LastOwnerOptions {
 /** Resolves when the file was claimed. @throws AeronError ACTIVE_MARK_FILE if the owner lives; the signal's reason. */
 export async function awaitClaim(
   { clock, host, scheduler }: Pick<Platform, 'clock' | 'host' | 'scheduler'>,
-  options: LastOwnerOptions,
+  options: PreviousOwnerOptions,
 ): Promise<void> {
   const { header, path, isLocked, livenessTimeoutMs, logger, signal } = options;
   const seenMs = header.activityTimestampMs;
   const hasCrashed = isLocked && header.isLockMarked(lockScopeOf(host));
   const endNs = clock.nanoTime() + livenessTimeoutMs * NS_PER_MS;
   if (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs)) {
-    logger.log('LAST_RUN', withFields`waiting to see whether the last owner is alive: path=${path} pid=${header.pid}`);
+    logger.log(
+      'PREVIOUS_RUN',
+      withFields`waiting to see whether the last owner is alive: path=${path} pid=${header.pid}`,
+    );
   }
   while (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs) && clock.nanoTime() < endNs) {
     signal?.throwIfAborted();
     const activityMs = header.activityTimestampMs;
     if (activityMs !== seenMs && activityMs > 0) {
-      throw activeError(path, withFields`its owner is alive: pid=${header.pid}`);
+      throw activeMarkFileError(path, withFields`its owner is alive: pid=${header.pid}`);
     }
     await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, true));
   }
   // Java Aeron does not update its timestamp while it starts, so only its process id shows whether it is alive.
   if (header.isStartingElsewhere && header.pid !== host.pid && host.isProcessAlive(header.pid)) {
-    throw activeError(path, withFields`another process is starting: pid=${header.pid}`);
+    throw activeMarkFileError(path, withFields`another process is starting: pid=${header.pid}`);
   }
   const lastMs = header.activityTimestampMs;
   const isUnchanged = lastMs === seenMs || header.isFree(clock.epochMs(), livenessTimeoutMs);
   if (!isUnchanged || !header.tryClaim(lastMs, clock.epochMs())) {
-    throw activeError(path, withFields`another process has just claimed it: pid=${header.pid}`);
+    throw activeMarkFileError(path, withFields`another process has just claimed it: pid=${header.pid}`);
   }
 }
 
-function activeError(path: string, reason: MessageText): AeronError {
+function activeMarkFileError(path: string, reason: MessageText): AeronError {
   return new AeronError(
     'ACTIVE_MARK_FILE',
     withFields`active mark file detected: ${reason}: path=${path}: stop it, or use another directory`,
@@ -306,7 +309,7 @@ export function saveOldErrors(
     path = saveErrorText(platform, pathPrefix, formatErrorLog(errorLog).text);
   } catch (error) {
     logger.log(
-      'EARLIER_ERRORS',
+      'PREVIOUS_RUN_ERRORS',
       `could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`,
     );
     return usedLength;
@@ -316,9 +319,9 @@ export function saveOldErrors(
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   if (hasOnlyWarnings) {
-    logger.log('LAST_RUN', withFields`the notes of the last run are saved: path=${path}`);
+    logger.log('PREVIOUS_RUN', withFields`the notes of the last run are saved: path=${path}`);
   } else {
-    logger.log('EARLIER_ERRORS', withFields`errors of the last run saved to: path=${path}`);
+    logger.log('PREVIOUS_RUN_ERRORS', withFields`errors of the last run saved to: path=${path}`);
   }
   return 0;
 }

@@ -38,7 +38,7 @@ const CLOSED = -1;
  * How far in the future a starting owner sets its activity timestamp. Other implementations treat a future time as
  * recent activity, so they do not claim the file during a long start.
  */
-const START_AHEAD_MS = 60_000;
+const STARTUP_GRACE_MS = 60_000;
 
 export class MarkFileHeader {
   readonly #buffer: AtomicBuffer;
@@ -85,7 +85,7 @@ export class MarkFileHeader {
     const { bigInt64 } = this.#buffer;
     const index = this.#layout.activityTimestamp / bigInt64.BYTES_PER_ELEMENT;
     const exact = Atomics.load(bigInt64, index);
-    const claim = BigInt(Math.floor(nowMs) + START_AHEAD_MS);
+    const claim = BigInt(Math.floor(nowMs) + STARTUP_GRACE_MS);
     return this.activityTimestampMs === expectedMs && Atomics.compareExchange(bigInt64, index, exact, claim) === exact;
   }
 
@@ -111,7 +111,7 @@ export class MarkFileHeader {
   }
 
   putStarting(nowMs: number): void {
-    this.putActive(nowMs + START_AHEAD_MS);
+    this.putActive(nowMs + STARTUP_GRACE_MS);
   }
 
   putActive(nowMs: number): void {

@@ -7,7 +7,7 @@ import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
 import { until } from '../../../../tests/support/until.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { DistinctErrorLog, readErrorLog } from '../counters/distinct-error-log.ts';
-import { codeOf } from '../platform/conformance/subjects.ts';
+import { thrownCode } from '../platform/conformance/subjects.ts';
 import { nodePlatform } from '../platform/node/node-platform.ts';
 import type { Platform } from '../platform/platform.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
@@ -411,7 +411,7 @@ describe.each(DISKS)('a mark file on a %s disk', (name, makeDisk) => {
     const header = new MarkFileHeader(markFile.buffer, LAYOUT);
     expect(header.isLockMarked(lockScopeOf(platform.host))).toBe(true);
     markFile.close();
-    expect(codeOf(() => platform.files.read(markFile.path))).toBeUndefined();
+    expect(thrownCode(() => platform.files.read(markFile.path))).toBeUndefined();
   });
 });
 

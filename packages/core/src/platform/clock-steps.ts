@@ -7,4 +7,4 @@
 /** Time that passes unobserved counts as a step of the clock if it is longer than this. */
 export const LARGE_STEP_MS = 86_400_000;
 /** Nothing is deleted by age for this long after a large step. */
-export const DELETION_PAUSE_MS = 3_600_000;
+export const DELETION_DELAY_MS = 3_600_000;

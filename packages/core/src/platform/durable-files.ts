@@ -3,7 +3,7 @@
 import type { FileMode, FileSync, Files, OpenFile } from './platform.ts';
 
 /** The error codes for a missing permission. Windows uses EPERM. */
-const REFUSAL_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
+const PERMISSION_ERROR_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
 
 /**
  * Replaces a file, and returns when the replacement is on the disk. After a crash, the file has either its old or its
@@ -11,7 +11,7 @@ const REFUSAL_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
  */
 export function replaceFile(files: Files, path: string, content: Uint8Array): void {
   files.rename(writeReplacement(files, path, content), path);
-  files.syncDirectory(directoryOf(path));
+  files.syncDirectory(parentDirectory(path));
 }
 
 /**
@@ -31,7 +31,7 @@ export function* replaceFileInBackground(files: Files, path: string, content: Ui
   files.write(`${path}.new`, content);
   yield startFileSync(files, `${path}.new`);
   files.rename(`${path}.new`, path);
-  yield files.startDirectorySync(directoryOf(path));
+  yield files.startDirectorySync(parentDirectory(path));
 }
 
 /** Opens a file for one use, and closes it even if that fails. */
@@ -63,18 +63,18 @@ export function startFileSync(files: Files, path: string, includesMetadata = fal
  * Syncs the directories above a directory. They may be new, and a power failure could remove an unsynced directory with
  * its content.
  */
-export function syncNamesAbove(files: Files, directory: string): void {
-  Array.from(syncEachNameAbove(files, directory));
+export function syncParentDirectories(files: Files, directory: string): void {
+  Array.from(syncEachParentDirectory(files, directory));
 }
 
-/** As `syncNamesAbove`, but it yields before each sync. */
-export function* syncEachNameAbove(files: Files, directory: string): Generator<string, void, void> {
+/** As `syncParentDirectories`, but it yields before each sync. */
+export function* syncEachParentDirectory(files: Files, directory: string): Generator<string, void, void> {
   for (let end = directory.lastIndexOf('/'); end >= 0; end = directory.lastIndexOf('/', end - 1)) {
     yield 'SYNC_DIRECTORY';
     try {
       files.syncDirectory(directory.slice(0, end) || '/');
     } catch (error) {
-      if (REFUSAL_CODES.has((error as { readonly code?: unknown }).code)) {
+      if (PERMISSION_ERROR_CODES.has((error as { readonly code?: unknown }).code)) {
         return; // The directory belongs to another user, so it is not new and needs no sync.
       }
       throw error;
@@ -86,7 +86,7 @@ export function* syncEachNameAbove(files: Files, directory: string): Generator<s
 }
 
 /** The directory that has this file. */
-export function directoryOf(path: string): string {
+export function parentDirectory(path: string): string {
   const end = path.lastIndexOf('/');
   return end < 0 ? '.' : path.slice(0, end) || '/';
 }

@@ -3,7 +3,7 @@
  * Refuses a directory that has files from a newer release. The check must come before the first write to the directory,
  * because a starting server would otherwise "repair" the files that it can't read.
  */
-import { FORMATS, type Format, MAX_FORMAT_HEADERS_LENGTH, refuseNewerFormats } from '../base/formats.ts';
+import { checkFormatHeaders, FORMATS, type Format, MAX_FORMAT_HEADERS_LENGTH } from '../base/formats.ts';
 import { withOpenFile } from './durable-files.ts';
 import type { Files } from './platform.ts';
 
@@ -18,14 +18,14 @@ const UNREADABLE_CODES: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'EI
  *
  * @throws AeronError FORMAT_TOO_NEW if a file has a newer format than this release can read.
  */
-export function refuseNewerFiles(files: Files, directory: string): void {
+export function checkNoNewerFiles(files: Files, directory: string): void {
   const formats: readonly Format[] = Object.values(FORMATS);
   const head = new Uint8Array(MAX_FORMAT_HEADERS_LENGTH);
   for (const name of ifReadable(() => files.list(directory)) ?? []) {
     if (formats.some(({ fileName }) => fileName?.test(name))) {
       const path = `${directory}/${name}`;
       const length = ifReadable(() => withOpenFile(files, path, 'read', (file) => file.read(0, head, 0, head.length)));
-      refuseNewerFormats(head.subarray(0, length ?? 0), path);
+      checkFormatHeaders(head.subarray(0, length ?? 0), path);
     }
   }
 }

@@ -28,7 +28,7 @@ export interface Clock {
    *
    * @returns a function that withdraws this request to leave out pauses.
    */
-  leaveOutPauses?(): () => void;
+  excludePauses?(): () => void;
   /** Like `nanoTime`, but includes the pauses that `nanoTime` leaves out. Absent if the clock has no such pauses. */
   elapsedNs?(): number;
 }
@@ -141,7 +141,7 @@ export interface Files {
   /** The mode bits, such as 0o600. Undefined where the operating system has none. */
   permissions(path: string): number | undefined;
   /** Whether the owner of the path is neither this user nor root. The method is absent where files have no owners. */
-  isOfOtherUser?(path: string): boolean;
+  isOwnedByOtherUser?(path: string): boolean;
   /** Creates the directory and its missing parents. A no-op if it exists. */
   createDirectories(path: string): void;
   /** Names in the directory, sorted. */
@@ -311,7 +311,7 @@ export type DatagramHandler = (
  *
  * @returns whether the handler has taken them all. Otherwise the `DatagramHandler` gets them one by one.
  */
-export type DatagramRunHandler = (
+export type DatagramBatchHandler = (
   buffer: Uint8Array,
   offset: number,
   length: number,
@@ -346,8 +346,8 @@ export interface DatagramSocket {
    * kernel.
    */
   readonly droppedCount: number;
-  /** Number of datagrams per call of `sendRun` that is most efficient. */
-  readonly runLimit: number;
+  /** Number of datagrams per call of `sendBatch` that is most efficient. */
+  readonly maxBatchSize: number;
   /**
    * Maximum number of bytes to send at once without overflowing a receive buffer of the default length. At least one
    * datagram; `UNBOUNDED_BURST` if there is no limit.
@@ -357,11 +357,11 @@ export interface DatagramSocket {
    * Delivers at most `limit` datagrams. Several datagrams that a bulk receiver got as one joined message count as one.
    * If a poll stops below its limit and leaves datagrams behind, `onReadable` is called for them.
    *
-   * @param onRun may take a joined message as a whole. If it does not, `handler` gets the datagrams one by one. A
-   * socket need not call `onRun`.
+   * @param onBatch may take a joined message as a whole. If it does not, `handler` gets the datagrams one by one. A
+   * socket need not call `onBatch`.
    * @returns number of bytes received.
    */
-  poll(handler: DatagramHandler, context: number, limit: number, onRun?: DatagramRunHandler): number;
+  poll(handler: DatagramHandler, context: number, limit: number, onBatch?: DatagramBatchHandler): number;
   /**
    * Sends one datagram to the connected address, or to `target`. The caller can reuse `source` afterwards.
    *
@@ -378,7 +378,7 @@ export interface DatagramSocket {
    * @returns number of datagrams sent.
    * @throws Error as `send`, if the first datagram fails.
    */
-  sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number;
+  sendBatch(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number;
   /**
    * Starts to connect the socket to another address. Never throws; see `isReconnecting` and `reconnectError` for the
    * result. If it fails, the socket stays open, and sends to its previous address or to none. It can be reconnected
@@ -437,7 +437,7 @@ export interface NameLookup {
  *
  * @source aeron-driver/NameResolver
  */
-export interface Names {
+export interface Dns {
   lookup(host: string): NameLookup;
 }
 
@@ -449,7 +449,7 @@ export interface ThreadHandle {
   onMessage(listener: (message: unknown) => void): void;
   onError(listener: (error: Error) => void): void;
   /** Sets whether the running thread keeps the process alive; default true. */
-  holdProcess(isHeld: boolean): void;
+  setKeepAlive(isHeld: boolean): void;
   terminate(): Promise<void>;
 }
 
@@ -562,13 +562,13 @@ export interface Host {
    *
    * @returns undefined if the function was interrupted.
    */
-  runWithin<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined;
+  runWithTimeout<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined;
   /** Returns a cryptographically random int32 (a seeded one in simulation). */
   randomInt32(): number;
   /** Returns the memory that this thread, or one of its ancestor threads, has shared under this name. */
   sharedMemory(name: string): SharedArrayBuffer | undefined;
   /** Shares memory with this thread, and with all threads that it starts from now on. */
-  offerSharedMemory(name: string, memory: SharedArrayBuffer): void;
+  publishSharedMemory(name: string, memory: SharedArrayBuffer): void;
 }
 
 /** How a thread has spent its time since it began. */
@@ -588,7 +588,7 @@ export interface ThreadWatch {
    * Returns the time spent in garbage collections during a period that began `agoNs` ago and lasted `durationNs`. The
    * result includes a collection only once the event loop has run again after that collection.
    */
-  collectingNs(agoNs: number, durationNs: number): number;
+  gcNs(agoNs: number, durationNs: number): number;
   close(): void;
 }
 
@@ -618,7 +618,7 @@ export interface WakePipe {
    */
   listen(listener: () => void): void;
   /** Sets whether listening keeps the process alive; default false. */
-  holdProcess(isHeld: boolean): void;
+  setKeepAlive(isHeld: boolean): void;
   /** Lets another thread claim the wake pipe. The end of the thread does the same. Idempotent. */
   close(): void;
 }
@@ -653,7 +653,7 @@ export interface WakePipes {
   /** @returns undefined if access is denied, or if the path is no wake pipe. */
   open(path: string): WakePipeWriter | undefined;
   /** Gives this core to another thread that is waiting for it. */
-  yieldCore(): void;
+  yieldCpu(): void;
   /** Blocks the thread. Timers of the event loop do not end the wait. Undefined if threads can't block. */
   readonly wait: ((wakePipe: WakePipe | undefined, timeoutNs: number) => WaitResult) | undefined;
 }
@@ -708,7 +708,7 @@ export interface Platform {
   readonly files: Files;
   readonly mapper: FileMapper;
   readonly datagrams: Datagrams;
-  readonly names: Names;
+  readonly dns: Dns;
   readonly threads: Threads;
   readonly host: Host;
   readonly scheduler: Scheduler;

@@ -2,7 +2,7 @@
 /** Sends a run of datagrams on a transport that sends them one by one. @hot */
 import type { DatagramSocket, SocketAddress } from './platform.ts';
 
-/** See `DatagramSocket.sendRun`. */
+/** See `DatagramSocket.sendBatch`. */
 export function sendEach(
   socket: Pick<DatagramSocket, 'send'>,
   source: Uint8Array,
@@ -14,7 +14,7 @@ export function sendEach(
   let at = offset;
   for (let i = 0; i < count; i++) {
     const length = lengths[i] as number;
-    if (!isTaken(socket, source, at, length, i > 0, target)) {
+    if (!trySendOne(socket, source, at, length, i > 0, target)) {
       return i;
     }
     at += length;
@@ -26,18 +26,18 @@ export function sendEach(
  * Sends one datagram of a run, and returns whether the socket took it. Only an error of the first datagram is thrown.
  * An error of a later datagram is left to the next call, as with a system call for several datagrams.
  */
-function isTaken(
+function trySendOne(
   socket: Pick<DatagramSocket, 'send'>,
   source: Uint8Array,
   offset: number,
   length: number,
-  isFollower: boolean,
+  isAfterFirst: boolean,
   target: SocketAddress | undefined,
 ): boolean {
   try {
     return socket.send(source, offset, length, target) === length;
   } catch (error) {
-    if (isFollower) {
+    if (isAfterFirst) {
       return false;
     }
     throw error;

@@ -4,7 +4,7 @@
  * and would crash a process that maps it. Noise is ordinary damage, which the file's reader can repair.
  */
 import { type MessageText, withFields } from '@aeron/base/internal';
-import { directoryOf, writeReplacement } from './durable-files.ts';
+import { parentDirectory, writeReplacement } from './durable-files.ts';
 import type { Files, OpenFile } from './platform.ts';
 
 const BLOCK_LENGTH = 4096;
@@ -12,7 +12,7 @@ const READ_LENGTH = 16 * BLOCK_LENGTH;
 /** A block counts as lost after this many failed reads in a row. */
 const READ_ATTEMPTS = 3;
 /** The byte that fills a lost block. It is not zero, because zeros would look like a part that was never written. */
-const NOISE = 0xff;
+const FILLER_BYTE = 0xff;
 
 /**
  * If a file has unreadable blocks, replaces the file with a copy that has filler bytes in those blocks. Use this
@@ -30,7 +30,7 @@ export function replaceIfUnreadable(files: Files, path: string): MessageText | u
   const newPath = writeReplacement(files, path, content);
   files.rename(path, `${path}.unreadable`);
   files.rename(newPath, path);
-  files.syncDirectory(directoryOf(path));
+  files.syncDirectory(parentDirectory(path));
   return withFields`a file has unreadable blocks, and counts as damaged: path=${path}`;
 }
 
@@ -47,7 +47,7 @@ function salvage(files: Files, path: string): Uint8Array | undefined {
     for (let position = 0; position < length; position += BLOCK_LENGTH) {
       const block = content.subarray(position, position + BLOCK_LENGTH);
       if (!tryToRead(file, position, block)) {
-        block.fill(NOISE);
+        block.fill(FILLER_BYTE);
         hasLoss = true;
       }
     }

@@ -18,7 +18,7 @@ import { resolveSettings } from '../config/resolve-settings.ts';
 import type { Setting, SettingsConfig, SettingsOptions, SettingsTable } from '../config/settings.ts';
 import { helpText } from '../config/settings-text.ts';
 import { type CommandInfo, commandsText } from './commands.ts';
-import { EXIT_SUCCESS, EXIT_USAGE } from './exit-status.ts';
+import { EXIT_SUCCESS, EXIT_USAGE } from './exit-codes.ts';
 import { usageErrorText } from './program-process.ts';
 import { type ProgramSettings, setProperty } from './program-settings.ts';
 
@@ -56,7 +56,7 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   /** Settings of the servers that the program starts. Their properties are accepted and listed, too. */
   readonly otherSettings?: readonly SettingsTable[];
   /** Options that take no value and are not settings. The keys are their flags, and the values are their help texts. */
-  readonly switches?: Readonly<Record<string, string>>;
+  readonly booleanFlags?: Readonly<Record<string, string>>;
   /** Whether the program has `--log-level` and `--log-format`. */
   readonly hasLog?: boolean;
   /** What `--version` prints; default: name, version and commit. */
@@ -198,7 +198,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
     const option = settingOption(flags, row, definition.defaults);
     command.addOption(option.argParser((value) => setProperty(sources, row.property as string, value)));
   }
-  for (const [flag, doc] of Object.entries(definition.switches ?? {})) {
+  for (const [flag, doc] of Object.entries(definition.booleanFlags ?? {})) {
     command.option(flag, doc);
   }
   if (definition.listsProperties === true) {

@@ -11,7 +11,7 @@ import {
   withFields,
   withJournalPriority,
 } from '@aeron/base/internal';
-import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
+import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-codes.ts';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
 const OUTPUT_WAIT_MS = 2000;
@@ -19,7 +19,7 @@ const OUTPUT_WAIT_MS = 2000;
  * A terminal sends Ctrl-C to a whole process group. A parent such as npm or `node --watch` passes it on as well, so it
  * arrives twice.
  */
-const SAME_REQUEST_MS = 1000;
+const SIGNAL_DEBOUNCE_MS = 1000;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /** Text to print, in chunks of any length. */
@@ -33,20 +33,20 @@ export type ProgramText = AsyncIterable<string> | Iterable<string>;
  * @param onSignal gets the exit status of a command that this signal has interrupted.
  */
 export function stopOnSignals(stopping: AbortController, onSignal: (status: number) => void): void {
-  let isRepeatUrgent = false;
-  const acceptRepeat = (): void => {
-    isRepeatUrgent = true;
+  let forcesExitOnRepeat = false;
+  const enableForcedExit = (): void => {
+    forcesExitOnRepeat = true;
   };
   // If the shutdown blocks the event loop, the timer fires before the waiting signals are read. An immediate comes
   // after them.
   stopping.signal.addEventListener('abort', () =>
-    realTime.setTimeout(() => realTime.setImmediate(acceptRepeat), SAME_REQUEST_MS).unref(),
+    realTime.setTimeout(() => realTime.setImmediate(enableForcedExit), SIGNAL_DEBOUNCE_MS).unref(),
   );
   // The listeners are never removed, because the library log-update ends the process itself if a signal has no other
   // listener.
   for (const signal of SIGNALS) {
     process.on(signal, () => {
-      if (isRepeatUrgent) {
+      if (forcesExitOnRepeat) {
         process.exit(EXIT_BY_SIGNAL + os.constants.signals[signal]);
       }
       if (!stopping.signal.aborted) {
@@ -89,7 +89,7 @@ export function exitDespiteBlockedOutput(): void {
 }
 
 /** Prints a warning or an error of a tool to standard error. */
-export function printRemark(text: string, level: LogLevel = 'error'): void {
+export function printDiagnostic(text: string, level: LogLevel = 'error'): void {
   console.error(withJournalPriority(printableLines(text), level, 2));
 }
 
@@ -109,7 +109,7 @@ export function onOutputError(error: NodeJS.ErrnoException): never {
   if (error.code === 'EPIPE') {
     process.exit(EXIT_SUCCESS);
   }
-  printRemark(`can't write to standard output: ${error.message}`);
+  printDiagnostic(`can't write to standard output: ${error.message}`);
   process.exit(EXIT_FAILURE);
 }
 

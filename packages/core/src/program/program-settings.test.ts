@@ -32,10 +32,10 @@ describe('setProperty', () => {
 });
 
 describe('loadProperties', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-properties-'));
-  const path = join(folder, 'driver.properties');
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-properties-'));
+  const path = join(directory, 'driver.properties');
   beforeAll(() => writeFileSync(path, '# settings\naeron.dir=/from/file\naeron.mtu.length:4k\n'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
   it.each([
     ['path', path],
@@ -48,7 +48,7 @@ describe('loadProperties', () => {
 
   it('reads a preset by its name if there is no such file', async () => {
     const settings = newSettings();
-    const presets = pathToFileURL(`${folder}/`);
+    const presets = pathToFileURL(`${directory}/`);
     await loadProperties(settings, 'driver.properties', presets);
     expect(settings.properties).toMatchObject({ 'aeron.mtu.length': '4k' });
     await expect(loadProperties(newSettings(), './driver.properties', presets)).rejects.toThrow(/ENOENT/);
@@ -57,8 +57,8 @@ describe('loadProperties', () => {
   });
 
   it('names a missing or malformed file', async () => {
-    await expect(loadProperties(newSettings(), join(folder, 'none'))).rejects.toThrow(/source=.*none: ENOENT/);
-    const bad = join(folder, 'bad.properties');
+    await expect(loadProperties(newSettings(), join(directory, 'none'))).rejects.toThrow(/source=.*none: ENOENT/);
+    const bad = join(directory, 'bad.properties');
     writeFileSync(bad, 'aeron.dir\n');
     await expect(loadProperties(newSettings(), bad)).rejects.toThrow(/bad\.properties line=1/);
   });

@@ -5,21 +5,28 @@
  */
 import { readdirSync } from 'node:fs';
 import { inspect } from 'node:util';
-import { errorRecord, findMisspeltNames, isAeronError, realTime, systemErrorOf, toError } from '@aeron/base/internal';
+import {
+  errorLogMessage,
+  findMisspeltNames,
+  isAeronError,
+  realTime,
+  systemErrorOf,
+  toError,
+} from '@aeron/base/internal';
 import { logSettings } from '../config/log-settings.ts';
 import { resolveSettings, selectsEvents } from '../config/resolve-settings.ts';
 import { environmentName, environmentNameOf, type SettingsTable } from '../config/settings.ts';
 import { ComponentLogger } from '../log/component-logger.ts';
 import { type StandardLogger, standardLogger } from '../log/standard-logger.ts';
 import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommandLine } from './command-line.ts';
-import { EXIT_FAILURE, EXIT_SUCCESS, EXIT_USAGE } from './exit-status.ts';
+import { EXIT_FAILURE, EXIT_SUCCESS, EXIT_USAGE } from './exit-codes.ts';
 import { type Print, printer } from './json-output.ts';
 import {
   exitDespiteBlockedOutput,
   onOutputError,
   type ProgramText,
   print,
-  printRemark,
+  printDiagnostic,
   stopOnSignals,
   stopWithNpx,
   USAGE_ADVICE,
@@ -33,10 +40,10 @@ const AGENT_MODULE = '@aeron/agent/register';
 /** Matches the variables that select events, such as `AERON_EVENT_LOG` and `AERON_EVENT_CLUSTER_LOG`. */
 const EVENT_SELECTION = /^AERON_EVENT_(\w+_)?LOG$/;
 
-const JSON_SWITCH = { '--json': 'prints the results as JSON, one object on each line' };
-const STACK_SWITCH = { '--stack-trace': 'prints the stack of an error that ends the program' };
+const JSON_FLAG = { '--json': 'prints the results as JSON, one object on each line' };
+const STACK_TRACE_FLAG = { '--stack-trace': 'prints the stack of an error that ends the program' };
 
-export interface ProgramCall<T extends SettingsTable = SettingsTable> extends CommandLine<T> {
+export interface ProgramContext<T extends SettingsTable = SettingsTable> extends CommandLine<T> {
   /** Aborted by SIGINT and SIGTERM: the program should end. */
   readonly signal: AbortSignal;
   /** Prints a result to standard output: as text, or with `--json` as an object. */
@@ -74,7 +81,7 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
    * @returns text to print, or an exit status. Without a status the program has succeeded, unless a signal has
    * interrupted it.
    */
-  run(call: ProgramCall<T>): ProgramText | Promise<number | undefined>;
+  run(call: ProgramContext<T>): ProgramText | Promise<number | undefined>;
 }
 
 /** Runs the program and sets the exit status of the process. Never rejects. */
@@ -84,10 +91,10 @@ export async function runProgram<T extends SettingsTable>(
 ): Promise<void> {
   const isServer = program.isServer === true;
   const stopping = new AbortController();
-  let call: ProgramCall<T> | undefined;
+  let call: ProgramContext<T> | undefined;
   let hasStarted = false;
   const report = (thrown: unknown): number =>
-    reportEnd(program, toError(thrown), call, { hasStarted, wantsStack: args.includes('--stack-trace') });
+    reportFatalError(program, toError(thrown), call, { hasStarted, wantsStack: args.includes('--stack-trace') });
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
   process.stderr.on('error', () => undefined); // there is no place left to report it
   if (!isServer) {
@@ -95,14 +102,14 @@ export async function runProgram<T extends SettingsTable>(
     // stack of a crash, because the crash may be impossible to repeat with that option.
     process.on('uncaughtException', (thrown) => process.exit(report(thrown)));
   }
-  let interruptedStatus: number | undefined;
+  let interruptedExitCode: number | undefined;
   let status: number | undefined;
   try {
     call = await prepare(program, args, stopping, () => {
       hasStarted = isServer;
     });
-    stopOnSignals(stopping, (signalStatus) => {
-      interruptedStatus = isServer ? undefined : signalStatus;
+    stopOnSignals(stopping, (signalExitCode) => {
+      interruptedExitCode = isServer ? undefined : signalExitCode;
     });
     const result = program.run(call);
     if (result instanceof Promise) {
@@ -116,12 +123,12 @@ export async function runProgram<T extends SettingsTable>(
     } else if (!stopping.signal.aborted || ![error, (error as Error)?.cause].includes(stopping.signal.reason)) {
       status = report(error);
     } else if (!isServer) {
-      printRemark(`${program.name}: interrupted`);
+      printDiagnostic(`${program.name}: interrupted`);
       status = EXIT_FAILURE;
     }
   }
   // A command that has finished its work despite a signal exits with success, so that a script does not repeat it.
-  process.exitCode = status === EXIT_SUCCESS ? status : (interruptedStatus ?? status ?? EXIT_SUCCESS);
+  process.exitCode = status === EXIT_SUCCESS ? status : (interruptedExitCode ?? status ?? EXIT_SUCCESS);
   if (isServer) {
     exitDespiteBlockedOutput();
   }
@@ -133,22 +140,22 @@ export async function runProgram<T extends SettingsTable>(
  *
  * @returns the exit status.
  */
-function reportEnd(
+function reportFatalError(
   { name, advise }: Pick<Program, 'name' | 'advise'>,
   error: Error,
-  call: Pick<ProgramCall, 'logger' | 'programLogger'> | undefined,
+  call: Pick<ProgramContext, 'logger' | 'programLogger'> | undefined,
   { hasStarted, wantsStack }: { readonly hasStarted: boolean; readonly wantsStack: boolean },
 ): number {
   const text = errorLines(error, advise?.(error), wantsStack).join('\n');
-  const record = { ...errorRecord(error, name, realTime.epochMs()), level: 'error', message: text } as const;
+  const record = { ...errorLogMessage(error, name, realTime.epochMs()), level: 'error', message: text } as const;
   if (call?.logger.standardOptions.logFormat === 'json') {
     call.programLogger.write(record);
   } else if (call !== undefined && hasStarted) {
     call.programLogger.write({ ...record, stack: wantsStack ? inspect(error) : undefined });
   } else {
-    printRemark(`${name}: ${text}`);
+    printDiagnostic(`${name}: ${text}`);
     if (wantsStack) {
-      printRemark(inspect(error));
+      printDiagnostic(inspect(error));
     }
   }
   return isUsageError(error) ? EXIT_USAGE : EXIT_FAILURE;
@@ -175,11 +182,11 @@ async function prepare<T extends SettingsTable>(
   args: readonly string[],
   stopping: AbortController,
   onStarted: () => void,
-): Promise<ProgramCall<T>> {
-  const switches = { ...(program.onlyLogs !== true && JSON_SWITCH), ...STACK_SWITCH };
+): Promise<ProgramContext<T>> {
+  const booleanFlags = { ...(program.onlyLogs !== true && JSON_FLAG), ...STACK_TRACE_FLAG };
   const hasLog = program.isServer === true;
   const otherSettings = [...(program.otherSettings ?? []), ...(hasLog ? [logSettings] : [])];
-  const definition = { ...withPropertiesFiles(program), switches, hasLog, otherSettings };
+  const definition = { ...withPropertiesFiles(program), booleanFlags, hasLog, otherSettings };
   const commandLine = parseCommandLine(definition, args);
   const isFile = (word: string): boolean =>
     program.presets !== undefined && (program.arguments === undefined || word.endsWith('.properties'));
@@ -202,7 +209,7 @@ async function prepare<T extends SettingsTable>(
     if (hasLog) {
       programLogger.log('SETTING_NOT_APPLIED', text);
     } else {
-      printRemark(`${program.name}: ${text}`, 'warn');
+      printDiagnostic(`${program.name}: ${text}`, 'warn');
     }
   }
   if (program.logsEvents?.(commandLine.arguments)) {

@@ -8,7 +8,7 @@ const WARM_UP_CALLS = 10_000;
 const CALLS_PER_BATCH = 1000;
 const DEFAULT_CALLS = 1_000_000;
 /** After so many batches in a row without allocation, more calls would show nothing new. */
-const QUIET_BATCHES = 10;
+const ALLOCATION_FREE_BATCHES = 10;
 const NOTHING = 0.5;
 /** With this option V8 compiles and collects on the calling thread. Runs then differ by less than a byte per call. */
 const PREDICTABLE = '--predictable';
@@ -34,17 +34,17 @@ export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, 
   }
   const overhead = Math.min(...Array.from({ length: 5 }, () => Math.abs(growthOfBatch(() => undefined))));
   const growths: number[] = [];
-  let quietBatches = 0;
-  for (let done = 0; done < calls && quietBatches < QUIET_BATCHES; done += CALLS_PER_BATCH) {
+  let allocationFreeBatches = 0;
+  for (let done = 0; done < calls && allocationFreeBatches < ALLOCATION_FREE_BATCHES; done += CALLS_PER_BATCH) {
     const perCall = (growthOfBatch(operation) - overhead) / CALLS_PER_BATCH;
     growths.push(perCall);
-    quietBatches = Math.abs(perCall) < enough ? quietBatches + 1 : 0;
+    allocationFreeBatches = Math.abs(perCall) < enough ? allocationFreeBatches + 1 : 0;
   }
-  const withoutCollection = growths
-    .slice(-QUIET_BATCHES)
+  const withoutGc = growths
+    .slice(-ALLOCATION_FREE_BATCHES)
     .filter((growth) => growth > -NOTHING)
     .sort((a, b) => a - b);
-  return withoutCollection[withoutCollection.length >> 1] ?? Number.POSITIVE_INFINITY;
+  return withoutGc[withoutGc.length >> 1] ?? Number.POSITIVE_INFINITY;
 }
 
 function growthOfBatch(operation: () => void): number {

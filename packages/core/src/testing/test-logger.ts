@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { type LogRecord, loggerOf } from '@aeron/base/internal';
+import { type LogMessage, loggerFromSink } from '@aeron/base/internal';
 import { ComponentLogger, withoutErrors } from '../log/component-logger.ts';
 
 /** A logger that passes each record on as `message [CODE]`. It leaves errors to the `errorHandler` of the test. */
-export function testLogger(onLine: (line: string, record: LogRecord) => unknown = () => undefined): ComponentLogger {
-  const target = loggerOf((record) => onLine(`${record.message} [${record.code}]`, record));
+export function testLogger(onLine: (line: string, record: LogMessage) => unknown = () => undefined): ComponentLogger {
+  const target = loggerFromSink((record) => onLine(`${record.message} [${record.code}]`, record));
   return new ComponentLogger('test', withoutErrors(target));
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
-import { type PlayedThread, PlayedThreads } from '../testing/played-thread.ts';
+import { type FakeThread, FakeThreads } from '../testing/fake-thread.ts';
 import { AgentThreads } from './agent-threads.ts';
 import { serveAgentThread } from './server-thread.ts';
 
@@ -10,11 +10,11 @@ const SECOND_NS = 1_000_000_000;
 function start() {
   const world = new SimulatedWorld(1);
   const { scheduler } = world.platform('host');
-  const threads = new PlayedThreads();
+  const threads = new FakeThreads();
   const errors: string[] = [];
   const plans = NAMES.map((name) => ({ name, module: 'module', data: { role: name } }));
   const starting = AgentThreads.start({ threads, scheduler }, plans, (error) => errors.push(error.message));
-  const [recorder, replayer, cleaner] = threads.spawned as [PlayedThread, PlayedThread, PlayedThread];
+  const [recorder, replayer, cleaner] = threads.spawned as [FakeThread, FakeThread, FakeThread];
   return { world, starting, spawned: threads.spawned, recorder, replayer, cleaner, errors };
 }
 
@@ -27,7 +27,7 @@ async function started() {
 }
 
 /** What a thread does after `close`. */
-function end(thread: PlayedThread): void {
+function end(thread: FakeThread): void {
   thread.emit({ kind: 'closed' });
   thread.exit(0);
 }
@@ -82,10 +82,10 @@ describe('AgentThreads', () => {
   it.each([
     [
       'reports a failure',
-      (thread: PlayedThread) => thread.emit({ kind: 'failed', error: { name: 'Error', message: 'boom' } }),
+      (thread: FakeThread) => thread.emit({ kind: 'failed', error: { name: 'Error', message: 'boom' } }),
       'boom',
     ],
-    ['throws', (thread: PlayedThread) => thread.throwError(new Error('bang')), 'bang'],
+    ['throws', (thread: FakeThread) => thread.throwError(new Error('bang')), 'bang'],
     ['just exits', () => undefined, 'ended unexpectedly: name=replayer exitCode=3'],
   ] as const)('reports a crash of a thread that %s', async (_how, prepare, message) => {
     const { threads, recorder, replayer, cleaner, errors } = await started();
@@ -140,9 +140,9 @@ describe('AgentThreads', () => {
 
   it.each([false, true])('sets whether the threads keep the process alive: %s', async (isHeld) => {
     const { threads, spawned } = await started();
-    threads.holdProcess(!isHeld);
-    threads.holdProcess(isHeld);
-    expect(spawned.map(({ isProcessHeld }) => isProcessHeld)).toEqual([isHeld, isHeld, isHeld]);
+    threads.setKeepAlive(!isHeld);
+    threads.setKeepAlive(isHeld);
+    expect(spawned.map(({ keepsProcessAlive }) => keepsProcessAlive)).toEqual([isHeld, isHeld, isHeld]);
   });
 });
 

@@ -8,7 +8,7 @@ import { isAeronError, toError } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
 import type { ComponentLogger } from '../log/component-logger.ts';
 import type { Platform } from '../platform/platform.ts';
-import { ThreadedServer, type ThreadPlan } from './threaded-server.ts';
+import { ThreadedServer, type ThreadSpec } from './threaded-server.ts';
 
 type AgentPlatform = Pick<Platform, 'threads' | 'scheduler'>;
 
@@ -19,7 +19,7 @@ export class AgentThreads {
 
   private constructor(
     platform: AgentPlatform,
-    plans: readonly ThreadPlan[],
+    plans: readonly ThreadSpec[],
     onError: ErrorHandler,
     logger?: ComponentLogger,
   ) {
@@ -54,7 +54,7 @@ export class AgentThreads {
    */
   static async start(
     platform: AgentPlatform,
-    plans: readonly ThreadPlan[],
+    plans: readonly ThreadSpec[],
     onError: ErrorHandler,
     logger?: ComponentLogger,
   ): Promise<AgentThreads> {
@@ -87,9 +87,9 @@ export class AgentThreads {
   }
 
   /** Sets whether the running threads keep the process alive; default true. */
-  holdProcess(isHeld: boolean): void {
+  setKeepAlive(isHeld: boolean): void {
     for (const thread of this.#threads) {
-      thread.holdProcess(isHeld);
+      thread.setKeepAlive(isHeld);
     }
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { DatagramOptions, DatagramSocket, NameLookup, Platform } from '../platform/platform.ts';
-import { EventLoopUse } from './run-agent.ts';
+import { EventLoopUsage } from './run-agent.ts';
 
 type State = DatagramSocket['state'];
 
@@ -21,7 +21,7 @@ function fixture(wait?: (timeoutNs: number) => void) {
       interfaces: () => ['interfaces'],
       bufferLimits: () => 'limits',
     },
-    names: {
+    dns: {
       lookup: () => {
         const lookup = { state: 'pending' as NameLookup['state'] };
         lookups.push(lookup);
@@ -30,7 +30,7 @@ function fixture(wait?: (timeoutNs: number) => void) {
     },
     files,
   } as unknown as Platform;
-  return { use: new EventLoopUse(platform), sockets, lookups, files };
+  return { use: new EventLoopUsage(platform), sockets, lookups, files };
 }
 
 const OPTIONS = {} as DatagramOptions;
@@ -57,7 +57,7 @@ describe('the event loop', () => {
 
   it('is needed while a name is looked up', () => {
     const { use, lookups } = fixture();
-    use.platform.names.lookup('far');
+    use.platform.dns.lookup('far');
     expect(use.isNeeded).toBe(true);
     (lookups[0] as { state: string }).state = 'resolved';
     expect(use.isNeeded).toBe(false);
@@ -73,7 +73,7 @@ describe('the event loop', () => {
     expect(use.wait).toBe(wait);
     (sockets[0] as { state: State }).state = 'closed';
     expect(use.wait).toBeUndefined();
-    use.platform.names.lookup('far');
+    use.platform.dns.lookup('far');
     expect(use.isNeeded).toBe(true);
   });
 

@@ -39,7 +39,7 @@ export function invokeServer(server: Server): InvokedServer {
       invoker.close();
       return closed;
     },
-    holdProcess: () => undefined,
+    setKeepAlive: () => undefined,
   };
 }
 

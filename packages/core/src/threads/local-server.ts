@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A server that runs in the calling thread, with further threads for some of its agents if it has any. */
 import { isAeronError, toError } from '@aeron/base/internal';
-import { type RunningAgent, runAgent, type ThreadPlatform, type ThreadUse } from './run-agent.ts';
+import { type RunningAgent, runAgent, type ThreadPlatform, type ThreadSharing } from './run-agent.ts';
 import type { RunningServer, Server } from './server.ts';
 
 /**
@@ -10,7 +10,7 @@ import type { RunningServer, Server } from './server.ts';
  * @param platform the platform that the server was assembled with.
  * @throws Error if the agent failed to start; the server is closed then.
  */
-export async function runServer(server: Server, platform: ThreadPlatform, use: ThreadUse): Promise<LocalServer> {
+export async function runServer(server: Server, platform: ThreadPlatform, use: ThreadSharing): Promise<LocalServer> {
   let termination: Error | undefined;
   const errorHandler = (error: Error): void => {
     termination ??= isAeronError(error, 'TERMINATED') ? error : undefined;
@@ -75,15 +75,15 @@ export class LocalServer implements RunningServer {
     }
   }
 
-  holdProcess(isHeld: boolean): void {
+  setKeepAlive(isHeld: boolean): void {
     this.#agent.keepAlive = isHeld;
-    this.#server.threads?.holdProcess(isHeld);
+    this.#server.threads?.setKeepAlive(isHeld);
   }
 
   #close(failure: Error | undefined): void {
     if (!this.#isClosing) {
       this.#isClosing = true;
-      this.#closeInOrder(failure).then(
+      this.#closeGracefully(failure).then(
         () => this.#settle.resolve(),
         (error: unknown) => this.#settle.reject(toError(error)),
       );
@@ -95,7 +95,7 @@ export class LocalServer implements RunningServer {
    *
    * @throws Error `failure` if it is given, and otherwise the first error from closing.
    */
-  async #closeInOrder(failure: Error | undefined): Promise<void> {
+  async #closeGracefully(failure: Error | undefined): Promise<void> {
     let problem = failure;
     const keep = (error: unknown): void => {
       problem ??= toError(error);

@@ -12,11 +12,11 @@ import { ThreadOwnerRunner } from './thread-owner-runner.ts';
 import { WakeIdleStrategy } from './wake-idle.ts';
 
 /**
- * How an agent shares its thread. A `guest` never blocks the event loop. An `owner` blocks it for up to 20 ms at a
- * time, which allows shorter idle times and uses less CPU. Use `owner` in worker threads, and in processes that do
+ * How an agent shares its thread. A `cooperative` never blocks the event loop. An `owner` blocks it for up to 20 ms at
+ * a time, which allows shorter idle times and uses less CPU. Use `owner` in worker threads, and in processes that do
  * nothing else.
  */
-export type ThreadUse = 'guest' | 'owner';
+export type ThreadSharing = 'cooperative' | 'owner';
 
 export interface RunAgentOptions {
   readonly agent: Agent;
@@ -47,13 +47,13 @@ export interface RunningAgent {
  * runner when a datagram arrives.
  */
 export interface ThreadPlatform extends Platform {
-  readonly eventLoop: EventLoopUse;
+  readonly eventLoop: EventLoopUsage;
   /** What wakes the thread. */
   readonly watches: WatchSet;
 }
 
 export function threadPlatform(platform: Platform): ThreadPlatform {
-  const eventLoop = new EventLoopUse(platform);
+  const eventLoop = new EventLoopUsage(platform);
   const watches = new WatchSet(new Sleeper());
   watches.scanSockets = platform.datagrams.scan;
   return { ...platform, ...eventLoop.platform, eventLoop, watches };
@@ -73,7 +73,7 @@ export function threadWatches(platform: Platform): WatchSet | undefined {
  * @param platform the platform that the agent uses.
  * @throws Error if `onStart` failed; the agent is closed then.
  */
-export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUse): RunningAgent {
+export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadSharing): RunningAgent {
   const { agent } = options;
   let startError: Error | undefined;
   const errorHandler: ErrorHandler = (error) => {
@@ -97,13 +97,19 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use
   return runner;
 }
 
-function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUse): AgentRunner | ThreadOwnerRunner {
+function start(
+  options: RunAgentOptions,
+  platform: ThreadPlatform,
+  use: ThreadSharing,
+): AgentRunner | ThreadOwnerRunner {
   const { clock, scheduler, eventLoop, watches, wakePipes } = platform;
   const { agent, errorHandler, idleStrategy: backoff, countsBytes = false } = options;
   const isWoken = backoff.alias === 'wake';
-  const seesSyncs = isWoken && wakePipes?.wait !== undefined;
+  const observesSyncs = isWoken && wakePipes?.wait !== undefined;
   const needsEventLoop = (): boolean =>
-    use === 'guest' || (seesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) || agent.needsEventLoop === true;
+    use === 'cooperative' ||
+    (observesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) ||
+    agent.needsEventLoop === true;
   const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;
   // Only an agent that owns its thread may spin. A guest's spinning would delay the application in the same thread, and
   // the guest may be waiting for that application.
@@ -112,7 +118,7 @@ function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUs
   const idling = isWoken
     ? { idleStrategy: new WakeIdleStrategy(wake, platform), sleeper: watches.sleeper }
     : { idleStrategy: backoff };
-  if (use === 'guest') {
+  if (use === 'cooperative') {
     const runner = new AgentRunner({ agent, errorHandler, ...idling });
     runner.startOnEventLoop({ scheduler, clock });
     return runner;
@@ -129,11 +135,11 @@ function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUs
 // and background syncs of files. While they wait for none of these, the thread may block instead of returning to the
 // event loop. Blocking costs half as much, and allows shorter idle times than timers do.
 
-type AgentPlatform = Pick<Platform, 'datagrams' | 'names' | 'files'>;
+type AgentPlatform = Pick<Platform, 'datagrams' | 'dns' | 'files'>;
 
-export class EventLoopUse {
+export class EventLoopUsage {
   /** The platform for the agents. It does the same as the given one, and tracks what is in use. */
-  readonly platform: Pick<Platform, 'datagrams' | 'names'>;
+  readonly platform: Pick<Platform, 'datagrams' | 'dns'>;
   /** Called when a datagram arrives at a socket whose receive queue was empty. */
   onReadable: () => void = () => undefined;
   readonly #platform: AgentPlatform;
@@ -141,7 +147,7 @@ export class EventLoopUse {
   #lookups: NameLookup[] = [];
 
   constructor(platform: AgentPlatform) {
-    const { datagrams, names } = platform;
+    const { datagrams, dns: names } = platform;
     this.#platform = platform;
     this.platform = {
       datagrams: {
@@ -160,7 +166,7 @@ export class EventLoopUse {
         interfaces: () => datagrams.interfaces(),
         bufferLimits: () => datagrams.bufferLimits(),
       },
-      names: {
+      dns: {
         lookup: (host) => {
           const lookup = names.lookup(host);
           this.#lookups.push(lookup);

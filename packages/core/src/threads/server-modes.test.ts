@@ -103,13 +103,16 @@ function fixture(): Fixture {
     void serveAgentThread<RingQueueMemory<Queues>>(context, (queueMemory, errorHandler) => {
       const threaded = threadPlatform(platform);
       const agent = new Writer(new RingQueues(queueMemory), threaded);
-      return runAgent({ agent, idleStrategy: IDLE, errorHandler }, threaded, 'guest');
+      return runAgent({ agent, idleStrategy: IDLE, errorHandler }, threaded, 'cooperative');
     });
   });
   world.registerThread('server-module', (context) => {
     void serveServerThread(context, async (thread) => {
       const threaded = threadPlatform(thread.platform(platform));
-      return { server: await runServer(await withWriterThread(all, threaded), threaded, 'guest'), info: 'started' };
+      return {
+        server: await runServer(await withWriterThread(all, threaded), threaded, 'cooperative'),
+        info: 'started',
+      };
     });
   });
   return all;
@@ -134,13 +137,13 @@ async function withWriterThread(all: Fixture, platform: Platform): Promise<Serve
 const MODES: readonly (readonly [string, (all: Fixture) => Promise<RunningServer>])[] = [
   [
     'all agents in the calling thread',
-    async (all) => runServer(withAllAgents(all), threadPlatform(all.platform), 'guest'),
+    async (all) => runServer(withAllAgents(all), threadPlatform(all.platform), 'cooperative'),
   ],
   [
     'the conductor in the calling thread, the writer in another',
     async (all) => {
       const threaded = threadPlatform(all.platform);
-      return runServer(await withWriterThread(all, threaded), threaded, 'guest');
+      return runServer(await withWriterThread(all, threaded), threaded, 'cooperative');
     },
   ],
   [
@@ -229,7 +232,7 @@ it('invokeServer runs the duty cycles by hand', async () => {
 
 it('a thread that ends right after its server has closed releases the files once', async () => {
   const all = fixture();
-  const running = await runServer(withAllAgents(all), threadPlatform(all.platform), 'guest');
+  const running = await runServer(withAllAgents(all), threadPlatform(all.platform), 'cooperative');
   await settled(all.world, running.close());
   running.closeNow();
   expect(all.events).toEqual(['files released']);

@@ -54,13 +54,13 @@ export async function serveServerThread<Data, Message>(
   let server: StartedServer['server'] | undefined;
   let prepareClose: StartedServer['prepareClose'];
   let threads: RelayedThreads | undefined;
-  let isCloseWanted = false;
+  let isCloseRequested = false;
   let onDone: (() => void) | undefined;
   context.onMessage((message) => {
     const received = message as ToThread;
     switch (received.kind) {
       case 'close':
-        isCloseWanted = true;
+        isCloseRequested = true;
         void server?.close();
         break;
       case 'prepare-close':
@@ -99,7 +99,7 @@ export async function serveServerThread<Data, Message>(
     // clients would keep waiting.
     context.onExit(() => started.server.closeNow());
     post({ kind: 'ready', info: started.info });
-    if (isCloseWanted) {
+    if (isCloseRequested) {
       void server.close();
     }
   } catch (error) {

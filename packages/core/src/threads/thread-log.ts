@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends the log records of a worker thread to its owner, in whose thread the logger runs. */
-import { AeronError, type Logger, type LogRecord, loggerOf, passRecord, realTime } from '@aeron/base/internal';
+import {
+  AeronError,
+  dispatchLogMessage,
+  type Logger,
+  type LogMessage,
+  loggerFromSink,
+  realTime,
+} from '@aeron/base/internal';
 import type { FromThread } from './thread-messages.ts';
 
 /** Bounds the memory of the records that a blocked owner has not taken. */
@@ -9,7 +16,7 @@ const OVERDUE_MS = 1000;
 
 export class ThreadLog {
   /** It throws when too many records wait, so that the `ComponentLogger` before it counts the loss. */
-  readonly logger: Logger = loggerOf((record) => this.#send(record));
+  readonly logger: Logger = loggerFromSink((record) => this.#send(record));
   /** If set, it also gets each warning and error that the owner has not taken in time. */
   fallback: Logger | undefined;
   readonly #post: (message: FromThread) => void;
@@ -20,12 +27,12 @@ export class ThreadLog {
     this.#post = post;
   }
 
-  #send(record: LogRecord): void {
+  #send(record: LogMessage): void {
     const takenCount = this.#takenCount;
     const fallback = record.level === 'info' ? undefined : this.fallback;
     if (this.#sentCount - Atomics.load(takenCount, 0) >= MAX_WAITING_COUNT) {
       if (fallback !== undefined && record.code !== 'LOG_DROPPED') {
-        passRecord(fallback, record);
+        dispatchLogMessage(fallback, record);
       }
       throw new AeronError('INSUFFICIENT_CAPACITY', 'the owner of this thread takes no log records');
     }
@@ -33,7 +40,7 @@ export class ThreadLog {
     this.#post({ kind: 'log', record, takenCount });
     if (fallback !== undefined) {
       realTime
-        .setTimeout(() => Atomics.load(takenCount, 0) < count && passRecord(fallback, record), OVERDUE_MS)
+        .setTimeout(() => Atomics.load(takenCount, 0) < count && dispatchLogMessage(fallback, record), OVERDUE_MS)
         .unref();
     }
   }

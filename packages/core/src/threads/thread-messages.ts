@@ -10,7 +10,7 @@
  * Any other exit is a crash.
  */
 
-import type { LogRecord } from '@aeron/base/internal';
+import type { LogMessage } from '@aeron/base/internal';
 import type { ErrorData } from '../base/error-data.ts';
 
 /** A message from the worker thread to its owner. The thread ends after it has sent `failed` or `closed`. */
@@ -21,7 +21,7 @@ export type FromThread =
   /** An error for the error handler; the agents go on. */
   | { readonly kind: 'error'; readonly error: ErrorData }
   /** A record for the owner's logger. The owner increments `takenCount`, which is shared memory. */
-  | { readonly kind: 'log'; readonly record: LogRecord; readonly takenCount: BigInt64Array }
+  | { readonly kind: 'log'; readonly record: LogMessage; readonly takenCount: BigInt64Array }
   /** Anything else that a thread tells its owner. */
   | { readonly kind: 'message'; readonly message: unknown }
   /** Asks the owner to run its `onCall` handler. The server waits for the answer `done`. */

@@ -10,7 +10,7 @@ const PARK_NS = 1_000_000;
 
 /** An agent, a clock that moves with each duty cycle and park, and an event loop that the test turns. */
 function newFixture(
-  idleAnswer: number,
+  idleResult: number,
   doWork: (pass: number) => number = () => 0,
   needsEventLoop = () => false,
   hasSockets = () => false,
@@ -44,7 +44,7 @@ function newFixture(
       wait: () => (hasSockets() ? wait : undefined),
       agent,
       needsEventLoop,
-      idleStrategy: new FixedIdleStrategy('test', idleAnswer),
+      idleStrategy: new FixedIdleStrategy('test', idleResult),
       errorHandler: (error) => errors.push(error),
       sleeper: rest && new Sleeper(),
     },

@@ -2,7 +2,7 @@
 /**
  * Runs an agent in a thread that has nothing else to do. The thread parks as the idle strategy says, and returns to the
  * event loop every few milliseconds, because messages, signals and the clean-up of unmapped memory arrive there. While
- * the agent waits for something on the event loop (see EventLoopUse), the runner returns to it whenever the agent
+ * the agent waits for something on the event loop (see EventLoopUsage), the runner returns to it whenever the agent
  * idles, and often while it works.
  */
 
@@ -31,7 +31,7 @@ const TIMER_RESOLUTION_NS = 1_000_000;
  */
 const TIMER_SLACK_NS = 50_000;
 /** The longest time for which the runner repeats long parks without a duty cycle in between. */
-const REST_NS = 100_000_000;
+const MAX_IDLE_NS = 100_000_000;
 
 type AgentPlatform = Pick<Platform, 'clock' | 'scheduler' | 'threads'> & Partial<Pick<Platform, 'wakePipes' | 'files'>>;
 
@@ -72,7 +72,7 @@ export class ThreadOwnerRunner {
    * Whether the last long park ran to its timeout. If so, the event loop has no events and only timers to run, so it
    * can get its turn less often.
    */
-  #isAtRest = false;
+  #isFullyIdle = false;
 
   constructor(options: ThreadOwnerOptions, platform: AgentPlatform) {
     this.#invoker = new AgentInvoker(options);
@@ -154,9 +154,9 @@ export class ThreadOwnerRunner {
     const endNs = clock.nanoTime() + EVENT_LOOP_SLICE_NS;
     do {
       const workCount = this.#invoker.invoke();
-      const answer = this.#idleStrategy.idle(workCount);
-      if (answer !== IDLE_CONTINUE) {
-        return answer;
+      const response = this.#idleStrategy.idle(workCount);
+      if (response !== IDLE_CONTINUE) {
+        return response;
       }
       if (workCount <= 0) {
         return IDLE_YIELD; // Yield, because datagrams are sent and received only while the event loop runs.
@@ -171,36 +171,36 @@ export class ThreadOwnerRunner {
     const wait = this.#wait(); // Fetched once per slice, so the wait covers a new socket only from the next slice on.
     let busySinceNs = startNs;
     for (;;) {
-      const answer = this.#idleStrategy.idle(this.#invoker.invoke());
+      const response = this.#idleStrategy.idle(this.#invoker.invoke());
       if (!this.#mayRun || this.#needsEventLoop()) {
         return IDLE_YIELD;
       }
       const nowNs = clock.nanoTime();
-      if (answer > 0 && this.#sleeper !== undefined) {
+      if (response > 0 && this.#sleeper !== undefined) {
         // The event loop gets its turn before a sleep, because a turn after the sleep would delay the work that has
         // woken the thread.
-        if (nowNs - startNs >= (this.#isAtRest ? REST_NS : SLICE_NS) || !this.#sleep(answer, wait)) {
+        if (nowNs - startNs >= (this.#isFullyIdle ? MAX_IDLE_NS : SLICE_NS) || !this.#sleep(response, wait)) {
           return IDLE_YIELD;
         }
         busySinceNs = clock.nanoTime();
         continue;
       }
-      if (answer !== IDLE_CONTINUE) {
-        this.#park(answer, wait);
+      if (response !== IDLE_CONTINUE) {
+        this.#park(response, wait);
       }
       // While a sync is pending, the slice is short, because the sync's result arrives on the event loop.
-      const busyNs = nowNs + Math.max(answer, 0) - busySinceNs;
+      const busyNs = nowNs + Math.max(response, 0) - busySinceNs;
       if (busyNs >= SLICE_NS || (busyNs >= EVENT_LOOP_SLICE_NS && files?.pendingSyncCount)) {
         return IDLE_YIELD;
       }
     }
   }
 
-  #park(answer: number, wait: Datagrams['wait']): void {
+  #park(response: number, wait: Datagrams['wait']): void {
     if (wait === undefined) {
-      this.#platform.threads.park(Math.max(answer, 0));
+      this.#platform.threads.park(Math.max(response, 0));
     } else {
-      wait(Math.max(answer, 0));
+      wait(Math.max(response, 0));
     }
   }
 
@@ -212,17 +212,16 @@ export class ThreadOwnerRunner {
     this.#isParkLong = durationNs > TIMER_RESOLUTION_NS;
     if (waitForAll === undefined) {
       this.#park(durationNs, wait);
-    } else if (sleeper.fallAsleep()) {
+    } else if (sleeper.prepareSleep()) {
       // After a timeout, the thread asks the schedule whether it may go on sleeping. That costs much less than a pass
       // with cold caches.
-      for (let parkNs = durationNs, leftNs = REST_NS; parkNs > 0; ) {
+      for (let parkNs = durationNs, leftNs = MAX_IDLE_NS; parkNs > 0; ) {
         result = waitForAll(sleeper.wakePipe, parkNs);
         leftNs -= parkNs;
-        parkNs =
-          result === 'timeout' && this.#isParkLong && leftNs > 0 ? (this.#agent.schedule?.prolongRest() ?? 0) : 0;
+        parkNs = result === 'timeout' && this.#isParkLong && leftNs > 0 ? (this.#agent.schedule?.extendIdle() ?? 0) : 0;
       }
     }
-    this.#isAtRest = this.#isParkLong && result === 'timeout' && this.#agent.schedule !== undefined;
+    this.#isFullyIdle = this.#isParkLong && result === 'timeout' && this.#agent.schedule !== undefined;
     this.#resume();
     return result !== 'event-loop';
   }
@@ -231,13 +230,13 @@ export class ThreadOwnerRunner {
     this.#sleeper?.takeSignals();
     const { schedule } = this.#agent;
     if (this.#isParkLong && schedule !== undefined) {
-      schedule.hasRested = true;
+      schedule.hasParked = true;
     }
     this.#isParkLong = false;
   }
 
   /** Prepares a park on the event loop. @returns its duration, or IDLE_YIELD if there is a signal already. */
-  #fallAsleep(durationNs: number): number {
+  #prepareSleep(durationNs: number): number {
     const sleeper = this.#sleeper;
     if (sleeper?.wakePipe === undefined) {
       return durationNs;
@@ -248,23 +247,23 @@ export class ThreadOwnerRunner {
     }
     this.#isParkLong = durationNs > TIMER_RESOLUTION_NS;
     sleeper.listen(this.#onWake);
-    return sleeper.fallAsleep() ? durationNs : IDLE_YIELD;
+    return sleeper.prepareSleep() ? durationNs : IDLE_YIELD;
   }
 
   /** Schedules the next slice after the idle time, or closes the agent. */
-  #next(idleAnswer: number): void {
-    const answer = idleAnswer > 0 && this.#mayRun ? this.#fallAsleep(idleAnswer) : idleAnswer;
+  #next(idleResult: number): void {
+    const response = idleResult > 0 && this.#mayRun ? this.#prepareSleep(idleResult) : idleResult;
     const { scheduler, threads } = this.#platform;
     this.#handle = undefined;
-    this.#isParked = answer >= TIMER_RESOLUTION_NS;
+    this.#isParked = response >= TIMER_RESOLUTION_NS;
     if (!this.#mayRun) {
       this.#invoker.close();
       this.#settle.resolve();
     } else if (this.#isParked) {
-      this.#handle = scheduler.after(Math.floor(answer / TIMER_RESOLUTION_NS), this.#slice, this.#keepAlive);
+      this.#handle = scheduler.after(Math.floor(response / TIMER_RESOLUTION_NS), this.#slice, this.#keepAlive);
     } else {
-      if (answer >= TIMER_SLACK_NS) {
-        threads.park(answer);
+      if (response >= TIMER_SLACK_NS) {
+        threads.park(response);
       }
       this.#handle = scheduler.soon(this.#slice, this.#keepAlive);
     }

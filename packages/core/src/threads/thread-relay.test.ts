@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ThreadHandle } from '../platform/platform.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
-import { type PlayedThread, PlayedThreads } from '../testing/played-thread.ts';
+import { type FakeThread, FakeThreads } from '../testing/fake-thread.ts';
 import type { ThreadEvent } from './thread-messages.ts';
 import { RelayedThreads, ThreadRelay } from './thread-relay.ts';
 
@@ -11,7 +11,7 @@ const DATA = { role: 'test' };
 function start(spawnError?: Error) {
   const world = new SimulatedWorld(1);
   const { scheduler, threads } = world.platform('host');
-  const played = new PlayedThreads();
+  const played = new FakeThreads();
   played.spawnError = spawnError;
   const { spawned } = played;
   const server = { isRunning: true };
@@ -47,7 +47,7 @@ describe('threads that a server has its owner start', () => {
     const events = handles.map(eventsOf);
     handles[1].post({ kind: 'close' });
     await turn();
-    const [one, two] = spawned as [PlayedThread, PlayedThread];
+    const [one, two] = spawned as [FakeThread, FakeThread];
     expect([one, two].map(({ name, data, posted }) => [name, data, posted])).toEqual([
       ['one', DATA, []],
       ['two', DATA, [{ kind: 'close' }]],
@@ -80,7 +80,7 @@ describe('threads that a server has its owner start', () => {
     }
     await turn();
     server.isRunning = false;
-    const [one, two, three] = spawned as [PlayedThread, PlayedThread, PlayedThread];
+    const [one, two, three] = spawned as [FakeThread, FakeThread, FakeThread];
     one.exit(0);
     await turn();
     let isClosed = false;
@@ -106,11 +106,11 @@ describe('threads that a server has its owner start', () => {
     const { relay, relayed, spawned } = start();
     relayed.spawn('one', 'm', DATA);
     await turn();
-    relay.holdProcess(false);
+    relay.setKeepAlive(false);
     relayed.spawn('two', 'm', DATA);
     await turn();
-    expect(spawned.map(({ isProcessHeld }) => isProcessHeld)).toEqual([false, false]);
-    relay.holdProcess(true);
-    expect(spawned.map(({ isProcessHeld }) => isProcessHeld)).toEqual([true, true]);
+    expect(spawned.map(({ keepsProcessAlive }) => keepsProcessAlive)).toEqual([false, false]);
+    relay.setKeepAlive(true);
+    expect(spawned.map(({ keepsProcessAlive }) => keepsProcessAlive)).toEqual([true, true]);
   });
 });

@@ -78,7 +78,7 @@ class RelayedThread implements ThreadHandle {
     this.#onError = listener;
   }
 
-  holdProcess(): void {
+  setKeepAlive(): void {
     // the owner decides for all threads of the server
   }
 
@@ -131,10 +131,10 @@ export class ThreadRelay {
   }
 
   /** Sets whether the threads keep the process alive, also those that start later; default true. */
-  holdProcess(isHeld: boolean): void {
+  setKeepAlive(isHeld: boolean): void {
     this.#isHeld = isHeld;
     for (const thread of this.#running.values()) {
-      thread.holdProcess(isHeld);
+      thread.setKeepAlive(isHeld);
     }
   }
 
@@ -153,7 +153,7 @@ export class ThreadRelay {
       }
       const thread = this.#platform.threads.spawn(name, module, data);
       this.#running.set(id, thread);
-      thread.holdProcess(this.#isHeld);
+      thread.setKeepAlive(this.#isHeld);
       thread.onMessage((message) => this.#post({ step: 'message', id, message }));
       thread.onError((error) => this.#post({ step: 'error', id, error: errorToData(error) }));
       thread.exited.then((exitCode) => {

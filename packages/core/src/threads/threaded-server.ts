@@ -14,7 +14,7 @@ import { CLOSE, CLOSE_TIMEOUT_MS, type FromThread, type ThreadRole, type ToThrea
 import { ThreadRelay } from './thread-relay.ts';
 
 /** Describes a thread to start. */
-export interface ThreadPlan {
+export interface ThreadSpec {
   /** The name of the thread, which the tools of the operating system show. */
   readonly name: string;
   /** File URL of the module that calls `serveServerThread` or `serveAgentThread`. */
@@ -51,7 +51,7 @@ type AgentPlatform = Pick<Platform, 'threads' | 'scheduler'>;
  */
 export function startServerThread(
   platform: AgentPlatform,
-  plan: ThreadPlan,
+  plan: ThreadSpec,
   handlers: ThreadHandlers,
 ): Promise<ThreadedServer> {
   return new ThreadedServer(platform, 'server', plan, handlers).started;
@@ -78,7 +78,7 @@ export class ThreadedServer {
   #hasExited = false;
   #closeTimer: unknown;
 
-  constructor(platform: AgentPlatform, role: ThreadRole, plan: ThreadPlan, handlers: ThreadHandlers) {
+  constructor(platform: AgentPlatform, role: ThreadRole, plan: ThreadSpec, handlers: ThreadHandlers) {
     const thread = platform.threads.spawn(plan.name, plan.module, plan.data, plan.heapMiB);
     this.#role = role;
     this.#platform = platform;
@@ -139,9 +139,9 @@ export class ThreadedServer {
     void this.#thread.terminate();
   }
 
-  holdProcess(isHeld: boolean): void {
-    this.#thread.holdProcess(isHeld);
-    this.#agentThreads.holdProcess(isHeld);
+  setKeepAlive(isHeld: boolean): void {
+    this.#thread.setKeepAlive(isHeld);
+    this.#agentThreads.setKeepAlive(isHeld);
   }
 
   #post(message: ToThread): void {

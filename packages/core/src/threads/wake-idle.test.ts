@@ -33,12 +33,12 @@ function scene(countsBytes: boolean) {
   /** @returns the last answer of the strategy. */
   const idleFor = (durationNs: number): number => {
     const endNs = nowNs + durationNs;
-    let answer = 0;
+    let response = 0;
     while (nowNs < endNs) {
-      answer = strategy.idle(schedule.doWork());
-      nowNs = Math.min(nowNs + Math.max(answer, 2000), endNs);
+      response = strategy.idle(schedule.doWork());
+      nowNs = Math.min(nowNs + Math.max(response, 2000), endNs);
     }
-    return answer;
+    return response;
   };
   /** @returns how many bursts have woken the thread. */
   const produce = (length: number, pauseNs: number, count = BURST_COUNT): number => {

@@ -13,7 +13,7 @@
 
 import type { Agent } from '../agent/agent.ts';
 import { IDLE_CONTINUE, type IdleStrategy } from '../agent/idle-strategy.ts';
-import { REST_DUE, REST_POLLING, REST_UNSIGNALLED } from '../agent/schedule.ts';
+import { IDLE_DUE, IDLE_POLLING, IDLE_UNSIGNALLED } from '../agent/schedule.ts';
 import type { Platform } from '../platform/platform.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { HeavyLoad } from '../wake/heavy-load.ts';
@@ -21,7 +21,7 @@ import { Spin } from '../wake/spin.ts';
 import type { WatchSet } from '../wake/watch-set.ts';
 
 /** The longest park that blocks the thread. It needs a limit, because timers of the event loop do not end it. */
-const LONGEST_PARK_NS = 100_000_000;
+const MAX_PARK_NS = 100_000_000;
 const FIRST_PARK_NS = 125_000;
 /**
  * Under a heavy load, the thread follows `backoff` until its parks exceed this duration. The parks up to that point
@@ -71,23 +71,23 @@ export class WakeIdleStrategy implements IdleStrategy {
         return IDLE_CONTINUE;
       }
     }
-    const restNs = schedule === undefined ? REST_POLLING : schedule.restNs();
-    if (restNs === REST_DUE) {
+    const idleTimeNs = schedule === undefined ? IDLE_POLLING : schedule.idleTimeNs();
+    if (idleTimeNs === IDLE_DUE) {
       return IDLE_CONTINUE;
     }
     if (this.#load.isHeavy) {
-      const answer = backoff.idle(0);
-      if (answer <= MAX_HEAVY_PARK_NS) {
-        return answer;
+      const response = backoff.idle(0);
+      if (response <= MAX_HEAVY_PARK_NS) {
+        return response;
       }
       this.#load.isHeavy = false;
       watches.isArming = true;
       return IDLE_CONTINUE;
     }
-    if (maySpin && restNs !== REST_UNSIGNALLED && this.#spin.goOn()) {
+    if (maySpin && idleTimeNs !== IDLE_UNSIGNALLED && this.#spin.shouldContinue()) {
       return IDLE_CONTINUE;
     }
-    return watches.sleeper.takeSignals() ? IDLE_CONTINUE : this.#park(restNs);
+    return watches.sleeper.takeSignals() ? IDLE_CONTINUE : this.#park(idleTimeNs);
   }
 
   reset(): void {
@@ -96,15 +96,15 @@ export class WakeIdleStrategy implements IdleStrategy {
     this.#parkNs = FIRST_PARK_NS;
   }
 
-  #park(restNs: number): number {
+  #park(idleTimeNs: number): number {
     const { backoff, hasUnwatchedSockets, maySpin } = this.#options;
-    if (restNs === REST_UNSIGNALLED || hasUnwatchedSockets()) {
+    if (idleTimeNs === IDLE_UNSIGNALLED || hasUnwatchedSockets()) {
       return backoff.idle(0);
     }
-    if (restNs !== REST_POLLING) {
+    if (idleTimeNs !== IDLE_POLLING) {
       // An agent that shares its thread with the application can only park with a timer of the event loop. The park
       // time is then rounded up to whole ms, because a timer that fires before the deadline would find no work.
-      return maySpin ? Math.min(restNs, LONGEST_PARK_NS) : Math.ceil(restNs / NS_PER_MS) * NS_PER_MS;
+      return maySpin ? Math.min(idleTimeNs, MAX_PARK_NS) : Math.ceil(idleTimeNs / NS_PER_MS) * NS_PER_MS;
     }
     const parkNs = this.#parkNs;
     this.#parkNs = Math.min(2 * parkNs, NS_PER_MS);

@@ -73,8 +73,8 @@ export class Sleeper {
    *
    * @returns false if signals are pending. The caller must then call `takeSignals` first.
    */
-  fallAsleep(): boolean {
-    return this.#claimedSlot?.file.fallAsleep(this.#claimedSlot.slot) ?? true;
+  prepareSleep(): boolean {
+    return this.#claimedSlot?.file.prepareSleep(this.#claimedSlot.slot) ?? true;
   }
 
   /** Ends the sleep, and fires the watches that were signalled. @returns whether there was a signal. */

@@ -18,23 +18,23 @@ const MAX_SKIP_COUNT = 63;
  * If a yield takes longer than this, the core was lost to a thread that never sleeps. Spinning is then worse than
  * sleeping, because a sleeping thread gets the core back as soon as it is woken.
  */
-const LOST_CORE_NS = 1_500_000;
+const PREEMPTION_THRESHOLD_NS = 1_500_000;
 /**
  * After losing the core, the thread pauses its spinning for this multiple of the lost time. That limits such losses to
  * 2 % of the time.
  */
-const LOST_CORE_PAUSE_FACTOR = 50;
+const PREEMPTION_BACKOFF_FACTOR = 50;
 /**
  * The amount of pause time that is forgiven. Each time that the thread loses its core, it owes a longer pause from
  * spinning. The thread stops spinning only while it owes more than this amount. So one short loss, such as to the
  * compiler or the garbage collector, causes no pause.
  */
-const FORGIVEN_PAUSE_NS = 400_000_000;
-const MAX_PAUSE_NS = 10_000_000_000;
+const BACKOFF_TOLERANCE_NS = 400_000_000;
+const MAX_BACKOFF_NS = 10_000_000_000;
 
 export class Spin {
   readonly #clock: Pick<Clock, 'nanoTime'>;
-  readonly #wakePipes: Pick<WakePipes, 'yieldCore'> | undefined;
+  readonly #wakePipes: Pick<WakePipes, 'yieldCpu'> | undefined;
   #state: 'working' | 'spinning' | 'over' = 'over';
   #endNs = 0;
   #latestEndNs = 0;
@@ -42,11 +42,11 @@ export class Spin {
    * Each time the thread loses its core during a spin, it owes a pause from spinning. This is the time at which all
    * those pauses would be over.
    */
-  #paidOffNs = Number.NEGATIVE_INFINITY;
+  #backoffEndNs = Number.NEGATIVE_INFINITY;
   #skipCount = 0;
   #skipsLeft = 0;
 
-  constructor(clock: Pick<Clock, 'nanoTime'>, wakePipes: Pick<WakePipes, 'yieldCore'> | undefined) {
+  constructor(clock: Pick<Clock, 'nanoTime'>, wakePipes: Pick<WakePipes, 'yieldCpu'> | undefined) {
     this.#clock = clock;
     this.#wakePipes = wakePipes;
   }
@@ -64,7 +64,7 @@ export class Spin {
   }
 
   /** Call it after a poll without work. @returns whether to poll again instead of sleeping. */
-  goOn(): boolean {
+  shouldContinue(): boolean {
     if (this.#state === 'working' && this.#skipsLeft > 0) {
       this.#skipsLeft--;
       this.#state = 'over';
@@ -73,7 +73,7 @@ export class Spin {
       return false;
     }
     const nowNs = this.#clock.nanoTime();
-    if (nowNs < this.#paidOffNs - FORGIVEN_PAUSE_NS) {
+    if (nowNs < this.#backoffEndNs - BACKOFF_TOLERANCE_NS) {
       this.#state = 'over';
       return false;
     }
@@ -88,11 +88,12 @@ export class Spin {
       this.#skipsLeft = this.#skipCount;
       return false;
     }
-    this.#wakePipes?.yieldCore();
-    const lostNs = this.#clock.nanoTime() - nowNs;
-    this.#endNs = Math.min(this.#endNs + lostNs, this.#latestEndNs);
-    if (lostNs > LOST_CORE_NS) {
-      this.#paidOffNs = Math.max(this.#paidOffNs, nowNs) + Math.min(lostNs * LOST_CORE_PAUSE_FACTOR, MAX_PAUSE_NS);
+    this.#wakePipes?.yieldCpu();
+    const preemptedNs = this.#clock.nanoTime() - nowNs;
+    this.#endNs = Math.min(this.#endNs + preemptedNs, this.#latestEndNs);
+    if (preemptedNs > PREEMPTION_THRESHOLD_NS) {
+      this.#backoffEndNs =
+        Math.max(this.#backoffEndNs, nowNs) + Math.min(preemptedNs * PREEMPTION_BACKOFF_FACTOR, MAX_BACKOFF_NS);
     }
     return true;
   }

@@ -36,10 +36,10 @@ export const ASLEEP = 1;
 /** A wake file, as wait queues and sleepers use it. `WakeFile` describes the calls. */
 export interface WaitQueueFile {
   readonly directory: string;
-  declareClient(clientId: number): void;
+  markClientSignalling(clientId: number): void;
   claim(): ClaimedSlot | undefined;
   wake(slot: number, key: number): void;
-  fallAsleep(slot: number): boolean;
+  prepareSleep(slot: number): boolean;
   takeKeys(slot: number, onKey: (key: number) => void): boolean;
   close(): void;
 }
@@ -78,7 +78,7 @@ export class WaitQueue {
   readonly key: number = 0;
   readonly #words: Int32Array = NO_WORDS;
   readonly #token: number = 0;
-  #unheardCount = 0;
+  #unarmedSignalCount = 0;
 
   /** @param token a nonzero number that distinguishes the wait queues that use the same memory. */
   constructor(file: WaitQueueFile | undefined, words: Int32Array, key: number, token = 1) {
@@ -89,13 +89,13 @@ export class WaitQueue {
   }
 
   /** Whether every producer signals. If not, consumers must poll. */
-  get isAnnounced(): boolean {
+  get isAlwaysSignalled(): boolean {
     return this.#words[TOKEN] === this.#token;
   }
 
-  set isAnnounced(isAnnounced: boolean) {
-    if (this.file !== undefined && isAnnounced !== this.isAnnounced) {
-      this.#words[TOKEN] = isAnnounced ? this.#token : 0;
+  set isAlwaysSignalled(isAlwaysSignalled: boolean) {
+    if (this.file !== undefined && isAlwaysSignalled !== this.isAlwaysSignalled) {
+      this.#words[TOKEN] = isAlwaysSignalled ? this.#token : 0;
       this.#signalFenced();
     }
   }
@@ -130,13 +130,13 @@ export class WaitQueue {
     const words = this.#words;
     const state = Atomics.and(words, STATE, ~ARMED);
     if ((state & ARMED) === 0) {
-      if (++this.#unheardCount >= SIGNALS_UNTIL_UNFENCED) {
-        this.#unheardCount = 0;
+      if (++this.#unarmedSignalCount >= SIGNALS_UNTIL_UNFENCED) {
+        this.#unarmedSignalCount = 0;
         Atomics.compareExchange(words, STATE, state, ((state & ~WAIT_QUEUE_FLAGS) + EPOCH_STEP) | 0);
       }
       return;
     }
-    this.#unheardCount = 0;
+    this.#unarmedSignalCount = 0;
     for (let i = 0; i < SLEEPER_COUNT >> 5; i++) {
       // A sleeper sets its bit before it arms, and the disarming has made that visible, so a plain load is enough.
       let bits = words[SLEEPERS + i] === 0 ? 0 : Atomics.exchange(words, SLEEPERS + i, 0);

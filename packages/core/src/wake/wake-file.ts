@@ -57,7 +57,7 @@ export class WakeFile implements WaitQueueFile {
   readonly #platform: WakeFilePlatform;
   readonly #mapped: MappedFile;
   readonly #words: Int32Array;
-  readonly #pushes = Array.from<WakePipeWriter | undefined>({ length: SLEEPER_COUNT });
+  readonly #pipeWriters = Array.from<WakePipeWriter | undefined>({ length: SLEEPER_COUNT });
   #userCount = 1;
 
   private constructor(platform: WakeFilePlatform, directory: string, mapped: MappedFile) {
@@ -84,7 +84,7 @@ export class WakeFile implements WaitQueueFile {
     const mapped = platform.mapper.create(`${directory}/wake.dat`, FILE_WORDS * 4, { sparse: false });
     const file = new WakeFile(platform, directory, mapped);
     for (const name of WAIT_QUEUE_NAMES) {
-      namedWaitQueue(file, name).isAnnounced = true;
+      namedWaitQueue(file, name).isAlwaysSignalled = true;
     }
     file.#words[0] = WAKE_FILE_VERSION;
     return file;
@@ -120,11 +120,11 @@ export class WakeFile implements WaitQueueFile {
    * Tells the driver that this client signals wait queues. Call it before each command, because clients can share an
    * entry in the file, and another client may have overwritten this client's id.
    */
-  declareClient(clientId: number): void {
+  markClientSignalling(clientId: number): void {
     this.#words[CLIENTS + (clientId & (CLIENT_COUNT - 1))] = ~clientId;
   }
 
-  isClientDeclared(clientId: number): boolean {
+  isClientSignalling(clientId: number): boolean {
     return this.#words[CLIENTS + (clientId & (CLIENT_COUNT - 1))] === ~clientId;
   }
 
@@ -155,13 +155,13 @@ export class WakeFile implements WaitQueueFile {
     const state = SLEEPERS + slot * SLEEPER_WORDS;
     Atomics.or(this.#words, state + LINE + (key >> 5), 1 << key);
     if (Atomics.or(this.#words, state, 2 << Math.floor((key >> 5) / GROUP_WORDS)) === ASLEEP) {
-      this.#pushes[slot] ??= this.#platform.wakePipes?.open(`${this.directory}/${slot}`);
-      this.#pushes[slot]?.wake();
+      this.#pipeWriters[slot] ??= this.#platform.wakePipes?.open(`${this.directory}/${slot}`);
+      this.#pipeWriters[slot]?.wake();
     }
   }
 
   /** Marks the sleeper as asleep. @returns false if it has pending signals, which it must take first. */
-  fallAsleep(slot: number): boolean {
+  prepareSleep(slot: number): boolean {
     const before = Atomics.compareExchange(this.#words, SLEEPERS + slot * SLEEPER_WORDS, AWAKE, ASLEEP);
     return before === AWAKE || before === ASLEEP;
   }
@@ -193,7 +193,7 @@ export class WakeFile implements WaitQueueFile {
    */
   close(): void {
     if (--this.#userCount === 0) {
-      for (const push of this.#pushes) {
+      for (const push of this.#pipeWriters) {
         push?.close();
       }
       this.#mapped.unmap();
@@ -218,13 +218,13 @@ export function counterWaitQueue(file: WakeFile | undefined, counters: CountersR
  * Returns the wait queue of a counter, and marks it as announced, which tells consumers that they may sleep on it. The
  * counter's writer calls this function, and must then signal each change.
  */
-export function announcedCounterWaitQueue(
+export function signallingCounterWaitQueue(
   file: WakeFile | undefined,
   counters: CountersReader,
   counterId: number,
 ): WaitQueue {
   const waitQueue = counterWaitQueue(file, counters, counterId);
-  waitQueue.isAnnounced = true;
+  waitQueue.isAlwaysSignalled = true;
   return waitQueue;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { REST_UNSIGNALLED, Schedule } from '../agent/schedule.ts';
+import { IDLE_UNSIGNALLED, Schedule } from '../agent/schedule.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { Sleeper } from './sleeper.ts';
 import { Spin } from './spin.ts';
@@ -32,7 +32,7 @@ function scene() {
       schedule,
       sleeper: watches.sleeper,
       pass,
-      isPolled: () => schedule.restNs() === REST_UNSIGNALLED,
+      isPolled: () => schedule.idleTimeNs() === IDLE_UNSIGNALLED,
     };
   };
   const signal = (count: number): void => {
@@ -48,8 +48,8 @@ describe('a wait queue', () => {
     const { producer, addSleeper, signal } = scene();
     const { sleeper, pass } = addSleeper();
     signal(1);
-    expect([sleeper.fallAsleep(), producer.wakePipes.wakeCount]).toEqual([false, 0]);
-    expect([pass(), sleeper.fallAsleep()]).toEqual([1, true]);
+    expect([sleeper.prepareSleep(), producer.wakePipes.wakeCount]).toEqual([false, 0]);
+    expect([pass(), sleeper.prepareSleep()]).toEqual([1, true]);
   });
 
   it.each([
@@ -69,7 +69,7 @@ describe('a wait queue', () => {
   it('wakes each sleeper once; one more polls, until a sleeper is killed', () => {
     const { producer, addSleeper, signal } = scene();
     const all = Array.from({ length: SLEEPER_COUNT }, addSleeper);
-    expect(all.every(({ sleeper, isPolled }) => sleeper.fallAsleep() && !isPolled())).toBe(true);
+    expect(all.every(({ sleeper, isPolled }) => sleeper.prepareSleep() && !isPolled())).toBe(true);
     expect(addSleeper().isPolled()).toBe(true);
     all[40]?.platform.crash();
     signal(10);
@@ -90,7 +90,7 @@ describe('a wait queue', () => {
       world.step(platform.wakePipes.fallbackIntervalMs * 1e6);
       pass();
       expect(isPolled()).toBe(true);
-      waitQueue.isAnnounced = true;
+      waitQueue.isAlwaysSignalled = true;
       pass();
       world.step(1e6);
       pass();
@@ -119,14 +119,14 @@ describe('spinning', () => {
   /** @returns in how many of 640 pauses between work there was a spin. */
   function spinCount(pauseNs: number, yieldNs: number, pollNs = 1000): number {
     let nowNs = 0;
-    const yieldCore = (): void => {
+    const yieldCpu = (): void => {
       nowNs += yieldNs;
     };
-    const spin = new Spin({ nanoTime: () => nowNs }, { yieldCore });
+    const spin = new Spin({ nanoTime: () => nowNs }, { yieldCpu });
     return Array.from({ length: 640 }).filter(() => {
       const startNs = nowNs;
       spin.onWork();
-      while (nowNs < startNs + pauseNs && spin.goOn()) {
+      while (nowNs < startNs + pauseNs && spin.shouldContinue()) {
         nowNs += pollNs;
       }
       const hasSpun = nowNs > startNs;

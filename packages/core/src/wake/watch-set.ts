@@ -9,15 +9,15 @@ import type { Sleeper } from './sleeper.ts';
 export const STORE_DELAY_NS = 200_000;
 
 /**
- * The kinds of watches. A `standing` watch is armed before each visit, and its job polls while the wait queue is not
+ * The kinds of watches. A `persistent` watch is armed before each visit, and its job polls while the wait queue is not
  * announced. An `optional` watch is armed in the same way, but never makes its job poll. An `on-demand` watch acts like
- * a `standing` watch, but only from a call of `want` until the next signal.
+ * a `persistent` watch, but only from a call of `requestArm` until the next signal.
  */
-export type WatchKind = 'standing' | 'optional' | 'on-demand';
+export type WatchKind = 'persistent' | 'optional' | 'on-demand';
 
 export interface Watch {
   /** Asks the schedule to arm this watch before the next visit of its job. */
-  want(): void;
+  requestArm(): void;
   /** Call it before the memory of the wait queue is unmapped. Idempotent. */
   close(): void;
 }
@@ -26,15 +26,15 @@ export interface Watch {
  * A periodic check for work that sends no signal, and that is too rare to justify polling. The check costs less than a
  * pass.
  */
-export interface Probe {
+export interface PeriodicCheck {
   readonly intervalNs: number;
   /** Wakes the job if it has work. @returns whether it did. */
-  look(): boolean;
+  check(): boolean;
 }
 
 export class WatchSet {
   /** A thread with the idle strategy `wake` calls this probe at least once in the probe's interval. */
-  probe: Probe | undefined = undefined;
+  probe: PeriodicCheck | undefined = undefined;
   readonly sleeper: Sleeper;
   /**
    * Whether the thread uses the idle strategy `wake`. Only then do sockets wake the thread's jobs, and only then may a

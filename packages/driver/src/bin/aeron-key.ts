@@ -5,10 +5,10 @@ import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { basename } from 'node:path';
 import {
-  clustersOf,
   decodeKey,
   describeCluster,
   describePeer,
+  distinctClusters,
   encodeKey,
   fingerprintOf,
   formatPeer,
@@ -21,6 +21,7 @@ import {
 import {
   AeronError,
   ConfigurationError,
+  checkFormatVersion,
   choice,
   durationInMs,
   FORMATS,
@@ -28,20 +29,19 @@ import {
   list,
   nodePlatform,
   type OpenFile,
-  refuseNewer,
+  parseFormatVersion,
   settingsTable,
   text,
   toError,
-  versionOfText,
   withFields,
 } from '@aeron/core/internal';
-import { type ProgramCall, runProgram } from '@aeron/core/internal-program';
+import { type ProgramContext, runProgram } from '@aeron/core/internal-program';
 import { readPrivateKey } from '../security/key-files.ts';
 import { KEY_LENGTH } from '../security/noise.ts';
 import { issueToken } from '../tools/issue-token.ts';
 
 const LOCK_TIMEOUT_MS = 10_000;
-const LOCK_PAUSE_MS = 10;
+const LOCK_RETRY_DELAY_MS = 10;
 
 const ROLES_TEXT =
   'A client may call services and use its own recordings. A replica, such as a backup or a standby, may also read all data. A member may do everything';
@@ -55,7 +55,7 @@ const settings = settingsTable({
   lifetimeMs: durationInMs({ default: '1h', min: '1s', max: '366d', doc: 'How long the token is valid.' }),
 });
 
-type Options = ReturnType<ProgramCall<typeof settings>['resolve']>;
+type Options = ReturnType<ProgramContext<typeof settings>['resolve']>;
 
 /** A line for the user, and the peer or the token that it is about. */
 type Result = readonly [text: string, subject: PeerEntry | { token: string; id: string; expiresMs: number }];
@@ -64,7 +64,7 @@ const COMMANDS = {
   new: {
     group: 'Key files',
     usage: '<file> [file...]',
-    doc: 'Makes key files. With --peers, it adds them to that file.',
+    doc: 'Makes key files. With --members, it adds them to that file.',
     options: ['peersFile', 'cluster', 'role', 'keyName', 'addresses'],
     run: createKeys,
   },
@@ -108,7 +108,7 @@ void runProgram({
   commands: COMMANDS,
   settings,
   options: {
-    peersFile: '--peers <file>',
+    peersFile: '--members <file>',
     cluster: '--cluster <name>',
     role: '--role <role>',
     keyName: '--name <name>',
@@ -116,11 +116,11 @@ void runProgram({
     lifetimeMs: '--expires <duration>',
   },
   examples: [
-    'aeron-key new node0.key node1.key node2.key --cluster production --role member --peers peers.txt',
-    'aeron-key new shop.key --cluster production --role client --peers peers.txt',
-    'aeron-key new backup.key --cluster production --role replica --peers peers.txt',
+    'aeron-key new node0.key node1.key node2.key --cluster production --role member --members peers.txt',
+    'aeron-key new shop.key --cluster production --role client --members peers.txt',
+    'aeron-key new backup.key --cluster production --role replica --members peers.txt',
     'aeron-key token shop.key --expires 30d > shop.token',
-    'aeron-key revoke shop --peers peers.txt',
+    'aeron-key revoke shop --members peers.txt',
   ],
   run: async ({ arguments: [command = '', ...names], resolve, print }) => {
     for (const [text, subject] of findCommand(COMMANDS, command, names).run(names, resolve())) {
@@ -138,12 +138,12 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
       throw new ConfigurationError(withFields`the file exists, and a key is never overwritten: file=${path}`);
     }
     const key = cryptography.randomBytes(KEY_LENGTH);
-    return { path, key, entry: entryOf(path, key, options) };
+    return { path, key, entry: createPeerEntry(path, key, options) };
   });
   const lines = keys.map(({ entry }) => formatPeer(entry));
   const addTo = (before: string): string => {
     const { peers } = parsePeers(before);
-    if (cluster === '' && peers.length > 0 && !clustersOf(peers).includes('')) {
+    if (cluster === '' && peers.length > 0 && !distinctClusters(peers).includes('')) {
       throw missingCluster('the keys in the peers file name their cluster', peers);
     }
     const sameCluster = peers.filter((each) => each.cluster === cluster);
@@ -186,7 +186,7 @@ function showKeys(paths: readonly string[], options: Options): Result[] {
   const { files } = nodePlatform();
   return paths.map((path) => {
     const { privateKey, cluster } = readPrivateKey(files, path);
-    const entry = entryOf(path, decodeKey(privateKey), { ...options, cluster });
+    const entry = createPeerEntry(path, decodeKey(privateKey), { ...options, cluster });
     return [formatPeer(entry), entry];
   });
 }
@@ -216,7 +216,7 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
   const path = peersFileOf(options);
   let revoked: PeerEntry[] = [];
   editFile(path, (text) => {
-    refuseNewer(FORMATS.peers, versionOfText(FORMATS.peers, text), `path=${path}`);
+    checkFormatVersion(FORMATS.peers, parseFormatVersion(FORMATS.peers, text), `path=${path}`);
     const lines = text.split('\n');
     const entries = lines.map(parsePeer).map((entry) => (typeof entry === 'object' ? entry : undefined));
     revoked = names.flatMap((name) => {
@@ -227,7 +227,7 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
       if (found.length === 0) {
         throw new ConfigurationError(withFields`no peer has this name or fingerprint: name=${name} file=${path}`);
       }
-      if (clustersOf(found).length > 1) {
+      if (distinctClusters(found).length > 1) {
         throw missingCluster(`several clusters have a key with the name ${name}, so nothing was revoked`, found);
       }
       return found;
@@ -238,11 +238,15 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
 }
 
 function missingCluster(reason: string, peers: readonly PeerEntry[]): ConfigurationError {
-  const names = clustersOf(peers).map(describeCluster);
+  const names = distinctClusters(peers).map(describeCluster);
   return new ConfigurationError(withFields`the option --cluster is missing, but ${reason}: clusters=${names}`);
 }
 
-function entryOf(path: string, privateKey: Uint8Array, { role, keyName, cluster = '', addresses }: Options): PeerEntry {
+function createPeerEntry(
+  path: string,
+  privateKey: Uint8Array,
+  { role, keyName, cluster = '', addresses }: Options,
+): PeerEntry {
   if (role === undefined) {
     throw new ConfigurationError(`the option --role is missing: add --role client, replica or member. ${ROLES_TEXT}`);
   }
@@ -269,7 +273,7 @@ function describe(entry: PeerEntry): string {
 function peersFileOf({ peersFile }: Options): string {
   if (peersFile === undefined) {
     throw new ConfigurationError(
-      'the option --peers is missing: add --peers FILE, the file that aeron.security.peers.file names',
+      'the option --members is missing: add --members FILE, the file that aeron.security.peers.file names',
     );
   }
   return peersFile;
@@ -291,7 +295,7 @@ function editFile(path: string, edit: (text: string) => string): void {
           withFields`another process has locked the peers file. Try again when it has ended: file=${path}`,
         );
       }
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_PAUSE_MS);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_RETRY_DELAY_MS);
     }
     const before = Buffer.alloc(file.length());
     file.read(0, before, 0, before.length);

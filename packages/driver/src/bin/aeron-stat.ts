@@ -8,7 +8,7 @@ import type { SettingsConfig } from '@aeron/core/internal';
 import type { createLogUpdate } from 'log-update';
 import { aeronStat, explainStat, parseStatArguments, parseWatch, type StatOptions } from '../tools/aeron-stat.ts';
 import { type LineStyle, liveStat, type ScreenLine, type ScrollKey, type StatTerminal } from '../tools/live-stat.ts';
-import { aeronStatSettings, type ToolCall } from '../tools/tool-call.ts';
+import { aeronStatSettings, type ToolContext } from '../tools/tool-context.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({
@@ -34,7 +34,7 @@ void runToolProgram({
     if (settings.explain) {
       return explainStat(call);
     }
-    return isScreen(call) && options.watch && !call.json ? live(call, options) : aeronStat(call, options);
+    return isInteractiveTerminal(call) && options.watch && !call.json ? live(call, options) : aeronStat(call, options);
   },
 });
 
@@ -42,7 +42,7 @@ void runToolProgram({
  * Whether the output can show the live screen, which needs cursor control and a size. Containers and terminal recorders
  * can report a size of 0.
  */
-function isScreen({ platform }: ToolCall): boolean {
+function isInteractiveTerminal({ platform }: ToolContext): boolean {
   const { isTTY, columns, rows } = process.stdout;
   return isTTY && columns > 0 && rows > 0 && platform.host.environment['TERM'] !== 'dumb';
 }
@@ -59,7 +59,7 @@ function optionsOf(settings: SettingsConfig<typeof aeronStatSettings>, args: rea
 }
 
 /** Shows the live screen. The terminal library is imported here, so that it is loaded only if there is a terminal. */
-async function live(call: ToolCall, options: StatOptions): Promise<undefined> {
+async function live(call: ToolContext, options: StatOptions): Promise<undefined> {
   const { createLogUpdate } = await import('log-update');
   const quitting = new AbortController();
   const signal = AbortSignal.any([call.signal, quitting.signal]);
@@ -135,7 +135,7 @@ class NodeStatTerminal implements StatTerminal {
   }
 
   draw(lines: readonly ScreenLine[]): void {
-    this.#update(lines.map((line) => this.#painted(line)).join('\n'));
+    this.#update(lines.map((line) => this.#applyStyle(line)).join('\n'));
   }
 
   onChange(listener: (key: ScrollKey | undefined) => void): void {
@@ -153,7 +153,7 @@ class NodeStatTerminal implements StatTerminal {
     this.#update.done();
   }
 
-  #painted({ text, style }: ScreenLine): string {
+  #applyStyle({ text, style }: ScreenLine): string {
     return style === 'plain' || !this.#hasColours ? text : styleText(FORMATS[style], text);
   }
 

@@ -17,7 +17,7 @@ import {
 } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/internal-program';
 import { driverSettings } from '../config/driver-config.ts';
-import { answerDriverProbes } from '../health/driver-health.ts';
+import { serveDriverProbes } from '../health/driver-health.ts';
 import { HEALTH_OPTION, healthSettings } from '../health/health-endpoint.ts';
 import { MediaDriver } from '../launch/media-driver.ts';
 
@@ -36,11 +36,11 @@ void runProgram({
   onlyLogs: true,
   run: async ({ sources, resolve, signal, logger }) => {
     preferArenas(); // or else each long log would stop all streams for a garbage collection
-    let endInOrder: () => void = () => undefined;
+    let shutDownGracefully: () => void = () => undefined;
     const ending = new Promise<undefined>((end) => {
-      endInOrder = () => end(undefined);
+      shutDownGracefully = () => end(undefined);
     });
-    signal.addEventListener('abort', () => endInOrder());
+    signal.addEventListener('abort', () => shutDownGracefully());
     // Without security keys, the umask decides which other users can be clients, as in Java Aeron. With security keys,
     // the messages are meant to be secret, so the files stay private by default.
     const defaults = resolve().securityKeyFile === undefined ? { 'aeron.file.access': 'umask' } : {};
@@ -49,7 +49,7 @@ void runProgram({
       properties: { ...defaults, ...sources.properties },
       logger,
       callingThread: 'owner',
-      onTerminationRequested: endInOrder,
+      onTerminationRequested: shutDownGracefully,
     });
     // After an uncaught exception, the state of the driver is unknown. So the driver is closed as failed, which can
     // still be done cleanly.
@@ -57,12 +57,10 @@ void runProgram({
       // The rejection is ignored here, because `driver.closed` rejects with the same error.
       driver.fail(toError(thrown)).catch(() => undefined);
     });
-    const health = await answerDriverProbes(resolve().health, logger, driver.aeronDirectoryName).catch(
-      async (error) => {
-        await driver.close();
-        throw error;
-      },
-    );
+    const health = await serveDriverProbes(resolve().health, logger, driver.aeronDirectoryName).catch(async (error) => {
+      await driver.close();
+      throw error;
+    });
     const status = await Promise.race([ending, driver.closed.then(() => EXIT_FAILURE)]);
     await health?.close();
     await driver.close();

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The program backlog-stat. Implementation: tools/backlog-stat.ts. */
 import { backlogStat } from '../tools/backlog-stat.ts';
-import { backlogStatSettings } from '../tools/tool-call.ts';
+import { backlogStatSettings } from '../tools/tool-context.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({

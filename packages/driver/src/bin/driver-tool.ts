@@ -3,7 +3,7 @@
 /** The program driver-tool. Implementation: tools/driver-tool.ts. */
 import { type CommandInfo, findCommand, type SettingsConfig } from '@aeron/core/internal';
 import { type DriverToolTask, driverTool } from '../tools/driver-tool.ts';
-import { driverToolSettings } from '../tools/tool-call.ts';
+import { driverToolSettings } from '../tools/tool-context.ts';
 import { runToolProgram } from './tool-program.ts';
 
 const COMMANDS = {

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The program error-stat. Implementation: tools/error-stat.ts. */
 import { errorStat } from '../tools/error-stat.ts';
-import { errorStatSettings } from '../tools/tool-call.ts';
+import { errorStatSettings } from '../tools/tool-context.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({

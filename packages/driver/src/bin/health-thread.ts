@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Module of the worker thread that answers the probes of a driver or an archive. */
-import { driverSubject } from '../health/driver-health.ts';
+import { driverHealthTarget } from '../health/driver-health.ts';
 import { runHealthThread } from '../health/health-endpoint.ts';
 
-void runHealthThread(driverSubject);
+void runHealthThread(driverHealthTarget);

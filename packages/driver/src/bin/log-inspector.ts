@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /** The program log-inspector. Implementation: tools/log-inspector.ts. */
-import { bytesOf } from '@aeron/core/internal';
+import { toByteCount } from '@aeron/core/internal';
 import { inspectLog } from '../tools/log-inspector.ts';
-import { logInspectorSettings } from '../tools/tool-call.ts';
+import { logInspectorSettings } from '../tools/tool-context.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({
@@ -24,7 +24,7 @@ void runToolProgram({
   run: (call, { dataFormat, skipDefaultHeader, scanOverZeroes }, [path = '', limit]) =>
     inspectLog(call, {
       path,
-      dumpLimit: limit === undefined ? Number.MAX_SAFE_INTEGER : bytesOf('bytes', limit),
+      dumpLimit: limit === undefined ? Number.MAX_SAFE_INTEGER : toByteCount('bytes', limit),
       format: dataFormat,
       skipDefaultHeader,
       scanOverZeroes,

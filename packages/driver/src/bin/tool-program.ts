@@ -12,9 +12,9 @@ import {
   settingsTable,
   withFields,
 } from '@aeron/core/internal';
-import { type ArgumentRow, type ProgramText, printRemark, runProgram } from '@aeron/core/internal-program';
-import type { ToolCall } from '../tools/tool-call.ts';
-import { adviceFor, toolSettings } from '../tools/tool-call.ts';
+import { type ArgumentRow, type ProgramText, printDiagnostic, runProgram } from '@aeron/core/internal-program';
+import type { ToolContext } from '../tools/tool-context.ts';
+import { adviceFor, toolSettings } from '../tools/tool-context.ts';
 
 const commonSettings = joinSettings(
   toolSettings,
@@ -49,7 +49,7 @@ export interface ToolProgram<T extends SettingsTable> {
    * describes how the tool was called, such as `with --file`, and the other elements are the flags.
    */
   readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [way: string, ...flags: string[]];
-  run(call: ToolCall, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
+  run(call: ToolContext, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }
 
 /** Runs the tool and sets the exit status. */
@@ -64,10 +64,10 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
     advise: (error) => adviceFor(error, nodePlatform(), directory),
     run: (call) => {
       const settings = call.resolve() as SettingsConfig<typeof commonSettings> & SettingsConfig<T>;
-      const [way, ...flags] = program.unusedOptions?.(settings) ?? [];
+      const [mode, ...flags] = program.unusedOptions?.(settings) ?? [];
       const unused = flags.find((flag) => call.has(flag));
       if (unused !== undefined) {
-        throw new ConfigurationError(withFields`${way}, this option has no effect: option=${unused}`);
+        throw new ConfigurationError(withFields`${mode}, this option has no effect: option=${unused}`);
       }
       const { aeronDirectoryName, mappingProvider, timeoutMs } = settings;
       const platform = nodePlatform({ mapping: { provider: mappingProvider } });
@@ -80,7 +80,7 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
           timeoutMs: usesDirectory ? timeoutMs : 0,
           json: call.has('--json'),
           signal: call.signal,
-          remark: (text) => printRemark(`${program.name}: ${text}`, 'warn'),
+          printWarning: (text) => printDiagnostic(`${program.name}: ${text}`, 'warn'),
         },
         settings,
         call.arguments,

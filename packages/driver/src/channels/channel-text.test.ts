@@ -2,7 +2,7 @@
 import { formatIpAddress } from '@aeron/codecs/internal';
 import fc from 'fast-check';
 import { parseHostAndPort } from './address-resolution.ts';
-import { parseInterfaceText } from './interface-search.ts';
+import { parseInterfaceSpec } from './interface-search.ts';
 import {
   hostAddressText,
   isMulticastAddress,
@@ -120,13 +120,13 @@ describe('the text of an interface', () => {
     ['{lo}', { kind: 'named', name: 'lo', port: 0 }],
     ['{eth0:1}:77', { kind: 'named', name: 'eth0:1', port: 77 }],
   ])('%s is understood', (text, expected) => {
-    expect(parseInterfaceText(text)).toEqual(expected);
+    expect(parseInterfaceSpec(text)).toEqual(expected);
   });
 
   it.each(['', 'a:', 'a/', 'a/x', 'a:70000', 'a/24:5', '[::1', '::1', '{}', '{lo', '{lo}x', '{lo}:', '{lo}:70000'])(
     'is refused when it is %j',
     (text) => {
-      expect(() => parseInterfaceText(text)).toThrow(`interface=${text}`);
+      expect(() => parseInterfaceSpec(text)).toThrow(`interface=${text}`);
     },
   );
 });

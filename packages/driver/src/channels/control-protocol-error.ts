@@ -18,18 +18,18 @@ export class ControlProtocolError extends AeronError {
 }
 
 /** @throws AeronError INVALID_URI with the problem and the channel. The client gets the error code INVALID_CHANNEL. */
-export function refuseChannel(channel: string | ChannelUri, problem: MessageText): never {
+export function throwInvalidUri(channel: string | ChannelUri, problem: MessageText): never {
   throw invalidUri(String(channel), problem);
 }
 
-/** As `refuseChannel`, if only a part of the channel is known. @throws AeronError INVALID_URI. */
+/** As `throwInvalidUri`, if only a part of the channel is known. @throws AeronError INVALID_URI. */
 export function throwInvalidChannel(message: MessageText): never {
   throw new AeronError('INVALID_URI', message);
 }
 
 // Converts an error into the error code and the message that a client gets. This has no side effects.
 
-export interface ErrorAnswer {
+export interface ErrorResponse {
   readonly errorCode: number;
   readonly message: string;
 }
@@ -44,7 +44,7 @@ const NO_SPACE = 'ENOSPC';
  *
  * @source aeron-driver/ClientCommandAdapter
  */
-export function errorAnswer(error: unknown): ErrorAnswer {
+export function errorResponse(error: unknown): ErrorResponse {
   if (error instanceof ControlProtocolError) {
     return { errorCode: error.errorCode, message: error.message };
   }
@@ -65,7 +65,7 @@ export function errorAnswer(error: unknown): ErrorAnswer {
  * Returns the error text for a client. INVALID_CHANNEL and GENERIC_ERROR get the same prefix as in the C driver,
  * because programs search for those words. The messages of the other codes already contain the name of their code.
  */
-export function clientErrorText({ errorCode, message }: ErrorAnswer): string {
+export function clientErrorText({ errorCode, message }: ErrorResponse): string {
   switch (errorCode) {
     case ErrorCode.INVALID_CHANNEL:
       return `(-${errorCode}) invalid channel: ${message}`;

@@ -11,7 +11,7 @@ import { type NetworkInterface, PORT_MAX, type SocketAddress, withFields } from 
 import { throwInvalidChannel } from './control-protocol-error.ts';
 import { hostAddressText, isPrefixEqual, isWildcardAddress } from './ip-addresses.ts';
 
-export type InterfaceText =
+export type InterfaceSpec =
   | {
       readonly kind: 'search';
       /** A host name or numeric address, without brackets. */
@@ -23,13 +23,13 @@ export type InterfaceText =
   | { readonly kind: 'named'; readonly name: string; readonly port: number };
 
 /** The default for channels without an `interface` parameter. */
-export const ANY_INTERFACE: InterfaceText = { kind: 'search', host: '0.0.0.0', port: 0, prefixLength: 0 };
+export const ANY_INTERFACE: InterfaceSpec = { kind: 'search', host: '0.0.0.0', port: 0, prefixLength: 0 };
 
 const SEARCH = /^(?:\[([^\]]*)\]|([^:/[\]]*))(?::(\d+))?(?:\/(\d+))?$/;
 const NAMED = /^\{(.+)\}(?::(\d+))?$/;
 
 /** @throws AeronError INVALID_URI for a malformed text. */
-export function parseInterfaceText(text: string): InterfaceText {
+export function parseInterfaceSpec(text: string): InterfaceSpec {
   if (text.startsWith('{')) {
     const named = NAMED.exec(text);
     return named === null
@@ -108,11 +108,11 @@ export function namedInterface(
   family: SocketAddress['family'],
   interfaces: readonly NetworkInterface[],
 ): FoundInterface {
-  const ofName = interfaces.filter((candidate) => candidate.name === name);
-  const found = ofName.find((candidate) => candidate.family === family);
+  const matchingName = interfaces.filter((candidate) => candidate.name === name);
+  const found = matchingName.find((candidate) => candidate.family === family);
   if (found === undefined) {
     return throwInvalidChannel(
-      ofName.length === 0 ? `unknown interface ${name}` : `no ${family} addresses found on interface ${name}`,
+      matchingName.length === 0 ? `unknown interface ${name}` : `no ${family} addresses found on interface ${name}`,
     );
   }
   return foundAt(found, port);

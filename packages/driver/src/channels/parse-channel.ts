@@ -3,12 +3,12 @@
 
 import { ChannelUri } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
-import { refuseChannel } from './control-protocol-error.ts';
+import { throwInvalidUri } from './control-protocol-error.ts';
 
 /** @throws AeronError INVALID_URI for a malformed URI and for other media. */
 export function parseChannel(channel: string, media: 'ipc' | 'udp'): ChannelUri {
   const uri = ChannelUri.parse(channel);
   return uri.media === media
     ? uri
-    : refuseChannel(channel, withFields`unsupported media=${uri.media}, must be ${media}`);
+    : throwInvalidUri(channel, withFields`unsupported media=${uri.media}, must be ${media}`);
 }

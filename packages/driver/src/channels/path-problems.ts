@@ -4,17 +4,17 @@
  * texts. See docs/internals/transport.md#loss-and-flow-control.
  */
 import { AeronError, type DatagramSocket, joinMessages, withFields } from '@aeron/core/internal';
-import { type DroppedStream, LONG_DATAGRAMS } from './long-datagrams-text.ts';
+import { type DroppedStream, LARGE_DATAGRAMS } from './large-datagrams-warning.ts';
 
 // This section is about MTU black holes: network paths that silently drop long datagrams.
 
 /** A datagram length that every IP path carries. With headers and encryption, it stays within 576 bytes. */
-export const SHORT_DATAGRAM_LENGTH = 512;
+export const SMALL_DATAGRAM_BYTES = 512;
 /**
  * The MTU values that the warning suggests. With headers and encryption, the first fits Ethernet, and the second fits
  * the 1280 bytes that IPv6 demands of every tunnel.
  */
-const USUAL_MTU_LENGTHS = [1408, 1184];
+const COMMON_MTU_LENGTHS = [1408, 1184];
 /**
  * The interval at which a warning is repeated while its fault lasts, so that tools can tell a current fault from a past
  * fault.
@@ -26,14 +26,14 @@ export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
  *
  * @param lostLength the length of the datagram that does not arrive, or an upper bound.
  */
-export function longDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
-  const mtuLength = USUAL_MTU_LENGTHS.find((length) => length < lostLength) ?? SHORT_DATAGRAM_LENGTH;
+export function largeDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
+  const mtuLength = COMMON_MTU_LENGTHS.find((length) => length < lostLength) ?? SMALL_DATAGRAM_BYTES;
   const text = joinMessages([
-    `${LONG_DATAGRAMS}: short ones arrive, but lost data is never repaired, so the stream has stopped.`,
+    `${LARGE_DATAGRAMS}: short ones arrive, but lost data is never repaired, so the stream has stopped.`,
     withFields`Heavy loss can look the same, and then the stream goes on by itself. Add the publication again with mtu=${mtuLength} in its channel, or repair the path, if this warning repeats:`,
     withFields`streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`,
   ]);
-  return new AeronError('LONG_DATAGRAMS_DROPPED', text);
+  return new AeronError('LARGE_DATAGRAMS_DROPPED', text);
 }
 
 // When an interface is deleted and created again, for example by a VPN or a container runtime, its multicast sockets

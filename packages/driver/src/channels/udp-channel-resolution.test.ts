@@ -40,7 +40,7 @@ function newWorld() {
   return { world, platform, dependencies, resolve };
 }
 
-function refusalOf(work: () => unknown): AeronError {
+function rejectionOf(work: () => unknown): AeronError {
   try {
     work();
   } catch (error) {
@@ -114,7 +114,7 @@ const TABLE = readFileSync(join(__dirname, 'fixtures', 'udp-channels.tsv'), 'utf
   .map((line) => line.split('\t'));
 
 /** Accepted by Java Aeron, which then fails at the socket, or masks with bits that there are not. */
-const REFUSED_HERE_ONLY = [/ttl=256/, /127\.0\.0\.1\/33/];
+const REJECTED_HERE_ONLY = [/ttl=256/, /127\.0\.0\.1\/33/];
 
 describe('the resolution of UDP channels', () => {
   const { resolve } = newWorld();
@@ -122,8 +122,8 @@ describe('the resolution of UDP channels', () => {
   it.each(TABLE)('agrees with Java Aeron on %s', (line = '', ...columns) => {
     const isDestination = line.startsWith('D ');
     const uri = isDestination ? line.slice(2) : line;
-    if (columns[0] === 'REFUSED' || REFUSED_HERE_ONLY.some((pattern) => pattern.test(uri))) {
-      expect(refusalOf(() => resolve(uri, isDestination)).code).toBe('INVALID_URI');
+    if (columns[0] === 'REFUSED' || REJECTED_HERE_ONLY.some((pattern) => pattern.test(uri))) {
+      expect(rejectionOf(() => resolve(uri, isDestination)).code).toBe('INVALID_URI');
     } else {
       const channel = resolve(uri, isDestination);
       expect(columnsOf(channel)).toEqual(expectedColumns(columns, channel));
@@ -183,10 +183,10 @@ describe('a UDP channel', () => {
     expect(resolve('aeron:udp?endpoint=224.0.1.1:4000', false, { interfaces: () => [mute, lo] }).interfaceName).toBe(
       'lo',
     );
-    const refusal = refusalOf(() =>
+    const rejection = rejectionOf(() =>
       resolve('aeron:udp?endpoint=224.0.1.1:4000|interface=10.0.0.0/8', false, { interfaces: () => [mute, lo] }),
     );
-    expect(refusal.message).toContain('candidates=[mute=10.3.0.1/30]');
+    expect(rejection.message).toContain('candidates=[mute=10.3.0.1/30]');
   });
 
   it('uses only the given interface', () => {
@@ -264,10 +264,10 @@ describe('a UDP channel', () => {
   it('is refused if a name has no address', () => {
     const { world, resolve } = newWorld();
     world.names.fail('flaky', 'EAI_AGAIN');
-    expect(refusalOf(() => resolve('aeron:udp?endpoint=flaky:7')).message).toContain(
+    expect(rejectionOf(() => resolve('aeron:udp?endpoint=flaky:7')).message).toContain(
       'unresolved - endpoint=flaky:7, name-resolver=default',
     );
-    expect(refusalOf(() => resolve('aeron:udp?endpoint=localhost:7|interface=flaky')).message).toContain(
+    expect(rejectionOf(() => resolve('aeron:udp?endpoint=localhost:7|interface=flaky')).message).toContain(
       'unresolved - interface=flaky',
     );
   });

@@ -15,14 +15,14 @@ import {
 } from '@aeron/codecs/internal';
 import { type NetworkInterface, type SocketAddress, withFields } from '@aeron/core/internal';
 import { AddressResolution } from './address-resolution.ts';
-import { refuseChannel, throwInvalidChannel } from './control-protocol-error.ts';
+import { throwInvalidChannel, throwInvalidUri } from './control-protocol-error.ts';
 import {
   ANY_INTERFACE,
   addressOfFamily,
   type FoundInterface,
-  type InterfaceText,
+  type InterfaceSpec,
   namedInterface,
-  parseInterfaceText,
+  parseInterfaceSpec,
   searchInterface,
 } from './interface-search.ts';
 import { hostAddressText, isMulticastAddress, isWildcardAddress, wildcardAddress } from './ip-addresses.ts';
@@ -54,7 +54,7 @@ export class UdpChannelResolution {
   readonly #isDestination: boolean;
   readonly #endpoint: AddressResolution | undefined;
   readonly #control: AddressResolution | undefined;
-  #interface: { readonly text: InterfaceText; readonly host: NameResolution | undefined } | undefined;
+  #interface: { readonly text: InterfaceSpec; readonly host: NameResolution | undefined } | undefined;
   #channel: UdpChannel | undefined;
 
   /**
@@ -67,7 +67,7 @@ export class UdpChannelResolution {
     this.#parameters = udpChannelParameters(uri);
     const { security = 'off' } = this.#parameters;
     if (security !== 'off' && dependencies.hasKeys !== true) {
-      refuseChannel(uri, withFields`security=${security} needs a driver with aeron.security.key.file`);
+      throwInvalidUri(uri, withFields`security=${security} needs a driver with aeron.security.key.file`);
     }
     this.#endpoint = this.#startAddress(this.#parameters.endpointText, 'endpoint');
     this.#control = this.#startAddress(this.#parameters.controlText, 'control');
@@ -107,7 +107,7 @@ export class UdpChannelResolution {
     const address = resolution?.step();
     if (resolution !== undefined && address === undefined) {
       const { text, parameter } = resolution.request;
-      refuseChannel(this.#parameters.uri, unresolvedProblem(parameter, text, this.#dependencies.resolver));
+      throwInvalidUri(this.#parameters.uri, unresolvedProblem(parameter, text, this.#dependencies.resolver));
     }
     return address;
   }
@@ -125,7 +125,7 @@ export class UdpChannelResolution {
     }
     if (resolved === undefined) {
       const { interfaceText = '' } = this.#parameters;
-      return refuseChannel(
+      return throwInvalidUri(
         this.#parameters.uri,
         unresolvedProblem('interface', interfaceText, this.#dependencies.hostResolver),
       );
@@ -137,7 +137,7 @@ export class UdpChannelResolution {
 
   #startInterface() {
     const { interfaceText } = this.#parameters;
-    const text = interfaceText === undefined ? ANY_INTERFACE : parseInterfaceText(interfaceText);
+    const text = interfaceText === undefined ? ANY_INTERFACE : parseInterfaceSpec(interfaceText);
     const host =
       text.kind === 'named' ? undefined : this.#dependencies.hostResolver.resolve(text.host, 'endpoint', false);
     return { text, host };
@@ -145,7 +145,7 @@ export class UdpChannelResolution {
 
   #multicast(endpoint: SocketAddress, found: FoundInterface): UdpChannel {
     if (this.#parameters.path !== undefined) {
-      refuseChannel(this.#parameters.uri, 'path-id needs a unicast endpoint');
+      throwInvalidUri(this.#parameters.uri, 'path-id needs a unicast endpoint');
     }
     const ttl = uriParameter(parseChannel(this.#parameters.uri, 'udp'), 'ttl');
     const local = this.#localAddress(endpoint.family, found);
@@ -270,19 +270,22 @@ export type UdpChannelParameters = Readonly<ReturnType<typeof udpChannelParamete
 /** @throws AeronError INVALID_URI naming the parameter. */
 function udpChannelParameters(text: string) {
   const uri = parseChannel(text, 'udp');
-  refuseTransportSecurity(uri);
+  checkAtsDisabled(uri);
   const controlMode = controlModeOf(uri.get('control-mode'));
   const endpointText = uri.get('endpoint');
   const controlText = uri.get('control');
   const tag = uriTag(uri, 'channel');
   if (controlMode === 'dynamic' && controlText === undefined) {
-    refuseChannel(uri, 'explicit control expected with dynamic control mode, for example control=localhost:40456');
+    throwInvalidUri(uri, 'explicit control expected with dynamic control mode, for example control=localhost:40456');
   }
   const isDistinct = endpointText !== undefined || controlText !== undefined || tag !== undefined;
   if (!isDistinct && controlMode !== 'manual' && controlMode !== 'response') {
     const unknown = unknownParameters(text);
     const note = unknown.length === 0 ? '' : ` (unknown parameters: ${unknown.join(', ')})`;
-    refuseChannel(uri, `URIs for UDP must specify an endpoint, control, tags, or control-mode=manual/response${note}`);
+    throwInvalidUri(
+      uri,
+      `URIs for UDP must specify an endpoint, control, tags, or control-mode=manual/response${note}`,
+    );
   }
   return {
     uri: text,
@@ -317,14 +320,14 @@ function pathParameters(uri: ChannelUri): Pick<UdpChannel, 'path' | 'acceptsPath
   const id = uriParameter(uri, 'pathId');
   const acceptsPaths = uriParameter(uri, 'acceptsPaths');
   if (acceptsPaths && !uri.containsKey('control')) {
-    refuseChannel(uri, 'accepts-paths=true needs a control address');
+    throwInvalidUri(uri, 'accepts-paths=true needs a control address');
   }
   if (id === undefined) {
     return acceptsPaths ? { acceptsPaths } : {};
   }
-  const clash = ['control', 'control-mode', 'gtag'].find((name) => uri.containsKey(name));
-  if (clash !== undefined) {
-    refuseChannel(uri, `path-id can't be combined with ${clash}=${uri.get(clash)}`);
+  const conflict = ['control', 'control-mode', 'gtag'].find((name) => uri.containsKey(name));
+  if (conflict !== undefined) {
+    throwInvalidUri(uri, `path-id can't be combined with ${conflict}=${uri.get(conflict)}`);
   }
   const owner = parseIdentity(uriParameter(uri, 'owner'));
   return { path: { id, keyName: owner && keyNameOf(owner) } };
@@ -334,10 +337,10 @@ function pathParameters(uri: ChannelUri): Pick<UdpChannel, 'path' | 'acceptsPath
  * Refuses the parameter `ats` (Aeron Transport Security), as the C driver does. The Java driver ignores it, but then
  * data would be sent unencrypted without anybody noticing.
  */
-function refuseTransportSecurity(uri: ChannelUri): void {
+function checkAtsDisabled(uri: ChannelUri): void {
   const text = uri.get('ats') ?? 'false';
   if (text !== 'false') {
-    refuseChannel(
+    throwInvalidUri(
       uri,
       withFields`ats=${text} is not supported by this driver, which has its own transport security: see aeron.security.key.file`,
     );

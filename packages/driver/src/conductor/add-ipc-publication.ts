@@ -6,27 +6,27 @@ import type { MappedLog } from '../resources/mapped-log.ts';
 import { NO_RESPONSE_CORRELATION_ID, type PublicationParams } from '../rules/publication-params.ts';
 import { newStreamCounter } from '../status/driver-counters.ts';
 import {
-  bookingFor,
   checkSharedPublication,
   isShareable,
   linkPublication,
+  type NewSession,
   newSession,
   readPublicationParams,
-  type Session,
+  reserveLogMemory,
 } from './add-publication.ts';
-import { allOrNothing } from './all-or-nothing.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { IPC_CANONICAL_CHANNEL, IpcPublication } from './ipc-publication.ts';
 import { linkSubscriptions } from './link-subscriptions.ts';
-import type { LogBooking } from './log-booking.ts';
 import { ipcLogParameters } from './log-parameters.ts';
+import type { LogReservation } from './log-reservation.ts';
 import type { AddPublicationRequest } from './steps.ts';
-import { resultOf, type Steps } from './steps.ts';
+import { awaitNativeResult, type Steps } from './steps.ts';
+import { withCleanupOnError } from './with-cleanup-on-error.ts';
 
 /** @source aeron-driver/DriverConductor (AddIpcPublicationCommand) */
 export function* addIpcPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
   const { streamId, channel, isExclusive, correlationId } = request;
-  const { ipcPublications, natives, sessionIds } = dependencies;
+  const { ipcPublications, nativeProxy, sessionIds } = dependencies;
   const uri = parseChannel(channel, 'ipc');
   const params = readPublicationParams(uri, streamId, ipcPublications, dependencies);
   const shared = isExclusive
@@ -39,14 +39,14 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   }
   const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
   const logId = { logKind: 'publication', registrationId: correlationId } as const;
-  const booking = bookingFor(params, 0, dependencies);
+  const reservation = reserveLogMemory(params, 0, dependencies);
   let publication: IpcPublication | undefined;
   try {
-    const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
-    publication = newPublication(request, params, session, { log, booking }, dependencies);
+    const log = yield* awaitNativeResult(nativeProxy.newLog(logId, params.termLength, params.isSparse));
+    publication = newPublication(request, params, session, { log, reservation }, dependencies);
   } finally {
     if (publication === undefined) {
-      booking.close();
+      reservation.close();
     }
   }
   ipcPublications.add(publication);
@@ -60,14 +60,14 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
 function newPublication(
   { streamId, correlationId: registrationId, clientId, channel, isExclusive }: AddPublicationRequest,
   params: PublicationParams,
-  { sessionId, start }: Session,
-  { log, booking }: { readonly log: MappedLog; readonly booking: LogBooking },
+  { sessionId, start }: NewSession,
+  { log, reservation }: { readonly log: MappedLog; readonly reservation: LogReservation },
   dependencies: ConductorDependencies,
 ): IpcPublication {
-  const { clients, config, counters, natives } = dependencies;
+  const { clients, config, counters, nativeProxy } = dependencies;
   const stream = { registrationId, sessionId, streamId, channel };
-  return allOrNothing((keep) => {
-    keep({ close: () => natives.free({ logKind: 'publication', registrationId }, log) });
+  return withCleanupOnError((keep) => {
+    keep({ close: () => nativeProxy.free({ logKind: 'publication', registrationId }, log) });
     // The client is added first, because that may fail, and nobody would remove a publication that has no client.
     clients.getOrAdd(clientId);
     initialiseLog(log.metadata, ipcLogParameters({ ...stream, isExclusive, params, start }, config.filePageSize));
@@ -78,7 +78,7 @@ function newPublication(
     );
     const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
     const own = { publisherPosition, publisherLimit, logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY) };
-    const fields = { ...stream, isExclusive, params, start, log, booking, counters: own };
+    const fields = { ...stream, isExclusive, params, start, log, reservation, counters: own };
     return new IpcPublication(fields, dependencies);
   });
 }

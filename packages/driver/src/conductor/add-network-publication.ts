@@ -28,14 +28,13 @@ import { stateSlot } from '../shared/state-table.ts';
 import { newStreamCounter } from '../status/driver-counters.ts';
 import { flowControlName } from '../strategies/create-flow-control.ts';
 import {
-  bookingFor,
   checkSharedPublication,
   isShareable,
   linkPublication,
   newSession,
   readPublicationParams,
+  reserveLogMemory,
 } from './add-publication.ts';
-import { allOrNothing, type Keep } from './all-or-nothing.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { bufferLengthsOf } from './endpoint-record.ts';
 import { linkSubscriptions } from './link-subscriptions.ts';
@@ -45,40 +44,50 @@ import type { PublicationFields } from './publication.ts';
 import type { PublicationImage } from './publication-image.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 import { checkMtuFitsSendBuffer, checkSameSocketBuffers } from './socket-buffers.ts';
-import { type AddPublicationRequest, addressesOf, hasHostName, resultOf, type Steps, whenOpen } from './steps.ts';
+import {
+  type AddPublicationRequest,
+  awaitAddresses,
+  awaitNativeResult,
+  awaitOpen,
+  hasHostName,
+  type Steps,
+} from './steps.ts';
+import { type TrackResource, withCleanupOnError } from './with-cleanup-on-error.ts';
 
 const OWNER = /[?|]owner=([^|]+)/;
 
 /** @source aeron-driver/DriverConductor (AddNetworkPublicationCommand) */
 export function* addNetworkPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId: registrationId, streamId, isExclusive } = request;
-  const { natives, networkPublications, resources, sendEndpoints } = dependencies;
+  const { nativeProxy, networkPublications, resources, sendEndpoints } = dependencies;
   const channel = yield* resolveChannel(request.channel, dependencies);
   const uri = parseChannel(request.channel, 'udp');
   const { config } = dependencies;
   const mtuLength = securityOf(channel, config) === 'off' ? config.mtuLength : securedMtuLength(config.mtuLength);
-  const stated = readPublicationParams(uri, streamId, networkPublications, dependencies, { ...config, mtuLength });
+  const uriParams = readPublicationParams(uri, streamId, networkPublications, dependencies, { ...config, mtuLength });
   checkPublicationChannel(channel);
-  checkResponseSubscription(stated, (id) => dependencies.subscriptionLinks.find((link) => link.registrationId === id));
+  checkResponseSubscription(uriParams, (id) =>
+    dependencies.subscriptionLinks.find((link) => link.registrationId === id),
+  );
   const flowControl = flowControlParameter(uri, channel);
-  const shared = findShared(request, channel, stated, dependencies);
+  const shared = findShared(request, channel, uriParams, dependencies);
   if (shared !== undefined) {
-    checkSharedPublication(uri, stated, shared);
-    checkSpiesSimulateConnection(channel.uri, stated, shared);
-    answer(request, shared, findResponseImage(stated, dependencies), dependencies);
+    checkSharedPublication(uri, uriParams, shared);
+    checkSpiesSimulateConnection(channel.uri, uriParams, shared);
+    respond(request, shared, findResponseImage(uriParams, dependencies), dependencies);
     return;
   }
 
-  const params = newPublicationParams(stated);
+  const params = newPublicationParams(uriParams);
   const canonicalChannel = sessionScopeOf(channel);
   const session = newSession(request, params, canonicalChannel, dependencies);
   const logId = { logKind: 'publication', registrationId } as const;
-  const booking = bookingFor(params, hasGroupSemantics(channel) ? GROUP_RESEND_LENGTH : 0, dependencies);
+  const reservation = reserveLogMemory(params, hasGroupSemantics(channel) ? GROUP_RESEND_LENGTH : 0, dependencies);
   let log: MappedLog | undefined;
   let publication: NetworkPublication | undefined;
   let endpoint: SendEndpointRecord | undefined;
   try {
-    log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
+    log = yield* awaitNativeResult(nativeProxy.newLog(logId, params.termLength, params.isSparse));
     findResponseImage(params, dependencies);
     endpoint = sendEndpoints.find(channel);
     checkMtu(channel, params, endpoint, dependencies);
@@ -88,17 +97,17 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
     initialiseLog(log.metadata, parameters);
     putIdentity(log.metadata, `local:${request.clientId}`);
     endpoint ??= sendEndpoints.open(channel, registrationId);
-    yield* whenOpen(endpoint.status);
+    yield* awaitOpen(endpoint.status);
     const image = findResponseImage(params, dependencies);
-    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, booking };
+    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, reservation };
     publication = createNetworkPublication(spec, dependencies);
-    answer(request, publication, image, dependencies);
+    respond(request, publication, image, dependencies);
     linkSubscriptions(publication, dependencies);
   } finally {
     if (publication === undefined) {
-      booking.close();
+      reservation.close();
       if (log !== undefined) {
-        natives.free(logId, log);
+        nativeProxy.free(logId, log);
       }
     }
     if (endpoint !== undefined) {
@@ -112,11 +121,11 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
  *
  * @throws ControlProtocolError while too many publications of that peer are waiting for a name lookup.
  */
-function* resolveChannel(channel: string, { natives, budgets }: ConductorDependencies): Steps<UdpChannel> {
+function* resolveChannel(channel: string, { nativeProxy, budgets }: ConductorDependencies): Steps<UdpChannel> {
   const owner = OWNER.exec(channel)?.[1];
-  const onEnd = owner !== undefined && hasHostName(channel) ? budgets.beginLookup(owner) : undefined;
+  const onEnd = owner !== undefined && hasHostName(channel) ? budgets.startLookup(owner) : undefined;
   try {
-    return yield* addressesOf(channel, natives.resolveChannel(channel, false));
+    return yield* awaitAddresses(channel, nativeProxy.resolveChannel(channel, false));
   } finally {
     onEnd?.();
   }
@@ -164,7 +173,7 @@ function findResponseImage(params: PublicationParams, { images }: ConductorDepen
   return responseImage(params, (correlationId) => images.byId(correlationId));
 }
 
-function answer(
+function respond(
   request: AddPublicationRequest,
   publication: NetworkPublication,
   responseTo: PublicationImage | undefined,
@@ -200,7 +209,7 @@ function createNetworkPublication(
   dependencies: ConductorDependencies,
 ): NetworkPublication {
   const { clients, networkPublications, resources, sender, sessionIds, stateSlots } = dependencies;
-  return allOrNothing((keep) => {
+  return withCleanupOnError((keep) => {
     // Add the client first. This may fail, and a publication without a client would never be removed.
     clients.getOrAdd(spec.clientId);
     const counters = allocateCounters(spec, dependencies, keep);
@@ -224,7 +233,7 @@ function createNetworkPublication(
 function allocateCounters(
   spec: NetworkPublicationSpec,
   { counters, config }: ConductorDependencies,
-  keep: Keep,
+  keep: TrackResource,
 ): NetworkPublicationCounters {
   const { clientId, isExclusive } = spec;
   const newCounter = (row: DriverCounterRow, ownerId = clientId) =>

@@ -17,14 +17,14 @@ import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import { addToReceiver, removeFromReceiver } from './receiver-interest.ts';
 import { checkSameSocketBuffers, checkWindowFitsReceiveBuffer } from './socket-buffers.ts';
 import type { AddSubscriptionRequest } from './steps.ts';
-import { addressesOf, type Steps, whenOpen } from './steps.ts';
+import { awaitAddresses, awaitOpen, type Steps } from './steps.ts';
 import { SubscriptionLink } from './subscription-link.ts';
 
 /** @source aeron-driver/DriverConductor (AddNetworkSubscriptionCommand) */
 export function* addNetworkSubscription(request: AddSubscriptionRequest, dependencies: ConductorDependencies): Steps {
   const { clientId, correlationId: registrationId, streamId, channel } = request;
   const { clients, clientProxy, config, events, receiveEndpoints, images, subscriptionLinks } = dependencies;
-  const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, false));
+  const udpChannel = yield* awaitAddresses(channel, dependencies.nativeProxy.resolveChannel(channel, false));
   const uri = parseChannel(channel, 'udp');
   checkSubscriptionChannel(uri, udpChannel);
   congestionControlName(uri, config.congestionControlSupplier);
@@ -41,11 +41,11 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, depende
   if (existing !== undefined) {
     checkReceiveTimestampOffset(udpChannel, existing.channel);
     checkSameSocketBuffers(udpChannel, existing.channel, existing.bufferLengths);
-    checkClash(existing, udpChannel, streamId, params, dependencies);
+    checkOptionConflict(existing, udpChannel, streamId, params, dependencies);
   }
   const endpoint = existing ?? receiveEndpoints.open(udpChannel, registrationId);
   try {
-    yield* whenOpen(endpoint.status);
+    yield* awaitOpen(endpoint.status);
     const client = clients.getOrAdd(clientId);
     const onRemoved = (removed: SubscriptionLink) => {
       removeFromReceiver(removed, endpoint, dependencies);
@@ -67,7 +67,7 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, depende
 }
 
 /** Subscriptions that share images must have the same options. */
-function checkClash(
+function checkOptionConflict(
   endpoint: ReceiveEndpointRecord,
   channel: UdpChannel,
   streamId: number,

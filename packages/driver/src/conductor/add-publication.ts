@@ -3,7 +3,7 @@
 
 import type { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import {
   type PublicationParams,
   publicationParams,
@@ -13,9 +13,9 @@ import {
 import type { StreamPosition } from '../rules/stream-position.ts';
 import { PublicationLink } from './client-links.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import type { LogBooking } from './log-booking.ts';
+import type { LogReservation } from './log-reservation.ts';
 import type { Publication } from './publication.ts';
-import { minLeadLength } from './publisher-lead.ts';
+import { minLookaheadBytes } from './reservation-lookahead.ts';
 import type { AddPublicationRequest } from './steps.ts';
 import type { StreamList } from './stream-dependencies.ts';
 
@@ -60,7 +60,7 @@ export function checkSharedPublication(uri: ChannelUri, params: PublicationParam
   }
 }
 
-export interface Session {
+export interface NewSession {
   readonly sessionId: number;
   readonly start: StreamPosition;
 }
@@ -75,11 +75,11 @@ export function newSession(
   params: PublicationParams,
   canonicalChannel: string,
   dependencies: ConductorDependencies,
-): Session {
+): NewSession {
   const { sessionIds } = dependencies;
   const sessionId = params.sessionId ?? sessionIds.nextAvailable(streamId, canonicalChannel);
   if (sessionIds.isActive(sessionId, streamId, canonicalChannel)) {
-    refuseChannel(
+    throwInvalidUri(
       channel,
       withFields`existing publication has clashing sessionId=${sessionId} for streamId=${streamId}`,
     );
@@ -112,13 +112,13 @@ export function linkPublication(
  * @param resendLength the bytes that the sender always keeps for retransmits.
  * @throws AeronError LIMIT_REACHED, STORAGE_SPACE.
  */
-export function bookingFor(
+export function reserveLogMemory(
   params: PublicationParams,
   resendLength: number,
   { budgets }: ConductorDependencies,
-): LogBooking {
+): LogReservation {
   const { owner, termLength, isSparse, publicationWindowLength, mtuLength } = params;
-  const minWindowLength = minLeadLength(publicationWindowLength, mtuLength) + resendLength;
-  const wish = { termLength, isSparse, minWindowLength };
-  return owner === undefined ? budgets.admitLocal(wish) : budgets.admit(owner, 'publication', wish);
+  const minWindowLength = minLookaheadBytes(publicationWindowLength, mtuLength) + resendLength;
+  const requirements = { termLength, isSparse, minWindowLength };
+  return owner === undefined ? budgets.admitLocal(requirements) : budgets.admit(owner, 'publication', requirements);
 }

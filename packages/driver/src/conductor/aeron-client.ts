@@ -6,7 +6,7 @@
  * The heartbeat is a wall-clock time, which may jump, so the driver measures the client's silence with the monotonic
  * clock. A client in the driver's own process never times out. Conductor only.
  */
-import { clientNameInLabel, hasClientThreadEnded, isClientInProcess } from '@aeron/codecs/internal';
+import { clientNameInLabel, hasClientThreadExited, isClientInProcess } from '@aeron/codecs/internal';
 import {
   type AtomicCounter,
   type ManagedResource,
@@ -35,23 +35,23 @@ export class AeronClient implements ManagedResource {
   readonly #dependencies: BaseDependencies;
   /** The value of the heartbeat at the last check. */
   #heartbeatMs: number;
-  #lookedAtNs: number;
+  #checkedAtNs: number;
   /** When the client has last shown that it is alive. */
   #aliveAtNs: number;
   #hasTimedOut = false;
   #isClosedByCommand = false;
-  #hasThreadEnded = false;
+  #hasThreadExited = false;
 
   constructor(clientId: number, heartbeat: AtomicCounter, dependencies: BaseDependencies) {
     this.clientId = clientId;
-    this.isSignalling = dependencies.resources.wakeFile?.isClientDeclared(clientId) === true;
+    this.isSignalling = dependencies.resources.wakeFile?.isClientSignalling(clientId) === true;
     this.#polling = this.isSignalling ? undefined : dependencies.job.watch(NO_WAIT_QUEUE);
-    dependencies.silentClientCount += this.isSignalling ? 0 : 1;
+    dependencies.unsignalledClientCount += this.isSignalling ? 0 : 1;
     this.#livenessTimeoutNs = dependencies.config.clientLivenessTimeoutNs;
     this.#heartbeat = heartbeat;
     this.#dependencies = dependencies;
     this.#heartbeatMs = heartbeat.get();
-    this.#lookedAtNs = this.#aliveAtNs = dependencies.clock.nanoTime();
+    this.#checkedAtNs = this.#aliveAtNs = dependencies.clock.nanoTime();
   }
 
   /** The name that the client has added to the label of its heartbeat counter, if any. */
@@ -81,16 +81,16 @@ export class AeronClient implements ManagedResource {
   /** Checks whether the client's thread still runs. @returns whether the thread has ended since the last call. */
   checkThread(): boolean {
     const { counters, resources } = this.#dependencies;
-    if (this.#hasThreadEnded || !hasClientThreadEnded(counters, this.#heartbeat.id, resources.platform.host)) {
+    if (this.#hasThreadExited || !hasClientThreadExited(counters, this.#heartbeat.id, resources.platform.host)) {
       return false;
     }
-    this.#hasThreadEnded = true;
+    this.#hasThreadExited = true;
     return true;
   }
 
   onTimeEvent(nowNs: number, nowMs: number): void {
     this.#checkHeartbeat(nowNs, nowMs);
-    const isGone = this.#isClosedByCommand || this.#hasThreadEnded;
+    const isGone = this.#isClosedByCommand || this.#hasThreadExited;
     if (!isGone && nowNs - this.#aliveAtNs <= this.#livenessTimeoutNs) {
       return;
     }
@@ -109,7 +109,7 @@ export class AeronClient implements ManagedResource {
 
   close(): void {
     this.#polling?.close();
-    this.#dependencies.silentClientCount -= this.isSignalling ? 0 : 1;
+    this.#dependencies.unsignalledClientCount -= this.isSignalling ? 0 : 1;
     this.#heartbeat.close();
   }
 
@@ -122,9 +122,9 @@ export class AeronClient implements ManagedResource {
     if (heartbeatMs !== this.#heartbeatMs) {
       const ageNs = Math.max(nowMs - heartbeatMs, 0) * NS_PER_MS;
       this.#heartbeatMs = heartbeatMs;
-      this.#aliveAtNs = Math.max(nowNs - ageNs, this.#lookedAtNs);
+      this.#aliveAtNs = Math.max(nowNs - ageNs, this.#checkedAtNs);
     }
-    this.#lookedAtNs = nowNs;
+    this.#checkedAtNs = nowNs;
   }
 }
 

@@ -14,7 +14,7 @@ import type { DriverQueues } from '../shared/driver-queues.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { createImage } from './create-image.ts';
 import { bindResponseSession } from './receiver-interest.ts';
-import { resultOf, type Steps } from './steps.ts';
+import { awaitNativeResult, type Steps } from './steps.ts';
 
 /** The most events that the conductor takes from each agent in one duty cycle. */
 const EVENT_LIMIT = 1;
@@ -31,7 +31,7 @@ export class AgentEvents {
     this.#inboxes = [queues.inbox('from-sender'), queues.inbox('from-receiver')];
     this.#dependencies = dependencies;
     for (const inbox of this.#inboxes) {
-      inbox.wakes(dependencies.job);
+      inbox.registerJob(dependencies.job);
     }
   }
 
@@ -227,9 +227,9 @@ export class AgentEvents {
  */
 function* resolvePath(
   { target, isRepeated }: Event<'resolve-path'>,
-  { natives, receiver }: ConductorDependencies,
+  { nativeProxy, receiver }: ConductorDependencies,
 ): Steps {
-  const { address } = yield* resultOf(natives.resolveAddress(target, 'control', isRepeated));
+  const { address } = yield* awaitNativeResult(nativeProxy.resolveAddress(target, 'control', isRepeated));
   receiver.send({ kind: 'path-resolved', target, address });
 }
 
@@ -244,7 +244,7 @@ export type ReResolutionRequest = Extract<ConductorCommand, { readonly kind: 're
 function* reResolve(request: ReResolutionRequest, dependencies: ConductorDependencies): Steps {
   const { side, endpoint: text, address: before, endpointId, destinationId } = request;
   const parameter = side === 'send' ? 'endpoint' : 'control';
-  const { address } = yield* resultOf(dependencies.natives.resolveAddress(text, parameter, true));
+  const { address } = yield* awaitNativeResult(dependencies.nativeProxy.resolveAddress(text, parameter, true));
   if (address === undefined) {
     throw new AeronError(
       'NAME_UNRESOLVED',

@@ -3,18 +3,18 @@
 import { allocationPerCall } from '@aeron/core/testing/allocation';
 import { FRAME, ImageFlowFixture, ipcFlowFixture, publicationFlowFixture } from '../testing/flow-fixtures.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
-import { NetworkScene } from '../testing/network-scene.ts';
+import { NetworkFixture } from '../testing/network-fixture.ts';
 
 const CALLS = 50_000;
 
 it('a duty cycle of the native-resource agent without work allocates nothing', () => {
-  const { nativeResourceAgent } = new NetworkScene().driver;
+  const { nativeResourceAgent } = new NetworkFixture().driver;
   expect(allocationPerCall(() => void nativeResourceAgent.doWork(), CALLS)).toBeLessThan(8);
 });
 
 describe('a duty cycle of the conductor allocates nothing', () => {
   it('while publications and an image are idle', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     scene.addPublication('aeron:ipc');
     const publication = scene.publication();
     const image = scene.activeImage(scene.subscription().endpointId);

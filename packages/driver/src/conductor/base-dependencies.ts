@@ -30,7 +30,7 @@ import { StateSlots } from '../shared/state-table.ts';
 import { type StreamWakes, streamWakes } from '../shared/stream-wakes.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import { ClientProxy } from './client-proxy.ts';
-import { LogMemories } from './log-memory.ts';
+import { LogMemoryManager } from './log-memory.ts';
 import { PeerBudgets } from './peer-budgets.ts';
 
 const MIN_TICK_INTERVAL_NS = 1_000_000;
@@ -55,17 +55,17 @@ export class BaseDependencies {
   readonly clientProxy: ClientProxy;
   readonly sender: AgentOutbox<SenderCommand>;
   readonly receiver: AgentOutbox<ReceiverCommand>;
-  readonly natives: NativeResourceProxy;
+  readonly nativeProxy: NativeResourceProxy;
 
   readonly stateSlots: StateSlots;
-  readonly logMemories: LogMemories;
+  readonly logMemoryManager: LogMemoryManager;
   readonly budgets: PeerBudgets;
-  readonly exposure: ExposureGuard;
+  readonly exposureGuard: ExposureGuard;
   readonly revokedClients: RevokedClients;
   /** Number of publications and images. */
   streamCount = 0;
   /** The number of clients that send no wake-up signals, such as Java and C clients. */
-  silentClientCount = 0;
+  unsignalledClientCount = 0;
   /** When the next timer tick is due. */
   nextTickNs = 0;
   /** Whether `tickWithin` has scheduled the next tick earlier than usual. */
@@ -97,12 +97,12 @@ export class BaseDependencies {
     this.timerSlackNs = timerSlackNs(config);
     this.sender = new AgentOutbox(queues.proxy('to-sender'), () => this.increment('SENDER_PROXY_FAILS'));
     this.receiver = new AgentOutbox(queues.proxy('to-receiver'), () => this.increment('RECEIVER_PROXY_FAILS'));
-    this.sender.retriesIn(this.job);
-    this.receiver.retriesIn(this.job);
+    this.sender.registerRetryJob(this.job);
+    this.receiver.registerRetryJob(this.job);
     this.budgets = new PeerBudgets(resources, this.clock);
-    this.logMemories = new LogMemories(this.budgets.pageLength, () => this.job.wake());
-    this.natives = new NativeResourceProxy(resources, queues);
-    this.exposure = new ExposureGuard(config, resources.logger);
+    this.logMemoryManager = new LogMemoryManager(this.budgets.pageLength, () => this.job.wake());
+    this.nativeProxy = new NativeResourceProxy(resources, queues);
+    this.exposureGuard = new ExposureGuard(config, resources.logger);
     this.revokedClients = new RevokedClients(resources.security);
     this.stateSlots = new StateSlots(stateMemory);
   }
@@ -113,7 +113,9 @@ export class BaseDependencies {
    */
   get isApplyingBackPressure(): boolean {
     return (
-      this.natives.isApplyingBackPressure || this.sender.isApplyingBackPressure || this.receiver.isApplyingBackPressure
+      this.nativeProxy.isApplyingBackPressure ||
+      this.sender.isApplyingBackPressure ||
+      this.receiver.isApplyingBackPressure
     );
   }
 

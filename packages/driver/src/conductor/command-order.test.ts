@@ -13,7 +13,7 @@ const at = (endpoint: string): string => `aeron:udp?endpoint=${endpoint}`;
 /** A conductor whose clients do not wait for answers. */
 class ConductorScene {
   readonly harness = new ConductorHarness({ options: { publicationTermBufferLength: '64k' } });
-  readonly answers = new Map<number, string>();
+  readonly responses = new Map<number, string>();
   #nextId = 1_000_000;
 
   constructor(slowMs = SLOW_MS) {
@@ -34,10 +34,10 @@ class ConductorScene {
     this.harness.elapse(durationMs);
     for (const { name, fields } of this.harness.events()) {
       if (name === 'ON_ERROR') {
-        this.answers.set(Number(fields['offendingCommandCorrelationId']), `error ${fields['errorCode']}`);
+        this.responses.set(Number(fields['offendingCommandCorrelationId']), `error ${fields['errorCode']}`);
       } else if (/SUCCESS|TION_READY/.test(name)) {
         const isShared = name === 'ON_PUBLICATION_READY' && fields['registrationId'] !== fields['correlationId'];
-        this.answers.set(Number(fields['correlationId']), isShared ? `shares ${fields['registrationId']}` : 'done');
+        this.responses.set(Number(fields['correlationId']), isShared ? `shares ${fields['registrationId']}` : 'done');
       }
     }
   }
@@ -114,7 +114,7 @@ function randomRun(seed: number, slowMs: number) {
     scene.elapse(random.chance(0.15) ? 400 : 0);
   }
   scene.elapse(4 * SLOW_MS);
-  return { seed, answers: scene.answers, ...scene.sockets(), destinations: scene.sendDestinations() };
+  return { seed, responses: scene.responses, ...scene.sockets(), destinations: scene.sendDestinations() };
 }
 
 describe('the order of commands with a slow name server', () => {
@@ -146,7 +146,7 @@ describe('the order of commands with a slow name server', () => {
     const change = scene.send('ADD_DESTINATION', { resourceRegistrationId: first, channel: at('slow:4001') });
     const close = scene.send('REMOVE_PUBLICATION', { registrationId: second });
     scene.elapse(2 * SLOW_MS);
-    expect([...scene.answers.keys()].slice(-2)).toEqual([change, close]);
+    expect([...scene.responses.keys()].slice(-2)).toEqual([change, close]);
   });
 
   it('frees the ports of a closed client without waiting for names that only it needed', () => {
@@ -174,7 +174,7 @@ describe('the order of commands with a slow name server', () => {
       scene.send('ADD_SUBSCRIPTION', { channel: 'aeron-spy:aeron:udp?tags=1' }),
     ];
     scene.elapse(SLOW_MS);
-    expect([...scene.answers.keys()].sort()).toEqual([resourceRegistrationId, ...others]);
+    expect([...scene.responses.keys()].sort()).toEqual([resourceRegistrationId, ...others]);
   });
 
   it('does not add up the lookups of commands that follow one another', () => {
@@ -183,7 +183,7 @@ describe('the order of commands with a slow name server', () => {
       scene.send('ADD_SUBSCRIPTION', { channel: `${at('slow:4001')}|tags=1`, streamId });
     }
     scene.elapse(2 * SLOW_MS);
-    expect([...scene.answers.values()]).toEqual(Array(10).fill('done'));
+    expect([...scene.responses.values()]).toEqual(Array(10).fill('done'));
   });
 });
 
@@ -196,20 +196,20 @@ describe('the replies to a peer with a slow name', () => {
     for (const peer of [1, 1, 2, 3, 4, 5, 6]) {
       const id = reply(scene, peer);
       scene.elapse(1000);
-      expect(scene.answers.get(id)).toMatch(/done|shares/);
+      expect(scene.responses.get(id)).toMatch(/done|shares/);
     }
   });
 
   it('are put off only while too many of that peer wait', () => {
     const scene = new ConductorScene();
-    for (let i = 0; i < LIMITS.PENDING_LOOKUPS.each; i++) {
+    for (let i = 0; i < LIMITS.PENDING_LOOKUPS.perPeer; i++) {
       reply(scene, 1);
     }
     const [excess, other] = [reply(scene, 1), reply(scene, 2)];
     scene.elapse(3 * SLOW_MS);
     const later = reply(scene, 1);
     scene.elapse(2 * SLOW_MS);
-    expect([excess, other, later].map((id) => scene.answers.get(id))).toEqual([
+    expect([excess, other, later].map((id) => scene.responses.get(id))).toEqual([
       `error ${ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE}`,
       'done',
       expect.stringMatching('shares'),

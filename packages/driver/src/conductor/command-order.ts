@@ -13,7 +13,7 @@ type Registries = Pick<ConductorDependencies, 'networkPublications' | 'publicati
 type Side = 'send' | 'receive';
 
 /** The fields that tell what a command is about, copied out of the ring buffer. */
-export interface Subject {
+export interface CommandTarget {
   readonly name: CommandName;
   readonly clientId: number | undefined;
   readonly correlationId: number;
@@ -31,7 +31,7 @@ export interface Footprint {
   /** The client, registrations and endpoints that must exist while the command runs. */
   readonly uses: readonly string[];
   /** The tags, UDP ports and addresses that the command takes or gives up. */
-  readonly places: ReadonlySet<string>;
+  readonly addresses: ReadonlySet<string>;
   readonly destination?: Destination;
 }
 
@@ -50,7 +50,7 @@ interface MessageFields {
   readonly destinationRegistrationId?: number;
 }
 
-export function subjectOf(name: CommandName, correlationId: number, message: object): Subject {
+export function readCommandTarget(name: CommandName, correlationId: number, message: object): CommandTarget {
   const fields: MessageFields = message;
   const { clientId, channel = '', destinationRegistrationId: destinationId } = fields;
   const resourceId = fields.resourceRegistrationId ?? fields.registrationId;
@@ -61,7 +61,7 @@ export function subjectOf(name: CommandName, correlationId: number, message: obj
  * Whether the first step of a command does nothing but look up host names. Removing a spy destination needs no lookup,
  * because the spy is identified by the text of its channel.
  */
-export function beginsWithLookup({ name, channel }: Subject): boolean {
+export function startsWithLookup({ name, channel }: CommandTarget): boolean {
   const isLocal =
     channel.startsWith('aeron:ipc') || (name === 'REMOVE_RCV_DESTINATION' && channel.startsWith('aeron-spy:'));
   return !isLocal && hasHostName(channel);
@@ -71,8 +71,8 @@ export function mustKeepOrder(a: Footprint, b: Footprint): boolean {
   return (
     a.changes.some((name) => b.changes.includes(name) || b.uses.includes(name)) ||
     a.uses.some((name) => b.changes.includes(name)) ||
-    [...a.places].some((place) => b.places.has(place)) ||
-    (a.destination !== undefined && b.destination !== undefined && mayBeSame(a.destination, b.destination))
+    [...a.addresses].some((place) => b.addresses.has(place)) ||
+    (a.destination !== undefined && b.destination !== undefined && mayOverlap(a.destination, b.destination))
   );
 }
 
@@ -83,7 +83,7 @@ export function mustKeepOrder(a: Footprint, b: Footprint): boolean {
  * Two different names count as two hosts, even if the UDP port is the same. Cluster members often use the same port,
  * and the lookup of a dead member's name must not delay the commands for the other members.
  */
-function mayBeSame(a: Destination, b: Destination): boolean {
+function mayOverlap(a: Destination, b: Destination): boolean {
   const mayBeAlias = a.isNamed !== b.isNamed && a.isRemoval !== b.isRemoval && portOf(a.address) === portOf(b.address);
   return a.endpointId === b.endpointId && (a.address === b.address || mayBeAlias);
 }
@@ -93,27 +93,27 @@ function mayBeSame(a: Destination, b: Destination): boolean {
  *
  * @param earlier the footprints of the commands that still wait, oldest first.
  */
-export function footprintOf(subject: Subject, earlier: readonly Footprint[], registries: Registries): Footprint {
+export function footprintOf(subject: CommandTarget, earlier: readonly Footprint[], registries: Registries): Footprint {
   switch (subject.name) {
     case 'ADD_PUBLICATION':
     case 'ADD_EXCLUSIVE_PUBLICATION':
-      return ofAddition(subject, 'send');
+      return addFootprint(subject, 'send');
     case 'ADD_SUBSCRIPTION':
-      return ofAddition(subject, 'receive');
+      return addFootprint(subject, 'receive');
     case 'REMOVE_PUBLICATION':
     case 'REMOVE_SUBSCRIPTION':
-      return ofRemoval(subject, earlier, registries);
+      return removeFootprint(subject, earlier, registries);
     case 'ADD_DESTINATION':
     case 'REMOVE_DESTINATION':
     case 'REMOVE_DESTINATION_BY_ID':
-      return ofDestination(subject, 'send', registries);
+      return destinationFootprint(subject, 'send', registries);
     case 'ADD_RCV_DESTINATION':
     case 'REMOVE_RCV_DESTINATION':
-      return ofDestination(subject, 'receive', registries);
+      return destinationFootprint(subject, 'receive', registries);
     case 'CLIENT_CLOSE':
-      return { changes: namesOf('client', subject.clientId), uses: [], places: new Set() };
+      return { changes: resourceKeys('client', subject.clientId), uses: [], addresses: new Set() };
     default:
-      return { changes: [], uses: [], places: new Set() };
+      return { changes: [], uses: [], addresses: new Set() };
   }
 }
 
@@ -121,7 +121,7 @@ export function footprintOf(subject: Subject, earlier: readonly Footprint[], reg
  * Whether a waiting command must still run after its client has closed, because other clients or peers would notice its
  * effect.
  */
-export function outlivesClient({ name, clientId, resourceId }: Subject, registries: Registries): boolean {
+export function outlivesClient({ name, clientId, resourceId }: CommandTarget, registries: Registries): boolean {
   const { publicationLinks, subscriptionLinks } = registries;
   const endpoint = endpointOf(resourceId, registries);
   // The removal of a publication must always run, because it can also revoke the publication, which subscribers would
@@ -136,31 +136,34 @@ export function outlivesClient({ name, clientId, resourceId }: Subject, registri
   return users.some(({ client }) => client.clientId !== clientId);
 }
 
-function ofAddition({ clientId, correlationId, channel }: Subject, side: Side): Footprint {
+function addFootprint({ clientId, correlationId, channel }: CommandTarget, side: Side): Footprint {
   return {
-    changes: namesOf('id', correlationId),
-    uses: [...namesOf('client', clientId), ...namesOf('id', parameter(channel, 'response-correlation-id'))],
-    places: new Set(placesOf(channel, side)),
+    changes: resourceKeys('id', correlationId),
+    uses: [...resourceKeys('client', clientId), ...resourceKeys('id', parameter(channel, 'response-correlation-id'))],
+    addresses: new Set(channelAddresses(channel, side)),
   };
 }
 
 /**
- * The footprint of removing a publication or subscription. Its `places` include all tags, UDP ports and addresses that
- * the resource holds now, and those that earlier waiting commands will add to the resource.
+ * The footprint of removing a publication or subscription. Its `addresses` include all tags, UDP ports and addresses
+ * that the resource holds now, and those that earlier waiting commands will add to the resource.
  */
-function ofRemoval(
-  { clientId, resourceId }: Subject,
+function removeFootprint(
+  { clientId, resourceId }: CommandTarget,
   earlier: readonly Footprint[],
   registries: Registries,
 ): Footprint {
   const footprint = {
-    changes: [...namesOf('id', resourceId), ...namesOf('endpoint', endpointOf(resourceId, registries)?.endpointId)],
-    uses: namesOf('client', clientId),
-    places: new Set(heldPlaces(resourceId, registries)),
+    changes: [
+      ...resourceKeys('id', resourceId),
+      ...resourceKeys('endpoint', endpointOf(resourceId, registries)?.endpointId),
+    ],
+    uses: resourceKeys('client', clientId),
+    addresses: new Set(heldAddresses(resourceId, registries)),
   };
   for (const other of earlier) {
-    for (const place of mustKeepOrder(footprint, other) ? other.places : []) {
-      footprint.places.add(place);
+    for (const place of mustKeepOrder(footprint, other) ? other.addresses : []) {
+      footprint.addresses.add(place);
     }
   }
   return footprint;
@@ -170,15 +173,19 @@ function ofRemoval(
  * The footprint of adding or removing a destination. The command counts as using its publication or subscription, not
  * as changing it. So one name that can't be resolved does not delay the commands for other destinations.
  */
-function ofDestination(subject: Subject, side: Side, registries: Registries): Footprint {
+function destinationFootprint(subject: CommandTarget, side: Side, registries: Registries): Footprint {
   const { name, clientId, correlationId, channel, resourceId, destinationId } = subject;
   const endpointId = endpointOf(resourceId, registries)?.endpointId;
   const address = parameter(channel, 'endpoint') ?? channel;
   const isRemoval = name === 'REMOVE_DESTINATION' || name === 'REMOVE_RCV_DESTINATION';
   return {
-    changes: namesOf('id', destinationId ?? correlationId),
-    uses: [...namesOf('client', clientId), ...namesOf('id', resourceId), ...namesOf('endpoint', endpointId)],
-    places: new Set(side === 'receive' ? placesOf(channel, side) : []),
+    changes: resourceKeys('id', destinationId ?? correlationId),
+    uses: [
+      ...resourceKeys('client', clientId),
+      ...resourceKeys('id', resourceId),
+      ...resourceKeys('endpoint', endpointId),
+    ],
+    addresses: new Set(side === 'receive' ? channelAddresses(channel, side) : []),
     ...(channel === '' ? {} : { destination: { endpointId, address, isNamed: hasHostName(channel), isRemoval } }),
   };
 }
@@ -200,11 +207,11 @@ function sendEndpointOf(publication: object | undefined): EndpointRecord | undef
   return publication instanceof NetworkPublication ? publication.endpoint : undefined;
 }
 
-function heldPlaces(id: number | undefined, { publicationLinks, subscriptionLinks }: Registries): string[] {
+function heldAddresses(id: number | undefined, { publicationLinks, subscriptionLinks }: Registries): string[] {
   const publication = publicationLinks.find((link) => link.registrationId === id)?.publication;
   if (publication !== undefined) {
     return [publication.channel, sendEndpointOf(publication)?.channel.uri ?? ''].flatMap((uri) =>
-      placesOf(uri, 'send'),
+      channelAddresses(uri, 'send'),
     );
   }
   return subscriptionLinks.items
@@ -213,22 +220,22 @@ function heldPlaces(id: number | undefined, { publicationLinks, subscriptionLink
       const sockets = endpoint === undefined ? [] : [endpoint, ...endpoint.destinations];
       return [channel, ...sockets.map((socket) => socket.channel.uri)];
     })
-    .flatMap((uri) => placesOf(uri, 'receive'));
+    .flatMap((uri) => channelAddresses(uri, 'receive'));
 }
 
 /**
  * Lists the tags, local UDP port and remote address that a channel occupies. A local socket is identified by its port
  * alone, because any host name might resolve to a local address.
  */
-function placesOf(channel: string, side: Side): string[] {
+function channelAddresses(channel: string, side: Side): string[] {
   const tags = [...(parameter(channel, 'tags')?.split(',') ?? []), parameter(channel, 'session-id')?.split('tag:')[1]];
   const endpoint = parameter(channel, 'endpoint');
-  const isOfPublication = side === 'send' || channel.startsWith('aeron-spy:');
-  const local = isOfPublication ? (parameter(channel, 'control') ?? parameter(channel, 'interface')) : endpoint;
+  const isPublication = side === 'send' || channel.startsWith('aeron-spy:');
+  const local = isPublication ? (parameter(channel, 'control') ?? parameter(channel, 'interface')) : endpoint;
   return [
-    ...namesOf('tag', ...tags),
-    ...namesOf('port', portOf(local ?? '')),
-    ...namesOf('remote', isOfPublication ? endpoint : undefined),
+    ...resourceKeys('tag', ...tags),
+    ...resourceKeys('port', portOf(local ?? '')),
+    ...resourceKeys('remote', isPublication ? endpoint : undefined),
   ];
 }
 
@@ -242,6 +249,6 @@ function parameter(channel: string, name: string): string | undefined {
   return new RegExp(`[?|]${name}=([^|]*)`).exec(channel)?.[1];
 }
 
-function namesOf(kind: string, ...values: readonly (string | number | undefined)[]): string[] {
+function resourceKeys(kind: string, ...values: readonly (string | number | undefined)[]): string[] {
   return values.flatMap((value) => (value === undefined || value === '' ? [] : [`${kind} ${value}`]));
 }

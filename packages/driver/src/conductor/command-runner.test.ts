@@ -48,17 +48,17 @@ function fixture() {
     message.correlationId = correlationId;
     ring.write(CommandId.ADD_PUBLICATION, message.buffer, 0, message.encodedLength);
   };
-  const answers = () => {
+  const responses = () => {
     const found: { correlationId: number; errorCode: number; message: string }[] = [];
     const take = (_typeId: number, buffer: AtomicBuffer, offset: number) => {
-      const answer = new ErrorResponseFlyweight().wrap(buffer, offset);
-      const { offendingCommandCorrelationId: correlationId, errorCode, message } = answer;
+      const response = new ErrorResponseFlyweight().wrap(buffer, offset);
+      const { offendingCommandCorrelationId: correlationId, errorCode, message } = response;
       found.push({ correlationId, errorCode, message });
     };
     while (receiver.receive(take) > 0);
     return found;
   };
-  return { answers, commands, errors, ring, runner, send, state };
+  return { responses, commands, errors, ring, runner, send, state };
 }
 
 /** A command that completes in the given step and logs what happens to it. */
@@ -113,7 +113,7 @@ describe('CommandRunner', () => {
   });
 
   it('replies to a failed command, reports the error, and continues', () => {
-    const { answers, commands, errors, runner, send } = fixture();
+    const { responses, commands, errors, runner, send } = fixture();
     const log: string[] = [];
     commands.push(steps(2, log, new TypeError('what now')), steps(1, log));
     send(1);
@@ -121,7 +121,7 @@ describe('CommandRunner', () => {
     for (let i = 0; i < 4; i++) {
       runner.doWork();
     }
-    expect(answers()).toEqual([
+    expect(responses()).toEqual([
       { correlationId: 1, errorCode: ErrorCode.GENERIC_ERROR, message: '(-11) generic error: TypeError: what now' },
     ]);
     expect(errors.map((error) => error.message)).toEqual(['what now']);
@@ -129,33 +129,35 @@ describe('CommandRunner', () => {
   });
 
   it('does not report errors after which clients retry', () => {
-    const { answers, commands, errors, runner, send } = fixture();
+    const { responses, commands, errors, runner, send } = fixture();
     const transient = new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, 'closing');
     commands.push(steps(1, [], transient));
     send(1);
     runner.doWork();
-    expect(answers()).toEqual([{ correlationId: 1, errorCode: 10, message: 'closing' }]);
+    expect(responses()).toEqual([{ correlationId: 1, errorCode: 10, message: 'closing' }]);
     expect(errors).toEqual([]);
   });
 
   it('has an error code for a full disk, also if that is the cause of the error', () => {
-    const { answers, commands, runner, send } = fixture();
+    const { responses, commands, runner, send } = fixture();
     const cause = Object.assign(new Error('ENOSPC: no space left'), { code: 'ENOSPC' });
     commands.push(steps(1, [], new Error('could not create', { cause })));
     send(1);
     runner.doWork();
-    expect(answers()).toEqual([{ correlationId: 1, errorCode: ErrorCode.STORAGE_SPACE, message: 'could not create' }]);
+    expect(responses()).toEqual([
+      { correlationId: 1, errorCode: ErrorCode.STORAGE_SPACE, message: 'could not create' },
+    ]);
   });
 
   it('truncates a text that is too long for an event', () => {
-    const { answers, commands, runner, send } = fixture();
+    const { responses, commands, runner, send } = fixture();
     commands.push(steps(1, [], new Error('x'.repeat(100_000))));
     send(1);
     runner.doWork();
-    const [answer] = answers();
-    expect(answer?.correlationId).toBe(1);
-    expect(answer?.message).toMatch(/^\(-11\) generic error: Error: x{10000}x*$/);
-    expect(answer?.message.length).toBeLessThan(100_000);
+    const [response] = responses();
+    expect(response?.correlationId).toBe(1);
+    expect(response?.message).toMatch(/^\(-11\) generic error: Error: x{10000}x*$/);
+    expect(response?.message.length).toBeLessThan(100_000);
   });
 
   it('abandons the command in progress when it closes', () => {

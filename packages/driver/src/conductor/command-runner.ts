@@ -17,21 +17,21 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
-import { ControlProtocolError, clientErrorText, errorAnswer } from '../channels/control-protocol-error.ts';
+import { ControlProtocolError, clientErrorText, errorResponse } from '../channels/control-protocol-error.ts';
 import { COMMAND_DRAIN_LIMIT } from '../shared/agent-commands.ts';
 import { logClientMessage } from '../status/driver-events.ts';
 import {
-  beginsWithLookup,
+  type CommandTarget,
   type Footprint,
   footprintOf,
   mustKeepOrder,
   outlivesClient,
-  type Subject,
-  subjectOf,
+  readCommandTarget,
+  startsWithLookup,
 } from './command-order.ts';
 import { type CommandHandler, commandHandlers } from './command-table.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import { AWAITS_NAME, type Steps } from './steps.ts';
+import { AWAITS_LOOKUP, type Steps } from './steps.ts';
 
 const CORRELATION_ID_OFFSET = 8;
 const CORRELATED_LENGTH = 16;
@@ -42,9 +42,9 @@ const UNKNOWN_CORRELATION_ID = 0;
  * How long a command may wait for a name lookup before it is deferred. With faster lookups, commands run in the order
  * of the ring buffer, as in Java Aeron.
  */
-const NAME_PATIENCE_NS = 100 * NS_PER_MS;
+const LOOKUP_DEFER_AFTER_NS = 100 * NS_PER_MS;
 /** If a command waits longer than this for a name lookup, the wait is reported in the error log. */
-const SLOW_NAME_NS = 2000 * NS_PER_MS;
+const SLOW_LOOKUP_NS = 2000 * NS_PER_MS;
 /**
  * The most commands that may be deferred. At this limit, further commands stay in the ring buffer. Peers can cause at
  * most half of this number: see `PENDING_LOOKUPS`.
@@ -57,7 +57,7 @@ const MAX_DEFERRED_COUNT = 4096;
 const SLOW_CYCLE_NS = 100 * NS_PER_MS;
 const COMMANDS_PER_SLOW_CYCLE = 4;
 
-interface Command extends Subject {
+interface Command extends CommandTarget {
   readonly startNs: number;
   /** The rest of its work. */
   readonly steps: Steps;
@@ -78,7 +78,7 @@ export class CommandRunner {
   /** The commands that wait for a name lookup, or for an earlier deferred command. Oldest first. */
   readonly #deferred = new Set<DeferredCommand>();
   /** The end of the last duty cycle, if that has begun or ended a command. */
-  #workedAtNs: number | undefined;
+  #lastWorkNs: number | undefined;
 
   constructor(dependencies: ConductorDependencies, handlers = commandHandlers()) {
     this.#dependencies = dependencies;
@@ -98,12 +98,12 @@ export class CommandRunner {
   /** @returns the number of commands that have begun or ended. A command that only waits is not counted. */
   doWork(): number {
     const { clock } = this.#dependencies;
-    const isSlow = this.#workedAtNs !== undefined && clock.nanoTime() - this.#workedAtNs >= SLOW_CYCLE_NS;
+    const isSlow = this.#lastWorkNs !== undefined && clock.nanoTime() - this.#lastWorkNs >= SLOW_CYCLE_NS;
     let workCount = this.#runNext();
     for (let count = 1; isSlow && count < COMMANDS_PER_SLOW_CYCLE && !this.isBusy; count++) {
       workCount += this.#runNext();
     }
-    this.#workedAtNs = workCount > 0 ? clock.nanoTime() : undefined;
+    this.#lastWorkNs = workCount > 0 ? clock.nanoTime() : undefined;
     return workCount;
   }
 
@@ -131,7 +131,7 @@ export class CommandRunner {
     try {
       this.#accept(typeId, correlationId, buffer, offset, length);
     } catch (error) {
-      this.#refuse(correlationId, error);
+      this.#reject(correlationId, error);
     }
   };
 
@@ -145,27 +145,27 @@ export class CommandRunner {
     if (problem !== undefined) {
       throw new ControlProtocolError(ErrorCode.MALFORMED_COMMAND, withFields`command=${typeId} ${problem}`);
     }
-    const subject = subjectOf(row.name, correlationId, handler.flyweight);
+    const subject = readCommandTarget(row.name, correlationId, handler.flyweight);
     if (row.name === 'CLIENT_CLOSE') {
       this.#abandonCommandsOf(subject.clientId);
     }
-    const begun = { ...subject, startNs: this.#dependencies.clock.nanoTime(), isReported: false };
+    const started = { ...subject, startNs: this.#dependencies.clock.nanoTime(), isReported: false };
     const order = this.hasDeferred ? this.#orderOf(subject) : undefined;
     if (order === undefined || order.predecessors.length === 0) {
       const steps = handler.run(this.#dependencies, length);
-      this.#current = steps && { ...begun, steps };
+      this.#current = steps && { ...started, steps };
       return;
     }
-    const steps = this.#runLater(handler, copyOf(buffer, offset, length), length);
+    const steps = this.#runLater(handler, copyCommand(buffer, offset, length), length);
     // Start this command's name lookup now, while it waits. Otherwise the lookups of queued commands would run one
     // after another, and their delays would add up.
-    if (beginsWithLookup(subject)) {
-      assert(steps.next().value === AWAITS_NAME, 'a command must look up its names before it changes anything');
+    if (startsWithLookup(subject)) {
+      assert(steps.next().value === AWAITS_LOOKUP, 'a command must look up its names before it changes anything');
     }
-    this.#deferred.add({ ...begun, ...order, steps });
+    this.#deferred.add({ ...started, ...order, steps });
   }
 
-  #orderOf(subject: Subject): Pick<DeferredCommand, 'footprint' | 'predecessors'> {
+  #orderOf(subject: CommandTarget): Pick<DeferredCommand, 'footprint' | 'predecessors'> {
     const earlier = [...this.#deferred];
     const footprints = earlier.map((command) => command.footprint);
     const footprint = footprintOf(subject, footprints, this.#dependencies);
@@ -196,8 +196,8 @@ export class CommandRunner {
   #stepCurrent(command: Command): number {
     const state = this.#step(command);
     // If other commands are already deferred, the name server is known to be slow, so defer this command at once.
-    // Otherwise each command would first wait for `NAME_PATIENCE_NS`, and those waits would add up.
-    const isSlow = state === AWAITS_NAME && (this.hasDeferred || this.#ageNs(command) > NAME_PATIENCE_NS);
+    // Otherwise each command would first wait for `LOOKUP_DEFER_AFTER_NS`, and those waits would add up.
+    const isSlow = state === AWAITS_LOOKUP && (this.hasDeferred || this.#ageNs(command) > LOOKUP_DEFER_AFTER_NS);
     if (isSlow) {
       this.#deferred.add({ ...command, ...this.#orderOf(command) });
     }
@@ -216,7 +216,7 @@ export class CommandRunner {
       }
       command.predecessors = [];
       const state = this.#step(command);
-      if (state === AWAITS_NAME) {
+      if (state === AWAITS_LOOKUP) {
         continue;
       }
       this.#deferred.delete(command);
@@ -242,21 +242,21 @@ export class CommandRunner {
     );
   }
 
-  #step(command: Command): 'done' | 'running' | typeof AWAITS_NAME {
+  #step(command: Command): 'done' | 'running' | typeof AWAITS_LOOKUP {
     try {
       const { done, value } = command.steps.next();
-      if (value === AWAITS_NAME) {
+      if (value === AWAITS_LOOKUP) {
         this.#reportIfSlow(command);
       }
       return done === true ? 'done' : (value ?? 'running');
     } catch (error) {
-      this.#refuse(command.correlationId, error);
+      this.#reject(command.correlationId, error);
       return 'done';
     }
   }
 
   #reportIfSlow(command: Command): void {
-    if (!command.isReported && this.#ageNs(command) > SLOW_NAME_NS) {
+    if (!command.isReported && this.#ageNs(command) > SLOW_LOOKUP_NS) {
       command.isReported = true;
       const problem =
         'the name server is slow, so a command waits for the address of its host while other commands go on';
@@ -280,19 +280,19 @@ export class CommandRunner {
     }
   }
 
-  #refuse(correlationId: number, error: unknown): void {
-    const answer = errorAnswer(error);
-    const { errorCode } = answer;
+  #reject(correlationId: number, error: unknown): void {
+    const response = errorResponse(error);
+    const { errorCode } = response;
     // The client is expected to retry after a temporary refusal, so such a refusal is not logged.
     if (errorCode !== ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE) {
       this.#dependencies.onError(toError(error));
     }
-    this.#dependencies.clientProxy.onError(correlationId, errorCode, clientErrorText(answer));
+    this.#dependencies.clientProxy.onError(correlationId, errorCode, clientErrorText(response));
   }
 }
 
 /** Copies a message out of the ring buffer, which will reuse the message's bytes. */
-function copyOf(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer {
+function copyCommand(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer {
   const copy = AtomicBuffer.allocate(Math.ceil(length / 8) * 8);
   copy.putBytes(0, buffer, offset, length);
   return copy;

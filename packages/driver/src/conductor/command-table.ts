@@ -66,22 +66,26 @@ export interface CommandHandler {
 }
 
 /** The remaining steps of a command, or undefined if the command is complete. */
-type Remaining = Steps | undefined;
-type Run<F extends Flyweight, Result> = (message: F, dependencies: ConductorDependencies, length: number) => Result;
+type RemainingSteps = Steps | undefined;
+type RunCommand<F extends Flyweight, Result> = (
+  message: F,
+  dependencies: ConductorDependencies,
+  length: number,
+) => Result;
 
-function handler<F extends Flyweight>(flyweight: F, run: Run<F, Remaining>): CommandHandler {
+function handler<F extends Flyweight>(flyweight: F, run: RunCommand<F, RemainingSteps>): CommandHandler {
   return { flyweight, run: (dependencies, length) => run(flyweight, dependencies, length) };
 }
 
 /** A command that never waits. */
-function immediate<F extends Flyweight>(flyweight: F, run: Run<F, void>): CommandHandler {
+function immediate<F extends Flyweight>(flyweight: F, run: RunCommand<F, void>): CommandHandler {
   return handler(flyweight, (message, dependencies, length) => {
     run(message, dependencies, length);
     return undefined;
   });
 }
 
-type StreamCommand<Request> = (request: Request, dependencies: ConductorDependencies) => Remaining;
+type StreamCommand<Request> = (request: Request, dependencies: ConductorDependencies) => RemainingSteps;
 
 interface Media<Request> {
   readonly ipc: StreamCommand<Request>;

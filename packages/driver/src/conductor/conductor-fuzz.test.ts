@@ -4,14 +4,14 @@
  * others.
  */
 
-import { expectServes, Mob } from '../testing/client-mob.ts';
+import { ClientFuzzer, expectStillServing } from '../testing/client-fuzzer.ts';
 
 const COMMANDS_PER_SEED = 1000;
 const SEEDS = [1, 2];
 const SYSTEM_COUNTERS = 46;
 describe.each(SEEDS)('a crowd of clients, seed %d', (seed) => {
   it('does not stop the conductor and leaves no resources behind', () => {
-    const mob = new Mob(seed);
+    const mob = new ClientFuzzer(seed);
     const { driver } = mob;
     for (let i = 0; i < COMMANDS_PER_SEED; i++) {
       mob.act();
@@ -27,7 +27,7 @@ describe.each(SEEDS)('a crowd of clients, seed %d', (seed) => {
     };
     driver.elapse(40_000, silence); // all clients time out, and counters can be reused
     driver.events();
-    expectServes(driver);
+    expectStillServing(driver);
     driver.elapse(60_000);
     const left: number[] = [];
     driver.counters.forEachMetadata((counterId) => {

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DRIVER_COUNTERS, readChannelCounterKey, readLocalSocketAddressKey } from '@aeron/codecs/internal';
 import { CounterState } from '@aeron/core/internal';
-import { CLIENT, ENDPOINT, NetworkScene, SESSION, STREAM } from '../testing/network-scene.ts';
+import { CLIENT, ENDPOINT, NetworkFixture, SESSION, STREAM } from '../testing/network-fixture.ts';
 
-const FIRST_OF_NO_SYSTEM = 46;
+const FIRST_NON_SYSTEM_COUNTER_ID = 46;
 const NO_CLIENT = -1;
 const MDC = 'aeron:udp?control=127.0.0.1:40200|control-mode=dynamic|fc=min|linger=0';
 
 /** Type id, owner and registration id by the name at the start of the label. */
-function info(scene: NetworkScene): Record<string, [typeId: number, ownerId: number, registrationId: number]> {
+function info(scene: NetworkFixture): Record<string, [typeId: number, ownerId: number, registrationId: number]> {
   const { counters } = scene.driver;
   const found: [string, [number, number, number]][] = [];
   counters.forEachMetadata((counterId, typeId, _key, label) => {
-    if (counterId >= FIRST_OF_NO_SYSTEM) {
+    if (counterId >= FIRST_NON_SYSTEM_COUNTER_ID) {
       const name = label.split(':')[0] ?? '';
       found.push([name, [typeId, counters.getCounterOwnerId(counterId), counters.getCounterRegistrationId(counterId)]]);
     }
@@ -20,7 +20,7 @@ function info(scene: NetworkScene): Record<string, [typeId: number, ownerId: num
   return Object.fromEntries(found);
 }
 
-function idOf(scene: NetworkScene, name: string): number {
+function idOf(scene: NetworkFixture, name: string): number {
   let found = -1;
   scene.driver.counters.forEach((_value, counterId, label) => {
     found = label.startsWith(`${name}:`) ? counterId : found;
@@ -30,7 +30,7 @@ function idOf(scene: NetworkScene, name: string): number {
 
 describe('the counters of the network', () => {
   it('have the same owners as in Java Aeron, for publications', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.publication(MDC);
     const row = (name: keyof typeof DRIVER_COUNTERS, ownerId: number) => [
       DRIVER_COUNTERS[name].label,
@@ -55,7 +55,7 @@ describe('the counters of the network', () => {
   });
 
   it('have the same owners as in Java Aeron, for images', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const other = CLIENT + 1;
     const first = scene.subscription(`${ENDPOINT}|cc=cubic`);
     scene.subscription(`${ENDPOINT}|cc=cubic`, { clientId: other });
@@ -76,7 +76,7 @@ describe('the counters of the network', () => {
   });
 
   it('have the channel and the bound address in their keys', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { channelStatusCounterId } = scene.subscription();
     const key = (name: string) => scene.driver.counters.getCounterKey(idOf(scene, name));
     expect(readChannelCounterKey(key('rcv-channel'))).toBe(ENDPOINT);
@@ -88,7 +88,7 @@ describe('the counters of the network', () => {
   });
 
   it('of a publication are freed with it, and reused after a delay', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId, spec } = scene.publication(MDC);
     const ids = Object.keys(info(scene))
       .filter((name) => name !== 'client-heartbeat')
@@ -106,7 +106,7 @@ describe('the counters of the network', () => {
   });
 
   it('of an image are freed with it', () => {
-    const scene = new NetworkScene({ imageLivenessTimeoutNs: '1s' });
+    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '1s' });
     const { registrationId, endpointId } = scene.subscription(`${ENDPOINT}|cc=cubic`);
     const { stateIndex } = scene.activeImage(endpointId, { sessionId: SESSION, streamId: STREAM }).spec;
     expect(Object.keys(info(scene))).toHaveLength(10);

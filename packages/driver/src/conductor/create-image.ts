@@ -11,7 +11,7 @@ import {
   initialiseLog,
   parameterProblem,
   putIdentity,
-  SharedBooking,
+  SharedReservation,
 } from '@aeron/codecs/internal';
 import {
   AeronError,
@@ -25,14 +25,13 @@ import {
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
 import { type SubscriptionParams, subscriptionParams } from '../rules/subscription-params.ts';
-import type { ImageRefusal, ImageSetup, ReceiverImageSpec } from '../shared/agent-commands.ts';
+import type { ImageSetup, ReceiverImageSpec, SetupRejection } from '../shared/agent-commands.ts';
 import { SharedImageState } from '../shared/shared-image-state.ts';
 import { stateSlot } from '../shared/state-table.ts';
 import { newStreamCounter } from '../status/driver-counters.ts';
 import type { LossReport, LossReportEntry, LossSource } from '../status/loss-report.ts';
 import { LossDetector } from '../strategies/loss-detector.ts';
 import { type GapRequests, WindowLossDetector } from '../strategies/window-loss-detector.ts';
-import { allOrNothing, type Keep } from './all-or-nothing.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { ImageFlow, MIN_IMAGE_WINDOW_LENGTH } from './image-flow.ts';
 import { createCongestionControl, feedbackDelay, hasMulticastSemantics, requestsAllGaps } from './image-strategies.ts';
@@ -40,22 +39,23 @@ import { linkAt, newPosition } from './link-subscriptions.ts';
 import { imageLogParameters } from './log-parameters.ts';
 import { type NewImageSpec, PublicationImage } from './publication-image.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
-import { resultOf, type Steps } from './steps.ts';
+import { awaitNativeResult, type Steps } from './steps.ts';
 import type { SubscriptionLink } from './subscription-link.ts';
+import { type TrackResource, withCleanupOnError } from './with-cleanup-on-error.ts';
 
 /** @source aeron-driver/DriverConductor (CreatePublicationImageCommand) */
 export function* createImage(request: ImageSetup, dependencies: ConductorDependencies): Steps {
   let image: PublicationImage | undefined;
-  let refusal: ImageRefusal | undefined;
+  let rejection: SetupRejection | undefined;
   try {
-    image = yield* createIfWanted(request, dependencies);
+    image = yield* createIfSubscribed(request, dependencies);
   } catch (error) {
     // A stream that only waits for its turn is no error. Its sender repeats the SETUP.
     const isDeferred =
       error instanceof ControlProtocolError && error.errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
     if (!isDeferred && dependencies.budgets.mayWarnOfSetup(request.identity, request.sessionId)) {
       const { transportIndex, controlAddress } = request;
-      refusal = isAeronError(error, 'LIMIT_REACHED')
+      rejection = isAeronError(error, 'LIMIT_REACHED')
         ? { reason: error.message, transportIndex, controlAddress }
         : undefined;
       dependencies.onError(toError(error));
@@ -64,22 +64,22 @@ export function* createImage(request: ImageSetup, dependencies: ConductorDepende
     if (image === undefined) {
       const { endpointId, streamId, sessionId } = request;
       dependencies.receiver.send({
-        kind: 'image-refused',
+        kind: 'setup-rejected',
         endpointId,
         streamId,
         sessionId,
-        ...(refusal && { refusal }),
+        ...(rejection && { rejection }),
       });
     }
   }
 }
 
-function* createIfWanted(
+function* createIfSubscribed(
   request: ImageSetup,
   dependencies: ConductorDependencies,
 ): Steps<PublicationImage | undefined> {
   const { endpointId, termLength, setupFlags } = request;
-  const { budgets, config, natives } = dependencies;
+  const { budgets, config, nativeProxy } = dependencies;
   const endpoint = dependencies.receiveEndpoints.byId(endpointId);
   if (endpoint === undefined) {
     return undefined;
@@ -96,19 +96,19 @@ function* createIfWanted(
   const { isSparse } = oldest.params;
   const correlationId = dependencies.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
-  const booking = budgets.admit(request.identity, 'image', {
+  const reservation = budgets.admit(request.identity, 'image', {
     termLength,
     isSparse,
     minWindowLength: Math.min(params.receiverWindowLength, MIN_IMAGE_WINDOW_LENGTH),
   });
-  let freePlace: (() => void) | undefined;
+  let releaseSlot: (() => void) | undefined;
   let image: PublicationImage | undefined;
   try {
-    freePlace = budgets.takePlace(request.identity, oldest.params, termLength);
-    const log = yield* resultOf(natives.newLog(logId, termLength, isSparse));
+    releaseSlot = budgets.acquireImageSlot(request.identity, oldest.params, termLength);
+    const log = yield* awaitNativeResult(nativeProxy.newLog(logId, termLength, isSparse));
     const links = matchingSubscriptions(endpoint, request, dependencies);
     if (links.length === 0) {
-      natives.free(logId, log);
+      nativeProxy.free(logId, log);
       return undefined;
     }
     const spec = {
@@ -120,15 +120,15 @@ function* createIfWanted(
       isGroup,
       isSparse,
       log,
-      booking,
+      reservation,
       links,
     };
-    image = newPublicationImage({ ...spec, freePlace }, dependencies);
+    image = newPublicationImage({ ...spec, releaseSlot }, dependencies);
     return image;
   } finally {
     if (image === undefined) {
-      booking.close();
-      freePlace?.();
+      reservation.close();
+      releaseSlot?.();
     }
   }
 }
@@ -149,14 +149,17 @@ function checkRequest(request: ImageSetup, { receiverWindowLength }: Subscriptio
   const mtuProblem = parameterProblem('mtu', mtuLength);
   const problem = mtuProblem ?? parameterProblem('termLength', termLength);
   if (problem !== undefined) {
-    refuse(request, problem);
+    throwInvalidSetup(request, problem);
   }
   if (mtuLength > receiverWindowLength) {
-    refuse(request, withFields`mtu=${mtuLength} must not exceed the receiver window=${receiverWindowLength}`);
+    throwInvalidSetup(
+      request,
+      withFields`mtu=${mtuLength} must not exceed the receiver window=${receiverWindowLength}`,
+    );
   }
 }
 
-function refuse({ streamId, sessionId, sourceAddress }: ImageSetup, problem: MessageText): never {
+function throwInvalidSetup({ streamId, sessionId, sourceAddress }: ImageSetup, problem: MessageText): never {
   const source = `${sourceAddress.address}:${sourceAddress.port}`;
   throw new AeronError(
     'INVALID_ARGUMENT',
@@ -177,11 +180,11 @@ const INT32_RANGE = 2 ** 32;
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots of shared state are in use.
  */
 function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependencies): PublicationImage {
-  const { images, natives, receiver, resources, stateSlots } = dependencies;
+  const { images, nativeProxy, receiver, resources, stateSlots } = dependencies;
   const { setup, correlationId, endpoint, log, links } = spec;
   const { sessionId, initialTermId } = setup;
-  return allOrNothing((keep) => {
-    keep({ close: () => natives.free({ logKind: 'image', registrationId: correlationId }, log) });
+  return withCleanupOnError((keep) => {
+    keep({ close: () => nativeProxy.free({ logKind: 'image', registrationId: correlationId }, log) });
     initialiseLog(log.metadata, imageLogParameters({ ...setup, ...spec }, endpoint.bufferLengths, resources));
     putIdentity(log.metadata, setup.identity);
     const joinPosition = computePosition(setup.activeTermId, setup.termOffset, setup.termLength, initialTermId);
@@ -199,7 +202,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
     const { terms, termLength } = log;
     const flow = new ImageFlow({
       ...parts,
-      booking: spec.booking,
+      reservation: spec.reservation,
       terms,
       termLength,
       initialTermId,
@@ -207,9 +210,9 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
       state,
       lossDetector,
     });
-    if (state.bookedPosition > 0) {
+    if (state.reservedPosition > 0) {
       // This tells clients not to touch all pages. The receiver reads the present end from its own state.
-      new SharedBooking(log.metadata).show(state.bookedPosition, false);
+      new SharedReservation(log.metadata).publish(state.reservedPosition, false);
     }
     const fields = { ...spec, sourceIdentity, identity: setup.identity, state, stateIndex, flow, counters, logMemory };
     const image = new PublicationImage(fields, dependencies);
@@ -239,7 +242,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
  * Allocates the image's counters. The order is the same as in Java Aeron, because users see the counter ids. Congestion
  * control may add its own counters.
  */
-function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, keep: Keep) {
+function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, keep: TrackResource) {
   const { correlationId, endpoint, links } = spec;
   const { sessionId, streamId, termLength, mtuLength } = spec.setup;
   const [first] = links;

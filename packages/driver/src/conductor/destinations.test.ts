@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-import { CLIENT, ENDPOINT, NetworkScene, namesOf, refusal } from '../testing/network-scene.ts';
+import { CLIENT, ENDPOINT, eventNames, NetworkFixture, rejection } from '../testing/network-fixture.ts';
 
 const MDC = 'aeron:udp?control=127.0.0.1:40200|control-mode=manual';
 const DESTINATION = 'aeron:udp?endpoint=127.0.0.1:40124';
 const SUCCESS = ['ON_OPERATION_SUCCESS'];
 
 /** A conductor that waits for another agent does not settle. */
-function eventsOfSomePasses({ driver }: NetworkScene): unknown[] {
+function eventsOfSomePasses({ driver }: NetworkFixture): unknown[] {
   expect(() => driver.settle()).toThrow('still busy');
   return driver.events();
 }
 
 describe('destinations of a publication', () => {
   it('are added and removed, by channel or by id', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId, spec } = scene.publication(MDC);
     const { endpointId } = spec;
     const destinationId = scene.driver.send('ADD_DESTINATION', {
@@ -22,7 +22,7 @@ describe('destinations of a publication', () => {
       channel: DESTINATION,
     });
     scene.driver.settle();
-    expect(namesOf(scene.driver.events())).toEqual(SUCCESS);
+    expect(eventNames(scene.driver.events())).toEqual(SUCCESS);
     expect(scene.agents.last('add-send-destination')).toEqual({
       kind: 'add-send-destination',
       endpointId,
@@ -30,18 +30,18 @@ describe('destinations of a publication', () => {
       uri: DESTINATION,
       address: { family: 'IPv4', address: '127.0.0.1', port: 40124 },
     });
-    expect(namesOf(scene.destination('REMOVE_DESTINATION', registrationId, DESTINATION))).toEqual(SUCCESS);
+    expect(eventNames(scene.destination('REMOVE_DESTINATION', registrationId, DESTINATION))).toEqual(SUCCESS);
     expect(scene.agents.last('remove-send-destination')).toMatchObject({ endpointId, uri: DESTINATION });
     const byId = { clientId: CLIENT, resourceRegistrationId: registrationId, destinationRegistrationId: destinationId };
-    expect(namesOf(scene.driver.run('REMOVE_DESTINATION_BY_ID', byId))).toEqual(SUCCESS);
+    expect(eventNames(scene.driver.run('REMOVE_DESTINATION_BY_ID', byId))).toEqual(SUCCESS);
     expect(scene.agents.last('remove-send-destination-by-id')).toMatchObject({ endpointId, destinationId });
   });
 
   it('are confirmed only when the sender has changed them, so that the next message goes where the client expects', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.publication(MDC);
     const fields = { clientId: CLIENT, resourceRegistrationId: registrationId };
-    scene.agents.isAnswering = false;
+    scene.agents.respondsAutomatically = false;
     for (const [command, destination] of [
       ['ADD_DESTINATION', { channel: DESTINATION }],
       ['REMOVE_DESTINATION', { channel: DESTINATION }],
@@ -51,15 +51,15 @@ describe('destinations of a publication', () => {
       expect(eventsOfSomePasses(scene)).toEqual([]);
       scene.agents.fromSender({ kind: 'send-destinations-changed' });
       scene.driver.settle();
-      expect(namesOf(scene.driver.events())).toEqual(SUCCESS);
+      expect(eventNames(scene.driver.events())).toEqual(SUCCESS);
     }
   });
 
   it('can have an unknown name', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.publication(MDC);
     const events = scene.destination('ADD_DESTINATION', registrationId, 'aeron:udp?endpoint=nowhere:40124');
-    expect(namesOf(events)).toEqual(SUCCESS);
+    expect(eventNames(events)).toEqual(SUCCESS);
     expect(scene.agents.last('add-send-destination').address).toBeUndefined();
   });
 
@@ -72,33 +72,33 @@ describe('destinations of a publication', () => {
     ['aeron:ipc', 1, /ipc/],
     ['nonsense', 1, /nonsense/],
   ])('are refused: %s', (channel, errorCode, message) => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.publication(MDC);
-    const answer = refusal(scene.destination('ADD_DESTINATION', registrationId, channel));
-    expect(answer.errorCode).toBe(errorCode);
-    expect(answer.message).toMatch(message);
+    const response = rejection(scene.destination('ADD_DESTINATION', registrationId, channel));
+    expect(response.errorCode).toBe(errorCode);
+    expect(response.message).toMatch(message);
     expect(scene.agents.of('add-send-destination')).toHaveLength(0);
   });
 
   it('require manual control', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const unicast = scene.publication();
     const dynamic = scene.publication('aeron:udp?control=127.0.0.1:40201|control-mode=dynamic');
     for (const command of ['ADD_DESTINATION', 'REMOVE_DESTINATION'] as const) {
-      expect(refusal(scene.destination(command, unicast.registrationId, DESTINATION)).errorCode).toBe(1);
-      expect(refusal(scene.destination(command, dynamic.registrationId, DESTINATION)).errorCode).toBe(1);
-      expect(refusal(scene.destination(command, 12_345, DESTINATION)).errorCode).toBe(3);
+      expect(rejection(scene.destination(command, unicast.registrationId, DESTINATION)).errorCode).toBe(1);
+      expect(rejection(scene.destination(command, dynamic.registrationId, DESTINATION)).errorCode).toBe(1);
+      expect(rejection(scene.destination(command, 12_345, DESTINATION)).errorCode).toBe(3);
     }
     const byId = { clientId: CLIENT, resourceRegistrationId: 12_345, destinationRegistrationId: 1 };
-    expect(refusal(scene.driver.run('REMOVE_DESTINATION_BY_ID', byId)).errorCode).toBe(3);
+    expect(rejection(scene.driver.run('REMOVE_DESTINATION_BY_ID', byId)).errorCode).toBe(3);
   });
 });
 
 test('the removal of a destination of a subscription is confirmed only when its socket is closed', () => {
-  const scene = new NetworkScene();
+  const scene = new NetworkFixture();
   const { registrationId, endpointId } = scene.subscription('aeron:udp?control-mode=manual');
   scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION);
-  scene.agents.isAnswering = false;
+  scene.agents.respondsAutomatically = false;
   scene.driver.send('REMOVE_RCV_DESTINATION', {
     clientId: CLIENT,
     resourceRegistrationId: registrationId,
@@ -108,15 +108,15 @@ test('the removal of a destination of a subscription is confirmed only when its 
   const { destinationId } = scene.agents.last('remove-receive-destination');
   scene.agents.fromReceiver({ kind: 'destination-closed', endpointId, destinationId });
   scene.driver.settle();
-  expect(namesOf(scene.driver.events())).toEqual(SUCCESS);
+  expect(eventNames(scene.driver.events())).toEqual(SUCCESS);
 });
 
 describe('a name that is resolved again', () => {
   const NAMED = 'aeron:udp?endpoint=far:40123';
   const before = { family: 'IPv4', address: '10.0.0.7', port: 40123 } as const;
 
-  function named(): NetworkScene {
-    const scene = new NetworkScene();
+  function named(): NetworkFixture {
+    const scene = new NetworkFixture();
     scene.driver.world.names.set('far', ['10.0.0.7']);
     return scene;
   }

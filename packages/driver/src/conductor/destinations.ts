@@ -4,7 +4,7 @@
 import { type DestinationByIdMessageFlyweight, ErrorCode } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
 import { parseHostAndPort } from '../channels/address-resolution.ts';
-import { ControlProtocolError, refuseChannel } from '../channels/control-protocol-error.ts';
+import { ControlProtocolError, throwInvalidUri } from '../channels/control-protocol-error.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
 import { checkAllowsManualControl, checkDestinationUri, sendDestinationEndpoint } from '../rules/channel-rules.ts';
 import { checkDestinationSecurity } from '../rules/channel-security.ts';
@@ -12,7 +12,7 @@ import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { findMultiDestinationSubscription } from './multi-destination-subscription.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
-import { addressesOf, type DestinationRequest, type Steps, whenOpen } from './steps.ts';
+import { awaitAddresses, awaitOpen, type DestinationRequest, type Steps } from './steps.ts';
 
 // ADD_DESTINATION and REMOVE_DESTINATION: the destinations of a publication with `control-mode=manual`. Conductor only.
 
@@ -26,7 +26,10 @@ export function* addSendDestination(request: DestinationRequest, dependencies: C
   const { correlationId, registrationId, channel: uri } = request;
   const endpointText = sendDestinationEndpoint(uri);
   findSendEndpoint(registrationId, dependencies);
-  const { address } = yield* addressesOf(uri, dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
+  const { address } = yield* awaitAddresses(
+    uri,
+    dependencies.nativeProxy.resolveAddress(endpointText, 'endpoint', false),
+  );
   const { endpointId, channel } = findSendEndpoint(registrationId, dependencies);
   checkDestinationSecurity({ uri, address }, channel, dependencies.config);
   yield* dependencies.sendEndpoints.changeDestinations({
@@ -44,7 +47,10 @@ export function* removeSendDestination(request: DestinationRequest, dependencies
   const { correlationId, registrationId, channel: uri } = request;
   const endpointText = parseChannel(uri, 'udp').get('endpoint', '');
   findSendEndpoint(registrationId, dependencies);
-  const { address } = yield* addressesOf(uri, dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
+  const { address } = yield* awaitAddresses(
+    uri,
+    dependencies.nativeProxy.resolveAddress(endpointText, 'endpoint', false),
+  );
   const { endpointId } = findSendEndpoint(registrationId, dependencies);
   yield* dependencies.sendEndpoints.changeDestinations({ kind: 'remove-send-destination', endpointId, uri, address });
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
@@ -75,7 +81,7 @@ function findSendEndpoint(
     throw new ControlProtocolError(ErrorCode.UNKNOWN_PUBLICATION, `unknown publication: ${registrationId}: ${advice}`);
   }
   checkAllowsManualControl(publication.endpoint.channel);
-  sendEndpoints.refuseIfClosing(publication.endpoint);
+  sendEndpoints.throwIfClosing(publication.endpoint);
   return publication.endpoint;
 }
 
@@ -90,9 +96,9 @@ export function* addReceiveDestination(request: DestinationRequest, dependencies
     return;
   }
   checkDestinationUri(parseChannel(channel, 'udp'));
-  const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, true));
+  const udpChannel = yield* awaitAddresses(channel, dependencies.nativeProxy.resolveChannel(channel, true));
   const { endpoint } = findMultiDestinationSubscription(registrationId, dependencies);
-  yield* whenOpen(dependencies.receiveEndpoints.openDestination(endpoint, udpChannel, registrationId));
+  yield* awaitOpen(dependencies.receiveEndpoints.openDestination(endpoint, udpChannel, registrationId));
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
@@ -103,7 +109,7 @@ export function* removeReceiveDestination(request: DestinationRequest, dependenc
     return;
   }
   findReceiveEndpoint(registrationId, dependencies);
-  const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, true));
+  const udpChannel = yield* awaitAddresses(channel, dependencies.nativeProxy.resolveChannel(channel, true));
   const endpoint = findReceiveEndpoint(registrationId, dependencies);
   yield* dependencies.receiveEndpoints.removeDestination(endpoint, udpChannel);
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
@@ -127,7 +133,7 @@ function tryChangePath(
   parseHostAndPort(target);
   const endpoint = subscriptionLinks.find((link) => link.registrationId === registrationId)?.endpoint;
   if (endpoint?.channel.path === undefined) {
-    return refuseChannel(
+    return throwInvalidUri(
       channel,
       withFields`path-to needs a subscription with path-id: registrationId=${registrationId}`,
     );

@@ -32,7 +32,7 @@ function ready(events: readonly ReceivedEvent[], name = 'ON_PUBLICATION_READY') 
   };
 }
 
-function refusal(events: readonly ReceivedEvent[]) {
+function rejection(events: readonly ReceivedEvent[]) {
   const { errorCode, message } = onlyEvent(events, 'ON_ERROR') as { errorCode: number; message: string };
   return { errorCode, message };
 }
@@ -162,7 +162,7 @@ describe('adding a publication', () => {
   it('refuses a session id while it is in use on the stream', () => {
     const driver = new ConductorHarness();
     const { registrationId } = ready(addExclusive(driver, 'aeron:ipc?session-id=7'), 'ON_EXCLUSIVE_PUBLICATION_READY');
-    expect(refusal(addExclusive(driver, 'aeron:ipc?session-id=7'))).toEqual({
+    expect(rejection(addExclusive(driver, 'aeron:ipc?session-id=7'))).toEqual({
       errorCode: ErrorCode.INVALID_CHANNEL,
       message: `(-1) invalid channel: existing publication has clashing sessionId=7 for streamId=${STREAM}: channel=aeron:ipc?session-id=7`,
     });
@@ -177,7 +177,7 @@ describe('adding a publication', () => {
   it('refuses parameters that differ from the shared publication', () => {
     const driver = new ConductorHarness();
     addPublication(driver, 'aeron:ipc?mtu=4096');
-    const { errorCode, message } = refusal(addPublication(driver, 'aeron:ipc?mtu=1408'));
+    const { errorCode, message } = rejection(addPublication(driver, 'aeron:ipc?mtu=1408'));
     expect(errorCode).toBe(ErrorCode.GENERIC_ERROR);
     expect(message).toBe(
       "(-11) generic error: existing publication has different 'mtu': existing=4096 requested=1408 " +
@@ -193,7 +193,7 @@ describe('adding a publication', () => {
     const copy = ready(events, 'ON_EXCLUSIVE_PUBLICATION_READY');
     expect(copy.sessionId).toBe(tagged.sessionId);
     expect(driver.mapLog(copy.logFileName).mtuLength).toBe(4096);
-    expect(refusal(addExclusive(driver, 'aeron:ipc?tags=2,9')).message).toContain('9 entityTag already in use');
+    expect(rejection(addExclusive(driver, 'aeron:ipc?tags=2,9')).message).toContain('9 entityTag already in use');
   });
 
   it.each([
@@ -202,7 +202,7 @@ describe('adding a publication', () => {
     ['an empty channel', ''],
   ])('refuses %s as an invalid channel', (_name, channel) => {
     const driver = new ConductorHarness();
-    const { errorCode } = refusal(addPublication(driver, channel));
+    const { errorCode } = rejection(addPublication(driver, channel));
     expect(errorCode).toBe(ErrorCode.INVALID_CHANNEL);
   });
 
@@ -211,7 +211,7 @@ describe('adding a publication', () => {
     const volume = driver.host.disk.volumeOf(driver.directory);
     const { capacity } = volume;
     volume.capacity = volume.used + 1024;
-    const { errorCode, message } = refusal(addPublication(driver));
+    const { errorCode, message } = rejection(addPublication(driver));
     expect(errorCode).toBe(ErrorCode.STORAGE_SPACE);
     expect(message).toContain('insufficient usable storage');
     expect(driver.logFiles()).toEqual([]);
@@ -221,7 +221,7 @@ describe('adding a publication', () => {
 
   it('releases everything if there are too few counters', () => {
     const driver = new ConductorHarness({ counterCount: 48 });
-    const { errorCode } = refusal(addPublication(driver).filter(({ name }) => name === 'ON_ERROR'));
+    const { errorCode } = rejection(addPublication(driver).filter(({ name }) => name === 'ON_ERROR'));
     expect(errorCode).toBe(ErrorCode.GENERIC_ERROR);
     driver.settle();
     expect(driver.logFiles()).toEqual([]);
@@ -288,7 +288,7 @@ describe('removing a publication', () => {
 
   it('refuses an unknown id', () => {
     const driver = new ConductorHarness();
-    expect(refusal(driver.run('REMOVE_PUBLICATION', { clientId: CLIENT, registrationId: 99 }))).toEqual({
+    expect(rejection(driver.run('REMOVE_PUBLICATION', { clientId: CLIENT, registrationId: 99 }))).toEqual({
       errorCode: ErrorCode.UNKNOWN_PUBLICATION,
       message: expect.stringMatching(/^unknown publication: 99: .*needs no action/),
     });
@@ -386,7 +386,7 @@ describe('subscribing', () => {
 
   it('refuses to remove an unknown subscription', () => {
     const driver = new ConductorHarness();
-    expect(refusal(driver.run('REMOVE_SUBSCRIPTION', { clientId: CLIENT, registrationId: 99 }))).toEqual({
+    expect(rejection(driver.run('REMOVE_SUBSCRIPTION', { clientId: CLIENT, registrationId: 99 }))).toEqual({
       errorCode: ErrorCode.UNKNOWN_SUBSCRIPTION,
       message: 'unknown subscription: 99',
     });
@@ -394,7 +394,7 @@ describe('subscribing', () => {
 
   it('refuses a malformed URI and names the parameter', () => {
     const driver = new ConductorHarness();
-    const { errorCode, message } = refusal(addSubscription(driver, 'aeron:ipc?session-id=x'));
+    const { errorCode, message } = rejection(addSubscription(driver, 'aeron:ipc?session-id=x'));
     expect(errorCode).toBe(ErrorCode.INVALID_CHANNEL);
     expect(message).toContain('invalid session-id=x');
   });
@@ -427,20 +427,20 @@ describe('destinations', () => {
   ] as const)('%s of a UDP channel is refused where nothing takes them', (name, errorCode) => {
     const driver = new ConductorHarness();
     const fields = { clientId: CLIENT, resourceRegistrationId: 5, channel: 'aeron:udp?endpoint=localhost:1' };
-    expect(refusal(driver.run(name, fields)).errorCode).toBe(errorCode);
+    expect(rejection(driver.run(name, fields)).errorCode).toBe(errorCode);
   });
 
   it('are also refused by id', () => {
     const driver = new ConductorHarness();
     const fields = { clientId: CLIENT, resourceRegistrationId: 5, destinationRegistrationId: 6 };
-    expect(refusal(driver.run('REMOVE_DESTINATION_BY_ID', fields)).errorCode).toBe(ErrorCode.UNKNOWN_PUBLICATION);
+    expect(rejection(driver.run('REMOVE_DESTINATION_BY_ID', fields)).errorCode).toBe(ErrorCode.UNKNOWN_PUBLICATION);
   });
 
   it('are refused if the subscription has no destinations', () => {
     const driver = new ConductorHarness();
     const { correlationId } = onlyEvent(addSubscription(driver), 'ON_SUBSCRIPTION_READY');
     const fields = { clientId: CLIENT, resourceRegistrationId: correlationId, channel: IPC };
-    expect(refusal(driver.run('ADD_RCV_DESTINATION', fields)).errorCode).toBe(ErrorCode.UNKNOWN_SUBSCRIPTION);
+    expect(rejection(driver.run('ADD_RCV_DESTINATION', fields)).errorCode).toBe(ErrorCode.UNKNOWN_SUBSCRIPTION);
   });
 
   it('over IPC are removed with their images', () => {
@@ -495,10 +495,10 @@ describe('counters of clients', () => {
 
   it('are refused if unknown, or if the key is too long', () => {
     const driver = new ConductorHarness();
-    expect(refusal(driver.run('REMOVE_COUNTER', { clientId: CLIENT, registrationId: 9 })).errorCode).toBe(
+    expect(rejection(driver.run('REMOVE_COUNTER', { clientId: CLIENT, registrationId: 9 })).errorCode).toBe(
       ErrorCode.UNKNOWN_COUNTER,
     );
-    expect(refusal(add(driver, { key: new Uint8Array(113) })).message).toContain('counter key too long: length=113');
+    expect(rejection(add(driver, { key: new Uint8Array(113) })).message).toContain('counter key too long: length=113');
   });
 
   it('(static) are found by type and registration id, and exist longer than their client', () => {
@@ -524,7 +524,7 @@ describe('counters of clients', () => {
   it('(static) are refused if a normal counter has the same type and registration id', () => {
     const driver = new ConductorHarness();
     add(driver, { correlationId: 77 });
-    expect(refusal(addStatic(driver))).toEqual({
+    expect(rejection(addStatic(driver))).toEqual({
       errorCode: ErrorCode.GENERIC_ERROR,
       message: expect.stringContaining('because a non-static counter exists'),
     });
@@ -533,7 +533,7 @@ describe('counters of clients', () => {
   it('are refused if all are in use', () => {
     const driver = new ConductorHarness({ counterCount: 48 });
     add(driver);
-    expect(refusal(add(driver))).toEqual({
+    expect(rejection(add(driver))).toEqual({
       errorCode: ErrorCode.GENERIC_ERROR,
       message: expect.stringMatching(/^\(-11\) generic error: unable to allocate counter/),
     });
@@ -590,7 +590,7 @@ describe('rejecting an image', () => {
   it('refuses an unknown id', () => {
     const driver = new ConductorHarness();
     const fields = { clientId: CLIENT, imageCorrelationId: 9, position: 0, reason: '' };
-    expect(refusal(driver.run('REJECT_IMAGE', fields))).toEqual({
+    expect(rejection(driver.run('REJECT_IMAGE', fields))).toEqual({
       errorCode: ErrorCode.GENERIC_ERROR,
       message: '(-11) generic error: Unable to resolve image for correlationId=9',
     });
@@ -603,7 +603,7 @@ describe('rejecting an image', () => {
     expect(names(driver.run('REJECT_IMAGE', { ...fields, reason: 'r'.repeat(1023) }))).toContain(
       'ON_OPERATION_SUCCESS',
     );
-    expect(refusal(driver.run('REJECT_IMAGE', { ...fields, reason: 'r'.repeat(1024) })).message).toContain(
+    expect(rejection(driver.run('REJECT_IMAGE', { ...fields, reason: 'r'.repeat(1024) })).message).toContain(
       'Invalidation reason must be 1023 bytes or less',
     );
   });
@@ -780,7 +780,7 @@ describe('invalid commands', () => {
     const driver = new ConductorHarness();
     driver.sendTruncated('ADD_SUBSCRIPTION', { clientId: CLIENT, streamId: 1, channel: 'aeron:ipc' }, 36);
     driver.settle();
-    expect(refusal(driver.events())).toEqual({
+    expect(rejection(driver.events())).toEqual({
       errorCode: ErrorCode.MALFORMED_COMMAND,
       message: 'command=4 too short for channel: length=36',
     });

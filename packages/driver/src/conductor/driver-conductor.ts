@@ -48,7 +48,7 @@ export class DriverConductor implements Agent {
 
   constructor(resources: DriverResources, queues: DriverQueues) {
     const dependencies = new ConductorDependencies(resources, queues, { doWork: (now) => this.#serve(now) });
-    const { config, clock, natives, sender, receiver, ipcPublications, networkPublications, images } = dependencies;
+    const { config, clock, nativeProxy, sender, receiver, ipcPublications, networkPublications, images } = dependencies;
     this.roleName = config.threadNaming === 'new' ? 'aeron-md-cnd' : 'driver-conductor';
     this.#dependencies = dependencies;
     this.#clock = resources.platform.clock;
@@ -56,19 +56,19 @@ export class DriverConductor implements Agent {
     this.#agentEvents = new AgentEvents(queues, dependencies);
     this.schedule = dependencies.schedule;
     dependencies.job.watch(namedWaitQueue(resources.wakeFile, 'conductor'), 'optional');
-    natives.wakes(dependencies.job);
+    nativeProxy.registerJob(dependencies.job);
     if (this.schedule.watches !== undefined) {
       // A Java or C client does not wake the driver, so a sleeping driver must look for its first command now and then.
       // Those wake-ups take most of an idle driver's CPU time, so their interval is twice the slack of the timers.
       const intervalNs = Math.max(2 * dependencies.timerSlackNs, NS_PER_MS);
-      this.schedule.watches.probe = { intervalNs, look: () => this.#lookForCommand() };
+      this.schedule.watches.probe = { intervalNs, check: () => this.#checkForCommand() };
     }
     // The answers of other agents are handled first, so that a command waiting for them can continue in the same pass.
     this.#stages = [
-      () => natives.doWork(),
+      () => nativeProxy.doWork(),
       () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
       () => this.#commands.doWork(),
-      () => dependencies.logMemories.doWork(clock.now),
+      () => dependencies.logMemoryManager.doWork(clock.now),
     ];
     // The order is Java Aeron's. Clients come first, so a client's resources are released in the same tick that finds
     // the client gone.
@@ -85,7 +85,7 @@ export class DriverConductor implements Agent {
       ...ticked.map((list) => (nowNs: number, nowMs: number) => list.onTimeEvent(nowNs, nowMs)),
       (nowNs) => this.#checkBlockedCommands(nowNs),
       () => dependencies.budgets.memoryBudget.measure(),
-      () => dependencies.logMemories.onTick(),
+      () => dependencies.logMemoryManager.onTick(),
     ];
     resources.systemCounters.get('RESOLUTION_CHANGES').appendToLabel(`: driverName=${config.resolverName ?? 'null'}`);
     this.#blockedCommands = this.#startTimers();
@@ -108,13 +108,13 @@ export class DriverConductor implements Agent {
 
   /** Releases everything that the conductor holds. The other agents have already closed. */
   onClose(): void {
-    const { natives, images, networkPublications, sendEndpoints, receiveEndpoints, ipcPublications } =
+    const { nativeProxy, images, networkPublications, sendEndpoints, receiveEndpoints, ipcPublications } =
       this.#dependencies;
     if (this.schedule.watches !== undefined) {
       this.schedule.watches.probe = undefined;
     }
     this.#commands.close();
-    natives.close();
+    nativeProxy.close();
     this.#agentEvents.close();
     images.closeAll();
     networkPublications.closeAll();
@@ -128,7 +128,7 @@ export class DriverConductor implements Agent {
     let workCount = 0;
     this.#updateEpoch(now);
     dependencies.streamWakes.take();
-    if (now.ns > dependencies.nextTickNs || this.#haveClientsEnded(now)) {
+    if (now.ns > dependencies.nextTickNs || this.#haveClientsExited(now)) {
       dependencies.nextTickNs = now.ns + dependencies.config.timerIntervalNs;
       dependencies.isTickEarly = false;
       this.#onTick(now.ns);
@@ -141,11 +141,11 @@ export class DriverConductor implements Agent {
         dependencies.report(error);
       }
     }
-    this.#planVisit(now);
+    this.#scheduleNextRun(now);
     return workCount;
   }
 
-  #lookForCommand(): boolean {
+  #checkForCommand(): boolean {
     const { resources, job } = this.#dependencies;
     const hasCommand = resources.toDriver.producerPosition !== resources.toDriver.consumerPosition;
     if (hasCommand) {
@@ -154,15 +154,15 @@ export class DriverConductor implements Agent {
     return hasCommand;
   }
 
-  #planVisit(now: CycleTime): void {
-    const { job, clients, resources, logMemories, timerSlackNs, nextTickNs, isTickEarly } = this.#dependencies;
-    if (this.isBusy || this.#commands.hasDeferred || logMemories.isWorking || resources.toDriver.size > 0) {
+  #scheduleNextRun(now: CycleTime): void {
+    const { job, clients, resources, logMemoryManager, timerSlackNs, nextTickNs, isTickEarly } = this.#dependencies;
+    if (this.isBusy || this.#commands.hasDeferred || logMemoryManager.isWorking || resources.toDriver.size > 0) {
       job.poll();
     }
     const threadCheckNs = clients.items.length > 0 ? this.#threadCheckDeadlineNs : Number.POSITIVE_INFINITY;
     // The thread check can be overdue, because it waits until pending commands are done. So wake no sooner than 1 ms
     // from now.
-    const dueNs = Math.max(Math.min(nextTickNs, threadCheckNs, logMemories.nextStepNs) + 1, now.ns + NS_PER_MS);
+    const dueNs = Math.max(Math.min(nextTickNs, threadCheckNs, logMemoryManager.nextStepNs) + 1, now.ns + NS_PER_MS);
     if (dueNs < job.deadlineNs) {
       job.wakeAt(dueNs, timerSlackNs);
     }
@@ -192,7 +192,7 @@ export class DriverConductor implements Agent {
    * Whether the thread of any client has ended, in which case the timer tick must run at once. The check is postponed
    * while commands are pending, so that the last commands of a client are handled first.
    */
-  #haveClientsEnded(now: CycleTime): boolean {
+  #haveClientsExited(now: CycleTime): boolean {
     if (now.ns <= this.#threadCheckDeadlineNs) {
       return false;
     }

@@ -6,12 +6,12 @@
 
 import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
-import { ControlProtocolError, refuseChannel } from '../channels/control-protocol-error.ts';
+import { ControlProtocolError, throwInvalidUri } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { checkSameSecurity } from '../rules/channel-security.ts';
-import { closeEach } from './all-or-nothing.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 import type { EndpointRecord } from './endpoint-record.ts';
+import { closeEach } from './with-cleanup-on-error.ts';
 
 /** @source aeron-driver/DriverConductor (sendChannelEndpointByChannelMap, receiveChannelEndpointByChannelMap) */
 export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
@@ -22,7 +22,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
    * must not scan all endpoints.
    */
   readonly #endpoints = new Map<number, Endpoint>();
-  readonly #byForm = new Map<string, Endpoint[]>();
+  readonly #canonicalFormIndex = new Map<string, Endpoint[]>();
 
   /** @param name what error messages call an endpoint of this registry. */
   constructor(dependencies: BaseDependencies, name: string) {
@@ -54,14 +54,14 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   find(channel: UdpChannel): Endpoint | undefined {
     const found = (channel.tag === undefined ? undefined : this.byTag(channel)) ?? this.#byCanonicalForm(channel);
     if (found !== undefined) {
-      this.refuseIfClosing(found);
+      this.throwIfClosing(found);
       checkSameSecurity(channel, found.channel, this.dependencies.config);
     }
     return found;
   }
 
   /** @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the endpoint is closing. */
-  refuseIfClosing(endpoint: Endpoint): void {
+  throwIfClosing(endpoint: Endpoint): void {
     if (endpoint.status.state === 'CLOSING') {
       throw new ControlProtocolError(
         ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE,
@@ -118,16 +118,16 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   /** @throws AeronError INVALID_URI if the socket would listen without security keys, and the settings forbid that. */
   protected checkExposure(channel: UdpChannel, security = channel.security): void {
     const address = this.listeningAddress(channel);
-    const refusal = address && this.dependencies.exposure.refusal(address, security);
-    if (refusal !== undefined) {
-      refuseChannel(channel.uri, refusal);
+    const rejection = address && this.dependencies.exposureGuard.rejection(address, security);
+    if (rejection !== undefined) {
+      throwInvalidUri(channel.uri, rejection);
     }
   }
 
   protected warnOfExposure(channel: UdpChannel, security = channel.security): void {
     const address = this.listeningAddress(channel);
     if (address !== undefined) {
-      this.dependencies.exposure.onListening(address, security, withFields`channel=${channel.uri}`);
+      this.dependencies.exposureGuard.onListening(address, security, withFields`channel=${channel.uri}`);
     }
   }
 
@@ -139,7 +139,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected add(endpoint: Endpoint): void {
     const { canonicalForm } = endpoint.channel;
     this.#endpoints.set(endpoint.endpointId, endpoint);
-    this.#byForm.set(canonicalForm, [...(this.#byForm.get(canonicalForm) ?? []), endpoint]);
+    this.#canonicalFormIndex.set(canonicalForm, [...(this.#canonicalFormIndex.get(canonicalForm) ?? []), endpoint]);
   }
 
   protected byTag(channel: UdpChannel): Endpoint | undefined {
@@ -151,7 +151,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   /** Finds an endpoint with the channel's addresses. An endpoint with a different tag does not match. */
   #byCanonicalForm(wanted: UdpChannel): Endpoint | undefined {
     const { canonicalForm, tag } = wanted;
-    return this.#byForm
+    return this.#canonicalFormIndex
       .get(canonicalForm)
       ?.find(
         ({ channel, status }) =>
@@ -165,12 +165,12 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     const endpoint = this.#endpoints.get(endpointId);
     if (endpoint !== undefined) {
       const { canonicalForm } = endpoint.channel;
-      const others = this.#byForm.get(canonicalForm)?.filter((each) => each !== endpoint) ?? [];
+      const others = this.#canonicalFormIndex.get(canonicalForm)?.filter((each) => each !== endpoint) ?? [];
       this.#endpoints.delete(endpointId);
       if (others.length === 0) {
-        this.#byForm.delete(canonicalForm);
+        this.#canonicalFormIndex.delete(canonicalForm);
       } else {
-        this.#byForm.set(canonicalForm, others);
+        this.#canonicalFormIndex.set(canonicalForm, others);
       }
     }
     return endpoint;

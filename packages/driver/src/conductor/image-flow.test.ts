@@ -60,7 +60,7 @@ describe('ImageFlow', () => {
 
   it('expects packets up to half a term ahead, however small the window is', () => {
     const { flow } = new ImageFlowFixture(0, new StaticWindowCongestionControl(4 * FRAME));
-    expect(flow.reachPosition()).toBe(TERM_LENGTH / 2);
+    expect(flow.maxWritablePosition()).toBe(TERM_LENGTH / 2);
   });
 
   it('reports a gap with its term id', () => {

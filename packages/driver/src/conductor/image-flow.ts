@@ -16,8 +16,8 @@ import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from
 import { MAX_COUNTED_LENGTH, type SharedImageState } from '../shared/shared-image-state.ts';
 import type { CongestionControl, RebuildProgress } from '../strategies/congestion-control.ts';
 import type { ImageLossDetector } from '../strategies/image-loss-detector.ts';
-import type { LogBooking } from './log-booking.ts';
-import type { LogUse } from './log-memory.ts';
+import type { LogUsage } from './log-memory.ts';
+import type { LogReservation } from './log-reservation.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 /**
@@ -29,23 +29,23 @@ const REPORTED_STEP_LENGTH = 4096;
  * After this time without packets, a sender counts as silent. It is unlikely to repair a gap soon, so its gaps must not
  * keep the driver busy with short timers.
  */
-const SILENCE_NS = 20_000_000;
+const SENDER_IDLE_NS = 20_000_000;
 /** While a sender is silent, the interval between scans for gaps doubles, up to this maximum. */
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
 /**
  * An image may use this many bytes of memory for each byte that has arrived. Without this limit, a sender could use up
  * memory with padding and gaps, which cost it nothing to send.
  */
-const USED_PER_RECEIVED = 4;
+const USED_TO_RECEIVED_RATIO = 4;
 /** The image of a peer that has much memory already may book this many bytes for each one that it uses. */
-const BOOKED_PER_USED = 4;
+const RESERVED_TO_USED_RATIO = 4;
 /** An image always has a window of this length, whatever other streams use. Two frames of the maximum length fit. */
 export const MIN_IMAGE_WINDOW_LENGTH = 128 * 1024;
 /**
  * How far the memory booking runs ahead of the highest position if the sender does not wait for this receiver, as
  * in a multicast group.
  */
-const WIDE_LEAD_LENGTH = 2 * 1024 * 1024;
+const MULTICAST_LOOKAHEAD_BYTES = 2 * 1024 * 1024;
 
 export interface ImageFlowFields {
   readonly terms: readonly AtomicBuffer[];
@@ -59,11 +59,11 @@ export interface ImageFlowFields {
   readonly state: SharedImageState;
   readonly congestionControl: CongestionControl;
   readonly lossDetector: ImageLossDetector;
-  readonly booking?: LogBooking | undefined;
+  readonly reservation?: LogReservation | undefined;
 }
 
 /** @source aeron-driver/PublicationImage (trackRebuild) */
-export class ImageFlow extends SubscribedFlow implements LogUse {
+export class ImageFlow extends SubscribedFlow implements LogUsage {
   private readonly terms: readonly AtomicBuffer[];
   private readonly termLength: number;
   private readonly hwmPosition: AtomicCounter;
@@ -75,7 +75,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   private readonly rebuild: {
     rebuildPosition: number;
     hwmPosition: number;
-    isCutShort: boolean;
+    isScanTruncated: boolean;
     initialTermId: number;
   };
   /** Reused in each update. */
@@ -92,15 +92,15 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
    * Whether the next update sends a status message even for little progress of the subscribers. Both ends can then free
    * the memory of the data that has been read.
    */
-  private isReportWanted = false;
+  private isReportRequested = false;
   private rttChangeNumber: number;
-  private readonly booking: LogBooking | undefined;
+  private readonly reservation: LogReservation | undefined;
   /** The end of the memory booking, as last passed to the receiver. */
-  private readonly bookedPosition = new Int64Cell();
+  private readonly reservedPosition = new Int64Cell();
   /** How far the booking should be ahead of the highest position. */
-  private leadLength: number;
+  private lookaheadBytes: number;
   /** The window that congestion control wanted for the last status message. The booking may have allowed less. */
-  private wantedWindowLength: number;
+  private targetWindowLength: number;
   /**
    * `lastPacket` is the time of the last packet, by the receiver's clock. `heard` is the conductor's time at which a
    * search for gaps last saw a new packet or other progress.
@@ -108,8 +108,8 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   private readonly lastPacket = new Int64Cell();
   private readonly heard = new Int64Cell();
   private readonly nextScan = new Int64Cell();
-  private isSilent = false;
-  private hasHighestMoved = false;
+  private isSenderIdle = false;
+  private hasHwmMoved = false;
   /** Whether the last update has found no gap, or has moved the complete position. */
   private hasProgressed = true;
 
@@ -123,7 +123,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.state = fields.state;
     this.congestionControl = fields.congestionControl;
     this.lossDetector = fields.lossDetector;
-    this.rebuild = { rebuildPosition: joinPosition, hwmPosition: joinPosition, isCutShort: false, initialTermId };
+    this.rebuild = { rebuildPosition: joinPosition, hwmPosition: joinPosition, isScanTruncated: false, initialTermId };
     this.progress = {
       consumptionPosition: joinPosition,
       rebuildPosition: joinPosition,
@@ -132,14 +132,14 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     };
     this.highest.value = joinPosition;
     this.smPosition.value = joinPosition;
-    this.booking = fields.booking;
-    this.leadLength = fields.congestionControl.maxWindowLength;
-    this.wantedWindowLength = fields.congestionControl.initialWindowLength;
-    this.bookedPosition.value = Number.POSITIVE_INFINITY;
+    this.reservation = fields.reservation;
+    this.lookaheadBytes = fields.congestionControl.maxWindowLength;
+    this.targetWindowLength = fields.congestionControl.initialWindowLength;
+    this.reservedPosition.value = Number.POSITIVE_INFINITY;
     this.slowest = joinPosition;
-    this.booking?.begin(joinPosition);
-    this.extendBooking(this.wantedWindowLength);
-    this.smWindowLength = Math.min(this.wantedWindowLength, this.bookedPosition.value - joinPosition);
+    this.reservation?.begin(joinPosition);
+    this.extendReservation(this.targetWindowLength);
+    this.smWindowLength = Math.min(this.targetWindowLength, this.reservedPosition.value - joinPosition);
     this.cleaner = new TermCleaner('image', this.terms, joinPosition);
     this.fastestPosition = joinPosition;
     this.rttChangeNumber = fields.state.rttChangeNumber;
@@ -173,31 +173,31 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
 
   /** @returns 1 if the receiver must send a status message, else 0. */
   update(now: CycleTime): number {
-    this.hasHighestMoved = this.hwmPosition.getInto(this.highest);
-    this.hasMoved = this.hasHighestMoved;
+    this.hasHwmMoved = this.hwmPosition.getInto(this.highest);
+    this.hasMoved = this.hasHwmMoved;
     this.rebuildCounter.getInto(this.complete);
     this.trackSubscribers();
     const { slowest } = this;
     this.trackRtt(now);
     // A subscriber that is behind can move at any time without waking the conductor, so the image still counts as
     // moving.
-    this.hasMoved ||= slowest < (this.isSilent ? this.complete : this.highest).value;
+    this.hasMoved ||= slowest < (this.isSenderIdle ? this.complete : this.highest).value;
     this.advance(now);
     const { congestionControl, progress } = this;
     progress.consumptionPosition = slowest;
     progress.rebuildPosition = this.complete.value;
     progress.lastStatusMessagePosition = this.smPosition.value;
-    progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSilent;
+    progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSenderIdle;
     const isForced = congestionControl.onTrackRebuild(progress, now.ns);
     const wanted = congestionControl.windowLength;
-    if (this.highest.value + this.leadLength > this.bookedPosition.value) {
-      this.extendBooking(wanted);
+    if (this.highest.value + this.lookaheadBytes > this.reservedPosition.value) {
+      this.extendReservation(wanted);
     }
     const window =
-      slowest + wanted <= this.bookedPosition.value ? wanted : Math.max(this.bookedPosition.value - slowest, 0) | 0;
-    const step = this.isReportWanted ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
-    this.isReportWanted = false;
-    const hasWindowChanged = wanted !== this.wantedWindowLength || window > this.smWindowLength;
+      slowest + wanted <= this.reservedPosition.value ? wanted : Math.max(this.reservedPosition.value - slowest, 0) | 0;
+    const step = this.isReportRequested ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
+    this.isReportRequested = false;
+    const hasWindowChanged = wanted !== this.targetWindowLength || window > this.smWindowLength;
     const isDue = isForced || slowest > this.smPosition.value + step || hasWindowChanged;
     if (!isDue) {
       return 0;
@@ -206,7 +206,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.cleaner.clean(slowest - this.termLength - this.cleaner.position);
     this.smPosition.value = slowest;
     this.smWindowLength = window;
-    this.wantedWindowLength = wanted;
+    this.targetWindowLength = wanted;
     this.state.scheduleStatusMessage(this.smPosition, window);
     return 1;
   }
@@ -216,7 +216,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
    * read since the last status message.
    */
   neededPosition(): number {
-    this.isReportWanted = true;
+    this.isReportRequested = true;
     return this.slowestBelow(this.state.sentSmPosition);
   }
 
@@ -224,7 +224,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     return this.hwmPosition.get();
   }
 
-  reachPosition(): number {
+  maxWritablePosition(): number {
     return this.smPosition.value + this.termLength / 2;
   }
 
@@ -244,7 +244,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
    */
   needsPolling(consumedStepLength: number): boolean {
     const isWindowSmall = this.smWindowLength < 4 * consumedStepLength || !this.hasSubscribers;
-    if (this.isSilent) {
+    if (this.isSenderIdle) {
       return isWindowSmall && this.slowest < this.complete.value;
     }
     return this.complete.value < this.highest.value || (isWindowSmall && this.slowest < this.highest.value);
@@ -283,12 +283,12 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
     // Scan no further than the booking, because even reading an unwritten part of a sparse log allocates a page.
-    const hwm = Math.min(this.highest.value, this.bookedPosition.value);
+    const hwm = Math.min(this.highest.value, this.reservedPosition.value);
     const fastest = alignedDown(this.fastestPosition);
     const position = Math.max(complete.value, fastest);
     if (position >= hwm) {
       // Nothing is missing: the usual case of an idle stream.
-      this.isSilent = false;
+      this.isSenderIdle = false;
       this.hasProgressed = true;
       this.lossDetector.onComplete(now);
       complete.value = position;
@@ -301,7 +301,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.hasMoved = true;
     rebuild.rebuildPosition = position;
     rebuild.hwmPosition = hwm;
-    rebuild.isCutShort = hwm < this.highest.value;
+    rebuild.isScanTruncated = hwm < this.highest.value;
     const term = this.terms[indexByPosition(position, termLength)] as AtomicBuffer;
     const completeOffset = this.lossDetector.scan(term, rebuild, now);
     complete.value = position - (position & (termLength - 1)) + completeOffset;
@@ -311,43 +311,43 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
 
   private isScanDue(now: CycleTime): boolean {
     const { heard, nextScan } = this;
-    if (this.state.readLastPacketTime(this.lastPacket) || this.hasProgressed || this.hasHighestMoved) {
+    if (this.state.readLastPacketTime(this.lastPacket) || this.hasProgressed || this.hasHwmMoved) {
       heard.value = now.ns;
     }
-    const silenceNs = now.ns - heard.value;
-    this.isSilent = silenceNs > SILENCE_NS;
-    if (this.isSilent && now.ns < nextScan.value) {
+    const idleNs = now.ns - heard.value;
+    this.isSenderIdle = idleNs > SENDER_IDLE_NS;
+    if (this.isSenderIdle && now.ns < nextScan.value) {
       return false;
     }
-    nextScan.value = now.ns + Math.min(silenceNs, MAX_SCAN_INTERVAL_NS);
+    nextScan.value = now.ns + Math.min(idleNs, MAX_SCAN_INTERVAL_NS);
     return true;
   }
 
   /** @cold */
-  private extendBooking(windowLength: number): void {
-    const { booking, state } = this;
-    if (booking === undefined || booking.end === Number.POSITIVE_INFINITY || state.isRejected) {
+  private extendReservation(windowLength: number): void {
+    const { reservation, state } = this;
+    if (reservation === undefined || reservation.end === Number.POSITIVE_INFINITY || state.isRejected) {
       return;
     }
     const { receivedLength } = state;
-    const paidLength =
-      receivedLength < MAX_COUNTED_LENGTH ? USED_PER_RECEIVED * receivedLength : Number.POSITIVE_INFINITY;
+    const allowedBytes =
+      receivedLength < MAX_COUNTED_LENGTH ? USED_TO_RECEIVED_RATIO * receivedLength : Number.POSITIVE_INFINITY;
     const { maxWindowLength } = this.congestionControl;
     const isAhead = this.highest.value > this.smPosition.value + maxWindowLength;
-    this.leadLength = isAhead
-      ? Math.max(maxWindowLength, Math.min(WIDE_LEAD_LENGTH, this.termLength / 2))
+    this.lookaheadBytes = isAhead
+      ? Math.max(maxWindowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
       : maxWindowLength;
-    booking.onWritten(Math.min(this.highest.value, booking.end));
+    reservation.onWritten(Math.min(this.highest.value, reservation.end));
     // A peer with many quiet streams would spend its quota on their windows, so those grow only with their traffic.
-    const busyLength = booking.owner.isModest(maxWindowLength)
+    const busyLength = reservation.owner.isWellUnderQuota(maxWindowLength)
       ? Number.POSITIVE_INFINITY
-      : BOOKED_PER_USED * booking.usedLength;
+      : RESERVED_TO_USED_RATIO * reservation.usedLength;
     const neededLength = Math.min(windowLength, MIN_IMAGE_WINDOW_LENGTH + busyLength / 2);
-    const maxLength = Math.min(maxWindowLength + paidLength, busyLength);
-    booking.extend(this.slowest + neededLength, this.highest.value + this.leadLength, maxLength);
-    if (booking.end !== this.bookedPosition.value) {
-      this.bookedPosition.value = booking.end;
-      state.bookedPosition = booking.end;
+    const maxLength = Math.min(maxWindowLength + allowedBytes, busyLength);
+    reservation.extend(this.slowest + neededLength, this.highest.value + this.lookaheadBytes, maxLength);
+    if (reservation.end !== this.reservedPosition.value) {
+      this.reservedPosition.value = reservation.end;
+      state.reservedPosition = reservation.end;
     }
   }
 

@@ -38,7 +38,7 @@ export function hasMulticastSemantics(
   return group === 'infer' ? isMulticast || (setupFlags & SETUP_GROUP_FLAG) !== 0 : group === 'true';
 }
 
-export interface LossTreatment {
+export interface LossPolicy {
   readonly isReliable: boolean;
   readonly isGroup: boolean;
 }
@@ -50,7 +50,7 @@ export interface LossTreatment {
  * @source aeron-driver/DriverConductor (resolveDelayGenerator)
  */
 export function feedbackDelay(
-  { isReliable, isGroup }: LossTreatment,
+  { isReliable, isGroup }: LossPolicy,
   { nakDelayNs }: Pick<UdpChannel, 'nakDelayNs'>,
   config: DriverConfig,
   random: () => number,
@@ -69,7 +69,7 @@ export function feedbackDelay(
  * Whether the image sends NAKs for all its gaps at once. Images in a group do not, because every receiver of the group
  * would send that many NAKs.
  */
-export function requestsAllGaps({ isReliable, isGroup }: LossTreatment, config: DriverConfig): boolean {
+export function requestsAllGaps({ isReliable, isGroup }: LossPolicy, config: DriverConfig): boolean {
   return isReliable && !isGroup && config.nakUnicastAllGaps;
 }
 

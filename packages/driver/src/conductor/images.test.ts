@@ -11,33 +11,33 @@ import { onlyEvent } from '../testing/conductor-harness.ts';
 import {
   CLIENT,
   ENDPOINT,
-  NetworkScene,
-  namesOf,
-  type SceneImage,
+  eventNames,
+  type FixtureImage,
+  NetworkFixture,
   SESSION,
   STREAM,
   TERM_LENGTH,
-} from '../testing/network-scene.ts';
+} from '../testing/network-fixture.ts';
 
 const WINDOW = TERM_LENGTH / 2;
 const FRAME = 1024;
 
-const available = (events: ReturnType<NetworkScene['setup']>) =>
+const available = (events: ReturnType<NetworkFixture['setup']>) =>
   events.filter(({ name }) => name === 'ON_AVAILABLE_IMAGE').map(({ fields }) => fields);
 
 /** What the next status message is to say. */
-function scheduled({ state }: SceneImage): { change: number; position: number; windowLength: number } {
+function scheduled({ state }: FixtureImage): { change: number; position: number; windowLength: number } {
   const change = state.readStatusMessage();
   return { change, position: state.smPosition, windowLength: state.smWindowLength };
 }
 
-function loss({ state }: SceneImage) {
+function loss({ state }: FixtureImage) {
   const change = state.readLoss();
   return { change, termId: state.lossTermId, termOffset: state.lossTermOffset, length: state.lossLength };
 }
 
 /** What is asked for side by side. */
-function gaps({ state }: SceneImage): string[] {
+function gaps({ state }: FixtureImage): string[] {
   const asked: string[] = [];
   while (state.takeGap()) {
     asked.push(`${state.lossTermId}: ${state.lossTermOffset / FRAME}+${state.lossLength / FRAME}`);
@@ -46,7 +46,7 @@ function gaps({ state }: SceneImage): string[] {
 }
 
 /** Receives whole frames up to a position. */
-function receiveTo(scene: NetworkScene, image: SceneImage, from: number, to: number): void {
+function receiveTo(scene: NetworkFixture, image: FixtureImage, from: number, to: number): void {
   for (let position = from; position < to; ) {
     position = scene.receive(image, position, FRAME);
   }
@@ -54,7 +54,7 @@ function receiveTo(scene: NetworkScene, image: SceneImage, from: number, to: num
 
 describe('an image', () => {
   it('is created for the subscribers of its stream, with counters in the order of Java Aeron', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const subscriptions = [scene.subscription(), scene.subscription(), scene.subscription(ENDPOINT, { streamId: 5 })];
     const before = scene.labels().length;
     const events = scene.setup(subscriptions[0]?.endpointId ?? -1, { activeTermId: 12, termOffset: 96 });
@@ -92,7 +92,7 @@ describe('an image', () => {
   });
 
   it('has a log with the parameters of the stream', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const channel = `${ENDPOINT}|rcv-wnd=16k|rejoin=false|reliable=false|tether=false|sparse=false|group=true|tags=7`;
     const { endpointId } = scene.subscription(channel);
     const { log, spec } = scene.image(endpointId);
@@ -118,7 +118,7 @@ describe('an image', () => {
   });
 
   it('of several subscriptions takes its options from the endpoint, the first and the oldest subscription', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const gone = scene.subscription(`${ENDPOINT}|rcv-wnd=16k|tether=false|untethered-resting-timeout=7s`);
     scene.subscription(`${ENDPOINT}|sparse=false|session-id=${SESSION}|reliable=false|rcv-wnd=8k`);
     scene.subscription(`${ENDPOINT}|sparse=true`);
@@ -135,16 +135,16 @@ describe('an image', () => {
   });
 
   it('has the counters of its congestion control', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(`${ENDPOINT}|cc=cubic`);
     scene.image(endpointId);
     expect(scene.labelsOf(10).map((label) => label.split(':')[0])).toEqual(['rcv-cc-cubic-rtt', 'rcv-cc-cubic-wnd']);
   });
 
   it('is refused for invalid or unwanted streams', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
-    const refusals = [
+    const rejections = [
       { setup: { streamId: STREAM + 1 }, message: undefined },
       { setup: { termLength: 100_000 }, message: /term/i },
       { setup: { termLength: 2 ** 31 }, message: /term/i },
@@ -152,22 +152,22 @@ describe('an image', () => {
       { setup: { mtuLength: 65_536 }, message: /mtu/i },
       { setup: { mtuLength: 40_000 }, message: /mtu=40000 must not exceed the receiver window/ },
     ];
-    refusals.forEach(({ setup, message }, index) => {
+    rejections.forEach(({ setup, message }, index) => {
       const before = scene.errors.length;
       expect(scene.setup(endpointId, { sessionId: index, ...setup })).toEqual([]);
-      const refused = scene.agents.of('image-refused');
-      expect(refused).toHaveLength(index + 1);
-      expect(refused.at(-1)).toMatchObject({ endpointId, sessionId: index });
+      const rejected = scene.agents.of('setup-rejected');
+      expect(rejected).toHaveLength(index + 1);
+      expect(rejected.at(-1)).toMatchObject({ endpointId, sessionId: index });
       expect(scene.errors.slice(before)).toEqual(message === undefined ? [] : [expect.stringMatching(message)]);
     });
     scene.setup(-99);
-    expect(scene.agents.of('image-refused')).toHaveLength(refusals.length + 1);
+    expect(scene.agents.of('setup-rejected')).toHaveLength(rejections.length + 1);
     expect(scene.driver.platform.files.list(`${scene.driver.directory}/images`)).toEqual([]);
     expect(scene.labelsOf(3)).toEqual([]);
   });
 
   it('is refused if its last subscriber was removed while the log was created', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId, registrationId } = scene.subscription();
     const [request] = [{ clientId: CLIENT, registrationId }];
     scene.agents.fromReceiver({
@@ -190,16 +190,16 @@ describe('an image', () => {
     scene.driver.conductor.doWork();
     scene.driver.settle();
     expect(scene.agents.of('add-image')).toHaveLength(0);
-    expect(scene.agents.of('image-refused')).toHaveLength(1);
+    expect(scene.agents.of('setup-rejected')).toHaveLength(1);
     scene.elapse(500);
     expect(scene.driver.platform.files.list(`${scene.driver.directory}/images`)).toEqual([]);
   });
 
   it('is refused if all counters are in use, and leaves nothing behind', () => {
-    const scene = new NetworkScene({}, 46 + 3 + 3);
+    const scene = new NetworkFixture({}, 46 + 3 + 3);
     const { endpointId } = scene.subscription();
     expect(scene.setup(endpointId)).toEqual([]);
-    expect(scene.agents.of('image-refused')).toHaveLength(1);
+    expect(scene.agents.of('setup-rejected')).toHaveLength(1);
     expect(scene.errors).toHaveLength(1);
     expect(scene.labels()).toHaveLength(3);
     scene.elapse(500);
@@ -207,7 +207,7 @@ describe('an image', () => {
   });
 
   it('starts later subscribers at the position of the others', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const image = scene.activeImage(endpointId);
     receiveTo(scene, image, 0, 4 * FRAME);
@@ -222,7 +222,7 @@ describe('an image', () => {
 
 describe('the rebuilding of an image', () => {
   it('ends at the first gap, which is requested after the delay and again later', () => {
-    const scene = new NetworkScene({
+    const scene = new NetworkFixture({
       nakUnicastDelayNs: '10ms',
       nakUnicastRetryDelayRatio: 10,
       nakUnicastAllGaps: false,
@@ -248,7 +248,7 @@ describe('the rebuilding of an image', () => {
   });
 
   it('requests several gaps at the same time', () => {
-    const scene = new NetworkScene({ nakUnicastDelayNs: '10ms', nakUnicastRetryDelayRatio: 10 });
+    const scene = new NetworkFixture({ nakUnicastDelayNs: '10ms', nakUnicastRetryDelayRatio: 10 });
     const { endpointId } = scene.subscription();
     const image = scene.activeImage(endpointId);
     receiveTo(scene, image, 0, 3 * FRAME);
@@ -267,7 +267,7 @@ describe('the rebuilding of an image', () => {
     ['a group', { setupFlags: SETUP_GROUP_FLAG }, ''],
     ['an unreliable stream', {}, '|reliable=false'],
   ])('requests one gap after the other for %s', (_what, setup, parameters) => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(`${ENDPOINT}${parameters}`);
     const image = scene.activeImage(endpointId, setup);
     scene.receive(image, FRAME, FRAME);
@@ -280,7 +280,7 @@ describe('the rebuilding of an image', () => {
   it.each([true, false])(
     'reports each lost byte once, whether all gaps are asked for or not: %s',
     (nakUnicastAllGaps) => {
-      const scene = new NetworkScene({ nakUnicastAllGaps });
+      const scene = new NetworkFixture({ nakUnicastAllGaps });
       const { endpointId } = scene.subscription();
       const image = scene.activeImage(endpointId);
       scene.receive(image, 2 * FRAME, FRAME);
@@ -302,7 +302,7 @@ describe('the rebuilding of an image', () => {
   );
 
   it('continues at the fastest subscriber, also after a gap', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const image = scene.activeImage(endpointId);
     scene.receive(image, 4 * FRAME, FRAME);
@@ -312,7 +312,7 @@ describe('the rebuilding of an image', () => {
   });
 
   it('ignores a subscriber position beyond what was received', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const image = scene.activeImage(endpointId);
     receiveTo(scene, image, 0, 2 * FRAME);
@@ -326,7 +326,7 @@ describe('the rebuilding of an image', () => {
   });
 
   it('sends a status message after a quarter of the window, and zeroes the log one term behind', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const image = scene.activeImage(endpointId);
     const position = image.positions[0];
@@ -353,7 +353,7 @@ describe('the rebuilding of an image', () => {
   });
 
   it('stops the sender at the slowest subscriber', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     scene.subscription();
     const image = scene.activeImage(endpointId);
@@ -367,7 +367,7 @@ describe('the rebuilding of an image', () => {
   });
 
   it('measures round trips for congestion control, which changes the window', () => {
-    const scene = new NetworkScene({ cubicMeasureRtt: true });
+    const scene = new NetworkFixture({ cubicMeasureRtt: true });
     const { endpointId } = scene.subscription(`${ENDPOINT}|cc=cubic`);
     const image = scene.activeImage(endpointId);
     scene.elapse(50);
@@ -384,10 +384,10 @@ describe('the rebuilding of an image', () => {
 });
 
 describe('the end of an image', () => {
-  const endOf = (scene: NetworkScene) => scene.agents.of('remove-cool-down').length;
+  const endOf = (scene: NetworkFixture) => scene.agents.of('remove-cool-down').length;
 
   it('comes when the stream has ended and is consumed, and is sent to the publisher several times', () => {
-    const scene = new NetworkScene({ imageLivenessTimeoutNs: '3s' });
+    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '3s' });
     const { endpointId, registrationId } = scene.subscription();
     const image = scene.activeImage(endpointId);
     receiveTo(scene, image, 0, 2 * FRAME);
@@ -414,7 +414,7 @@ describe('the end of an image', () => {
   });
 
   it('waits for missing data', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const image = scene.activeImage(endpointId);
     scene.receive(image, FRAME, FRAME);
@@ -429,26 +429,26 @@ describe('the end of an image', () => {
 
   it('comes after the liveness timeout of the receiver, also before the first packet', () => {
     for (const isActive of [true, false]) {
-      const scene = new NetworkScene();
+      const scene = new NetworkFixture();
       const { endpointId } = scene.subscription();
       const image = isActive ? scene.activeImage(endpointId) : scene.image(endpointId);
       image.state.isDeactivated = true;
-      expect(namesOf(scene.elapse(2000))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+      expect(eventNames(scene.elapse(2000))).toEqual(['ON_UNAVAILABLE_IMAGE']);
       expect(endOf(scene)).toBe(1);
     }
   });
 
   it('comes immediately if the publication is revoked', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const image = scene.activeImage(endpointId);
     receiveTo(scene, image, 0, 2 * FRAME);
     image.state.isRevoked = true;
-    expect(namesOf(scene.elapse(300))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(300))).toEqual(['ON_UNAVAILABLE_IMAGE']);
   });
 
   it('prevents a new image if the subscriptions do not rejoin', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(`${ENDPOINT}|rejoin=false`);
     const image = scene.activeImage(endpointId);
     image.state.isRevoked = true;
@@ -457,7 +457,7 @@ describe('the end of an image', () => {
   });
 
   it('comes with the removal of its last subscriber, and the last image closes the endpoint', () => {
-    const scene = new NetworkScene({ imageLivenessTimeoutNs: '2s' });
+    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '2s' });
     const { endpointId, registrationId } = scene.subscription();
     const image = scene.activeImage(endpointId);
     scene.remove('SUBSCRIPTION', registrationId);
@@ -471,7 +471,7 @@ describe('the end of an image', () => {
   });
 
   it('prevents a new image while the session has another one', () => {
-    const scene = new NetworkScene({ imageLivenessTimeoutNs: '1s' });
+    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '1s' });
     const first = scene.subscription();
     scene.subscription(`${ENDPOINT}|session-id=1`); // keeps the endpoint open
     const old = scene.activeImage(first.endpointId);
@@ -485,15 +485,15 @@ describe('the end of an image', () => {
     expect(scene.elapse(2000)).toEqual([]);
     expect(endOf(scene)).toBe(0);
     image.positions[0]?.set(2 * FRAME);
-    expect(namesOf(scene.elapse(2000))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(2000))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     expect(endOf(scene)).toBe(1);
   });
 
   it('keeps log and counters until the receiver has released them', () => {
-    const scene = new NetworkScene({ imageLivenessTimeoutNs: '1s' });
+    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '1s' });
     const { endpointId } = scene.subscription();
     const image = scene.activeImage(endpointId);
-    scene.agents.isAnswering = false;
+    scene.agents.respondsAutomatically = false;
     image.state.isRevoked = true;
     scene.elapse(5000);
     expect(scene.labelsOf(3)).toHaveLength(1);
@@ -507,7 +507,7 @@ describe('slow subscribers', () => {
   const CHANNEL = `${ENDPOINT}|tether=false|untethered-window-limit-timeout=1s|untethered-linger-timeout=500ms|untethered-resting-timeout=1s`;
 
   it('lose the image if they are untethered, and get it back later', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(CHANNEL);
     scene.subscription();
     const image = scene.activeImage(endpointId);
@@ -523,7 +523,7 @@ describe('slow subscribers', () => {
         fast?.set(position);
         limit = Math.max(limit, scheduled(image).position);
       });
-      toldOf.push(...namesOf(events));
+      toldOf.push(...eventNames(events));
     };
     stream(3000);
     expect(toldOf).toEqual(['ON_UNAVAILABLE_IMAGE']);
@@ -535,20 +535,20 @@ describe('slow subscribers', () => {
   });
 
   it('do not hold up the sender if all are untethered, and read on later from where the stream is then', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(CHANNEL);
     const image = scene.activeImage(endpointId);
     receiveTo(scene, image, 0, WINDOW);
-    expect(namesOf(scene.elapse(2000, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(2000, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     expect(scheduled(image).position).toBe(WINDOW);
     receiveTo(scene, image, WINDOW, 2 * WINDOW);
-    expect(namesOf(scene.elapse(1500, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_AVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(1500, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_AVAILABLE_IMAGE']);
     expect(scheduled(image).position).toBe(2 * WINDOW);
     expect(image.positions[0]?.get()).toBe(2 * WINDOW);
   });
 
   it('are removed if they are untethered and do not rejoin', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(`${CHANNEL}|rejoin=false`);
     const tethered = scene.subscription(`${ENDPOINT}|rejoin=false`);
     expect(tethered.endpointId).toBe(endpointId);
@@ -556,26 +556,26 @@ describe('slow subscribers', () => {
     receiveTo(scene, image, 0, WINDOW);
     image.positions[1]?.set(WINDOW);
     scene.driver.settle();
-    expect(namesOf(scene.elapse(6000, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(6000, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     expect(scene.labelsOf(4)).toHaveLength(1);
   });
 
   it('do not delay the end of the stream after they have lost the image', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(CHANNEL.replace('linger-timeout=500ms', 'linger-timeout=2s'));
     const image = scene.activeImage(endpointId);
     receiveTo(scene, image, 0, WINDOW);
     scene.subscription();
     const [, second] = scene.labelsOf(4).map((label) => Number(label.split(' ')[1]));
     scene.counter(scene.driver.counters.findByTypeIdAndRegistrationId(4, second ?? -1)).set(WINDOW);
-    expect(namesOf(scene.elapse(1500, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(1500, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     image.state.isDeactivated = true;
-    expect(namesOf(scene.elapse(3000))).toContain('ON_UNAVAILABLE_IMAGE');
+    expect(eventNames(scene.elapse(3000))).toContain('ON_UNAVAILABLE_IMAGE');
     expect(image.state.isClosing).toBe(true);
   });
 
   it('stop the stream while all of them are resting', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(CHANNEL.replace('resting-timeout=1s', 'resting-timeout=60s'));
     scene.subscription(CHANNEL.replace('resting-timeout=1s', 'resting-timeout=60s'));
     const image = scene.activeImage(endpointId);
@@ -592,12 +592,12 @@ describe('slow subscribers', () => {
 
 describe('an image that a client rejects', () => {
   it('is passed to the receiver with the reason', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const { spec } = scene.activeImage(endpointId);
     const { correlationId } = spec;
     const fields = { clientId: CLIENT, imageCorrelationId: correlationId, position: 0, reason: 'not this one' };
-    expect(namesOf(scene.driver.run('REJECT_IMAGE', fields))).toEqual(['ON_OPERATION_SUCCESS']);
+    expect(eventNames(scene.driver.run('REJECT_IMAGE', fields))).toEqual(['ON_OPERATION_SUCCESS']);
     expect(scene.agents.last('reject-image')).toEqual({
       kind: 'reject-image',
       correlationId,

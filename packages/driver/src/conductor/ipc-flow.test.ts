@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ipcFlowFixture, WINDOW, wholeLogBooking } from '../testing/flow-fixtures.ts';
+import { ipcFlowFixture, WINDOW, wholeLogReservation } from '../testing/flow-fixtures.ts';
 import { PLAIN_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
 
 const TRIP = WINDOW / 8;
@@ -135,7 +135,7 @@ describe('IpcFlow', () => {
     const { flow, subscribe } = ipcFlowFixture();
     subscribe();
     flow.update();
-    expect(flow.reachPosition()).toBe(TERM_LENGTH);
+    expect(flow.maxWritablePosition()).toBe(TERM_LENGTH);
   });
 
   it('back pressures the publishers while pages ahead of them are given back', () => {
@@ -155,7 +155,7 @@ describe('IpcFlow', () => {
     const { log, flow } = ipcFlowFixture();
     log.publishToPosition(TERM_LENGTH + 1024);
     flow.update();
-    expect(flow.reachPosition()).toBe(2 * TERM_LENGTH);
+    expect(flow.maxWritablePosition()).toBe(2 * TERM_LENGTH);
   });
 
   it('gives back no pages ahead of a publisher that has moved meanwhile', () => {
@@ -185,19 +185,19 @@ describe('IpcFlow', () => {
   });
 
   it('keeps the limit one frame below the end of the booking, and follows that end at once in both directions', () => {
-    const booking = Object.assign(wholeLogBooking(), { extend: () => undefined });
-    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture(undefined, booking);
+    const reservation = Object.assign(wholeLogReservation(), { extend: () => undefined });
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture(undefined, reservation);
     const only = subscribe();
     flow.update();
     log.publishToPosition(1024);
     only.set(1024);
     const limits = [WINDOW + 32, 8192, 8192 + 32, WINDOW + 992, WINDOW + 1024].map((limit) => {
-      booking.end = limit + PLAIN_PARAMS.mtuLength;
+      reservation.end = limit + PLAIN_PARAMS.mtuLength;
       flow.update();
       return publisherLimit.get() - limit;
     });
     expect(limits).toEqual([0, 0, 0, 0, 0]);
-    booking.end = 8192 + PLAIN_PARAMS.mtuLength;
+    reservation.end = 8192 + PLAIN_PARAMS.mtuLength;
     flow.update();
     expect(flow.update()).toBe(0);
   });
@@ -205,10 +205,10 @@ describe('IpcFlow', () => {
   it('opens no window for held publishers until they are released', () => {
     const { flow, publisherLimit, subscribe } = ipcFlowFixture();
     subscribe();
-    flow.hold(true);
+    flow.setPaused(true);
     flow.update();
     expect(publisherLimit.get()).toBe(0);
-    flow.hold(false);
+    flow.setPaused(false);
     expect(publisherLimit.get()).toBe(WINDOW);
   });
 

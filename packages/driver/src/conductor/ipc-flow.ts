@@ -11,7 +11,7 @@
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
 /** A booking should last until the next timer tick, because the stream can move without waking the conductor. */
-const LEAD_FRACTION = 1;
+const LOOKAHEAD_FRACTION = 1;
 
 /** @source aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
 export class IpcFlow extends PublisherFlow {
@@ -21,7 +21,7 @@ export class IpcFlow extends PublisherFlow {
   private consumedPosition = 0;
 
   constructor(fields: PublisherFlowFields) {
-    super(fields, LEAD_FRACTION);
+    super(fields, LOOKAHEAD_FRACTION);
     this.tripGain = fields.windowLength >> 3;
     this.consumedPosition = this.producers.value;
   }
@@ -64,9 +64,9 @@ export class IpcFlow extends PublisherFlow {
       this.consumedPosition = this.skipMessages(this.consumedPosition);
       this.slowest = this.consumedPosition;
     } else {
-      return this.pullLimitBack();
+      return this.lowerLimit();
     }
-    const window = this.bookWindow();
+    const window = this.reserveWindow();
     const newLimit = this.slowest + window;
     if (window < this.windowLength) {
       // The booking ends the window, and it moves in steps of its own.
@@ -95,7 +95,7 @@ export class IpcFlow extends PublisherFlow {
   /**
    * Lowers the publisher limit when there are no subscribers, so that the publisher writes nothing that nobody reads.
    */
-  private pullLimitBack(): number {
+  private lowerLimit(): number {
     const position = this.consumedPosition;
     if (this.limit.value <= position) {
       return 0;

@@ -4,11 +4,11 @@ import { endOfStreamPosition, isConnected, LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET
 import { AtomicBuffer, CountersManager, ManagedResources, Schedule } from '@aeron/core/internal';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import { NO_DRIVER_EVENTS } from '../status/driver-events.ts';
-import { wholeLogBooking } from '../testing/flow-fixtures.ts';
+import { wholeLogReservation } from '../testing/flow-fixtures.ts';
 import { IpcLog, PLAIN_PARAMS, TERM_LENGTH } from '../testing/ipc-log.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { IpcPublication } from './ipc-publication.ts';
-import { LogMemories } from './log-memory.ts';
+import { LogMemoryManager } from './log-memory.ts';
 import { SubscriptionLink } from './subscription-link.ts';
 
 const SECOND = 1e9;
@@ -34,8 +34,8 @@ class Environment {
       counters: new CountersManager(metadata, values, { epochClock: clock, labelCharset: 'ascii' }),
       subscriptionLinks: this.subscriptionLinks,
       sessionIds: { remove: note('ended') },
-      natives: { free: note('free log') },
-      logMemories: new LogMemories(4096),
+      nativeProxy: { free: note('free log') },
+      logMemoryManager: new LogMemoryManager(4096),
       resources: {},
       clientProxy: {
         wakeClients: () => undefined,
@@ -72,7 +72,7 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
       params: PLAIN_PARAMS,
       start: log.start,
       log: log.mapped,
-      booking: wholeLogBooking(),
+      reservation: wholeLogReservation(),
       counters: { logMemory: log.newCounter(), publisherPosition: log.newCounter(), publisherLimit: log.newCounter() },
     },
     environment.dependencies,
@@ -86,7 +86,7 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
         streamId: 3,
         channel: 'aeron:ipc',
         client: { clientId: 1, hasTimedOut: false } as never,
-        params: { isTether: true, isRejoin: true, ownUntethered: {}, ...params } as SubscriptionParams,
+        params: { isTether: true, isRejoin: true, untetheredFromUri: {}, ...params } as SubscriptionParams,
       },
       NO_DRIVER_EVENTS,
     );

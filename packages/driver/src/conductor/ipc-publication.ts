@@ -39,8 +39,8 @@ export class IpcPublication extends Publication<IpcFlow> {
     return this.flow.hasSubscribers ? this.flowNeedsPolling : this.hasConsumers;
   }
 
-  override isWantedBy(link: SubscriptionLink): boolean {
-    return link.kind === 'ipc' && link.streamId === this.streamId && link.wantsSession(this.sessionId);
+  override matchesSubscription(link: SubscriptionLink): boolean {
+    return link.kind === 'ipc' && link.streamId === this.streamId && link.matchesSession(this.sessionId);
   }
 
   /** A client rejects the image. All subscriptions lose it, and get it again after the image liveness timeout. */

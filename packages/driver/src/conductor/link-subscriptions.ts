@@ -35,7 +35,7 @@ export function linkStreams(
 }
 
 function linkIfMatching(stream: Subscribable, link: SubscriptionLink, dependencies: StreamDependencies): void {
-  if (!stream.isWantedBy(link) || link.isLinked(stream) || !stream.isAcceptingSubscriptions) {
+  if (!stream.matchesSubscription(link) || link.isLinked(stream) || !stream.isAcceptingSubscriptions) {
     return;
   }
   try {

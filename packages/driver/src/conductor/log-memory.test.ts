@@ -2,7 +2,7 @@
 
 import { FRAME, ipcFlowFixture } from '../testing/flow-fixtures.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
-import { LogMemories } from './log-memory.ts';
+import { LogMemoryManager } from './log-memory.ts';
 
 const PAGE = 4096;
 const RING = 3 * TERM_LENGTH;
@@ -24,15 +24,23 @@ function stream({ isSparse = true, hasHoles = true } = {}) {
     }
     return hasHoles;
   };
-  const memories = new LogMemories(PAGE);
+  const memories = new LogMemoryManager(PAGE);
   const discardAhead = (start: number, end: number) => {
     hooks.onDiscardAhead?.();
     return flow.discardAhead({ discard, path: '/log' }, start, end);
   };
-  const hold = (isHeld: boolean) => flow.hold(isHeld);
+  const hold = (isHeld: boolean) => flow.setPaused(isHeld);
   const onError = (error: Error) => void errors.push(error);
   memories.add(
-    { log: { terms, termLength, length, discard }, use: flow, isSparse, counter, discardAhead, hold, onError },
+    {
+      log: { terms, termLength, length, discard },
+      use: flow,
+      isSparse,
+      counter,
+      discardAhead,
+      pausePublishers: hold,
+      onError,
+    },
     0,
   );
   let nowNs = 0;

@@ -12,7 +12,7 @@
  */
 import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
-import type { LogBooking } from './log-booking.ts';
+import type { LogReservation } from './log-reservation.ts';
 
 /** A stream above this rate counts as fast, and keeps its pages. At this rate, page faults take 1.5 % of a core. */
 const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
@@ -37,30 +37,30 @@ const LOGS_PER_STEP = 256;
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
 /**
- * Before pages within this distance ahead of the writer are given back, the publishers are stopped for `HOLD_NS`. A
- * message may have passed the check of the publisher limit without having claimed its space yet. During one step, such
- * messages could be written this far ahead.
+ * Before pages within this distance ahead of the writer are given back, the publishers are stopped for
+ * `PUBLISHER_PAUSE_NS`. A message may have passed the check of the publisher limit without having claimed its space
+ * yet. During one step, such messages could be written this far ahead.
  */
-const NEAR_LENGTH = 8 * 1024 * 1024;
-const HOLD_NS = 5_000_000;
+const GUARD_DISTANCE_BYTES = 8 * 1024 * 1024;
+const PUBLISHER_PAUSE_NS = 5_000_000;
 
 /** What the flow control of a stream knows of its log. */
-export interface LogUse {
+export interface LogUsage {
   /** Nobody can read below this position any more, now or later. */
   neededPosition(): number;
   /** The end of what was written or claimed. */
   writtenPosition(): number;
   /** Nothing is written at or beyond this position until the conductor allows it. */
-  reachPosition(): number;
+  maxWritablePosition(): number;
   /** Called after the pages of a range were given back. The range reads as zeros now, so it needs no cleaning. */
   onDiscarded(start: number, end: number): void;
 }
 
 export interface LogMemoryFields {
   readonly log: Pick<MappedLog, 'terms' | 'termLength' | 'length' | 'discard'>;
-  readonly use: LogUse;
+  readonly use: LogUsage;
   readonly isSparse: boolean;
-  readonly booking?: LogBooking | undefined;
+  readonly reservation?: LogReservation | undefined;
   /** Shows how many bytes the log uses. */
   readonly counter: AtomicCounter;
   /**
@@ -71,7 +71,7 @@ export interface LogMemoryFields {
    */
   readonly discardAhead: (start: number, end: number) => boolean;
   /** Stops the publishers, or lets them go on. Absent if the driver itself is the writer. */
-  readonly hold?: (isHeld: boolean) => void;
+  readonly pausePublishers?: (isHeld: boolean) => void;
   /** Called with the first error. After that error, no more pages of this log are given back. */
   readonly onError: ErrorHandler;
 }
@@ -84,7 +84,7 @@ export class LogMemory {
   readonly #ringLength: number;
   readonly #fastBytesPerSecond: number;
   #canDiscard: boolean;
-  #holdEndNs: number | undefined;
+  #pauseEndNs: number | undefined;
   #hasFailed = false;
   /**
    * The pages below this position were given back, or were kept for the next time that the log wraps around to them.
@@ -105,19 +105,19 @@ export class LogMemory {
     this.#canDiscard = isSparse && pageLength <= log.termLength;
     this.#ratePosition = use.writtenPosition();
     this.#rateNs = nowNs;
-    this.#usedStart = this.#pageDown(this.#ratePosition);
+    this.#usedStart = this.#alignDownToPage(this.#ratePosition);
     this.#show(this.#ratePosition);
   }
 
   /** Whether the log has unneeded pages that `step` could give back. A fast stream keeps such pages. */
   get hasSparePages(): boolean {
     const { use } = this.#fields;
-    return this.#canDiscard && !this.#hasFailed && this.#pageDown(use.neededPosition()) > this.#usedStart;
+    return this.#canDiscard && !this.#hasFailed && this.#alignDownToPage(use.neededPosition()) > this.#usedStart;
   }
 
   /** Whether the publishers have been stopped until the next call of `step`. */
-  get isHolding(): boolean {
-    return this.#holdEndNs !== undefined;
+  get arePublishersPaused(): boolean {
+    return this.#pauseEndNs !== undefined;
   }
 
   /** Gives back the next pages, if the stream is slow or short of memory. @returns their length in bytes. */
@@ -125,16 +125,16 @@ export class LogMemory {
     if (this.#hasFailed) {
       return 0;
     }
-    const holdEndNs = this.#holdEndNs;
-    this.#holdEndNs = undefined;
+    const pauseEndNs = this.#pauseEndNs;
+    this.#pauseEndNs = undefined;
     try {
       const needed = this.#fields.use.neededPosition();
       const written = this.#fields.use.writtenPosition();
       this.#measure(written, nowNs);
       this.#show(written);
-      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.booking?.mustGiveBack === true);
+      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.reservation?.mustReleasePages === true);
       const length = isSlow
-        ? this.#discard(Math.min(needed, written), written, nowNs, holdEndNs ?? nowNs + HOLD_NS)
+        ? this.#discard(Math.min(needed, written), written, nowNs, pauseEndNs ?? nowNs + PUBLISHER_PAUSE_NS)
         : 0;
       this.#show(written);
       return length;
@@ -144,8 +144,8 @@ export class LogMemory {
       this.#fields.onError(toError(error));
       return 0;
     } finally {
-      if (this.isHolding !== (holdEndNs !== undefined)) {
-        this.#fields.hold?.(this.isHolding);
+      if (this.arePublishersPaused !== (pauseEndNs !== undefined)) {
+        this.#fields.pausePublishers?.(this.arePublishersPaused);
       }
     }
   }
@@ -164,24 +164,24 @@ export class LogMemory {
     this.#rateNs = nowNs;
   }
 
-  #discard(needed: number, written: number, nowNs: number, holdEndNs: number): number {
-    const { log, use, discardAhead, hold } = this.#fields;
+  #discard(needed: number, written: number, nowNs: number, pauseEndNs: number): number {
+    const { log, use, discardAhead, pausePublishers } = this.#fields;
     const { termLength } = log;
     const ringLength = this.#ringLength;
-    const marginEnd = this.#pageUp(written + Math.min(MARGIN_LENGTH, termLength / MARGINS_PER_TERM));
+    const marginEnd = this.#alignUpToPage(written + Math.min(MARGIN_LENGTH, termLength / MARGINS_PER_TERM));
     if (marginEnd - ringLength > this.#usedStart) {
       this.#usedStart = marginEnd - ringLength;
       this.#marginEnd = marginEnd;
     }
     const start = this.#usedStart;
     const termEnd = start - (start % termLength) + termLength;
-    const end = Math.min(this.#pageDown(needed), termEnd, this.#pageUp(start + STEP_LENGTH));
+    const end = Math.min(this.#alignDownToPage(needed), termEnd, this.#alignUpToPage(start + STEP_LENGTH));
     if (end <= start) {
       return 0;
     }
-    if (start + ringLength < use.reachPosition()) {
-      if (hold !== undefined && nowNs < holdEndNs && start + ringLength - written < NEAR_LENGTH) {
-        this.#holdEndNs = holdEndNs;
+    if (start + ringLength < use.maxWritablePosition()) {
+      if (pausePublishers !== undefined && nowNs < pauseEndNs && start + ringLength - written < GUARD_DISTANCE_BYTES) {
+        this.#pauseEndNs = pauseEndNs;
         return 0;
       }
       if (!discardAhead(start + ringLength, end + ringLength)) {
@@ -200,24 +200,24 @@ export class LogMemory {
   }
 
   #show(written: number): void {
-    const { log, counter, isSparse, booking, hold } = this.#fields;
+    const { log, counter, isSparse, reservation, pausePublishers } = this.#fields;
     const ringLength = this.#ringLength;
     // For an image, count nothing beyond the booking: padding and heartbeats can move its position there without
     // touching a page. A publisher, in contrast, can really write one message beyond the booking.
-    const touched = hold === undefined ? Math.min(written, booking?.end ?? written) : written;
-    const usedEnd = Math.max(this.#pageUp(touched), this.#marginEnd);
+    const touched = pausePublishers === undefined ? Math.min(written, reservation?.end ?? written) : written;
+    const usedEnd = Math.max(this.#alignUpToPage(touched), this.#marginEnd);
     const usedLength = usedEnd - this.#usedStart;
-    booking?.settle(this.#usedStart, usedEnd, this.#canDiscard);
+    reservation?.reconcile(this.#usedStart, usedEnd, this.#canDiscard);
     const termsLength = isSparse ? Math.min(Math.max(usedLength, 0), ringLength) : ringLength;
     counter.set(termsLength + log.length - ringLength);
   }
 
-  #pageDown(position: number): number {
+  #alignDownToPage(position: number): number {
     return position - (position % this.#pageLength);
   }
 
-  #pageUp(position: number): number {
-    return this.#pageDown(position + this.#pageLength - 1);
+  #alignUpToPage(position: number): number {
+    return this.#alignDownToPage(position + this.#pageLength - 1);
   }
 }
 
@@ -225,7 +225,7 @@ export class LogMemory {
  * Manages the pages of all logs of a driver. Every timer tick checks each log. One duty cycle gives back only about
  * `STEP_LENGTH` bytes.
  */
-export class LogMemories {
+export class LogMemoryManager {
   readonly #pageLength: number;
   readonly #all = new Set<LogMemory>();
   /** The logs that may have pages to give back. */
@@ -247,8 +247,8 @@ export class LogMemories {
   add(fields: LogMemoryFields, nowNs: number): LogMemory {
     const memory = new LogMemory(fields, this.#pageLength, nowNs);
     this.#all.add(memory);
-    if (fields.booking !== undefined) {
-      fields.booking.onShort = () => {
+    if (fields.reservation !== undefined) {
+      fields.reservation.onStarved = () => {
         if (memory.hasSparePages) {
           this.#due.add(memory);
           this.#onDue();
@@ -297,7 +297,7 @@ export class LogMemories {
       this.#due.delete(memory);
       if (length > 0) {
         this.#due.add(memory); // moves to the end of the queue
-      } else if (memory.isHolding) {
+      } else if (memory.arePublishersPaused) {
         holding.push(memory);
       }
       this.#busy[memory.isBusy ? 'add' : 'delete'](memory);

@@ -10,22 +10,22 @@ import type { DriverResources } from '../shared/driver-resources.ts';
 
 /**
  * The fraction of the budget that may be booked afterwards, by the purpose of a booking. So a shortage first slows down
- * the streams that have booked most, and refuses new streams last. No peer can book anything above `shortReply`. The
+ * the streams that have booked most, and refuses new streams last. No peer can book anything above `errorReply`. The
  * rest above `stream` is for messages that Java and C publishers write without asking.
  */
-const LEVELS = {
-  growthOfPeer: 21 / 32,
+const LIMIT_BY_PURPOSE = {
+  peerGrowth: 21 / 32,
   growth: 23 / 32,
-  evenGrowth: 24 / 32,
-  messageOfPeer: 25 / 32,
-  streamOfPeer: 26 / 32,
+  fairShareGrowth: 24 / 32,
+  peerMessage: 25 / 32,
+  peerStream: 26 / 32,
   /** A server can still tell a client why it is refused, on a stream with the shortest terms. */
-  shortReply: 27 / 32,
+  errorReply: 27 / 32,
   message: 29 / 32,
   stream: 30 / 32,
 } as const;
 /** The fraction of the budget that is divided evenly among the logs, so that a burst finds its window open. */
-const EVEN_FRACTION = 1 / 8;
+const FAIR_SHARE_FRACTION = 1 / 8;
 /**
  * Other drivers on the same file system see only what is used, so each must leave room for what the others have booked.
  * Logs may book these fractions of the unused memory ahead of their need, and for messages that are not written yet.
@@ -49,11 +49,11 @@ const REQUEST_LIFETIME_NS = 2 * NS_PER_SECOND;
  */
 const CONTAINER_SHARE = { fraction: 1 / 2, smallFraction: 2 / 3, smallLength: 1365 * 1024 * 1024 };
 
-export type Purpose = keyof typeof LEVELS;
+export type ReservationPurpose = keyof typeof LIMIT_BY_PURPOSE;
 
-/** The bytes of one log, or of all. The others are parts of `booked`. */
+/** The bytes of one log, or of all. The others are parts of `reserved`. */
 export interface MemoryLengths {
-  readonly booked: number;
+  readonly reserved: number;
   readonly used: number;
   /** What is booked beyond the least window, only so that a stream need not wait for the conductor. */
   readonly ahead: number;
@@ -71,13 +71,13 @@ export class MemoryBudget {
   pageTablesLength = 0;
   readonly #resources: Resources;
   readonly #clock: Pick<Clock, 'nanoTime'>;
-  readonly #total = { booked: 0, used: 0, ahead: 0, requested: 0 };
+  readonly #total = { reserved: 0, used: 0, ahead: 0, requested: 0 };
   #spaceLength = Number.POSITIVE_INFINITY;
   /** What the logs and their page tables may take together. */
   #containerLength = Number.POSITIVE_INFINITY;
   #measuredAtNs = Number.NEGATIVE_INFINITY;
-  #bookedSinceMeasurement = 0;
-  #messageRefusedAtNs = Number.NEGATIVE_INFINITY;
+  #reservedSinceMeasurement = 0;
+  #messageRejectedAtNs = Number.NEGATIVE_INFINITY;
 
   constructor(resources: Resources, clock: Pick<Clock, 'nanoTime'>) {
     this.#resources = resources;
@@ -90,62 +90,62 @@ export class MemoryBudget {
   }
 
   /** The bytes that a log may book without having shown that it needs them. */
-  get evenLength(): number {
-    return Math.floor((this.#length * EVEN_FRACTION) / this.logCount);
+  get fairShareBytes(): number {
+    return Math.floor((this.#length * FAIR_SHARE_FRACTION) / this.logCount);
   }
 
   /** What is left of the part that is divided evenly. Older logs give up their larger parts only at a timer tick. */
-  get spareEvenLength(): number {
-    return Math.max(Math.floor(this.#length * EVEN_FRACTION) - this.#total.ahead, 0);
+  get spareFairShareBytes(): number {
+    return Math.max(Math.floor(this.#length * FAIR_SHARE_FRACTION) - this.#total.ahead, 0);
   }
 
-  /** Whether the logs that have booked more than `evenLength` must give pages back. */
+  /** Whether the logs that have booked more than `fairShareBytes` must give pages back. */
   get isShort(): boolean {
-    const isAwaited = this.#clock.nanoTime() - this.#messageRefusedAtNs < REQUEST_LIFETIME_NS;
-    return isAwaited || this.#total.booked > this.#levelOf('growth');
+    const isAwaited = this.#clock.nanoTime() - this.#messageRejectedAtNs < REQUEST_LIFETIME_NS;
+    return isAwaited || this.#total.reserved > this.#levelOf('growth');
   }
 
   /**
    * Whether more is booked than any purpose allows. Only a publisher that does not ask, or another program, does that.
    */
   get isExceeded(): boolean {
-    return this.#total.booked > this.#levelOf('stream');
+    return this.#total.reserved > this.#levelOf('stream');
   }
 
   /** @param aheadLength the part of `length` that the log does not need yet. */
-  fits(length: number, purpose: Purpose, aheadLength = 0): boolean {
+  fits(length: number, purpose: ReservationPurpose, aheadLength = 0): boolean {
     const nowNs = this.#clock.nanoTime();
     if (
       nowNs - this.#measuredAtNs >= MEASUREMENT_LIFETIME_NS ||
-      this.#bookedSinceMeasurement > this.#length * MEASUREMENT_FRACTION
+      this.#reservedSinceMeasurement > this.#length * MEASUREMENT_FRACTION
     ) {
       this.measure();
     }
-    const { booked, used, ahead } = this.#total;
+    const { reserved, used, ahead } = this.#total;
     if (aheadLength > 0 && ahead + aheadLength > (this.#length - used) * AHEAD_FRACTION) {
       return false;
     }
-    const isFitting = booked + length <= this.#levelOf(purpose);
-    if (!isFitting && (purpose === 'message' || purpose === 'messageOfPeer')) {
-      this.#messageRefusedAtNs = nowNs;
+    const isFitting = reserved + length <= this.#levelOf(purpose);
+    if (!isFitting && (purpose === 'message' || purpose === 'peerMessage')) {
+      this.#messageRejectedAtNs = nowNs;
     }
     return isFitting;
   }
 
   /** Whether the memory for another long message may be booked before the earlier ones are written. */
-  takesRequest(length: number): boolean {
+  acceptsRequest(length: number): boolean {
     const { used, requested } = this.#total;
     return requested === 0 || requested + length <= (this.#length - used) * REQUESTED_FRACTION;
   }
 
   /** @returns why a new log that needs `length` bytes and these page tables is refused, or undefined if it fits. */
-  refusal(length: number, purpose: Purpose, pageTablesLength = 0): MessageText | undefined {
+  rejection(length: number, purpose: ReservationPurpose, pageTablesLength = 0): MessageText | undefined {
     this.measure();
     this.pageTablesLength += pageTablesLength;
     try {
       return this.fits(length, purpose)
         ? undefined
-        : withFields`insufficient usable storage for new log of length=${length}, because ${this.shortage}`;
+        : withFields`insufficient usable storage for new log of length=${length}, because ${this.describeLimit}`;
     } finally {
       this.pageTablesLength -= pageTablesLength;
     }
@@ -154,11 +154,11 @@ export class MemoryBudget {
   /** Replaces the lengths of one log. */
   change(before: MemoryLengths, after: MemoryLengths): void {
     const total = this.#total;
-    total.booked += after.booked - before.booked;
+    total.reserved += after.reserved - before.reserved;
     total.used += after.used - before.used;
     total.ahead += after.ahead - before.ahead;
     total.requested += after.requested - before.requested;
-    this.#bookedSinceMeasurement += Math.max(after.booked - before.booked, 0);
+    this.#reservedSinceMeasurement += Math.max(after.reserved - before.reserved, 0);
   }
 
   /**
@@ -168,7 +168,7 @@ export class MemoryBudget {
   measure(): void {
     const { config, platform } = this.#resources;
     this.#measuredAtNs = this.#clock.nanoTime();
-    this.#bookedSinceMeasurement = 0;
+    this.#reservedSinceMeasurement = 0;
     if (config.performStorageChecks) {
       const freeLength = platform.files.usableSpace(config.aeronDirectoryName);
       this.maxLength = this.#allowedLength();
@@ -183,7 +183,7 @@ export class MemoryBudget {
   /**
    * Names what limits the budget. It has no values that keep changing, because the error log stores each distinct text.
    */
-  get shortage(): MessageText {
+  get describeLimit(): MessageText {
     const { config, platform } = this.#resources;
     const directory = config.aeronDirectoryName;
     const totalLength = platform.files.totalSpace(directory);
@@ -195,8 +195,8 @@ export class MemoryBudget {
       : withFields`the file system is full: size=${formatSize(totalLength)} directory=${directory}: ${advice}, or increase the file system`;
   }
 
-  #levelOf(purpose: Purpose): number {
-    const level = LEVELS[purpose];
+  #levelOf(purpose: ReservationPurpose): number {
+    const level = LIMIT_BY_PURPOSE[purpose];
     return Math.min(this.#length * level, this.#length - (1 - level) * Math.min(this.maxLength, MAX_SHARED_LENGTH));
   }
 

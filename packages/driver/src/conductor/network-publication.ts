@@ -84,7 +84,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     return (followsSpies && flow.consumerPosition < flow.endPosition) || this.flowNeedsPolling;
   }
 
-  override isWantedBy(link: SubscriptionLink): boolean {
+  override matchesSubscription(link: SubscriptionLink): boolean {
     return link.matchesPublication(this.endpoint, this.streamId, this.sessionId);
   }
 
@@ -99,7 +99,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   }
 
   protected override get hasConsumers(): boolean {
-    return this.#shared.isReceived || (this.params.spiesSimulateConnection && this.flow.hasSubscribers);
+    return this.#shared.hasAllReceivers || (this.params.spiesSimulateConnection && this.flow.hasSubscribers);
   }
 
   protected override onDrainingTick(nowNs: number): void {
@@ -126,7 +126,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
    * the publisher needs the sender for that answer, however short the linger time is.
    */
   protected override isLingerOver(nowNs: number): boolean {
-    if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.answeredRequestCount) {
+    if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.completedRequestCount) {
       return this.#lingerDeadlineNs + this.dependencies.config.imageLivenessTimeoutNs - nowNs < 0;
     }
     return this.#shared.hasUnicastEos || this.#lingerDeadlineNs - nowNs < 0;

@@ -5,14 +5,14 @@ import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import fc from 'fast-check';
 import { cncFileLength, resolveDriverConfig } from '../config/driver-config.ts';
-import type { LogBooking } from './log-booking.ts';
+import type { LogReservation } from './log-reservation.ts';
 import { PeerBudgets } from './peer-budgets.ts';
-import { minLeadLength } from './publisher-lead.ts';
+import { minLookaheadBytes } from './reservation-lookahead.ts';
 
 const MIB = 2 ** 20;
 const PEER = 'address:10.0.0.9';
 const OTHER_PEER = 'client:shop';
-const PUBLICATION = { termLength: 16 * MIB, isSparse: true, minWindowLength: minLeadLength(8 * MIB, 1408) };
+const PUBLICATION = { termLength: 16 * MIB, isSparse: true, minWindowLength: minLookaheadBytes(8 * MIB, 1408) };
 const IMAGE = { ...PUBLICATION, minWindowLength: 128 * 1024 };
 
 /** The budgets of a driver that has started with its defaults. */
@@ -29,7 +29,7 @@ function driverWith(fileSystemMiB: number, limitMiB?: number) {
 }
 
 /** @returns how often `add` succeeds before it is refused. */
-function countUntilRefused(add: () => unknown): number {
+function countUntilRejected(add: () => unknown): number {
   for (let count = 0; ; count++) {
     try {
       add();
@@ -40,9 +40,9 @@ function countUntilRefused(add: () => unknown): number {
   }
 }
 
-function begun(booking: LogBooking): LogBooking {
-  booking.begin(0);
-  return booking;
+function begun(reservation: LogReservation): LogReservation {
+  reservation.begin(0);
+  return reservation;
 }
 
 /** All that a user gets from the two sizes. */
@@ -53,26 +53,26 @@ function benefitsOf(fileSystemMiB: number, limitMiB: number): number[] {
   const long = { ...PUBLICATION, termLength: 1024 * MIB };
   const backlog = begun(fresh().admitLocal(long));
   // Its page tables fit the smallest limit.
-  const answer = begun(fresh().admit(PEER, 'publication', { ...long, termLength: 128 * MIB }));
-  let [backlogMiB, answerMiB] = [0, 0];
+  const response = begun(fresh().admit(PEER, 'publication', { ...long, termLength: 128 * MIB }));
+  let [backlogMiB, responseMiB] = [0, 0];
   do {
     backlog.onWritten(backlogMiB * MIB);
     backlogMiB++;
     backlog.extend(backlogMiB * MIB, backlogMiB * MIB, Number.POSITIVE_INFINITY);
   } while (!backlog.isShort);
-  while (answerMiB < 384 && answer.tryBookMessage((answerMiB + 1) * MIB, false)) {
-    answerMiB++;
-    answer.onWritten(answerMiB * MIB);
+  while (responseMiB < 384 && response.tryReserveMessage((responseMiB + 1) * MIB, false)) {
+    responseMiB++;
+    response.onWritten(responseMiB * MIB);
   }
   return [
     config.ipcTermBufferLength,
     config.publicationTermBufferLength,
     config.counterValuesBufferLength,
     Number(config.termBufferSparseFile),
-    countUntilRefused(() => local.admitLocal({ ...PUBLICATION, termLength: config.ipcTermBufferLength })),
-    countUntilRefused(() => remote.admit(PEER, 'image', IMAGE)),
+    countUntilRejected(() => local.admitLocal({ ...PUBLICATION, termLength: config.ipcTermBufferLength })),
+    countUntilRejected(() => remote.admit(PEER, 'image', IMAGE)),
     backlogMiB,
-    answerMiB,
+    responseMiB,
   ];
 }
 
@@ -102,7 +102,7 @@ it('a limit of 2 GiB holds 1,200 quiet sessions from one address, and a long ans
     budgets.admit(PEER, 'image', IMAGE);
     return begun(budgets.admit(PEER, 'publication', PUBLICATION));
   });
-  expect(replies[0]?.tryBookMessage(2 * MIB, false)).toBe(true);
+  expect(replies[0]?.tryReserveMessage(2 * MIB, false)).toBe(true);
 });
 
 it.each([
@@ -116,15 +116,15 @@ it.each([
     [0.5, 128],
   ]) {
     const { budgets, config } = driverWith(limitMiB, limitMiB);
-    const logs: LogBooking[] = [];
+    const logs: LogReservation[] = [];
     // Long terms take page tables, and logs that are not sparse take shared memory.
     for (const termMiB of termMiBs) {
       const wish = { ...IMAGE, termLength: termMiB * MIB, isSparse: termMiB > 1 };
-      countUntilRefused(() => logs.push(budgets.admit(`client:${logs.length % 8}`, 'image', wish)));
+      countUntilRejected(() => logs.push(budgets.admit(`client:${logs.length % 8}`, 'image', wish)));
     }
     const tablesLength = logs.reduce((sum, { pageTablesLength }) => sum + pageTablesLength, 0);
-    expect(countUntilRefused(() => logs.push(budgets.admitLocal(PUBLICATION)))).toBeGreaterThan(100);
-    const length = logs.reduce((sum, { bookedLength }) => sum + bookedLength, cncFileLength(config) + tablesLength);
+    expect(countUntilRejected(() => logs.push(budgets.admitLocal(PUBLICATION)))).toBeGreaterThan(100);
+    const length = logs.reduce((sum, { reservedBytes }) => sum + reservedBytes, cncFileLength(config) + tablesLength);
     expect(length / (limitMiB * MIB)).toBeLessThanOrEqual(fraction);
     expect(() => budgets.admitLocal(PUBLICATION)).toThrow('memoryLimit=');
   }
@@ -135,15 +135,15 @@ it('all peers together leave a reserve for local streams and their longest messa
   const log = begun(budgets.admitLocal(PUBLICATION));
   for (let address = 0; address < 4; address++) {
     const identity = `address:10.0.0.${address}`;
-    countUntilRefused(() => {
+    countUntilRejected(() => {
       const reply = begun(budgets.admit(identity, 'publication', PUBLICATION));
-      reply.onWritten(reply.tryBookMessage(2 * MIB, false) ? 2 * MIB : 0);
+      reply.onWritten(reply.tryReserveMessage(2 * MIB, false) ? 2 * MIB : 0);
     });
-    countUntilRefused(() => budgets.admit(identity, 'publication', { ...PUBLICATION, termLength: 65_536 }));
+    countUntilRejected(() => budgets.admit(identity, 'publication', { ...PUBLICATION, termLength: 65_536 }));
   }
   expect(() => budgets.admit(OTHER_PEER, 'image', IMAGE)).toThrow('the file system is full: size=512m');
-  expect(log.tryBookMessage(config.ipcTermBufferLength / 8, false)).toBe(true);
-  expect(countUntilRefused(() => budgets.admitLocal(PUBLICATION))).toBeGreaterThan(100);
+  expect(log.tryReserveMessage(config.ipcTermBufferLength / 8, false)).toBe(true);
+  expect(countUntilRejected(() => budgets.admitLocal(PUBLICATION))).toBeGreaterThan(100);
 });
 
 it.each([
@@ -156,13 +156,13 @@ it.each([
   (fileSystemMiB, limitMiB, termMiB, peerCount) => {
     const { budgets } = driverWith(fileSystemMiB, limitMiB);
     const wish = { ...IMAGE, termLength: termMiB * MIB };
-    const images: LogBooking[] = [];
-    countUntilRefused(() => images.push(begun(budgets.admit(`client:${images.length % peerCount}`, 'image', wish))));
-    countUntilRefused(() => budgets.admitLocal(PUBLICATION));
+    const images: LogReservation[] = [];
+    countUntilRejected(() => images.push(begun(budgets.admit(`client:${images.length % peerCount}`, 'image', wish))));
+    countUntilRejected(() => budgets.admitLocal(PUBLICATION));
     const stalled = images.filter((image) => {
       // Padding moves a stream by half a term at once.
       for (let position = 0; position < 4 * wish.termLength; position += wish.termLength / 2) {
-        image.settle(position, position, true);
+        image.reconcile(position, position, true);
         image.extend(position + IMAGE.minWindowLength, 0, 0);
         if (image.isShort) {
           return true;
@@ -178,12 +178,12 @@ it.each([
 
 it.each(['finish', 'close'] as const)('the reservations of unused streams are free again after %s', (end) => {
   for (const { budgets } of [driverWith(64), driverWith(512, 256)]) {
-    const images: LogBooking[] = [];
-    const fill = () => countUntilRefused(() => images.push(begun(budgets.admit(PEER, 'image', IMAGE))));
+    const images: LogReservation[] = [];
+    const fill = () => countUntilRejected(() => images.push(begun(budgets.admit(PEER, 'image', IMAGE))));
     const count = fill();
     for (const image of images) {
       image[end](0);
-      image.settle(0, 0, true);
+      image.reconcile(0, 0, true);
     }
     expect(fill()).toBeGreaterThanOrEqual(end === 'close' ? count : 0.9 * count);
   }
@@ -194,20 +194,20 @@ it('only the owner of messages that were written without asking is in debt, unti
   const [debtor, sibling] = [0, 1].map(() => begun(budgets.admit(PEER, 'publication', PUBLICATION)));
   const others = [budgets.admit(OTHER_PEER, 'publication', PUBLICATION), budgets.admitLocal(PUBLICATION)];
   debtor?.onWritten(30 * MIB);
-  expect([sibling, ...others].map((each) => each?.isInDebt)).toEqual([true, false, false]);
+  expect([sibling, ...others].map((each) => each?.isOverQuota)).toEqual([true, false, false]);
   debtor?.close();
-  expect(sibling?.isInDebt).toBe(false);
+  expect(sibling?.isOverQuota).toBe(false);
 });
 
 it('a driver books ahead only a part of what is free, because other drivers may book the same memory', () => {
   const { budgets, volume } = driverWith(512);
   volume.used += 200 * MIB;
   const bookings = Array.from({ length: 20 }, () => begun(budgets.admitLocal(PUBLICATION)));
-  for (const booking of bookings) {
-    booking.extend(0, 40 * MIB, Number.POSITIVE_INFINITY);
+  for (const reservation of bookings) {
+    reservation.extend(0, 40 * MIB, Number.POSITIVE_INFINITY);
   }
-  const bookedLength = bookings.reduce((sum, { end }) => sum + end, 0);
-  expect(bookedLength / volume.free).toBeCloseTo(1 / 4, 1);
+  const reservedBytes = bookings.reduce((sum, { end }) => sum + end, 0);
+  expect(reservedBytes / volume.free).toBeCloseTo(1 / 4, 1);
 });
 
 it('three drivers that each grant long messages before any is written stay within their file system', () => {
@@ -221,9 +221,9 @@ it('three drivers that each grant long messages before any is written stay withi
     for (const [index, { volume, budgets }] of drivers.entries()) {
       volume.used = seenLength;
       budgets.memoryBudget.measure();
-      for (const booking of [...(waiting[index] ?? [])].filter((each) => each.tryBookMessage(8 * MIB, false))) {
-        booking.onWritten(8 * MIB);
-        waiting[index]?.delete(booking);
+      for (const reservation of [...(waiting[index] ?? [])].filter((each) => each.tryReserveMessage(8 * MIB, false))) {
+        reservation.onWritten(8 * MIB);
+        waiting[index]?.delete(reservation);
         usedLength += 8 * MIB;
       }
     }
@@ -237,7 +237,7 @@ describe('the garbage collections that a peer causes', () => {
 
   it.each([16, 32, 64, 128])('are no more with terms of %i MiB than with the default', (termMiB) => {
     const { budgets } = driverWith(8192);
-    const count = countUntilRefused(() => budgets.admit(PEER, 'image', { ...IMAGE, termLength: termMiB * MIB }));
+    const count = countUntilRejected(() => budgets.admit(PEER, 'image', { ...IMAGE, termLength: termMiB * MIB }));
     expect(count).toBeGreaterThanOrEqual(8);
     expect(termMiB * count).toBeLessThanOrEqual(16 * 4096);
     budgets.admit(OTHER_PEER, 'image', { ...IMAGE, termLength: termMiB * MIB });
@@ -252,7 +252,7 @@ describe('the garbage collections that a peer causes', () => {
       expect(() => open(PEER)).toThrow(mustWait);
       open(OTHER_PEER);
       expect(() => open('client:third')).toThrow(mustWait);
-      world.step(LIMITS.LONG_TERMS.periodMs * 1e6);
+      world.step(LIMITS.LARGE_TERMS.periodMs * 1e6);
     }
   });
 });

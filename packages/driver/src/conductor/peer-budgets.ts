@@ -18,29 +18,39 @@ import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import type { LogKind } from '../shared/agent-commands.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
-import { LogBooking, type LogOwner, type LogWish, type Need } from './log-booking.ts';
-import { MemoryBudget, type Purpose } from './memory-budget.ts';
+import { type LogOwner, type LogRequirements, LogReservation, type ReservationReason } from './log-reservation.ts';
+import { MemoryBudget, type ReservationPurpose } from './memory-budget.ts';
 
 const DEFAULT_MAX_MEMORY = 2 ** 30;
 const DEFAULT_BUDGET_FRACTION = 1 / 2;
 /** A stream has five to nine counters. */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
 /** A log with a longer term does not fit an ordinary arena, so mapping it can cause a full garbage collection. */
-const LONG_TERM_LENGTH = 128 * 1024 * 1024;
+const LARGE_TERM_LENGTH = 128 * 1024 * 1024;
 /** The fraction of its quota that a peer may have booked afterwards. The rest is kept for its new streams. */
-const QUOTA_FRACTIONS: Readonly<Record<Need, number>> = { growth: 1 / 2, backlog: 1 / 2, message: 15 / 16 };
+const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
+  growth: 1 / 2,
+  backlog: 1 / 2,
+  message: 15 / 16,
+};
 /** The images of a peer within this fraction of its quota get their whole window before they need it. */
-const MODEST_FRACTION = 1 / 16;
+const LOW_USAGE_FRACTION = 1 / 16;
 /** That ends when all peers together have this fraction of the budget, because an attacker may have many addresses. */
-const MODEST_PEERS_FRACTION = 7 / 8;
+const LOW_TOTAL_USAGE_FRACTION = 7 / 8;
 /** Other streams leave this much of a quota, so that a server can tell the peer on a short stream why it is refused. */
-const SHORT_REPLY_LENGTH = 256 * 1024;
+const ERROR_REPLY_BYTES = 256 * 1024;
 /**
  * The page tables of all peers may take half of the memory beyond `PROCESS_MEMORY_LENGTH`, but at least an eighth of
  * all. One peer may take most of that, so that 2 GiB hold 1,200 sessions from one address. Beyond `length` they get
  * only a quarter of the memory, because they shrink the memory budget.
  */
-const PAGE_TABLES = { ofRest: 1 / 2, atLeast: 1 / 8, length: 768 * 1024 * 1024, ofLarge: 1 / 4, ofOnePeer: 15 / 16 };
+const PAGE_TABLES = {
+  remainderFraction: 1 / 2,
+  minFraction: 1 / 8,
+  length: 768 * 1024 * 1024,
+  ofLarge: 1 / 4,
+  perPeerFraction: 15 / 16,
+};
 const PROCESS_MEMORY_LENGTH = 512 * 1024 * 1024;
 const SETUP_WARNING_INTERVAL_MS = 1000;
 
@@ -53,13 +63,13 @@ export class PeerBudgets {
   readonly #memory: PeerQuotas;
   readonly #pageTables: PeerQuotas;
   readonly #terms: PeerQuotas;
-  readonly #longTerms: PeerQuotas;
+  readonly #largeTerms: PeerQuotas;
   readonly #warnings: PeerQuotas;
   readonly #lookups: PeerQuotas;
   readonly #imagesBySubscription = new WeakMap<SubscriptionParams, PeerQuotas>();
   readonly #resources: Resources;
   readonly #clock: Pick<Clock, 'nanoTime'>;
-  #lastRefusal: AeronError | undefined;
+  #lastRejection: AeronError | undefined;
   #lastSetupWarning: { readonly identity: string; readonly sessionId: number; readonly atMs: number } | undefined;
 
   constructor(resources: Resources, clock: Pick<Clock, 'nanoTime'>) {
@@ -71,17 +81,20 @@ export class PeerBudgets {
       config.peerMaxStreams ?? Math.floor(config.counterValuesBufferLength / COUNTERS_LENGTH_PER_STREAM);
     const memoryLength = Math.floor(this.memoryBudget.maxLength * DEFAULT_BUDGET_FRACTION);
     this.pageLength = Math.max(platform.host.pageSize, config.filePageSize);
-    this.#streams = quotasOf('STREAMS', { each: streamCount, all: config.allPeersMaxStreams ?? 2 * streamCount });
+    this.#streams = quotasOf('STREAMS', {
+      perPeer: streamCount,
+      allPeers: config.allPeersMaxStreams ?? 2 * streamCount,
+    });
     this.#memory = quotasOf('MEMORY', {
-      each: config.peerMaxMemoryBytes ?? Math.min(DEFAULT_MAX_MEMORY, memoryLength),
+      perPeer: config.peerMaxMemoryBytes ?? Math.min(DEFAULT_MAX_MEMORY, memoryLength),
     });
     const pageTablesLength = allowedPageTablesLength(resources);
     this.#pageTables = quotasOf('PAGE_TABLES', {
-      each: config.peerMaxMemoryBytes ?? Math.floor(pageTablesLength * PAGE_TABLES.ofOnePeer),
-      all: pageTablesLength,
+      perPeer: config.peerMaxMemoryBytes ?? Math.floor(pageTablesLength * PAGE_TABLES.perPeerFraction),
+      allPeers: pageTablesLength,
     });
-    this.#terms = quotasOf('TERM_LENGTH', { each: config.peerMaxTermLength });
-    this.#longTerms = quotasOf('LONG_TERMS');
+    this.#terms = quotasOf('TERM_LENGTH', { perPeer: config.peerMaxTermLength });
+    this.#largeTerms = quotasOf('LARGE_TERMS');
     this.#warnings = quotasOf('DRIVER_WARNINGS');
     this.#lookups = quotasOf('PENDING_LOOKUPS', { exemptsLoopback: true });
     this.#resources = resources;
@@ -95,28 +108,28 @@ export class PeerBudgets {
    * @throws AeronError LIMIT_REACHED. ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the stream must wait
    * for its turn. Clients and senders then ask again.
    */
-  admit(identity: string, logKind: LogKind, wish: LogWish): LogBooking {
+  admit(identity: string, logKind: LogKind, wish: LogRequirements): LogReservation {
     const [streams, memory, tables] = [this.#streams, this.#memory, this.#pageTables];
     const weight = streamWeight(wish.termLength);
-    const booking = this.#newBooking(wish, this.#peerOwner(identity, weight));
-    const { bookedLength, pageTablesLength } = booking;
+    const reservation = this.#newReservation(wish, this.#peerOwner(identity, weight));
+    const { reservedBytes, pageTablesLength } = reservation;
     const purpose = purposeOf(identity, logKind, wish);
-    const leftLength = purpose === 'shortReply' ? 0 : SHORT_REPLY_LENGTH;
-    const tablesLength = pageTablesLength + leftLength;
-    this.#refuseIf(
-      this.#terms.refusal(identity, wish.termLength) ??
-        streams.refusal(identity, streams.heldBy(identity) + weight, streams.total + weight) ??
-        memory.refusal(identity, memory.heldBy(identity) + bookedLength + leftLength) ??
-        tables.refusal(identity, tables.heldBy(identity) + tablesLength, tables.total + tablesLength) ??
-        this.memoryBudget.refusal(bookedLength, purpose, isTrusted(identity) ? 0 : pageTablesLength),
+    const remainingBytes = purpose === 'errorReply' ? 0 : ERROR_REPLY_BYTES;
+    const tablesLength = pageTablesLength + remainingBytes;
+    this.#throwIfRejected(
+      this.#terms.rejection(identity, wish.termLength) ??
+        streams.rejection(identity, streams.usedBy(identity) + weight, streams.total + weight) ??
+        memory.rejection(identity, memory.usedBy(identity) + reservedBytes + remainingBytes) ??
+        tables.rejection(identity, tables.usedBy(identity) + tablesLength, tables.total + tablesLength) ??
+        this.memoryBudget.rejection(reservedBytes, purpose, isTrusted(identity) ? 0 : pageTablesLength),
     );
-    const delay = wish.termLength > LONG_TERM_LENGTH ? this.#longTerms.trySpend(identity, this.#nowMs) : undefined;
+    const delay = wish.termLength > LARGE_TERM_LENGTH ? this.#largeTerms.tryConsume(identity, this.#nowMs) : undefined;
     if (delay !== undefined) {
       throw new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, delay);
     }
-    streams.take(identity, weight);
-    booking.open();
-    return booking;
+    streams.forceAcquire(identity, weight);
+    reservation.open();
+    return reservation;
   }
 
   /**
@@ -124,14 +137,14 @@ export class PeerBudgets {
    *
    * @throws AeronError STORAGE_SPACE.
    */
-  admitLocal(wish: LogWish): LogBooking {
-    const booking = this.#newBooking(wish, this.#localOwner());
-    const refusal = this.memoryBudget.refusal(booking.bookedLength, 'stream');
-    if (refusal !== undefined) {
-      throw new AeronError('STORAGE_SPACE', refusal);
+  admitLocal(wish: LogRequirements): LogReservation {
+    const reservation = this.#newReservation(wish, this.#localOwner());
+    const rejection = this.memoryBudget.rejection(reservation.reservedBytes, 'stream');
+    if (rejection !== undefined) {
+      throw new AeronError('STORAGE_SPACE', rejection);
     }
-    booking.open();
-    return booking;
+    reservation.open();
+    return reservation;
   }
 
   /**
@@ -140,36 +153,36 @@ export class PeerBudgets {
    * @returns a function to call when the subscription no longer polls the image.
    * @throws AeronError LIMIT_REACHED.
    */
-  takePlace(identity: string, subscription: SubscriptionParams, termLength: number): () => void {
+  acquireImageSlot(identity: string, subscription: SubscriptionParams, termLength: number): () => void {
     const places =
       this.#imagesBySubscription.get(subscription) ??
       new PeerQuotas('INGRESS_IMAGES', this.#resources.limitCounters('INGRESS_IMAGES'), {
-        each: subscription.peerImages,
+        perPeer: subscription.peerImages,
         exemptsLoopback: true,
       });
     this.#imagesBySubscription.set(subscription, places);
     const weight = streamWeight(termLength);
-    this.#refuseIf(places.tryTake(identity, weight));
+    this.#throwIfRejected(places.tryAcquire(identity, weight));
     return () => places.release(identity, weight);
   }
 
-  #newBooking(wish: LogWish, owner: LogOwner): LogBooking {
+  #newReservation(wish: LogRequirements, owner: LogOwner): LogReservation {
     const { config, platform } = this.#resources;
     const logLength = computeLogLength(wish.termLength, config.filePageSize);
     const pages = { pageLength: this.pageLength, pageTableLength: platform.host.pageSize };
-    return new LogBooking({ ...wish, ...pages, logLength, owner, budget: this.memoryBudget });
+    return new LogReservation({ ...wish, ...pages, logLength, owner, budget: this.memoryBudget });
   }
 
   #localOwner(): LogOwner {
     return {
       isTrusted: true,
-      isInDebt: () => this.memoryBudget.isExceeded,
-      isModest: () => true,
-      mayBook: () => true,
-      book: () => undefined,
+      isOverQuota: () => this.memoryBudget.isExceeded,
+      isWellUnderQuota: () => true,
+      mayReserve: () => true,
+      reserve: () => undefined,
       reservePageTables: () => undefined,
-      onShort: () => undefined,
-      onLongWait: () => this.#warnOfWait('STORAGE_SPACE', this.memoryBudget.shortage),
+      onStarved: () => undefined,
+      onLongWait: () => this.#warnOfWait('STORAGE_SPACE', this.memoryBudget.describeLimit),
       close: () => undefined,
     };
   }
@@ -178,26 +191,28 @@ export class PeerBudgets {
     const memory = this.#memory;
     const isExempt = isTrusted(identity);
     const isWithin = (length: number, fraction: number): boolean =>
-      isExempt || memory.heldBy(identity) + length <= memory.each * fraction;
-    const mayBook = (length: number, need: Need): boolean => isWithin(length, QUOTA_FRACTIONS[need]);
-    const isModest = (length: number): boolean =>
-      isWithin(length, MODEST_FRACTION) &&
-      (isExempt || memory.total + length <= this.memoryBudget.maxLength * MODEST_PEERS_FRACTION);
+      isExempt || memory.usedBy(identity) + length <= memory.perPeer * fraction;
+    const mayReserve = (length: number, need: ReservationReason): boolean => isWithin(length, QUOTA_FRACTIONS[need]);
+    const isWellUnderQuota = (length: number): boolean =>
+      isWithin(length, LOW_USAGE_FRACTION) &&
+      (isExempt || memory.total + length <= this.memoryBudget.maxLength * LOW_TOTAL_USAGE_FRACTION);
     return {
       isTrusted: isExempt,
-      isInDebt: () => !isWithin(0, 1) || this.memoryBudget.isExceeded,
-      isModest,
-      mayBook,
-      book: (length) => memory.take(identity, length),
+      isOverQuota: () => !isWithin(0, 1) || this.memoryBudget.isExceeded,
+      isWellUnderQuota,
+      mayReserve,
+      reserve: (length) => memory.forceAcquire(identity, length),
       reservePageTables: (length) => {
-        this.#pageTables.take(identity, isExempt ? 0 : length);
+        this.#pageTables.forceAcquire(identity, isExempt ? 0 : length);
         this.memoryBudget.pageTablesLength = this.#pageTables.total;
       },
-      onShort: () => memory.count(),
+      onStarved: () => memory.countRejection(),
       onLongWait: (length) => {
         if (this.mayWarn(identity)) {
-          const overQuota = mayBook(length, 'message') ? undefined : memory.refusal(identity, Number.POSITIVE_INFINITY);
-          this.#warnOfWait('LIMIT_REACHED', overQuota ?? this.memoryBudget.shortage);
+          const overQuota = mayReserve(length, 'message')
+            ? undefined
+            : memory.rejection(identity, Number.POSITIVE_INFINITY);
+          this.#warnOfWait('LIMIT_REACHED', overQuota ?? this.memoryBudget.describeLimit);
         }
       },
       close: () => this.#streams.release(identity, streamCount),
@@ -211,7 +226,7 @@ export class PeerBudgets {
 
   /** Whether the driver may log one more error that this peer has caused, or answer it with an error frame. */
   mayWarn(identity: string): boolean {
-    return this.#warnings.spend(identity, this.#nowMs);
+    return this.#warnings.consume(identity, this.#nowMs);
   }
 
   /**
@@ -235,10 +250,10 @@ export class PeerBudgets {
    * @returns a function to call when the lookup has ended.
    * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the limit is reached. Clients then ask again.
    */
-  beginLookup(identity: string): () => void {
-    const refusal = this.#lookups.tryTake(identity);
-    if (refusal !== undefined) {
-      throw new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, refusal);
+  startLookup(identity: string): () => void {
+    const rejection = this.#lookups.tryAcquire(identity);
+    if (rejection !== undefined) {
+      throw new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, rejection);
     }
     return () => this.#lookups.release(identity);
   }
@@ -251,12 +266,12 @@ export class PeerBudgets {
    * Throws LIMIT_REACHED if there is a refusal. The error object is reused, because a peer repeats a refused request,
    * and capturing a new stack each time would cost more than the rest of the handling.
    */
-  #refuseIf(refusal: MessageText | undefined): void {
-    if (refusal !== undefined) {
-      if (this.#lastRefusal?.message !== refusal) {
-        this.#lastRefusal = new AeronError('LIMIT_REACHED', refusal);
+  #throwIfRejected(rejection: MessageText | undefined): void {
+    if (rejection !== undefined) {
+      if (this.#lastRejection?.message !== rejection) {
+        this.#lastRejection = new AeronError('LIMIT_REACHED', rejection);
       }
-      throw this.#lastRefusal;
+      throw this.#lastRejection;
     }
   }
 }
@@ -264,13 +279,16 @@ export class PeerBudgets {
 function allowedPageTablesLength({ config, platform }: Resources): number {
   const limitBytes = platform.files.memoryLimit(config.aeronDirectoryName)?.limitBytes ?? Number.POSITIVE_INFINITY;
   const length = Math.min(platform.host.memoryBytes, limitBytes);
-  const wanted = Math.max(length * PAGE_TABLES.atLeast, (length - PROCESS_MEMORY_LENGTH) * PAGE_TABLES.ofRest);
+  const wanted = Math.max(
+    length * PAGE_TABLES.minFraction,
+    (length - PROCESS_MEMORY_LENGTH) * PAGE_TABLES.remainderFraction,
+  );
   return Math.floor(Math.min(wanted, Math.max(PAGE_TABLES.length, length * PAGE_TABLES.ofLarge)));
 }
 
-function purposeOf(identity: string, logKind: LogKind, { termLength }: LogWish): Purpose {
+function purposeOf(identity: string, logKind: LogKind, { termLength }: LogRequirements): ReservationPurpose {
   if (isTrusted(identity)) {
     return 'stream';
   }
-  return logKind === 'publication' && termLength === TERM_MIN_LENGTH ? 'shortReply' : 'streamOfPeer';
+  return logKind === 'publication' && termLength === TERM_MIN_LENGTH ? 'errorReply' : 'peerStream';
 }

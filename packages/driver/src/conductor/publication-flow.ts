@@ -14,7 +14,7 @@ import type { SharedPublicationState } from '../shared/shared-publication-state.
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
 /** A booking needs only a short lead, because the sender wakes the conductor as the stream moves. */
-const LEAD_FRACTION = 1 / 8;
+const LOOKAHEAD_FRACTION = 1 / 8;
 
 export interface PublicationFlowFields extends PublisherFlowFields {
   /** Writer: sender. */
@@ -31,7 +31,7 @@ export class PublicationFlow extends PublisherFlow {
   private maxSpyPosition: number;
 
   constructor(fields: PublicationFlowFields) {
-    super(fields, LEAD_FRACTION);
+    super(fields, LOOKAHEAD_FRACTION);
     const start = this.producers.value;
     this.senderPosition = fields.senderPosition;
     this.state = fields.state;
@@ -49,7 +49,7 @@ export class PublicationFlow extends PublisherFlow {
    * The position that spies must keep up with: the sender's if the stream has receivers, and otherwise the publisher's.
    */
   override get endPosition(): number {
-    return this.state.isReceived ? this.senderPosition.get() : this.producers.value;
+    return this.state.hasAllReceivers ? this.senderPosition.get() : this.producers.value;
   }
 
   override joinPosition(): number {
@@ -67,7 +67,7 @@ export class PublicationFlow extends PublisherFlow {
     // Spies do not wake the conductor, so a publication with spies never counts as idle.
     this.hasMoved = hasPublished || hasSent || this.hasSubscribers;
     if (!hasConsumers) {
-      return this.pullLimitBack();
+      return this.lowerLimit();
     }
     this.slowest = sent;
     if (this.hasSubscribers) {
@@ -75,7 +75,7 @@ export class PublicationFlow extends PublisherFlow {
       this.scanSubscribers();
       this.updateMaxSpyPosition();
     }
-    const window = this.bookWindow();
+    const window = this.reserveWindow();
     const newLimit = this.slowest + window;
     if (newLimit <= this.limit.value && !this.isCleaning) {
       return 0;
@@ -111,7 +111,7 @@ export class PublicationFlow extends PublisherFlow {
   }
 
   /** Lowers the publisher limit when there are no receivers, so that the publisher writes nothing that nobody gets. */
-  private pullLimitBack(): number {
+  private lowerLimit(): number {
     const sent = this.sent.value;
     if (this.limit.value <= sent) {
       return 0;

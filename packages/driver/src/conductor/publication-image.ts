@@ -25,28 +25,28 @@ import {
   StateMachine,
   type Transitions,
 } from '@aeron/core/internal';
-import { longDatagramsWarning, PATH_WARNING_INTERVAL_NS, SHORT_DATAGRAM_LENGTH } from '../channels/path-problems.ts';
+import { largeDatagramsWarning, PATH_WARNING_INTERVAL_NS, SMALL_DATAGRAM_BYTES } from '../channels/path-problems.ts';
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import type { ImageSetup } from '../shared/agent-commands.ts';
 import { NO_CHANGE, type SharedImageState } from '../shared/shared-image-state.ts';
-import { closeEach } from './all-or-nothing.ts';
 import type { ImageFlow } from './image-flow.ts';
-import type { LossTreatment } from './image-strategies.ts';
+import type { LossPolicy } from './image-strategies.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from './link-subscriptions.ts';
-import type { LogBooking } from './log-booking.ts';
 import type { LogMemory } from './log-memory.ts';
+import type { LogReservation } from './log-reservation.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import { StreamJob, type TrackedStream } from './stream-job.ts';
 import { StreamSubscribers } from './stream-subscribers.ts';
 import type { Subscribable, SubscriptionLink } from './subscription-link.ts';
+import { closeEach } from './with-cleanup-on-error.ts';
 
 interface ImageDependencies extends StreamDependencies {
   readonly images: { readonly items: readonly PublicationImage[] };
 }
 
-export interface NewImageSpec extends LossTreatment {
+export interface NewImageSpec extends LossPolicy {
   readonly setup: ImageSetup;
   readonly correlationId: number;
   readonly endpoint: ReceiveEndpointRecord;
@@ -55,9 +55,9 @@ export interface NewImageSpec extends LossTreatment {
   readonly isSparse: boolean;
   readonly log: MappedLog;
   /** Closed with the image. */
-  readonly booking: LogBooking;
+  readonly reservation: LogReservation;
   /** Releases the image's share of its peer's image quota. Called when the subscriptions no longer poll the image. */
-  readonly freePlace: () => void;
+  readonly releaseSlot: () => void;
   /** The matching subscriptions, at least one. */
   readonly links: readonly SubscriptionLink[];
 }
@@ -111,8 +111,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #state: StateMachine<PublicationImageState>;
   readonly #job: StreamJob;
   readonly #memory: LogMemory;
-  readonly #booking: LogBooking;
-  readonly #freePlace: () => void;
+  readonly #reservation: LogReservation;
+  readonly #releaseSlot: () => void;
   readonly #consumedStepLength: number;
   /** Undefined if gaps are skipped. */
   readonly #gapWatch: GapWatch | undefined;
@@ -143,16 +143,19 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#consumedStepLength = consumedStepLength(fields.log.metadata);
     this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
-    const { log, flow: use, isSparse, logMemory: counter, correlationId, booking } = fields;
-    this.#booking = booking;
+    const { log, flow: use, isSparse, logMemory: counter, correlationId, reservation } = fields;
+    this.#reservation = reservation;
     this.#gapWatch = fields.isReliable ? new GapWatch(fields, dependencies.onError) : undefined;
-    this.#freePlace = fields.freePlace;
+    this.#releaseSlot = fields.releaseSlot;
     const discardAhead = (start: number, end: number): boolean => {
       dependencies.receiver.send({ kind: 'discard-pages', correlationId, start, end });
       return true;
     };
-    const { logMemories, onError, clock } = dependencies;
-    this.#memory = logMemories.add({ log, use, isSparse, booking, counter, discardAhead, onError }, clock.nanoTime());
+    const { logMemoryManager, onError, clock } = dependencies;
+    this.#memory = logMemoryManager.add(
+      { log, use, isSparse, reservation, counter, discardAhead, onError },
+      clock.nanoTime(),
+    );
   }
 
   get state(): PublicationImageState {
@@ -188,7 +191,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     return this.#isRebuilding && this.#flow.needsPolling(this.#consumedStepLength);
   }
 
-  isWantedBy(link: SubscriptionLink): boolean {
+  matchesSubscription(link: SubscriptionLink): boolean {
     return link.matchesImage(this.endpoint, this.streamId, this.sessionId, this.#identity);
   }
 
@@ -214,7 +217,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   /** Updates flow control, and reacts to the state changes that the receiver has reported. */
   track(now: CycleTime): number {
     const workCount = this.#updateFlow();
-    this.#followReceiver(now);
+    this.#applyReceiverState(now);
     return workCount;
   }
 
@@ -223,7 +226,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#job.wake();
     if (this.#shared.isRejected) {
       // The image lingers for many seconds, and other streams may need its memory meanwhile.
-      this.#booking.finish(this.#flow.writtenPosition());
+      this.#reservation.finish(this.#flow.writtenPosition());
     }
     const isKeyRevoked = this.#dependencies.revokedClients.has(this.#identity);
     if (isKeyRevoked && (this.state === 'INIT' || this.state === 'ACTIVE')) {
@@ -247,20 +250,20 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   close(): void {
-    this.#dependencies.logMemories.remove(this.#memory);
-    this.#booking.close();
+    this.#dependencies.logMemoryManager.remove(this.#memory);
+    this.#reservation.close();
     this.#job.close();
     this.#subscribers.closeAll();
     closeEach(this.#counters, this.#dependencies.onError);
     this.#dependencies.stateSlots.free(this.stateIndex);
-    this.#dependencies.natives.free({ logKind: 'image', registrationId: this.registrationId }, this.log);
+    this.#dependencies.nativeProxy.free({ logKind: 'image', registrationId: this.registrationId }, this.log);
   }
 
   #updateFlow(): number {
     return this.#isRebuilding ? this.#flow.update(this.#dependencies.schedule.now) : 0;
   }
 
-  #followReceiver(now: CycleTime): void {
+  #applyReceiverState(now: CycleTime): void {
     if (this.state === 'INIT' && this.#shared.lastPacketTimeNs > 0) {
       this.#enter('ACTIVE', now.ns);
     }
@@ -322,7 +325,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     for (const link of links) {
       notifyUnavailable(this, link, this.#dependencies);
     }
-    this.#freePlace();
+    this.#releaseSlot();
     const isRejoin = links.at(-1)?.isRejoin ?? true;
     if (isRejoin && !this.#isReplaced()) {
       receiver.send({ kind: 'remove-cool-down', endpointId: endpoint.endpointId, streamId, sessionId });
@@ -369,7 +372,7 @@ const STUCK_GAP_NS = 3_000_000_000;
  * After this time without packets, a gap does not count as stuck. A network path that drops everything is a different
  * fault, which ends the image.
  */
-const SILENCE_NS = 1_500_000_000;
+const SENDER_IDLE_NS = 1_500_000_000;
 
 class GapWatch {
   readonly #image: PublicationImageFields;
@@ -377,7 +380,7 @@ class GapWatch {
   /** The image's rebuild position at the last tick. */
   #position = -1;
   #lastPacketTimeNs = 0;
-  #heardAtNs = 0;
+  #lastContactNs = 0;
   #stuckAtNs = 0;
 
   constructor(image: PublicationImageFields, onError: ErrorHandler) {
@@ -389,17 +392,17 @@ class GapWatch {
     const { flow, state, setup, endpoint } = this.#image;
     if (state.lastPacketTimeNs !== this.#lastPacketTimeNs) {
       this.#lastPacketTimeNs = state.lastPacketTimeNs;
-      this.#heardAtNs = nowNs;
+      this.#lastContactNs = nowNs;
     }
-    const isSilent = nowNs - this.#heardAtNs > SILENCE_NS;
-    if (isSilent || !flow.hasGap || !flow.hasSubscribers || flow.rebuildPosition !== this.#position) {
+    const isSenderIdle = nowNs - this.#lastContactNs > SENDER_IDLE_NS;
+    if (isSenderIdle || !flow.hasGap || !flow.hasSubscribers || flow.rebuildPosition !== this.#position) {
       this.#position = flow.rebuildPosition;
       this.#stuckAtNs = nowNs + STUCK_GAP_NS;
     } else if (nowNs > this.#stuckAtNs) {
       this.#stuckAtNs = nowNs + PATH_WARNING_INTERVAL_NS;
       const length = this.#missingLength();
-      if (length > SHORT_DATAGRAM_LENGTH) {
-        this.#onError(longDatagramsWarning(setup, length, endpoint.channel.uri));
+      if (length > SMALL_DATAGRAM_BYTES) {
+        this.#onError(largeDatagramsWarning(setup, length, endpoint.channel.uri));
       }
     }
   }

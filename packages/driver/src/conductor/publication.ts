@@ -20,16 +20,16 @@ import { type AtomicCounter, StateMachine, type Transitions, toError } from '@ae
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
 import type { StreamPosition } from '../rules/stream-position.ts';
-import { closeEach } from './all-or-nothing.ts';
 import { unlinkSubscriptions } from './link-subscriptions.ts';
-import type { LogBooking } from './log-booking.ts';
 import type { LogMemory } from './log-memory.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
+import type { LogReservation } from './log-reservation.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import { StreamJob, type TrackedStream } from './stream-job.ts';
 import { StreamSubscribers } from './stream-subscribers.ts';
 import type { Subscribable, SubscriptionLink } from './subscription-link.ts';
+import { closeEach } from './with-cleanup-on-error.ts';
 
 export type PublicationState = 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
 
@@ -46,7 +46,7 @@ export interface PublicationFields extends PublicationLogStream {
   /** Absent for IPC. */
   readonly stateIndex?: number;
   /** Closed with the publication. */
-  readonly booking: LogBooking;
+  readonly reservation: LogReservation;
   /** Closed with the publication. */
   readonly counters: PublisherCounters;
 }
@@ -57,11 +57,17 @@ export interface PublisherCounters {
   readonly logMemory: AtomicCounter;
 }
 
-export function publisherFlowFields({ log, start, params, counters, booking }: PublicationFields): PublisherFlowFields {
+export function publisherFlowFields({
+  log,
+  start,
+  params,
+  counters,
+  reservation,
+}: PublicationFields): PublisherFlowFields {
   return {
     ...counters,
     log,
-    booking,
+    reservation,
     initialTermId: start.initialTermId,
     windowLength: params.publicationWindowLength,
   };
@@ -90,10 +96,10 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly #state: StateMachine<PublicationState>;
   readonly #job: StreamJob;
   readonly #memory: LogMemory;
-  readonly #booking: LogBooking;
+  readonly #reservation: LogReservation;
   #refCount = 0;
   /** The number of publishers that do not signal their messages. */
-  #silentCount = 0;
+  #unsignalledCount = 0;
   #isConnected = false;
 
   constructor(fields: PublicationFields, flow: Flow, dependencies: StreamDependencies) {
@@ -117,21 +123,21 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       clock.nanoTime(),
     );
     this.start = fields.start;
-    this.#booking = fields.booking;
+    this.#reservation = fields.reservation;
     this.stateIndex = fields.stateIndex ?? -1;
     this.#job = new StreamJob(this, this.stateIndex, log.metadata, dependencies);
-    fields.booking.onRoomChange = () => this.#job.wake();
+    fields.reservation.onPagesReleased = () => this.#job.wake();
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
-    this.#memory = dependencies.logMemories.add(
+    this.#memory = dependencies.logMemoryManager.add(
       {
         log,
         use: flow,
         isSparse: params.isSparse,
-        booking: fields.booking,
+        reservation: fields.reservation,
         counter: fields.counters.logMemory,
         discardAhead: (start, end) => this.#discardAhead(start, end),
-        hold: (isHeld) => this.#hold(isHeld),
+        pausePublishers: (isHeld) => this.#hold(isHeld),
         onError: (error) => {
           if (!this.isCorrupt) {
             this.#onCorrupt(error);
@@ -145,7 +151,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   abstract readonly channelStatusCounterId: number;
   abstract readonly isAcceptingSubscriptions: boolean;
   abstract readonly needsPolling: boolean;
-  abstract isWantedBy(link: SubscriptionLink): boolean;
+  abstract matchesSubscription(link: SubscriptionLink): boolean;
   /** Whether anybody gets what is published. */
   protected abstract readonly hasConsumers: boolean;
   protected abstract onDrainingTick(nowNs: number): void;
@@ -178,18 +184,18 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   /** Counts one more client that uses this publication. */
   incRef(isSignalling: boolean): void {
-    this.#countSilent(isSignalling ? 0 : 1);
+    this.#countUnsignalled(isSignalling ? 0 : 1);
     this.#refCount++;
   }
 
   /** Called when a client has closed its publication. The stream ends when the last client has done so. */
   decRef(isSignalling: boolean): void {
-    this.#countSilent(isSignalling ? 0 : -1);
+    this.#countUnsignalled(isSignalling ? 0 : -1);
     this.#refCount--;
     if (this.#refCount > 0) {
       return;
     }
-    this.attempt(() => this.endStream());
+    this.guardLogAccess(() => this.endStream());
     if (this.state === 'ACTIVE' && !this.isRevoked) {
       this.#state.transition('DRAINING');
     }
@@ -227,8 +233,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         this.setConnected(hasConsumers);
       }
       const workCount = this.flow.update(hasConsumers);
-      if (workCount > 0 || this.flow.hasEndedRequest) {
-        this.flow.hasEndedRequest = false;
+      if (workCount > 0 || this.flow.hasCompletedRequest) {
+        this.flow.hasCompletedRequest = false;
         this.#job.window.signal();
       }
       return workCount;
@@ -240,16 +246,16 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   onTimeEvent(nowNs: number): void {
     if (!this.isCorrupt) {
-      this.attempt(() => this.flow.reviewBooking(nowNs));
+      this.guardLogAccess(() => this.flow.updateReservation(nowNs));
     }
     this.track();
     this.#job.wake();
     switch (this.state) {
       case 'ACTIVE':
-        this.attempt(() => this.onActiveTick(nowNs));
+        this.guardLogAccess(() => this.onActiveTick(nowNs));
         break;
       case 'DRAINING':
-        this.attempt(() => {
+        this.guardLogAccess(() => {
           this.subscribers.checkUntetheredDraining(nowNs);
           this.onDrainingTick(nowNs);
         });
@@ -269,12 +275,12 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   close(): void {
     const { registrationId, log } = this;
-    this.dependencies.logMemories.remove(this.#memory);
-    this.#booking.close();
+    this.dependencies.logMemoryManager.remove(this.#memory);
+    this.#reservation.close();
     this.#job.close();
     this.subscribers.closeAll();
     closeEach(this.#counters, this.dependencies.onError);
-    this.dependencies.natives.free({ logKind: 'publication', registrationId }, log);
+    this.dependencies.nativeProxy.free({ logKind: 'publication', registrationId }, log);
   }
 
   protected get flowNeedsPolling(): boolean {
@@ -323,7 +329,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   /** Runs work that reads the log. If the work throws, the log is treated as corrupt. */
-  protected attempt(work: () => void): void {
+  protected guardLogAccess(work: () => void): void {
     try {
       work();
     } catch (error) {
@@ -338,14 +344,14 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   #hold(isHeld: boolean): void {
-    this.flow.hold(isHeld);
+    this.flow.setPaused(isHeld);
     this.#job.window.signal();
   }
 
-  #countSilent(change: number): void {
-    this.#silentCount += change;
-    this.#job.data.isAnnounced = this.#silentCount === 0;
-    this.flow.hasForeignPublishers = this.#silentCount > 0;
+  #countUnsignalled(change: number): void {
+    this.#unsignalledCount += change;
+    this.#job.data.isAlwaysSignalled = this.#unsignalledCount === 0;
+    this.flow.hasJavaOrCPublishers = this.#unsignalledCount > 0;
   }
 
   #onRevoked(nowNs: number): void {

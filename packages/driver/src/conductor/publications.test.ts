@@ -5,38 +5,38 @@ import { onlyEvent } from '../testing/conductor-harness.ts';
 import {
   CLIENT,
   ENDPOINT,
-  NetworkScene,
-  namesOf,
-  refusal,
-  type ScenePublication,
+  eventNames,
+  type FixturePublication,
+  NetworkFixture,
+  rejection,
   STREAM,
   TERM_LENGTH,
-} from '../testing/network-scene.ts';
-import { FEW_STREAMS, IDLE_TURN_NS, VISITS_UNTIL_IDLE } from './stream-job.ts';
+} from '../testing/network-fixture.ts';
+import { IDLE_POLL_INTERVAL_NS, POLL_ALL_MAX_STREAMS, POLLS_UNTIL_IDLE } from './stream-job.ts';
 
 const WINDOW = TERM_LENGTH / 2;
 
 /** As the sender reports receivers. */
-function connect({ state }: ScenePublication, isConnected = true): void {
+function connect({ state }: FixturePublication, isConnected = true): void {
   state.hasReceivers = isConnected;
   state.hasRequiredReceivers = isConnected;
 }
 
 describe('with many idle publications', () => {
   it('the conductor updates a publication immediately if the sender wakes it, and the others in turns', () => {
-    const scene = new NetworkScene({}, 1024);
-    const all = Array.from({ length: FEW_STREAMS + 6 }, (_, i) =>
+    const scene = new NetworkFixture({}, 1024);
+    const all = Array.from({ length: POLL_ALL_MAX_STREAMS + 6 }, (_, i) =>
       scene.publication(ENDPOINT, { streamId: STREAM + i }),
     );
     for (const publication of all) {
       connect(publication);
     }
-    for (let i = 0; i < 2 * VISITS_UNTIL_IDLE; i++) {
+    for (let i = 0; i < 2 * POLLS_UNTIL_IDLE; i++) {
       scene.driver.conductor.doWork();
     }
-    const follows = (publication: ScenePublication): boolean =>
+    const follows = (publication: FixturePublication): boolean =>
       publication.publisherLimit.get() === publication.senderPosition.get() + WINDOW;
-    const advance = (publication: ScenePublication): void =>
+    const advance = (publication: FixturePublication): void =>
       publication.senderPosition.set(publication.senderPosition.get() + 64);
     expect(all.every(follows)).toBe(true);
     const called = all.filter((_, index) => index % 2 === 0);
@@ -48,7 +48,7 @@ describe('with many idle publications', () => {
     scene.driver.conductor.doWork();
     expect(called.every(follows)).toBe(true);
     expect(others.some(follows)).toBe(false);
-    scene.driver.world.step(IDLE_TURN_NS);
+    scene.driver.world.step(IDLE_POLL_INTERVAL_NS);
     scene.driver.conductor.doWork();
     expect(all.every(follows)).toBe(true);
   });
@@ -56,9 +56,9 @@ describe('with many idle publications', () => {
 
 describe('adding a network publication', () => {
   it('opens sockets, creates log and counters in the order of Java Aeron, notifies the sender, then the client', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const events = scene.addPublication();
-    expect(namesOf(events)).toEqual(['ON_COUNTER_READY', 'ON_PUBLICATION_READY']);
+    expect(eventNames(events)).toEqual(['ON_COUNTER_READY', 'ON_PUBLICATION_READY']);
     expect(scene.agents.commands.map(({ kind }) => kind)).toEqual(['open-send-endpoint', 'add-publication']);
     const event = onlyEvent(events, 'ON_PUBLICATION_READY');
     const stream = `${event['registrationId']} ${event['sessionId']} ${STREAM} ${ENDPOINT}`;
@@ -85,7 +85,7 @@ describe('adding a network publication', () => {
   });
 
   it('has counters for the receivers and the destinations of a multi-destination channel', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     scene.exclusivePublication('aeron:udp?control=127.0.0.1:40200|control-mode=dynamic|fc=min,g:/2');
     expect(scene.labels().map((label) => label.split(':')[0])).toEqual([
       'snd-channel',
@@ -107,7 +107,7 @@ describe('adding a network publication', () => {
   });
 
   it('writes the parameters of the stream to its log', () => {
-    const scene = new NetworkScene({ socketSendBufferLength: '96k', socketReceiveBufferLength: '160k' });
+    const scene = new NetworkFixture({ socketSendBufferLength: '96k', socketReceiveBufferLength: '160k' });
     const channel =
       'aeron:udp?endpoint=224.20.30.39:40456|interface=127.0.0.1|term-length=128k|mtu=4k|pub-wnd=32k|linger=7s|eos=false' +
       '|ssc=true|max-resend=5|tags=1,2|sparse=false|session-id=99|init-term-id=3|term-id=5|term-offset=64' +
@@ -146,7 +146,7 @@ describe('adding a network publication', () => {
   });
 
   it('shares the publication of the same stream, but no exclusive one and no other endpoint', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const first = scene.publication();
     const joined = scene.publication(`${ENDPOINT}|mtu=1408|term-length=64k`);
     expect(joined.registrationId).toBe(first.registrationId);
@@ -185,22 +185,22 @@ describe('adding a network publication', () => {
   ];
 
   it.each(CONFLICTS)('refuses %s', (channel, errorCode, message) => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     scene.publication(`${ENDPOINT}|session-id=4`);
     const before = scene.labels();
-    const answer = refusal(scene.addPublication(channel));
-    expect(answer.errorCode).toBe(errorCode);
-    expect(answer.message).toMatch(message);
+    const response = rejection(scene.addPublication(channel));
+    expect(response.errorCode).toBe(errorCode);
+    expect(response.message).toMatch(message);
     expect(scene.labels()).toEqual(before);
     expect(scene.driver.logFiles()).toHaveLength(1);
     expect(scene.errors).toHaveLength(1);
   });
 
   it('refuses a session id while it is in use or lingers', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const channel = `${ENDPOINT}|session-id=4|linger=1s`;
     const first = scene.exclusivePublication(channel);
-    expect(refusal(scene.addExclusivePublication(channel))).toMatchObject({
+    expect(rejection(scene.addExclusivePublication(channel))).toMatchObject({
       errorCode: 1,
       message: expect.stringContaining('sessionId=4'),
     });
@@ -208,14 +208,14 @@ describe('adding a network publication', () => {
     scene.exclusivePublication(channel, { streamId: STREAM + 1 });
     scene.remove('PUBLICATION', first.registrationId);
     scene.elapse(500);
-    expect(refusal(scene.addExclusivePublication(channel)).errorCode).toBe(1);
+    expect(rejection(scene.addExclusivePublication(channel)).errorCode).toBe(1);
     scene.elapse(1000);
     scene.exclusivePublication(channel);
   });
 
   it('reports errors of the operating system and releases everything', () => {
-    const scene = new NetworkScene();
-    scene.agents.isAnswering = false;
+    const scene = new NetworkFixture();
+    scene.agents.respondsAutomatically = false;
     scene.driver.send('ADD_PUBLICATION', { clientId: CLIENT, streamId: STREAM, channel: ENDPOINT });
     scene.passes();
     const { endpointId } = scene.agents.last('open-send-endpoint');
@@ -227,20 +227,20 @@ describe('adding a network publication', () => {
       osCode: 'EADDRINUSE',
     });
     scene.driver.settle();
-    const { errorCode, message } = refusal(scene.driver.events());
+    const { errorCode, message } = rejection(scene.driver.events());
     expect(errorCode).toBe(11);
     expect(message).toContain('address in use');
     expect(message).toContain(ENDPOINT);
     expect(scene.labels()).toEqual([]);
     expect(scene.driver.logFiles()).toEqual([]);
-    scene.agents.isAnswering = true;
+    scene.agents.respondsAutomatically = true;
     scene.publication();
   });
 
   it('leaves nothing behind if all counters are in use', () => {
     const needed = 8;
-    const scene = new NetworkScene({}, 46 + needed);
-    const { errorCode } = refusal(scene.addPublication());
+    const scene = new NetworkFixture({}, 46 + needed);
+    const { errorCode } = rejection(scene.addPublication());
     expect(errorCode).toBe(11);
     scene.elapse(2000);
     expect(scene.labels()).toEqual([`client-heartbeat: id=${CLIENT}`]);
@@ -249,7 +249,7 @@ describe('adding a network publication', () => {
   });
 
   it('finds an endpoint by its tag, and refuses a tag with a different channel', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const first = scene.publication(`${ENDPOINT}|tags=1`);
     const second = scene.exclusivePublication('aeron:udp?tags=1');
     expect(second.spec.endpointId).toBe(first.spec.endpointId);
@@ -257,7 +257,7 @@ describe('adding a network publication', () => {
       'aeron:udp?endpoint=127.0.0.1:40199|tags=1',
       `${ENDPOINT}|tags=1|control-mode=dynamic|control=127.0.0.1:40200`,
     ]) {
-      expect(refusal(scene.addExclusivePublication(clash))).toMatchObject({
+      expect(rejection(scene.addExclusivePublication(clash))).toMatchObject({
         errorCode: 11,
         message: expect.stringContaining('tag'),
       });
@@ -265,7 +265,7 @@ describe('adding a network publication', () => {
   });
 
   it('copies the session of the publication with that entity tag', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const first = scene.publication(`${ENDPOINT}|tags=1,20|mtu=2k|term-length=128k`);
     const other = 'aeron:udp?endpoint=127.0.0.1:40124|session-id=tag:20';
     expect(scene.publication(other).spec).toMatchObject({
@@ -273,24 +273,24 @@ describe('adding a network publication', () => {
       mtuLength: 2048,
       termLength: 128 * 1024,
     });
-    expect(refusal(scene.addPublication(`${ENDPOINT}|tags=5,20`)).errorCode).toBe(1);
-    expect(refusal(scene.addPublication(`${ENDPOINT}|session-id=tag:21`)).errorCode).toBe(1);
+    expect(rejection(scene.addPublication(`${ENDPOINT}|tags=5,20`)).errorCode).toBe(1);
+    expect(rejection(scene.addPublication(`${ENDPOINT}|session-id=tag:21`)).errorCode).toBe(1);
   });
 
   it('does not wait for an endpoint that is closing: the client must retry', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId, spec } = scene.publication(`${ENDPOINT}|linger=0`);
-    scene.agents.isAnswering = false;
+    scene.agents.respondsAutomatically = false;
     scene.remove('PUBLICATION', registrationId);
     scene.elapse(500);
     scene.agents.fromSender({ kind: 'publication-released', registrationId });
     scene.elapse(200);
     expect(scene.agents.of('close-send-endpoint')).toHaveLength(1);
     expect(scene.labelsOf(6)).toHaveLength(1);
-    expect(refusal(scene.addPublication()).errorCode).toBe(10);
+    expect(rejection(scene.addPublication()).errorCode).toBe(10);
     expect(scene.errors).toEqual([]); // not reported as an error
     scene.agents.fromSender({ kind: 'endpoint-closed', endpointId: spec.endpointId });
-    scene.agents.isAnswering = true;
+    scene.agents.respondsAutomatically = true;
     scene.driver.settle();
     expect(scene.labelsOf(6)).toHaveLength(0);
     expect(scene.publication().spec.endpointId).not.toBe(spec.endpointId);
@@ -299,7 +299,7 @@ describe('adding a network publication', () => {
 
 describe('a network publication', () => {
   it('can be written one window ahead of the sender while it has receivers', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const publication = scene.publication();
     expect(publication.publisherLimit.get()).toBe(0);
     connect(publication);
@@ -319,7 +319,7 @@ describe('a network publication', () => {
   });
 
   it('is not connected without the receivers that flow control requires', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const publication = scene.publication();
     publication.state.hasReceivers = true;
     scene.driver.settle();
@@ -328,7 +328,7 @@ describe('a network publication', () => {
   });
 
   it('never lets the publisher write to a term that is not zeroed', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const publication = scene.publication();
     connect(publication);
     scene.driver.settle();
@@ -351,7 +351,7 @@ describe('a network publication', () => {
   });
 
   it('unblocks a publisher, but not an exclusive one', () => {
-    const scene = new NetworkScene({ publicationUnblockTimeoutNs: '11s' });
+    const scene = new NetworkFixture({ publicationUnblockTimeoutNs: '11s' });
     for (const publication of [scene.publication(), scene.exclusivePublication()]) {
       connect(publication);
       scene.driver.settle();
@@ -369,7 +369,7 @@ describe('a network publication', () => {
   });
 
   it('unblocks the message of a dead publisher while it drains', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const publication = scene.publication();
     connect(publication);
     scene.driver.settle();
@@ -382,12 +382,12 @@ describe('a network publication', () => {
   });
 
   it('drains, lingers, and ends when the sender has released it', () => {
-    const scene = new NetworkScene({ publicationLingerTimeoutNs: '1s' });
+    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '1s' });
     const publication = scene.publication();
     connect(publication);
     scene.driver.settle();
     scene.driver.publish(publication.logFileName, 2048);
-    scene.agents.isAnswering = false;
+    scene.agents.respondsAutomatically = false;
     scene.remove('PUBLICATION', publication.registrationId);
     expect(endOfStreamPosition(publication.log.metadata)).toBe(2048);
     expect(publication.publisherLimit.get()).toBe(2048);
@@ -409,7 +409,7 @@ describe('a network publication', () => {
   });
 
   it('does not drain without receivers', () => {
-    const scene = new NetworkScene({ publicationLingerTimeoutNs: '1s' });
+    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '1s' });
     const publication = scene.publication();
     connect(publication);
     scene.driver.settle();
@@ -421,7 +421,7 @@ describe('a network publication', () => {
   });
 
   it('ends without lingering if its only receiver has confirmed the end', () => {
-    const scene = new NetworkScene({ publicationLingerTimeoutNs: '60s' });
+    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '60s' });
     const publication = scene.publication();
     scene.remove('PUBLICATION', publication.registrationId);
     scene.elapse(500);
@@ -432,7 +432,7 @@ describe('a network publication', () => {
   });
 
   it('stays active while another client uses it', () => {
-    const scene = new NetworkScene({ publicationLingerTimeoutNs: '0' });
+    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '0' });
     const first = scene.publication();
     const second = scene.publication();
     scene.remove('PUBLICATION', first.correlationId);
@@ -446,7 +446,7 @@ describe('a network publication', () => {
   });
 
   it('ends immediately if it is revoked', () => {
-    const scene = new NetworkScene({ publicationLingerTimeoutNs: '60s' });
+    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '60s' });
     const publication = scene.exclusivePublication();
     connect(publication);
     scene.driver.settle();
@@ -466,7 +466,7 @@ describe('a network publication', () => {
   });
 
   it('shows its end position to all clients when it is revoked', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const publication = scene.publication();
     scene.publication(); // another client
     connect(publication);
@@ -483,7 +483,7 @@ describe('a network publication', () => {
   });
 
   it('ends if its log is corrupt, and no other publication does', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const [broken, sound] = [scene.publication(), scene.exclusivePublication()];
     for (const publication of [broken, sound]) {
       connect(publication);
@@ -501,7 +501,7 @@ describe('a network publication', () => {
   });
 
   it('reports errors of receivers to its clients', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId, sessionId } = scene.publication();
     scene.agents.fromSender({
       kind: 'publication-error',
@@ -530,7 +530,7 @@ describe('a network publication', () => {
   });
 
   it('is removed with its client', () => {
-    const scene = new NetworkScene({ publicationLingerTimeoutNs: '1s', clientLivenessTimeoutNs: '2s' });
+    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '1s', clientLivenessTimeoutNs: '2s' });
     scene.publication();
     scene.driver.elapse(6000);
     expect(scene.labels()).toEqual([]);

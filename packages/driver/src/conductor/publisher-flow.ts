@@ -17,9 +17,9 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
-import type { LogBooking } from './log-booking.ts';
-import type { LogUse } from './log-memory.ts';
-import { PublisherLead } from './publisher-lead.ts';
+import type { LogUsage } from './log-memory.ts';
+import type { LogReservation } from './log-reservation.ts';
+import { ReservationLookahead } from './reservation-lookahead.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 /** The most bytes that one update zeroes, which takes about a millisecond. A consumer can pass half a term at once. */
@@ -33,16 +33,16 @@ export interface PublisherFlowFields {
   readonly publisherPosition: AtomicCounter;
   readonly publisherLimit: AtomicCounter;
   /** If it is present, the publisher limit stays within it. */
-  readonly booking?: LogBooking | undefined;
+  readonly reservation?: LogReservation | undefined;
 }
 
 /** @source aeron-driver/NetworkPublication, aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
-export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
+export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   override readonly windowLength: number;
   /** Whether a Java or C client may publish, which writes a long message without asking for its memory. */
-  hasForeignPublishers = false;
+  hasJavaOrCPublishers = false;
   /** Set when a publisher's request for memory has ended. The caller must wake the publishers, and clear this. */
-  hasEndedRequest = false;
+  hasCompletedRequest = false;
   protected readonly termLength: number;
   protected readonly producers: ProducerPosition;
   protected readonly limit = new Int64Cell();
@@ -51,15 +51,15 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   private readonly terms: readonly AtomicBuffer[];
   private readonly publisherPosition: AtomicCounter;
   private readonly publisherLimit: AtomicCounter;
-  private readonly lead: PublisherLead | undefined;
-  private isHeld = false;
+  private readonly lookahead: ReservationLookahead | undefined;
+  private isPaused = false;
   /** Whether the last call of `cleanBehind` has left a whole step or more. */
   protected isCleaning = false;
 
-  /** @param leadFraction the part of the recent traffic that is booked ahead of the publisher. */
-  constructor(fields: PublisherFlowFields, leadFraction: number) {
+  /** @param lookaheadFraction the part of the recent traffic that is booked ahead of the publisher. */
+  constructor(fields: PublisherFlowFields, lookaheadFraction: number) {
     super();
-    const { log, initialTermId, windowLength, publisherPosition, publisherLimit, booking } = fields;
+    const { log, initialTermId, windowLength, publisherPosition, publisherLimit, reservation } = fields;
     this.windowLength = windowLength;
     this.termLength = log.termLength;
     this.terms = log.terms;
@@ -71,26 +71,29 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     this.cleaner = new TermCleaner('publication', log.terms, start);
     publisherPosition.set(start);
     publisherLimit.set(start);
-    this.lead = booking && new PublisherLead({ booking, log, position: start, windowLength, leadFraction });
+    this.lookahead =
+      reservation && new ReservationLookahead({ reservation, log, position: start, windowLength, lookaheadFraction });
   }
 
   /** Whether the log is being zeroed, or a moving stream waits for memory. Nobody signals the next step of either. */
   get needsPolling(): boolean {
-    const { lead } = this;
-    return this.isCleaning || (lead?.booking.isShort === true && this.producers.value > lead.recentPosition);
+    const { lookahead } = this;
+    return (
+      this.isCleaning || (lookahead?.reservation.isShort === true && this.producers.value > lookahead.recentPosition)
+    );
   }
 
   override get usableWindowLength(): number {
-    const { lead } = this;
-    return lead?.booking.isShort
-      ? Math.max(this.limit.value - this.slowest, lead.minLength - lead.mtuLength)
+    const { lookahead } = this;
+    return lookahead?.reservation.isShort
+      ? Math.max(this.limit.value - this.slowest, lookahead.minLength - lookahead.mtuLength)
       : this.windowLength;
   }
 
   /** @cold Called at each timer tick, before `update`. */
-  reviewBooking(nowNs: number): void {
-    if (this.lead?.onTick(this.samplePublisherPosition(), this.slowest, nowNs) === true) {
-      this.hasEndedRequest = true;
+  updateReservation(nowNs: number): void {
+    if (this.lookahead?.onTick(this.samplePublisherPosition(), this.slowest, nowNs) === true) {
+      this.hasCompletedRequest = true;
     }
   }
 
@@ -110,7 +113,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
    * Returns the end of the term that holds the limit or the publishers' position, whichever is further. Any number of
    * publishers can overshoot the limit at once, but none of them writes beyond its term.
    */
-  reachPosition(): number {
+  maxWritablePosition(): number {
     return (Math.floor(Math.max(this.limit.value, this.producers.value) / this.termLength) + 1) * this.termLength;
   }
 
@@ -118,10 +121,10 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     this.cleaner.skip(start, end);
   }
 
-  /** @cold While `isHeld` is true, the publishers are back pressured regardless of their window. */
-  hold(isHeld: boolean): void {
-    this.isHeld = isHeld;
-    this.publisherLimit.set(isHeld ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
+  /** @cold While `isPaused` is true, the publishers are back pressured regardless of their window. */
+  setPaused(isPaused: boolean): void {
+    this.isPaused = isPaused;
+    this.publisherLimit.set(isPaused ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
     // A full barrier, so that the publishers' position is next read only after the new limit is visible.
     fullFence();
   }
@@ -133,7 +136,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
    */
   discardAhead(log: Pick<MappedLog, 'discard' | 'path'>, start: number, end: number): boolean {
     const published = this.producers.value;
-    this.hold(true);
+    this.setPaused(true);
     try {
       if (this.samplePublisherPosition() !== published) {
         return false;
@@ -147,7 +150,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
       }
       return true;
     } finally {
-      this.hold(false);
+      this.setPaused(false);
     }
   }
 
@@ -192,18 +195,19 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
    *
    * @returns how far the publisher may be ahead of the slowest consumer.
    */
-  protected bookWindow(): number {
-    const { lead } = this;
-    if (lead === undefined) {
+  protected reserveWindow(): number {
+    const { lookahead } = this;
+    if (lookahead === undefined) {
       return this.windowLength;
     }
-    const { booking } = lead;
-    const isDue = this.producers.value + lead.length > booking.end || booking.isShort || lead.hasRequest;
-    if (isDue && lead.extend(this.producers.value, this.slowest)) {
-      this.hasEndedRequest = true;
+    const { reservation } = lookahead;
+    const isDue =
+      this.producers.value + lookahead.length > reservation.end || reservation.isShort || lookahead.hasRequest;
+    if (isDue && lookahead.extend(this.producers.value, this.slowest)) {
+      this.hasCompletedRequest = true;
     }
-    let end = booking.end - lead.mtuLength;
-    if (this.hasForeignPublishers && lead.hasLongMessages && booking.isInDebt) {
+    let end = reservation.end - lookahead.mtuLength;
+    if (this.hasJavaOrCPublishers && lookahead.hasLongMessages && reservation.isOverQuota) {
       end = Math.min(end, this.producers.value);
     }
     const window = Math.min(Math.max(end - this.slowest, 0), this.windowLength) | 0;
@@ -216,7 +220,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   /** Sets the limit `length` bytes after the slowest consumer. */
   protected setWindow(length: number): void {
     this.limit.value = this.slowest + length;
-    if (!this.isHeld) {
+    if (!this.isPaused) {
       this.publisherLimit.setFrom(this.limit);
     }
   }

@@ -7,9 +7,9 @@ import { AeronError, type AtomicCounter, assert, type SocketAddress } from '@aer
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { isTagMatch } from '../rules/channel-rules.ts';
 import { newChannelCounter, newLocalSocketAddress } from '../status/driver-counters.ts';
-import type { Keep } from './all-or-nothing.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 import { EndpointRecord } from './endpoint-record.ts';
+import type { TrackResource } from './with-cleanup-on-error.ts';
 
 /** @source aeron-driver/ReceiveChannelEndpoint (reference counts, counters) */
 export class ReceiveEndpointRecord extends EndpointRecord {
@@ -23,7 +23,7 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   #imageCount = 0;
 
   /** Allocates the counters. */
-  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: Keep) {
+  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: TrackResource) {
     const { counters } = dependencies;
     const status = keep(newChannelCounter(counters, 'RECEIVE_CHANNEL_STATUS', registrationId, channel.uri));
     super(channel, status, dependencies);

@@ -6,12 +6,12 @@
 
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { type ConductorCommand, ENDPOINT_ITSELF } from '../shared/agent-commands.ts';
-import { formatSocketAddress, newLocalSocketAddress, showBoundAddress } from '../status/driver-counters.ts';
-import { allOrNothing } from './all-or-nothing.ts';
+import { formatSocketAddress, newLocalSocketAddress, publishBoundAddress } from '../status/driver-counters.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
 import { ReceiveDestination, ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import type { Steps } from './steps.ts';
+import { withCleanupOnError } from './with-cleanup-on-error.ts';
 
 type Opened = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
 
@@ -36,7 +36,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   open(channel: UdpChannel, registrationId: number): ReceiveEndpointRecord {
     const { receiver } = this.dependencies;
     this.checkExposure(channel);
-    const endpoint = allOrNothing(
+    const endpoint = withCleanupOnError(
       (keep) => new ReceiveEndpointRecord(channel, registrationId, this.dependencies, keep),
     );
     const { endpointId, bufferLengths } = endpoint;
@@ -88,13 +88,13 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     if (destinationId !== ENDPOINT_ITSELF) {
       const destination = endpoint?.destinations.find((candidate) => candidate.destinationId === destinationId);
       if (destination !== undefined) {
-        showBoundAddress(counters, destination.localAddress, boundAddress);
+        publishBoundAddress(counters, destination.localAddress, boundAddress);
         destination.onOpened();
         this.warnOfExposure(destination.channel, destination.channel.security ?? endpoint?.channel.security);
       }
     } else if (endpoint?.status.state === 'OPENING') {
       if (endpoint.localAddress !== undefined) {
-        showBoundAddress(counters, endpoint.localAddress, boundAddress);
+        publishBoundAddress(counters, endpoint.localAddress, boundAddress);
       }
       endpoint.status.onOpened(endpoint.localAddress && boundAddress);
       this.warnOfExposure(endpoint.channel);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
-import { ENDPOINT, NetworkScene, namesOf, refusal, SESSION, STREAM } from '../testing/network-scene.ts';
+import { ENDPOINT, eventNames, NetworkFixture, rejection, SESSION, STREAM } from '../testing/network-fixture.ts';
 
 const RESPONSE = 'aeron:udp?control=127.0.0.1:40300|control-mode=response';
 const RESPONSES = 2002;
 
 describe('the sender of requests', () => {
   it('subscribes to no session until it knows the session of the responses', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId, endpointId } = scene.subscription(RESPONSE, { streamId: RESPONSES });
     expect(scene.agents.of('add-interest')).toHaveLength(0);
     const { spec } = scene.publication(`${ENDPOINT}|response-correlation-id=${registrationId}`);
@@ -29,11 +29,11 @@ describe('the sender of requests', () => {
     onSetup(); // its image does not exist yet
     expect(scene.agents.of('add-interest')).toHaveLength(1);
     expect(scene.agents.last('request-setup')).toMatchObject({ endpointId, streamId: RESPONSES, sessionId: SESSION });
-    expect(namesOf(scene.setup(endpointId, { streamId: RESPONSES }))).toEqual(['ON_AVAILABLE_IMAGE']);
+    expect(eventNames(scene.setup(endpointId, { streamId: RESPONSES }))).toEqual(['ON_AVAILABLE_IMAGE']);
   });
 
   it('gets the responses of a restarted responder, once the previous one is gone', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId: responseCorrelationId, endpointId } = scene.subscription(RESPONSE, { streamId: RESPONSES });
     const onSetup = (responseSessionId: number) => {
       scene.agents.fromSender({ kind: 'response-setup', responseCorrelationId, responseSessionId });
@@ -48,13 +48,13 @@ describe('the sender of requests', () => {
     onSetup(SESSION + 1);
     expect(scene.agents.last('remove-interest')).toMatchObject({ streamId: RESPONSES, sessionId: SESSION });
     expect(scene.agents.last('add-interest')).toMatchObject({ streamId: RESPONSES, sessionId: SESSION + 1 });
-    expect(namesOf(scene.setup(endpointId, { streamId: RESPONSES, sessionId: SESSION + 1 }))).toEqual([
+    expect(eventNames(scene.setup(endpointId, { streamId: RESPONSES, sessionId: SESSION + 1 }))).toEqual([
       'ON_AVAILABLE_IMAGE',
     ]);
   });
 
   it('keeps the endpoint open while it waits', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const waiting = scene.subscription(RESPONSE, { streamId: RESPONSES });
     const bound = scene.subscription(RESPONSE, { streamId: RESPONSES + 1 });
     scene.agents.fromSender({
@@ -72,7 +72,7 @@ describe('the sender of requests', () => {
   });
 
   it('gets no responses on a normal subscription', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.subscription();
     for (const responseCorrelationId of [registrationId, 12_345]) {
       scene.agents.fromSender({ kind: 'response-setup', responseCorrelationId, responseSessionId: SESSION });
@@ -85,7 +85,7 @@ describe('the sender of requests', () => {
 
 describe('the sender of responses', () => {
   it('refers to the image with the requests, which gets the session until the response channel is connected', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const { spec } = scene.activeImage(endpointId, { setupFlags: SETUP_SEND_RESPONSE_FLAG });
     expect(spec.setupFlags).toBe(SETUP_SEND_RESPONSE_FLAG);
@@ -104,7 +104,7 @@ describe('the sender of responses', () => {
   });
 
   it('has one publication for each image', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const images = [1, 2].map((sessionId) =>
       scene.activeImage(endpointId, { sessionId, setupFlags: SETUP_SEND_RESPONSE_FLAG }),
@@ -118,15 +118,15 @@ describe('the sender of responses', () => {
   });
 
   it('is refused if the image did not request a response', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const { spec } = scene.activeImage(endpointId);
-    const answer = refusal(scene.addPublication(`${RESPONSE}|response-correlation-id=${spec.correlationId}`));
-    expect(answer).toMatchObject({ errorCode: 11, message: expect.stringContaining('did not request') });
+    const response = rejection(scene.addPublication(`${RESPONSE}|response-correlation-id=${spec.correlationId}`));
+    expect(response).toMatchObject({ errorCode: 11, message: expect.stringContaining('did not request') });
   });
 
   it('can keep the endpoint open with a small log', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const channel = `${RESPONSE}|response-correlation-id=prototype|term-length=1m|mtu=16k`;
     const { spec } = scene.publication(channel, { streamId: STREAM });
     expect(spec).toMatchObject({ termLength: 64 * 1024, mtuLength: 8192, isResponse: true });

@@ -8,9 +8,9 @@ import type { AtomicCounter, SocketAddress } from '@aeron/core/internal';
 import { isMultiDestination, type UdpChannel } from '../channels/udp-channel.ts';
 import { isTagMatch } from '../rules/channel-rules.ts';
 import { newChannelCounter, newLocalSocketAddress } from '../status/driver-counters.ts';
-import type { Keep } from './all-or-nothing.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 import { EndpointRecord } from './endpoint-record.ts';
+import type { TrackResource } from './with-cleanup-on-error.ts';
 
 /** @source aeron-driver/SendChannelEndpoint (reference count, counters) */
 export class SendEndpointRecord extends EndpointRecord {
@@ -24,7 +24,7 @@ export class SendEndpointRecord extends EndpointRecord {
   #refCount = 0;
 
   /** Allocates the counters. */
-  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: Keep) {
+  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: TrackResource) {
     const { counters } = dependencies;
     const status = keep(newChannelCounter(counters, 'SEND_CHANNEL_STATUS', registrationId, channel.uri));
     super(channel, status, dependencies);
@@ -51,21 +51,21 @@ export class SendEndpointRecord extends EndpointRecord {
    * Whether a spy's channel refers to this endpoint. If the operating system chose the endpoint's control port, the
    * spy's channel may give that port number.
    */
-  isNamedBy(spied: UdpChannel): boolean {
+  matchesSpyChannel(spied: UdpChannel): boolean {
     const { canonicalForm, hasExplicitControl, localControl, remoteData, security } = this.channel;
     if (security === 'clients' && spied.security !== 'clients') {
       // An endpoint for clients matches only spies that are also for clients. Otherwise a client could choose its
       // addresses so that its data ends up in a spy or recording of the members.
       return false;
     }
-    const namesChosenPort =
+    const matchesEphemeralPort =
       hasExplicitControl &&
       localControl.port === 0 &&
       spied.localControl.port === this.boundPort &&
       spied.localControl.address === localControl.address &&
       spied.remoteData.port === remoteData.port &&
       spied.remoteData.address === remoteData.address;
-    return namesChosenPort || spied.canonicalForm === canonicalForm;
+    return matchesEphemeralPort || spied.canonicalForm === canonicalForm;
   }
 
   matchesTag(channel: UdpChannel): boolean {

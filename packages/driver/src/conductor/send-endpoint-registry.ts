@@ -3,22 +3,22 @@
  * The conductor's records of send channel endpoints. The sender's half is in sender/sender-commands.ts. Conductor only.
  */
 
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { securityOf } from '../rules/channel-security.ts';
 import { type ConductorCommand, NO_COUNTER, type SenderCommand } from '../shared/agent-commands.ts';
-import { formatSocketAddress, showBoundAddress } from '../status/driver-counters.ts';
-import { allOrNothing } from './all-or-nothing.ts';
+import { formatSocketAddress, publishBoundAddress } from '../status/driver-counters.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
 import { SendEndpointRecord } from './send-endpoint-record.ts';
 import type { Steps } from './steps.ts';
+import { withCleanupOnError } from './with-cleanup-on-error.ts';
 
 type Opened = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
 
 /** @source aeron-driver/DriverConductor (getOrCreateSendChannelEndpoint) */
 export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
-  #unansweredChanges = 0;
+  #pendingChanges = 0;
 
   constructor(dependencies: BaseDependencies) {
     super(dependencies, 'SendChannelEndpoint');
@@ -29,7 +29,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     const { tag, hasExplicitControl, hasExplicitEndpoint, controlMode } = channel;
     const hasOnlyTag = tag !== undefined && !hasExplicitControl && !hasExplicitEndpoint && controlMode !== 'manual';
     if (hasOnlyTag && this.byTag(channel) === undefined) {
-      refuseChannel(channel.uri, 'URI must have explicit control, endpoint, or be manual control-mode when original');
+      throwInvalidUri(channel.uri, 'URI must have explicit control, endpoint, or be manual control-mode when original');
     }
     return super.find(channel);
   }
@@ -43,7 +43,9 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
   open(channel: UdpChannel, registrationId: number): SendEndpointRecord {
     const { sender } = this.dependencies;
     this.checkExposure(channel);
-    const endpoint = allOrNothing((keep) => new SendEndpointRecord(channel, registrationId, this.dependencies, keep));
+    const endpoint = withCleanupOnError(
+      (keep) => new SendEndpointRecord(channel, registrationId, this.dependencies, keep),
+    );
     const { endpointId, bufferLengths } = endpoint;
     const destinationsCounterId = endpoint.destinationCount?.id ?? NO_COUNTER;
     this.log('SEND_CHANNEL_CREATION', channel);
@@ -56,7 +58,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     const endpoint = this.byId(endpointId);
     if (endpoint?.status.state === 'OPENING') {
       const boundAddress = formatSocketAddress(localAddress);
-      showBoundAddress(this.dependencies.counters, endpoint.localAddress, boundAddress);
+      publishBoundAddress(this.dependencies.counters, endpoint.localAddress, boundAddress);
       endpoint.boundPort = localAddress.port;
       endpoint.status.onOpened(boundAddress);
       this.warnOfExposure(endpoint.channel);
@@ -68,15 +70,15 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
    * could be sent before the change takes effect.
    */
   *changeDestinations(command: SenderCommand): Steps {
-    this.#unansweredChanges++;
+    this.#pendingChanges++;
     this.dependencies.sender.send(command);
-    while (this.#unansweredChanges > 0) {
+    while (this.#pendingChanges > 0) {
       yield;
     }
   }
 
   onDestinationsChanged(): void {
-    this.#unansweredChanges--;
+    this.#pendingChanges--;
   }
 
   /**

@@ -4,7 +4,7 @@ import { readLogParameters, SETUP_GROUP_FLAG } from '@aeron/codecs/internal';
 import { CachedClock } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { type DriverOptions, resolveDriverConfig } from '../config/driver-config.ts';
-import { ENDPOINT, NetworkScene } from '../testing/network-scene.ts';
+import { ENDPOINT, NetworkFixture } from '../testing/network-fixture.ts';
 import { udpChannel } from '../testing/sender-harness.ts';
 import { createCongestionControl, feedbackDelay, hasMulticastSemantics } from './image-strategies.ts';
 
@@ -25,7 +25,7 @@ function resolve(options: DriverOptions) {
 
 describe('a setting that the channel does not override', () => {
   it('is in the log of a publication', () => {
-    const scene = new NetworkScene({
+    const scene = new NetworkFixture({
       ...UNTETHERED,
       publicationTermBufferLength: '128k',
       mtuLength: 4096,
@@ -52,7 +52,7 @@ describe('a setting that the channel does not override', () => {
   });
 
   it('is in the log of an image, and in the command to the receiver', () => {
-    const scene = new NetworkScene({
+    const scene = new NetworkFixture({
       ...UNTETHERED,
       initialWindowLength: '16k',
       reliableStream: false,
@@ -75,7 +75,7 @@ describe('a setting that the channel does not override', () => {
   });
 
   it('is replaced by the parameter of a channel', () => {
-    const scene = new NetworkScene({ reliableStream: false });
+    const scene = new NetworkFixture({ reliableStream: false });
     const { spec } = scene.image(scene.subscription(`${ENDPOINT}|reliable=true`).endpointId);
     expect(spec).toMatchObject({ isReliable: true });
   });

@@ -5,7 +5,7 @@
  */
 
 import { AeronError, type MessageText, withFields } from '@aeron/core/internal';
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SocketBufferLengths } from '../shared/agent-commands.ts';
 
@@ -69,14 +69,14 @@ export function checkWindowFitsReceiveBuffer(
  * @throws AeronError INVALID_URI.
  */
 export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel, lengths: SocketBufferLengths): void {
-  const asked: readonly [name: string, asked: number, existing: number][] = [
+  const requested: readonly [name: string, asked: number, existing: number][] = [
     ['so-rcvbuf', channel.socketReceiveBufferLength, lengths.socketReceiveBufferLength],
     ['so-sndbuf', channel.socketSendBufferLength, lengths.socketSendBufferLength],
   ];
-  const clash = asked.find(([, wants, has]) => wants !== 0 && wants !== has);
+  const clash = requested.find(([, wants, has]) => wants !== 0 && wants !== has);
   if (clash !== undefined) {
     const [name, wants, has] = clash;
-    refuseChannel(
+    throwInvalidUri(
       channel.uri,
       withFields`${name}=${wants} does not match existing value of ${has === 0 ? 'OS default' : has}: existingChannel=${existing.uri}`,
     );

@@ -4,31 +4,31 @@ import { onlyEvent, type ReceivedEvent } from '../testing/conductor-harness.ts';
 import {
   CLIENT,
   ENDPOINT,
-  NetworkScene,
-  namesOf,
-  refusal,
-  type ScenePublication,
+  eventNames,
+  type FixturePublication,
+  NetworkFixture,
+  rejection,
   TERM_LENGTH,
-} from '../testing/network-scene.ts';
+} from '../testing/network-fixture.ts';
 
 const SPY = `aeron-spy:${ENDPOINT}`;
 const WINDOW = TERM_LENGTH / 2;
 
-const positionOf = (scene: NetworkScene, events: readonly ReceivedEvent[]) =>
+const positionOf = (scene: NetworkFixture, events: readonly ReceivedEvent[]) =>
   scene.counter(Number(onlyEvent(events, 'ON_AVAILABLE_IMAGE')['subscriberPositionId']));
 
-function connect({ state }: ScenePublication): void {
+function connect({ state }: FixturePublication): void {
   state.hasReceivers = true;
   state.hasRequiredReceivers = true;
 }
 
 describe('a spy', () => {
   it('has no channel status, and reads the publications of its channel from the position of the sender', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const publication = scene.publication();
     publication.senderPosition.set(4096);
     const events = scene.addSubscription(SPY);
-    expect(namesOf(events)).toEqual(['ON_SUBSCRIPTION_READY', 'ON_AVAILABLE_IMAGE']);
+    expect(eventNames(events)).toEqual(['ON_SUBSCRIPTION_READY', 'ON_AVAILABLE_IMAGE']);
     expect(onlyEvent(events, 'ON_SUBSCRIPTION_READY')['channelStatusCounterId']).toBe(-1);
     expect(onlyEvent(events, 'ON_AVAILABLE_IMAGE')).toMatchObject({
       correlationId: publication.registrationId,
@@ -41,32 +41,32 @@ describe('a spy', () => {
   });
 
   it('reads later publications, and only the session in its URI', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     scene.subscription(SPY);
     scene.subscription(`${SPY}|session-id=5`);
     const events = scene.addExclusivePublication(`${ENDPOINT}|session-id=6`);
-    expect(namesOf(events)).toEqual(['ON_EXCLUSIVE_PUBLICATION_READY', 'ON_AVAILABLE_IMAGE']);
+    expect(eventNames(events)).toEqual(['ON_EXCLUSIVE_PUBLICATION_READY', 'ON_AVAILABLE_IMAGE']);
     const both = scene.addExclusivePublication(`${ENDPOINT}|session-id=5`);
-    expect(namesOf(both)).toEqual(['ON_EXCLUSIVE_PUBLICATION_READY', 'ON_AVAILABLE_IMAGE', 'ON_AVAILABLE_IMAGE']);
-    expect(namesOf(scene.addPublication('aeron:udp?endpoint=127.0.0.1:40124'))).toEqual(['ON_PUBLICATION_READY']);
+    expect(eventNames(both)).toEqual(['ON_EXCLUSIVE_PUBLICATION_READY', 'ON_AVAILABLE_IMAGE', 'ON_AVAILABLE_IMAGE']);
+    expect(eventNames(scene.addPublication('aeron:udp?endpoint=127.0.0.1:40124'))).toEqual(['ON_PUBLICATION_READY']);
   });
 
   it('finds a publication by its tag', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     scene.publication(`${ENDPOINT}|tags=9`);
-    expect(namesOf(scene.addSubscription('aeron-spy:aeron:udp?tags=9'))).toContain('ON_AVAILABLE_IMAGE');
+    expect(eventNames(scene.addSubscription('aeron-spy:aeron:udp?tags=9'))).toContain('ON_AVAILABLE_IMAGE');
   });
 
   it('finds a publication by the control port that the system has chosen', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const channel = (port: number): string => `aeron:udp?control=127.0.0.1:${port}|control-mode=dynamic`;
     scene.publication(channel(0));
-    expect(namesOf(scene.addSubscription(`aeron-spy:${channel(30_000)}`))).toContain('ON_AVAILABLE_IMAGE');
-    expect(namesOf(scene.addSubscription(`aeron-spy:${channel(30_001)}`))).not.toContain('ON_AVAILABLE_IMAGE');
+    expect(eventNames(scene.addSubscription(`aeron-spy:${channel(30_000)}`))).toContain('ON_AVAILABLE_IMAGE');
+    expect(eventNames(scene.addSubscription(`aeron-spy:${channel(30_001)}`))).not.toContain('ON_AVAILABLE_IMAGE');
   });
 
   it('limits the publisher', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const publication = scene.publication();
     connect(publication);
     const position = positionOf(scene, scene.addSubscription(SPY));
@@ -86,7 +86,7 @@ describe('a spy', () => {
   });
 
   it('connects the publication only if ssc=true', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const plain = scene.publication();
     const simulated = scene.publication('aeron:udp?endpoint=127.0.0.1:40124|ssc=true');
     const spies = [SPY, 'aeron-spy:aeron:udp?endpoint=127.0.0.1:40124'].map((channel) => scene.subscription(channel));
@@ -101,7 +101,7 @@ describe('a spy', () => {
   });
 
   it('delays the end of a publication until it has read everything', () => {
-    const scene = new NetworkScene({ publicationLingerTimeoutNs: '1s' });
+    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '1s' });
     const publication = scene.publication();
     connect(publication);
     const position = positionOf(scene, scene.addSubscription(SPY));
@@ -109,65 +109,65 @@ describe('a spy', () => {
     scene.driver.publish(publication.logFileName, 4096);
     publication.senderPosition.set(4096);
     scene.remove('PUBLICATION', publication.registrationId);
-    expect(namesOf(scene.elapse(2000))).toEqual([]);
-    expect(namesOf(scene.addSubscription(SPY))).toEqual(['ON_SUBSCRIPTION_READY']); // everything was consumed
+    expect(eventNames(scene.elapse(2000))).toEqual([]);
+    expect(eventNames(scene.addSubscription(SPY))).toEqual(['ON_SUBSCRIPTION_READY']); // everything was consumed
     position.set(4096);
-    expect(namesOf(scene.elapse(300))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(300))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     expect(scene.labelsOf(4)).toHaveLength(0);
     scene.elapse(1500);
     expect(scene.labelsOf(1)).toHaveLength(0);
   });
 
   it('loses a revoked publication immediately', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.publication();
     scene.subscription(SPY);
     scene.driver.run('REMOVE_PUBLICATION', { clientId: CLIENT, registrationId, flags: 1 });
-    expect(namesOf(scene.elapse(200))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(200))).toEqual(['ON_UNAVAILABLE_IMAGE']);
   });
 
   const TIMEOUTS = 'untethered-window-limit-timeout=1s|untethered-linger-timeout=2s';
 
   it('that is untethered and slow loses the image', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const publication = scene.publication(`${ENDPOINT}|${TIMEOUTS}`);
     connect(publication);
     scene.addSubscription(`${SPY}|tether=false`);
     scene.driver.settle();
     scene.driver.publish(publication.logFileName, WINDOW);
     publication.senderPosition.set(WINDOW);
-    expect(namesOf(scene.elapse(1500))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(1500))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     expect(publication.publisherLimit.get()).toBe(WINDOW);
     scene.elapse(2000);
     expect(publication.publisherLimit.get()).toBe(2 * WINDOW);
   });
 
   it('that has lost the image does not delay the end of the stream', () => {
-    const scene = new NetworkScene({ publicationLingerTimeoutNs: '0' });
+    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '0' });
     const publication = scene.publication(`${ENDPOINT}|${TIMEOUTS}`);
     connect(publication);
     scene.addSubscription(`${SPY}|tether=false`);
     scene.driver.settle();
     scene.driver.publish(publication.logFileName, WINDOW);
     publication.senderPosition.set(WINDOW);
-    expect(namesOf(scene.elapse(1500))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(scene.elapse(1500))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     scene.remove('PUBLICATION', publication.registrationId);
     scene.elapse(3000);
     expect(scene.labelsOf(1)).toHaveLength(0);
   });
 
   it('does not get the stream if all counters are in use, but the others do', () => {
-    const scene = new NetworkScene({}, 46 + 10 + 1);
+    const scene = new NetworkFixture({}, 46 + 10 + 1);
     const publication = scene.publication();
-    expect(namesOf(scene.addSubscription(SPY))).toContain('ON_AVAILABLE_IMAGE');
-    expect(namesOf(scene.addSubscription(SPY))).toEqual(['ON_SUBSCRIPTION_READY']);
+    expect(eventNames(scene.addSubscription(SPY))).toContain('ON_AVAILABLE_IMAGE');
+    expect(eventNames(scene.addSubscription(SPY))).toEqual(['ON_SUBSCRIPTION_READY']);
     expect(scene.errors).toHaveLength(1);
     expect(publication.state.hasSpies).toBe(true);
   });
 
   it('is refused for an invalid channel', () => {
-    const scene = new NetworkScene();
-    expect(refusal(scene.addSubscription('aeron-spy:aeron:udp')).errorCode).toBe(1);
-    expect(refusal(scene.addSubscription('aeron-spy:aeron:udp?endpoint=nowhere:1')).errorCode).toBe(1);
+    const scene = new NetworkFixture();
+    expect(rejection(scene.addSubscription('aeron-spy:aeron:udp')).errorCode).toBe(1);
+    expect(rejection(scene.addSubscription('aeron-spy:aeron:udp?endpoint=nowhere:1')).errorCode).toBe(1);
   });
 });

@@ -37,7 +37,7 @@ export class StalledSubscribers {
     const position = counter.get();
     const stall = this.#stalls.get(counter);
     if (position > limitPosition) {
-      this.forget(counter);
+      this.remove(counter);
     } else if (stall?.logEnd !== undefined) {
       // A subscriber that reads a little and stays behind is still the same problem.
     } else if (stall?.position !== position) {
@@ -46,16 +46,16 @@ export class StalledSubscribers {
       const details = this.#describe(counter);
       const stalledMs = Math.round((nowNs - stall.sinceNs) / NS_PER_MS);
       this.#logger.log(
-        'SUBSCRIBER_BLOCKS',
+        'SUBSCRIBER_BLOCKING',
         withFields`a subscriber has stopped reading, and back pressures its stream: ${details} stalledMs=${stalledMs}. Poll or close the subscription, or add tether=false to its channel`,
       );
-      const logEnd = this.#logger.beginProblem('SUBSCRIBER_BLOCKS');
+      const logEnd = this.#logger.beginProblem('SUBSCRIBER_BLOCKING');
       stall.logEnd = () => logEnd(withFields`the subscriber no longer back pressures its stream: ${details}`);
     }
   }
 
   /** Call it when a subscriber no longer takes part in flow control. */
-  forget(counter: AtomicCounter): void {
+  remove(counter: AtomicCounter): void {
     this.#stalls.get(counter)?.logEnd?.();
     this.#stalls.delete(counter);
   }

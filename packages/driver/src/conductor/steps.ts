@@ -14,10 +14,10 @@ import type { NativeRequest } from '../resources/native-resource-proxy.ts';
  * Yielded while a command waits for a name server. The command has changed nothing yet, so other commands may run
  * meanwhile.
  */
-export const AWAITS_NAME = 'awaits-name';
+export const AWAITS_LOOKUP = 'awaits-name';
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a bare `yield` needs it
-export type Steps<Result = void> = Generator<void | typeof AWAITS_NAME, Result, void>;
+export type Steps<Result = void> = Generator<void | typeof AWAITS_LOOKUP, Result, void>;
 
 /** Matches a URI parameter whose host is a name rather than an IP address. */
 const HOST_NAME = /[?|](endpoint|control|interface)=(?!\[[\da-f:.]+[%\]]|\d+\.\d+\.\d+\.\d+([:/|]|$))/i;
@@ -31,12 +31,12 @@ export function hasHostName(channel: string): boolean {
  *
  * @throws ControlProtocolError.
  */
-export function addressesOf<Result>(channel: string, request: NativeRequest<Result>): Steps<Result> {
-  return resultOf(request, hasHostName(channel) ? AWAITS_NAME : undefined);
+export function awaitAddresses<Result>(channel: string, request: NativeRequest<Result>): Steps<Result> {
+  return awaitNativeResult(request, hasHostName(channel) ? AWAITS_LOOKUP : undefined);
 }
 
 /** Waits for the native-resource agent. @throws ControlProtocolError if the request fails. */
-export function* resultOf<Result>(request: NativeRequest<Result>, wait?: typeof AWAITS_NAME): Steps<Result> {
+export function* awaitNativeResult<Result>(request: NativeRequest<Result>, wait?: typeof AWAITS_LOOKUP): Steps<Result> {
   try {
     if (wait !== undefined) {
       // Yield at least once, even if the answer is ready, so that the command runner can hold the command back here.
@@ -55,7 +55,7 @@ export function* resultOf<Result>(request: NativeRequest<Result>, wait?: typeof 
 }
 
 /** Waits until the sockets of an endpoint are open. @throws AeronError CHANNEL_ENDPOINT if they can't be opened. */
-export function* whenOpen(endpoint: { poll(): boolean }): Steps {
+export function* awaitOpen(endpoint: { poll(): boolean }): Steps {
   while (!endpoint.poll()) {
     yield;
   }

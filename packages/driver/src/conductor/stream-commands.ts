@@ -15,7 +15,7 @@ import { subscriptionParams } from '../rules/subscription-params.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { linkStreams, notifyUnavailable } from './link-subscriptions.ts';
 import { findMultiDestinationSubscription } from './multi-destination-subscription.ts';
-import { type AddSubscriptionRequest, addressesOf, type DestinationRequest, type Steps } from './steps.ts';
+import { type AddSubscriptionRequest, awaitAddresses, type DestinationRequest, type Steps } from './steps.ts';
 import { SubscriptionLink, type SubscriptionLinkFields } from './subscription-link.ts';
 
 const REASON_MAX_LENGTH = 1023;
@@ -131,7 +131,10 @@ export function addIpcLink(request: Request, dependencies: ConductorDependencies
 
 /** @source aeron-driver/DriverConductor (AddSpySubscriptionCommand, AddRcvSpyDestinationCommand) */
 export function* addSpyLink(request: Request, dependencies: ConductorDependencies): Steps {
-  const spiedChannel = yield* addressesOf(request.channel, dependencies.natives.resolveChannel(request.channel, false));
+  const spiedChannel = yield* awaitAddresses(
+    request.channel,
+    dependencies.nativeProxy.resolveChannel(request.channel, false),
+  );
   linkStreams(
     addLink(request, { kind: 'spy', spiedChannel }, dependencies),
     dependencies.networkPublications.items,

@@ -11,12 +11,12 @@ import { type BaseDependencies, ConductorStage } from './base-dependencies.ts';
 
 /**
  * The streams of clients that do not signal their progress must be polled. With at most this many streams, the driver
- * polls them in every pass. With more streams, it polls an idle stream only every `IDLE_TURN_NS`.
+ * polls them in every pass. With more streams, it polls an idle stream only every `IDLE_POLL_INTERVAL_NS`.
  */
-export const FEW_STREAMS = 64;
+export const POLL_ALL_MAX_STREAMS = 64;
 /** Number of updates without progress after which a stream is idle. */
-export const VISITS_UNTIL_IDLE = 128;
-export const IDLE_TURN_NS = 4_000_000;
+export const POLLS_UNTIL_IDLE = 128;
+export const IDLE_POLL_INTERVAL_NS = 4_000_000;
 /**
  * How often the counters of an IPC stream are refreshed, since the stream can advance without waking the conductor.
  * With many streams, they are refreshed only at the timer tick.
@@ -47,18 +47,18 @@ export class StreamJob {
   readonly #job: Job;
   readonly #stateIndex: number;
   readonly #isWatched: boolean;
-  #idleVisitCount = 0;
+  #idlePollCount = 0;
 
   constructor(stream: TrackedStream, stateIndex: number, metadata: AtomicBuffer, dependencies: BaseDependencies) {
     const { resources, schedule } = dependencies;
     const consumed = logWaitQueue(resources.wakeFile, metadata, 'consumed');
     this.data = logWaitQueue(resources.wakeFile, metadata, 'data');
     this.window = logWaitQueue(resources.wakeFile, metadata, 'window');
-    this.data.isAnnounced = true;
-    this.window.isAnnounced = true;
+    this.data.isAlwaysSignalled = true;
+    this.window.isAlwaysSignalled = true;
     // Declare that subscribers signal their progress. Some clients do not, but that is harmless, because the conductor
     // polls while such a client is connected.
-    consumed.isAnnounced = true;
+    consumed.isAlwaysSignalled = true;
     this.#stream = stream;
     this.#dependencies = dependencies;
     this.#stateIndex = stateIndex;
@@ -80,21 +80,20 @@ export class StreamJob {
 
   doWork(now: CycleTime): number {
     const stream = this.#stream;
-    const { silentClientCount, streamCount, timerSlackNs } = this.#dependencies;
+    const { unsignalledClientCount, streamCount, timerSlackNs } = this.#dependencies;
     const workCount = stream.track(now);
-    const isUnsignalled = !this.#isWatched || silentClientCount > 0;
-    const isFew = streamCount <= FEW_STREAMS;
-    if (isUnsignalled && !isFew) {
-      this.#idleVisitCount =
-        workCount > 0 || stream.hasMoved ? 0 : Math.min(this.#idleVisitCount + 1, VISITS_UNTIL_IDLE);
+    const isUnsignalled = !this.#isWatched || unsignalledClientCount > 0;
+    const hasFewStreams = streamCount <= POLL_ALL_MAX_STREAMS;
+    if (isUnsignalled && !hasFewStreams) {
+      this.#idlePollCount = workCount > 0 || stream.hasMoved ? 0 : Math.min(this.#idlePollCount + 1, POLLS_UNTIL_IDLE);
     }
     let intervalNs = 0;
-    if ((isUnsignalled && (isFew || this.#idleVisitCount < VISITS_UNTIL_IDLE)) || stream.needsPolling) {
+    if ((isUnsignalled && (hasFewStreams || this.#idlePollCount < POLLS_UNTIL_IDLE)) || stream.needsPolling) {
       this.#job.poll();
     } else if (isUnsignalled) {
-      intervalNs = IDLE_TURN_NS;
+      intervalNs = IDLE_POLL_INTERVAL_NS;
     } else if (this.#stateIndex < 0) {
-      intervalNs = isFew ? this.#job.schedule.alignedNs(REFRESH_INTERVAL_NS, timerSlackNs) : 0;
+      intervalNs = hasFewStreams ? this.#job.schedule.alignedNs(REFRESH_INTERVAL_NS, timerSlackNs) : 0;
     } else if (stream.hasGap === true) {
       intervalNs = GAP_INTERVAL_NS;
     }

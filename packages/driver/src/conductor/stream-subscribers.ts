@@ -6,12 +6,12 @@
 
 import { type AtomicCounter, type MessageText, StateMachine, type Transitions, withFields } from '@aeron/core/internal';
 import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
-import { closeEach } from './all-or-nothing.ts';
 import { notifyAvailable, notifyUnavailable } from './link-subscriptions.ts';
 import { StalledSubscribers } from './stalled-subscribers.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import type { SubscribedFlow } from './subscribed-flow.ts';
 import type { Subscribable, SubscriptionLink } from './subscription-link.ts';
+import { closeEach } from './with-cleanup-on-error.ts';
 
 /** @source aeron-driver/Subscribable */
 export class StreamSubscribers {
@@ -60,7 +60,7 @@ export class StreamSubscribers {
   add(link: SubscriptionLink, position: AtomicCounter): void {
     this.#positions.set(position, link);
     this.#flow.addSubscriber(position);
-    const timeouts = combinedTimeouts(link.params.ownUntethered, this.#timeouts);
+    const timeouts = combinedTimeouts(link.params.untetheredFromUri, this.#timeouts);
     this.#untethered.add(link, position, timeouts, this.#dependencies.clock.nanoTime());
     this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);
   }
@@ -130,7 +130,7 @@ export class StreamSubscribers {
 
   #close(position: AtomicCounter): void {
     this.#flow.removeSubscriber(position);
-    this.#stalled.forget(position);
+    this.#stalled.remove(position);
     this.#positions.delete(position);
     closeEach([position], this.#dependencies.onError);
   }
@@ -149,7 +149,7 @@ export type UntetheredState = 'ACTIVE' | 'LINGER' | 'RESTING';
 
 const ALLOWED: Transitions<UntetheredState> = { ACTIVE: ['LINGER'], LINGER: ['RESTING'], RESTING: ['ACTIVE'] };
 
-const TIMEOUT_OF = { ACTIVE: 'windowLimitNs', LINGER: 'lingerNs', RESTING: 'restingNs' } as const;
+const TIMEOUT_BY_STATE = { ACTIVE: 'windowLimitNs', LINGER: 'lingerNs', RESTING: 'restingNs' } as const;
 
 export interface UntetheredLink {
   readonly isTether: boolean;
@@ -196,11 +196,11 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
 
   /** How often `check` must be called to meet the timeouts, in ns. Infinity if there are no subscriptions. */
   get checkIntervalNs(): number {
-    let shortestNs = Number.POSITIVE_INFINITY;
+    let minTimeoutNs = Number.POSITIVE_INFINITY;
     for (const { state, timeouts } of this.#subscriptions) {
-      shortestNs = Math.min(shortestNs, timeouts[TIMEOUT_OF[state.current]]);
+      minTimeoutNs = Math.min(minTimeoutNs, timeouts[TIMEOUT_BY_STATE[state.current]]);
     }
-    return shortestNs / CHECKS_PER_TIMEOUT;
+    return minTimeoutNs / CHECKS_PER_TIMEOUT;
   }
 
   /** Starts to track an untethered subscription. Does nothing for a tethered one. */
@@ -259,14 +259,14 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
   #checkActive(untethered: Untethered<L, P>, windowLimitPosition: number, nowNs: number): void {
     if (untethered.position.get() > windowLimitPosition) {
       untethered.timeOfLastUpdateNs = nowNs;
-    } else if (hasPassed(untethered, nowNs)) {
+    } else if (hasTimedOut(untethered, nowNs)) {
       this.#stream.notifyUnavailable(untethered.link);
       this.#enter(untethered, 'LINGER', nowNs);
     }
   }
 
   #checkLinger(untethered: Untethered<L, P>, nowNs: number): void {
-    if (!hasPassed(untethered, nowNs)) {
+    if (!hasTimedOut(untethered, nowNs)) {
       return;
     }
     this.#stream.stopFlowControl(untethered.position);
@@ -279,7 +279,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
   }
 
   #checkResting(untethered: Untethered<L, P>, nowNs: number): void {
-    if (hasPassed(untethered, nowNs)) {
+    if (hasTimedOut(untethered, nowNs)) {
       this.#stream.rejoin(untethered.link, untethered.position);
       this.#enter(untethered, 'ACTIVE', nowNs);
     }
@@ -292,6 +292,6 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
 }
 
 /** Whether the timeout of the current state is over. */
-function hasPassed({ state, timeouts, timeOfLastUpdateNs }: Untethered<unknown, unknown>, nowNs: number): boolean {
-  return timeOfLastUpdateNs + timeouts[TIMEOUT_OF[state.current]] - nowNs <= 0;
+function hasTimedOut({ state, timeouts, timeOfLastUpdateNs }: Untethered<unknown, unknown>, nowNs: number): boolean {
+  return timeOfLastUpdateNs + timeouts[TIMEOUT_BY_STATE[state.current]] - nowNs <= 0;
 }

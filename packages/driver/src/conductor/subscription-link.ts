@@ -25,7 +25,7 @@ export interface Subscribable {
   readonly joinPosition: number;
   readonly isAcceptingSubscriptions: boolean;
   /** Whether the subscription matches the channel, the stream id and the session id. */
-  isWantedBy(link: SubscriptionLink): boolean;
+  matchesSubscription(link: SubscriptionLink): boolean;
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void;
   /** Removes a subscriber, and frees its position counter. */
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void;
@@ -102,14 +102,14 @@ export class SubscriptionLink implements ManagedResource {
    * Whether the subscription reads this session. A response subscription reads no session until `bindSession` has been
    * called.
    */
-  wantsSession(sessionId: number): boolean {
+  matchesSession(sessionId: number): boolean {
     return this.#sessionId === undefined ? !this.params.isResponse : this.#sessionId === sessionId;
   }
 
   matchesImage(endpoint: ReceiveEndpointRecord, streamId: number, sessionId: number, identity: string): boolean {
     const { owner = identity } = this.params;
     return (
-      this.endpoint === endpoint && this.streamId === streamId && owner === identity && this.wantsSession(sessionId)
+      this.endpoint === endpoint && this.streamId === streamId && owner === identity && this.matchesSession(sessionId)
     );
   }
 
@@ -120,7 +120,7 @@ export class SubscriptionLink implements ManagedResource {
       return false;
     }
     const isSameTag = spied.tag !== undefined && spied.tag === endpoint.channel.tag;
-    return isSameTag || (this.wantsSession(sessionId) && endpoint.isNamedBy(spied));
+    return isSameTag || (this.matchesSession(sessionId) && endpoint.matchesSpyChannel(spied));
   }
 
   /** The link ends with its client. Clients are checked before links, so both end in the same timer tick. */

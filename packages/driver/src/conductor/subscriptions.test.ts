@@ -1,12 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import { onlyEvent } from '../testing/conductor-harness.ts';
-import { CLIENT, ENDPOINT, NetworkScene, namesOf, refusal, SESSION, STREAM } from '../testing/network-scene.ts';
+import {
+  CLIENT,
+  ENDPOINT,
+  eventNames,
+  NetworkFixture,
+  rejection,
+  SESSION,
+  STREAM,
+} from '../testing/network-fixture.ts';
 
 describe('subscribing to the network', () => {
   it('opens a socket, notifies the receiver and replies', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const events = scene.addSubscription();
-    expect(namesOf(events)).toEqual(['ON_COUNTER_READY', 'ON_SUBSCRIPTION_READY']);
+    expect(eventNames(events)).toEqual(['ON_COUNTER_READY', 'ON_SUBSCRIPTION_READY']);
     expect(scene.agents.commands.map(({ kind }) => kind)).toEqual(['open-receive-endpoint', 'add-interest']);
     const status = Number(onlyEvent(events, 'ON_SUBSCRIPTION_READY')['channelStatusCounterId']);
     expect(scene.labels()).toEqual([
@@ -19,7 +27,7 @@ describe('subscribing to the network', () => {
   });
 
   it('notifies the receiver about the first and the last subscription of a stream', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const all = [scene.subscription(), scene.subscription()];
     const one = scene.subscription(`${ENDPOINT}|session-id=${SESSION}`);
     const other = scene.subscription(ENDPOINT, { streamId: 5 });
@@ -40,7 +48,7 @@ describe('subscribing to the network', () => {
   });
 
   it('gives each endpoint its own receiver id', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     scene.subscription();
     scene.subscription('aeron:udp?endpoint=127.0.0.1:40124');
     const [first, second] = scene.agents.of('open-receive-endpoint').map(({ receiverId }) => receiverId);
@@ -62,26 +70,26 @@ describe('subscribing to the network', () => {
   ];
 
   it.each(CONFLICTS)('refuses %s', (channel, errorCode, message) => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     scene.subscription();
     const before = scene.labels();
-    const answer = refusal(scene.addSubscription(channel));
-    expect(answer.errorCode).toBe(errorCode);
-    expect(answer.message).toMatch(message);
+    const response = rejection(scene.addSubscription(channel));
+    expect(response.errorCode).toBe(errorCode);
+    expect(response.message).toMatch(message);
     expect(scene.labels()).toEqual(before);
     expect(scene.agents.of('open-receive-endpoint')).toHaveLength(1);
   });
 
   it('allows different options for different streams or sessions', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     scene.subscription();
     scene.subscription(`${ENDPOINT}|reliable=false`, { streamId: 5 });
     scene.subscription(`${ENDPOINT}|reliable=false|session-id=5`);
   });
 
   it('reports errors of the operating system and releases everything', () => {
-    const scene = new NetworkScene();
-    scene.agents.isAnswering = false;
+    const scene = new NetworkFixture();
+    scene.agents.respondsAutomatically = false;
     scene.driver.send('ADD_SUBSCRIPTION', {
       clientId: CLIENT,
       registrationCorrelationId: -1,
@@ -98,37 +106,37 @@ describe('subscribing to the network', () => {
       osCode: 'EADDRINUSE',
     });
     scene.driver.settle();
-    expect(refusal(scene.driver.events())).toMatchObject({
+    expect(rejection(scene.driver.events())).toMatchObject({
       errorCode: 11,
       message: expect.stringContaining('address in use'),
     });
     expect(scene.labels()).toEqual([]);
-    scene.agents.isAnswering = true;
+    scene.agents.respondsAutomatically = true;
     scene.subscription();
   });
 
   it('must be retried while its endpoint is closing', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId, endpointId } = scene.subscription();
-    scene.agents.isAnswering = false;
+    scene.agents.respondsAutomatically = false;
     scene.remove('SUBSCRIPTION', registrationId);
-    expect(refusal(scene.addSubscription()).errorCode).toBe(10);
+    expect(rejection(scene.addSubscription()).errorCode).toBe(10);
     scene.agents.fromReceiver({ kind: 'endpoint-closed', endpointId });
-    scene.agents.isAnswering = true;
+    scene.agents.respondsAutomatically = true;
     scene.driver.settle();
     expect(scene.subscription().endpointId).not.toBe(endpointId);
   });
 
   it('finds an endpoint by its tag', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(`${ENDPOINT}|tags=3`);
     expect(scene.subscription('aeron:udp?tags=3').endpointId).toBe(endpointId);
     expect(scene.agents.of('open-receive-endpoint')).toHaveLength(1);
-    expect(refusal(scene.addSubscription('aeron:udp?endpoint=127.0.0.1:40199|tags=3')).errorCode).toBe(11);
+    expect(rejection(scene.addSubscription('aeron:udp?endpoint=127.0.0.1:40199|tags=3')).errorCode).toBe(11);
   });
 
   it('is removed with its client', () => {
-    const scene = new NetworkScene({ clientLivenessTimeoutNs: '2s' });
+    const scene = new NetworkFixture({ clientLivenessTimeoutNs: '2s' });
     const { endpointId } = scene.subscription();
     scene.driver.elapse(5000);
     expect(scene.agents.last('close-receive-endpoint')).toMatchObject({ endpointId });
@@ -141,27 +149,27 @@ describe('a multi-destination subscription', () => {
   const DESTINATION = 'aeron:udp?endpoint=127.0.0.1:40124';
 
   it('has an address for each destination, but none itself', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId, channelStatusCounterId, endpointId } = scene.subscription(MDS);
     expect(scene.labelsOf(7)).toEqual([`rcv-channel: ${MDS} `]);
     expect(scene.driver.counterValue(channelStatusCounterId)).toBe(1);
-    expect(namesOf(scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
+    expect(eventNames(scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
       'ON_OPERATION_SUCCESS',
     ]);
     expect(scene.labelsOf(14)).toEqual([`rcv-local-sockaddr: ${channelStatusCounterId} 127.0.0.1:40124`]);
     const { destinationId } = scene.agents.last('add-receive-destination');
-    expect(namesOf(scene.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
+    expect(eventNames(scene.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
       'ON_OPERATION_SUCCESS',
     ]);
     expect(scene.agents.last('remove-receive-destination')).toMatchObject({ endpointId, destinationId });
     expect(scene.labelsOf(14)).toEqual([]);
-    expect(namesOf(scene.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
+    expect(eventNames(scene.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
       'ON_OPERATION_SUCCESS',
     ]); // an unknown destination is ignored
   });
 
   it('also has spies and IPC as destinations', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.subscription(MDS);
     const spied = scene.publication();
     const ipc = onlyEvent(scene.addPublication('aeron:ipc'), 'ON_PUBLICATION_READY');
@@ -171,7 +179,7 @@ describe('a multi-destination subscription', () => {
       [spy, spied.registrationId],
     ] as const) {
       const events = scene.destination('ADD_RCV_DESTINATION', registrationId, channel);
-      expect(namesOf(events)).toEqual(['ON_OPERATION_SUCCESS', 'ON_AVAILABLE_IMAGE']);
+      expect(eventNames(events)).toEqual(['ON_OPERATION_SUCCESS', 'ON_AVAILABLE_IMAGE']);
       expect(onlyEvent(events, 'ON_AVAILABLE_IMAGE')).toMatchObject({
         correlationId: publication,
         subscriptionRegistrationId: registrationId,
@@ -180,7 +188,7 @@ describe('a multi-destination subscription', () => {
     expect(scene.labelsOf(4)).toHaveLength(2);
     for (const channel of ['aeron:ipc', spy]) {
       const events = scene.destination('REMOVE_RCV_DESTINATION', registrationId, channel);
-      expect(namesOf(events).sort()).toEqual(['ON_OPERATION_SUCCESS', 'ON_UNAVAILABLE_IMAGE']);
+      expect(eventNames(events).sort()).toEqual(['ON_OPERATION_SUCCESS', 'ON_UNAVAILABLE_IMAGE']);
     }
     expect(scene.labelsOf(4)).toHaveLength(0);
   });
@@ -194,27 +202,27 @@ describe('a multi-destination subscription', () => {
     ['aeron:udp?control=127.0.0.1:40200|control-mode=response', 1, /control-mode=response/],
     ['aeron:udp?endpoint=nowhere:40123', 1, /nowhere/],
   ])('refuses the destination %s', (channel, errorCode, message) => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.subscription(MDS);
-    const answer = refusal(scene.destination('ADD_RCV_DESTINATION', registrationId, channel));
-    expect(answer.errorCode).toBe(errorCode);
-    expect(answer.message).toMatch(message);
+    const response = rejection(scene.destination('ADD_RCV_DESTINATION', registrationId, channel));
+    expect(response.errorCode).toBe(errorCode);
+    expect(response.message).toMatch(message);
     expect(scene.labelsOf(14)).toEqual([]);
   });
 
   it('is required for destinations', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.subscription();
-    expect(refusal(scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION)).errorCode).toBe(2);
-    expect(refusal(scene.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION)).errorCode).toBe(1);
-    expect(refusal(scene.destination('ADD_RCV_DESTINATION', 12_345, DESTINATION)).errorCode).toBe(2);
-    expect(refusal(scene.destination('REMOVE_RCV_DESTINATION', 12_345, DESTINATION)).errorCode).toBe(2);
+    expect(rejection(scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION)).errorCode).toBe(2);
+    expect(rejection(scene.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION)).errorCode).toBe(1);
+    expect(rejection(scene.destination('ADD_RCV_DESTINATION', 12_345, DESTINATION)).errorCode).toBe(2);
+    expect(rejection(scene.destination('REMOVE_RCV_DESTINATION', 12_345, DESTINATION)).errorCode).toBe(2);
   });
 
   it("continues without a destination whose socket can't be opened", () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId, endpointId } = scene.subscription(MDS);
-    scene.agents.isAnswering = false;
+    scene.agents.respondsAutomatically = false;
     scene.driver.send('ADD_RCV_DESTINATION', {
       clientId: CLIENT,
       resourceRegistrationId: registrationId,
@@ -230,21 +238,21 @@ describe('a multi-destination subscription', () => {
       osCode: 'EADDRINUSE',
     });
     scene.driver.settle();
-    expect(refusal(scene.driver.events())).toMatchObject({
+    expect(rejection(scene.driver.events())).toMatchObject({
       errorCode: 11,
       message: expect.stringContaining('address in use'),
     });
     expect(scene.labelsOf(14)).toEqual([]);
-    scene.agents.isAnswering = true;
-    expect(namesOf(scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
+    scene.agents.respondsAutomatically = true;
+    expect(eventNames(scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
       'ON_OPERATION_SUCCESS',
     ]);
   });
 
   it('does not wait for a destination whose endpoint was closed', () => {
-    const scene = new NetworkScene({ clientLivenessTimeoutNs: '1s' });
+    const scene = new NetworkFixture({ clientLivenessTimeoutNs: '1s' });
     const { registrationId, endpointId } = scene.subscription(MDS);
-    scene.agents.isAnswering = false;
+    scene.agents.respondsAutomatically = false;
     scene.driver.send('ADD_RCV_DESTINATION', {
       clientId: CLIENT + 1,
       resourceRegistrationId: registrationId,
@@ -257,13 +265,13 @@ describe('a multi-destination subscription', () => {
     }
     scene.agents.fromReceiver({ kind: 'endpoint-closed', endpointId });
     scene.driver.settle();
-    const refused = scene.driver.events().filter(({ name }) => name === 'ON_ERROR');
-    expect(refused).toHaveLength(1);
+    const rejected = scene.driver.events().filter(({ name }) => name === 'ON_ERROR');
+    expect(rejected).toHaveLength(1);
     expect(scene.labelsOf(14)).toEqual([]);
   });
 
   it('is removed with its destinations', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkFixture();
     const { registrationId } = scene.subscription(MDS);
     scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION);
     scene.destination('ADD_RCV_DESTINATION', registrationId, 'aeron:udp?endpoint=127.0.0.1:40125');

@@ -10,8 +10,8 @@ import {
   type CncBufferLengths,
   computeCncFileLength,
   defaultAeronDirectory,
-  fittingTermLength,
   type SpaceSource,
+  scaledTermLength,
   TERM_MIN_LENGTH,
 } from '@aeron/codecs/internal';
 import {
@@ -96,9 +96,12 @@ export function pageAligned(length: number, pageSize: number): number {
 const DRIVER_RULES: readonly SettingsRule<Resolved>[] = [
   [
     'unblock timeout and client liveness timeout',
-    (c) => longer(c, 'publicationUnblockTimeoutNs', 'clientLivenessTimeoutNs'),
+    (c) => checkLongerThan(c, 'publicationUnblockTimeoutNs', 'clientLivenessTimeoutNs'),
   ],
-  ['client liveness timeout and timer interval', (c) => longer(c, 'clientLivenessTimeoutNs', 'timerIntervalNs')],
+  [
+    'client liveness timeout and timer interval',
+    (c) => checkLongerThan(c, 'clientLivenessTimeoutNs', 'timerIntervalNs'),
+  ],
   ...IDLE_STRATEGY_RULES,
   ['simulated loss', lossProblem],
   ['reserved session ids', reservedSessionIds],
@@ -122,8 +125,8 @@ export function resolveDriverConfig(
   const given = resolveSettings(driverSettings, { ...sources, warn: () => undefined }, DRIVER_RULES);
   const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
-  for (const fitted of fittedDefaults({ host, files }, aeronDirectoryName, given.termBufferSparseFile)) {
-    properties[settingName(fitted.key)] ??= valueText(fitted);
+  for (const scaled of scaledDefaults({ host, files }, aeronDirectoryName, given.termBufferSparseFile)) {
+    properties[settingName(scaled.key)] ??= valueText(scaled);
   }
   if (given.termBufferSparseFile) {
     // A peer chooses the length of its logs, so they stay sparse even where local logs are allocated whole.
@@ -139,12 +142,12 @@ export function resolveDriverConfig(
  * @returns one warning that lists the defaults that were changed to fit the file system or the memory limit, or an
  * empty list if none was changed.
  */
-export function smallSpaceWarnings(config: DriverConfig, platform: FittingPlatform): string[] {
+export function smallSpaceWarnings(config: DriverConfig, platform: ScalingPlatform): string[] {
   const { files } = platform;
   const directory = config.aeronDirectoryName;
-  const settings = fittedDefaults(platform, directory, config.termBufferSparseFile)
+  const settings = scaledDefaults(platform, directory, config.termBufferSparseFile)
     .filter(({ key, value }) => config[key] === value)
-    .map((fitted) => `${settingName(fitted.key)}=${valueText(fitted)}`);
+    .map((scaled) => `${settingName(scaled.key)}=${valueText(scaled)}`);
   const limit = files.memoryLimit(directory);
   const totalLength = files.totalSpace(directory);
   const cause =
@@ -156,7 +159,7 @@ export function smallSpaceWarnings(config: DriverConfig, platform: FittingPlatfo
 
 type DurationKey = { [K in keyof Resolved]: K extends `${string}Ns` ? K : never }[keyof Resolved];
 
-function longer(config: Resolved, key: DurationKey, thanKey: DurationKey): string | undefined {
+function checkLongerThan(config: Resolved, key: DurationKey, thanKey: DurationKey): string | undefined {
   const value = config[key];
   const limit = config[thanKey] ?? 0;
   return value === undefined || value > limit
@@ -187,13 +190,13 @@ function settingName(key: keyof Resolved): string {
 
 // The defaults on a small file system, such as the 64 MiB of `/dev/shm` in a container, or under a memory limit.
 
-interface FittingPlatform {
+interface ScalingPlatform {
   readonly host: Pick<Host, 'canFreePages'>;
   readonly files: SpaceSource;
 }
 
 /** One setting, with the default value that it gets with little shared memory. */
-interface FittedDefault {
+interface ScaledDefault {
   readonly key:
     | 'publicationTermBufferLength'
     | 'ipcTermBufferLength'
@@ -218,29 +221,29 @@ const KIB = 1024;
  * The defaults that differ from the usual ones. They depend only on the allowed space, and none shrinks when it grows.
  * The counters grow in small steps, because a jump of the CnC file would leave less memory for the logs.
  */
-function fittedDefaults({ host, files }: FittingPlatform, directory: string, isSparse: boolean): FittedDefault[] {
+function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isSparse: boolean): ScaledDefault[] {
   const space = allowedSpace(files, directory);
   const usual = resolveSettings(driverSettings, {});
   // A log that keeps all its pages is allocated at once, so that a lack of memory refuses it and does not stop it
   // later.
-  const wholeTermLength = isSparse && host.canFreePages ? undefined : fittingTermLength(space);
+  const wholeTermLength = isSparse && host.canFreePages ? undefined : scaledTermLength(space);
   const termLength = wholeTermLength ?? Math.max(2 ** Math.floor(Math.log2(space * TERM_FRACTION)), TERM_MIN_LENGTH);
-  const partOfSpace = (fraction: number): number => Math.floor((space * fraction) / KIB) * KIB;
+  const fractionOfSpace = (fraction: number): number => Math.floor((space * fraction) / KIB) * KIB;
   const lengths = [
     { key: 'publicationTermBufferLength', value: termLength },
     { key: 'ipcTermBufferLength', value: termLength },
     {
       key: 'counterValuesBufferLength',
-      value: Math.max(partOfSpace(COUNTER_VALUES_FRACTION), MIN_COUNTER_VALUES_LENGTH),
+      value: Math.max(fractionOfSpace(COUNTER_VALUES_FRACTION), MIN_COUNTER_VALUES_LENGTH),
     },
-    { key: 'lowStorageWarningThreshold', value: partOfSpace(WARNING_FRACTION) },
+    { key: 'lowStorageWarningThreshold', value: fractionOfSpace(WARNING_FRACTION) },
   ] as const;
-  const shorter: FittedDefault[] = lengths.filter(({ key, value }) => value < usual[key]);
+  const shorter: ScaledDefault[] = lengths.filter(({ key, value }) => value < usual[key]);
   return wholeTermLength === undefined ? shorter : [...shorter, { key: 'termBufferSparseFile', value: false }];
 }
 
 /** The value as a user would write it. */
-function valueText({ value }: FittedDefault): string {
+function valueText({ value }: ScaledDefault): string {
   return typeof value === 'number' ? formatSize(value) : String(value);
 }
 
@@ -259,7 +262,7 @@ export function platformOptions({
  * The platform options for agents that run in the application's event loop. The transport `auto` becomes `dgram`,
  * because only `dgram` uses the event loop, and so only its datagrams can wake these agents.
  */
-export function guestPlatformOptions(config: PlatformConfig): NodePlatformOptions {
+export function cooperativePlatformOptions(config: PlatformConfig): NodePlatformOptions {
   const { datagramTransport } = config;
   return platformOptions({ ...config, datagramTransport: datagramTransport === 'auto' ? 'dgram' : datagramTransport });
 }

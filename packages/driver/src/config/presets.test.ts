@@ -6,7 +6,7 @@ import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { driverSettings, resolveDriverConfig } from './driver-config.ts';
 import { socketBufferProblems, socketBufferWarnings } from './socket-buffer-limits.ts';
 
-const FOLDER = join(__dirname, '..', '..', 'presets');
+const DIRECTORY = join(__dirname, '..', '..', 'presets');
 const { host, files } = new SimulatedWorld(5).platform('host', { userName: 'ann' });
 
 /** net.core.rmem_default and its sisters as Linux comes, doubled as it reports what was set. */
@@ -16,8 +16,8 @@ const LINUX = settableLimits(
   'linux',
 );
 
-describe.each(readdirSync(FOLDER))('the preset %s', (name) => {
-  const properties = parseProperties(readFileSync(join(FOLDER, name), 'utf8'), name);
+describe.each(readdirSync(DIRECTORY))('the preset %s', (name) => {
+  const properties = parseProperties(readFileSync(join(DIRECTORY, name), 'utf8'), name);
 
   it('contains only existing settings', () => {
     const known = Object.values(driverSettings.rows).map(({ property }) => property);

@@ -7,8 +7,8 @@ import { ARCHIVE_COUNTERS, readArchiveId } from '@aeron/codecs/internal';
 import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { readCounters, threadModule } from '@aeron/core/internal';
 import { stuckAgents } from '../observe/heartbeats.ts';
-import { answerProbes, type HealthEndpoint } from './health-endpoint.ts';
-import { gaugeLines, type Health, type HealthSubject, unhealthy, withProblems } from './health-reader.ts';
+import { type HealthEndpoint, serveProbes } from './health-endpoint.ts';
+import { gaugeLines, type Health, type HealthTarget, unhealthy, withProblems } from './health-reader.ts';
 
 const HEALTHY = { isHealthy: true, isReady: true } as const;
 const LOW_STORAGE =
@@ -23,9 +23,9 @@ interface ArchiveInfo {
  * Starts the health endpoint. Does nothing if `endpoint` is undefined.
  *
  * @param archive omitted if the process runs only a driver.
- * @throws as `answerProbes`.
+ * @throws as `serveProbes`.
  */
-export async function answerDriverProbes(
+export async function serveDriverProbes(
   endpoint: string | undefined,
   logger: Logger,
   aeronDirectoryName: string,
@@ -34,10 +34,10 @@ export async function answerDriverProbes(
   const module = threadModule('health-thread', '../bin', import.meta.url);
   return endpoint === undefined
     ? undefined
-    : answerProbes({ endpoint, aeronDirectoryName, info: archive }, module, driverSubject, logger);
+    : serveProbes({ endpoint, aeronDirectoryName, info: archive }, module, driverHealthTarget, logger);
 }
 
-export function driverSubject(archive: ArchiveInfo | undefined): HealthSubject {
+export function driverHealthTarget(archive: ArchiveInfo | undefined): HealthTarget {
   if (archive === undefined) {
     return {
       directories: [],

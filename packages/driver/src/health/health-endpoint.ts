@@ -19,7 +19,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { STUCK_MS } from '../observe/heartbeats.ts';
-import { HealthReader, type HealthSubject, unhealthy } from './health-reader.ts';
+import { HealthReader, type HealthTarget, unhealthy } from './health-reader.ts';
 import { type HealthServer, serveHealth } from './health-server.ts';
 
 const HEARTBEAT_INTERVAL_MS = 500;
@@ -40,13 +40,13 @@ export interface HealthEndpoint {
 }
 
 /** The serializable data with which the health thread starts. `info` tells the thread what to watch. */
-interface HealthPlan<Info> {
+interface HealthThreadSpec<Info> {
   readonly endpoint: string;
   readonly aeronDirectoryName: string;
   readonly info: Info;
 }
 
-interface ThreadData<Info> extends HealthPlan<Info> {
+interface ThreadData<Info> extends HealthThreadSpec<Info> {
   /** The time of the last heartbeat, by `elapsedNs`, which all threads share. */
   readonly heartbeatNs: BigInt64Array;
 }
@@ -57,10 +57,10 @@ interface ThreadData<Info> extends HealthPlan<Info> {
  * @param module the module that the thread runs. It must call `runHealthThread` with the same `subjectOf`.
  * @throws ConfigurationError if the endpoint is invalid or can't be bound.
  */
-export async function answerProbes<Info>(
-  plan: HealthPlan<Info>,
+export async function serveProbes<Info>(
+  plan: HealthThreadSpec<Info>,
   module: string,
-  subjectOf: (info: Info) => HealthSubject,
+  subjectOf: (info: Info) => HealthTarget,
   target: Logger,
 ): Promise<HealthEndpoint> {
   const logger = new ComponentLogger('health', target);
@@ -69,7 +69,7 @@ export async function answerProbes<Info>(
       'THREAD_MODULE_MISSING',
       withFields`the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
     );
-    const server = await serveSubject(plan, subjectOf(plan.info));
+    const server = await serveTarget(plan, subjectOf(plan.info));
     return { close: async () => server.close() };
   }
   const heartbeatNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
@@ -82,7 +82,7 @@ export async function answerProbes<Info>(
   } satisfies ThreadData<Info>);
   const close = async (): Promise<void> => {
     realTime.clearInterval(timer);
-    thread.holdProcess(true);
+    thread.setKeepAlive(true);
     thread.post('close');
     await thread.exited;
   };
@@ -97,14 +97,14 @@ export async function answerProbes<Info>(
     await close();
     throw new ConfigurationError(String(problem));
   }
-  thread.holdProcess(false);
+  thread.setKeepAlive(false);
   return { close };
 }
 
 /**
  * The main function of the health thread. It posts one message: null if it listens, or else the reason why it can't.
  */
-export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthSubject): Promise<void> {
+export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthTarget): Promise<void> {
   const context = nodeThreadContext();
   const data = context.data as ThreadData<Info>;
   let server: HealthServer | undefined;
@@ -113,7 +113,7 @@ export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthSub
     context.close();
   });
   try {
-    server = await serveSubject(data, watched(subjectOf(data.info), data.heartbeatNs));
+    server = await serveTarget(data, watched(subjectOf(data.info), data.heartbeatNs));
     lowerPriority();
     context.post(null);
   } catch (error) {
@@ -121,7 +121,7 @@ export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthSub
   }
 }
 
-async function serveSubject(plan: HealthPlan<unknown>, subject: HealthSubject): Promise<HealthServer> {
+async function serveTarget(plan: HealthThreadSpec<unknown>, subject: HealthTarget): Promise<HealthServer> {
   const reader = new HealthReader(nodePlatform(), plan.aeronDirectoryName, subject);
   const server = await serveHealth(plan.endpoint, reader);
   return {
@@ -133,13 +133,13 @@ async function serveSubject(plan: HealthPlan<unknown>, subject: HealthSubject): 
   };
 }
 
-function watched(subject: HealthSubject, heartbeatNs: BigInt64Array): HealthSubject {
+function watched(subject: HealthTarget, heartbeatNs: BigInt64Array): HealthTarget {
   return {
     ...subject,
     healthOf(counters, nowMs) {
       const ageMs = Math.round((elapsedNs() - Number(Atomics.load(heartbeatNs, 0))) / 1e6);
       return ageMs > STUCK_MS
-        ? unhealthy(`the main thread is stuck: silentMs=${ageMs}`)
+        ? unhealthy(`the main thread is stuck: lastContactAgeMs=${ageMs}`)
         : subject.healthOf(counters, nowMs);
     },
   };

@@ -11,7 +11,7 @@ import {
 import { type CounterLabels, type CounterSample, registerPrometheusMetrics } from '@aeron/codecs/internal-metrics';
 import { CountersReader } from '@aeron/core';
 import { type OpenFile, type Platform, toError } from '@aeron/core/internal';
-import { keyProblemBehind } from '../observe/causes.ts';
+import { findKeyProblem } from '../observe/causes.ts';
 import { readErrors } from '../observe/read-errors.ts';
 
 export interface Health {
@@ -34,7 +34,7 @@ export function withProblems<State extends Health>(health: State, problems: read
 }
 
 /** What runs on the driver: an archive, a member of a cluster, or nothing. */
-export interface HealthSubject<State extends Health = Health> {
+export interface HealthTarget<State extends Health = Health> {
   /** The directories in which the subject stores data. Directories that do not exist are ignored. */
   readonly directories: readonly string[];
   /** Called only while the driver runs. */
@@ -54,12 +54,12 @@ export interface HealthSubject<State extends Health = Health> {
 export class HealthReader<State extends Health = Health> {
   readonly #platform: Platform;
   readonly #aeronDirectoryName: string;
-  readonly #subject: HealthSubject<State>;
+  readonly #subject: HealthTarget<State>;
   /** An open handle of the mapped CnC file. It is used to detect that a new driver has deleted that file. */
   #file: OpenFile | undefined;
   #cnc: CncFile | undefined;
 
-  constructor(platform: Platform, aeronDirectoryName: string, subject: HealthSubject<State>) {
+  constructor(platform: Platform, aeronDirectoryName: string, subject: HealthTarget<State>) {
     this.#platform = platform;
     this.#aeronDirectoryName = aeronDirectoryName;
     this.#subject = subject;
@@ -100,7 +100,7 @@ export class HealthReader<State extends Health = Health> {
   /** Metrics of the resources that can run out, such as disk space, so that alerts on them need no second exporter. */
   #resourceLines(): string[] {
     const { files } = this.#platform;
-    const leastFree = (paths: readonly string[]): number | undefined => {
+    const minFreeBytes = (paths: readonly string[]): number | undefined => {
       const lengths = paths.filter((path) => files.kind(path) === 'directory').map((path) => files.usableSpace(path));
       return lengths.length === 0 ? undefined : Math.min(...lengths);
     };
@@ -108,12 +108,12 @@ export class HealthReader<State extends Health = Health> {
       gaugeLines(
         'aeron_disk_free_bytes',
         'Free space on the fullest disk that holds its data.',
-        leastFree(this.#subject.directories),
+        minFreeBytes(this.#subject.directories),
       ),
       gaugeLines(
         'aeron_shared_memory_free_bytes',
         'Free space in the directory of the driver.',
-        leastFree([this.#aeronDirectoryName]),
+        minFreeBytes([this.#aeronDirectoryName]),
       ),
       gaugeLines('process_resident_memory_bytes', 'Resident memory of the process.', process.memoryUsage.rss()),
     ].flat();
@@ -123,7 +123,7 @@ export class HealthReader<State extends Health = Health> {
     const health = this.#subject.healthOf(countersOf(cnc), nowMs);
     return withProblems(
       health,
-      keyProblemBehind(health.problem ?? '', () => readErrors(cnc.errorLog, 'driver', nowMs)),
+      findKeyProblem(health.problem ?? '', () => readErrors(cnc.errorLog, 'driver', nowMs)),
     );
   }
 

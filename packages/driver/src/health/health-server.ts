@@ -27,7 +27,7 @@ const TEXT = 'text/plain';
 
 export const MAX_CONNECTIONS = 256;
 /** The time limit for a whole connection, however slowly the peer sends or reads. */
-const CONNECTION_LIFE_MS = 10_000;
+const CONNECTION_TIMEOUT_MS = 10_000;
 const MAX_HEAD_LENGTH = 8192;
 /**
  * The maximum number of socket reads for one request. It bounds the work that a peer can cause by sending its request
@@ -42,12 +42,12 @@ const BACKLOG = 4096;
 /**
  * How long one reading of the health is reused. A reading scans all counters, so probes that arrive together share it.
  */
-const HEALTH_LIFE_MS = 10;
+const HEALTH_CACHE_TTL_MS = 10;
 /**
  * After collecting the metrics, the server pauses for this multiple of the time taken before it collects them again.
  */
-const METRICS_PAUSE_FACTOR = 10;
-const MAX_METRICS_PAUSE_MS = 1000;
+const METRICS_DELAY_FACTOR = 10;
+const MAX_METRICS_DELAY_MS = 1000;
 
 export interface HealthSource {
   read(): Health;
@@ -59,7 +59,7 @@ export interface HealthServer {
   close(): void;
 }
 
-interface Answer {
+interface HttpResponse {
   readonly status: string;
   readonly type: string;
   readonly body: Buffer;
@@ -75,12 +75,12 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
     throw new ConfigurationError(withFields`expected host:port: healthEndpoint=${endpoint}`);
   }
   const connections = new Connections();
-  const answers = new Answers(source);
+  const responses = new ResponseProvider(source);
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     connections.add(socket);
     readHead(socket, (head) => {
       const [, method, path] = REQUEST_LINE.exec(head) ?? [];
-      answers.find(path, socket, ({ status, type, body }) => {
+      responses.find(path, socket, ({ status, type, body }) => {
         socket.cork();
         socket.write(
           `HTTP/1.1 ${status}\r\nContent-Type: ${type}\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n`,
@@ -103,7 +103,7 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
     close() {
       server.close();
       connections.close();
-      answers.close();
+      responses.close();
     },
   };
 }
@@ -141,7 +141,7 @@ class Connections {
     const address = socket.remoteAddress ?? '';
     this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Set<Socket>()).add(socket));
     this.#count++;
-    const timer = setTimeout(() => socket.destroy(), CONNECTION_LIFE_MS).unref();
+    const timer = setTimeout(() => socket.destroy(), CONNECTION_TIMEOUT_MS).unref();
     // Ignore connection errors. They concern only the peer, and logging them would let a stranger fill the log.
     socket.unref().on('error', () => undefined);
     socket.on('close', () => {
@@ -169,15 +169,15 @@ class Connections {
 }
 
 /** Produces the answers, with a bounded amount of work however many requests arrive. */
-class Answers {
+class ResponseProvider {
   readonly #source: HealthSource;
   #health: Health | undefined;
-  #healthEndMs = 0;
+  #healthExpiryMs = 0;
   /**
    * The connections that wait for the next collection of metrics. Waiting ensures that no request gets values that were
    * collected before it arrived.
    */
-  readonly #scrapers = new Map<Socket, (answer: Answer) => void>();
+  readonly #scrapers = new Map<Socket, (response: HttpResponse) => void>();
   #timer: NodeJS.Timeout | undefined;
   #nextMetricsMs = 0;
 
@@ -186,18 +186,24 @@ class Answers {
   }
 
   /** @param path undefined if the request is invalid. */
-  find(path: string | undefined, socket: Socket, send: (answer: Answer) => void): void {
+  find(path: string | undefined, socket: Socket, send: (response: HttpResponse) => void): void {
     const probe = PROBES.get(path ?? '');
     if (probe !== undefined) {
       const health = this.#currentHealth();
-      send(answerOf(probe(health) ? STATUS.ok : STATUS.unavailable, 'application/json', `${JSON.stringify(health)}\n`));
+      send(
+        createResponse(
+          probe(health) ? STATUS.ok : STATUS.unavailable,
+          'application/json',
+          `${JSON.stringify(health)}\n`,
+        ),
+      );
     } else if (path === METRICS_PATH) {
       this.#scrapers.set(socket, send);
       socket.on('close', () => this.#scrapers.delete(socket));
-      this.#planMetrics();
+      this.#scheduleMetrics();
     } else {
       const text = `known requests: GET ${[...PROBES.keys(), METRICS_PATH].join(', ')}\n`;
-      send(answerOf(path === undefined ? STATUS.bad : STATUS.notFound, TEXT, text));
+      send(createResponse(path === undefined ? STATUS.bad : STATUS.notFound, TEXT, text));
     }
   }
 
@@ -207,14 +213,14 @@ class Answers {
   }
 
   #currentHealth(): Health {
-    if (this.#health === undefined || performance.now() >= this.#healthEndMs) {
+    if (this.#health === undefined || performance.now() >= this.#healthExpiryMs) {
       this.#health = this.#source.read();
-      this.#healthEndMs = performance.now() + HEALTH_LIFE_MS;
+      this.#healthExpiryMs = performance.now() + HEALTH_CACHE_TTL_MS;
     }
     return this.#health;
   }
 
-  #planMetrics(): void {
+  #scheduleMetrics(): void {
     if (this.#timer === undefined && this.#scrapers.size > 0) {
       const delayMs = Math.max(this.#nextMetricsMs - performance.now(), 0);
       this.#timer = setTimeout(() => void this.#sendMetrics(), delayMs).unref();
@@ -225,20 +231,20 @@ class Answers {
     const waiting = [...this.#scrapers.values()];
     const startMs = performance.now();
     this.#scrapers.clear();
-    const answer = await this.#source.metrics().then(
-      (text) => answerOf(STATUS.ok, `${TEXT}; version=0.0.4`, text),
-      (error) => answerOf(STATUS.unavailable, TEXT, `${toError(error).message}\n`),
+    const response = await this.#source.metrics().then(
+      (text) => createResponse(STATUS.ok, `${TEXT}; version=0.0.4`, text),
+      (error) => createResponse(STATUS.unavailable, TEXT, `${toError(error).message}\n`),
     );
     for (const send of waiting) {
-      send(answer);
+      send(response);
     }
     const nowMs = performance.now();
-    this.#nextMetricsMs = nowMs + Math.min(METRICS_PAUSE_FACTOR * (nowMs - startMs), MAX_METRICS_PAUSE_MS);
+    this.#nextMetricsMs = nowMs + Math.min(METRICS_DELAY_FACTOR * (nowMs - startMs), MAX_METRICS_DELAY_MS);
     this.#timer = undefined;
-    this.#planMetrics();
+    this.#scheduleMetrics();
   }
 }
 
-function answerOf(status: string, type: string, text: string): Answer {
+function createResponse(status: string, type: string, text: string): HttpResponse {
   return { status, type, body: Buffer.from(text) };
 }

@@ -4,10 +4,10 @@ import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { resolveDriverConfig } from '../config/driver-config.ts';
 import { QUEUE_NAMES, type QueueContents } from '../shared/driver-queues.ts';
 import { createStateMemory } from '../shared/state-table.ts';
-import { type AgentThreadData, agentThreadPlans, type SharedThreadData } from './agent-thread.ts';
+import { type AgentThreadData, agentThreadSpecs, type SharedThreadData } from './agent-thread.ts';
 import { driverThreadModule } from './driver-thread-module.ts';
 
-describe('agentThreadPlans', () => {
+describe('agentThreadSpecs', () => {
   it.each([
     ['DEDICATED', 'classic', ['sender', 'receiver', 'aeron-md-nra']],
     ['DEDICATED', 'new', ['aeron-md-snd', 'aeron-md-rcv', 'aeron-md-nra']],
@@ -20,7 +20,7 @@ describe('agentThreadPlans', () => {
       stateMemory: createStateMemory(),
       resolverCounterIds: { neighbors: -1, cacheEntries: -1 } as unknown as SharedThreadData['resolverCounterIds'],
     };
-    const plans = agentThreadPlans(shared);
+    const plans = agentThreadSpecs(shared);
     expect(plans.map(({ name }) => name)).toEqual(names);
     const data = plans.map((plan) => plan.data as AgentThreadData);
     expect(data.flatMap(({ roles }) => roles)).toEqual(['sender', 'receiver', 'native']);

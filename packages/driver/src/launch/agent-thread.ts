@@ -14,7 +14,7 @@ import {
   type Platform,
   type RunningAgent,
   runAgent,
-  type ThreadPlan,
+  type ThreadSpec,
   threadPlatform,
   WakeFile,
 } from '@aeron/core/internal';
@@ -78,7 +78,7 @@ const THREADS: Readonly<Record<'DEDICATED' | 'SHARED_NETWORK', readonly ThreadRo
 };
 
 /** The agent threads for the threading mode DEDICATED or SHARED_NETWORK. */
-export function agentThreadPlans(shared: SharedThreadData): readonly ThreadPlan[] {
+export function agentThreadSpecs(shared: SharedThreadData): readonly ThreadSpec[] {
   const { threadingMode, threadNaming } = shared.config;
   const rows = threadingMode === 'DEDICATED' ? THREADS.DEDICATED : THREADS.SHARED_NETWORK;
   return rows.map(({ thread, roles, classicName, newName }) => {
@@ -119,7 +119,7 @@ export function startThreadAgents(
     events: findDriverEvents(platform),
   };
   const queues = threadQueues(data.queues, resources);
-  const agent = asOne(
+  const agent = combineAgents(
     roles.map((role) => createAgent(role, resources, queues)),
     config.threadNaming === 'new' ? 'aeron-md-net' : undefined,
     platform,
@@ -144,7 +144,7 @@ export function startThreadAgents(
   return running;
 }
 
-function asOne(agents: readonly Agent[], name: string | undefined, platform: Platform): Agent {
+function combineAgents(agents: readonly Agent[], name: string | undefined, platform: Platform): Agent {
   const [first] = agents;
   return first !== undefined && agents.length === 1 ? first : new CompositeAgent(agents, name, platform);
 }

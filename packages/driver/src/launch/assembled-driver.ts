@@ -8,7 +8,7 @@
  *
  * @source aeron-driver/MediaDriver
  */
-import { type CncFile, ServedDirectory } from '@aeron/codecs/internal';
+import { type CncFile, DirectoryRegistration } from '@aeron/codecs/internal';
 import {
   type Agent,
   BroadcastTransmitter,
@@ -65,8 +65,8 @@ export class AssembledDriver {
   readonly resources: DriverResources;
   readonly #files: DriverFiles;
   readonly #errorHandler: CountedErrorHandler;
-  readonly #servedDirectory: ServedDirectory;
-  #endPauseRequest: (() => void) | undefined;
+  readonly #servedDirectory: DirectoryRegistration;
+  #stopExcludingPauses: (() => void) | undefined;
   #isClosed = false;
 
   /**
@@ -89,7 +89,7 @@ export class AssembledDriver {
       allocateDatagramTransportCounter(counters, platform.datagrams.name);
       const limitCounters = allocateLimitCounters(counters);
       this.#files = files;
-      this.#servedDirectory = new ServedDirectory(platform);
+      this.#servedDirectory = new DirectoryRegistration(platform);
       this.#errorHandler = new CountedErrorHandler({
         errorLog: new DistinctErrorLog(cnc.errorLog, platform.clock),
         errorCounter: systemCounters.get('ERRORS'),
@@ -131,7 +131,7 @@ export class AssembledDriver {
     const { config, events, toDriver, platform } = this.resources;
     signalReady(this.#files.cnc, toDriver, platform.clock);
     this.#servedDirectory.open(config.aeronDirectoryName);
-    this.#endPauseRequest = platform.clock.leaveOutPauses?.();
+    this.#stopExcludingPauses = platform.clock.excludePauses?.();
     logStart(events);
   }
 
@@ -160,7 +160,7 @@ export class AssembledDriver {
     const { toDriver, config, platform } = this.resources;
     this.#servedDirectory.close();
     this.#errorHandler.close();
-    this.#endPauseRequest?.();
+    this.#stopExcludingPauses?.();
     if (!config.dirDeleteOnShutdown) {
       this.#files.cnc.discardEmptyPages(platform.host.pageSize);
     }

@@ -61,10 +61,10 @@ export async function deliverAtClose(
       receipts.request();
       logWaitQueue(wakeFile, log.metadata, 'data').signal();
     }
-    let late = lateStreams(streams, counters);
+    let late = undeliveredStreams(streams, counters);
     while (late.size > 0 && clock.nanoTime() < deadlineNs && !hasEnded()) {
       await new Promise<void>((resolve) => scheduler.after(POLL_INTERVAL_MS, resolve, true));
-      late = lateStreams(streams, counters);
+      late = undeliveredStreams(streams, counters);
     }
     for (const { log, position } of streams.filter((stream) => !late.has(stream))) {
       if (position === positionOf(log)) {
@@ -113,7 +113,7 @@ function positionOf({ metadata, termLength }: LogBuffers): number {
 }
 
 /** @returns the streams that are not delivered yet, each with the reason. */
-function lateStreams(streams: readonly Stream[], counters: CountersReader): Map<Stream, string> {
+function undeliveredStreams(streams: readonly Stream[], counters: CountersReader): Map<Stream, string> {
   const slowest = new Map<number, number>();
   const subscribers = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => ({
     registrationId: counters.getCounterReferenceId(id),

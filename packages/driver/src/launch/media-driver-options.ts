@@ -19,15 +19,15 @@ import {
   SERVER_DEPENDENCIES,
   splitOptions,
   standardOptionsOf,
-  type ThreadUse,
+  type ThreadSharing,
   withFields,
 } from '@aeron/core/internal';
 import { adjustSettings } from '../config/adjusted-settings.ts';
 import {
+  cooperativePlatformOptions,
   type DriverConfig,
   type DriverOptions,
   driverSettings,
-  guestPlatformOptions,
   platformOptions,
   resolveDriverConfig,
   smallSpaceWarnings,
@@ -63,10 +63,10 @@ export interface DriverDependencies {
    * Runs the driver in the calling thread instead of a new one. If the other agents have their own threads, only the
    * conductor runs in the calling thread. This option is for processes that do little else.
    *
-   * With `guest`, the driver never blocks the event loop. With `owner`, it blocks the event loop for some milliseconds
-   * at a time, and uses less CPU when idle.
+   * With `cooperative`, the driver never blocks the event loop. With `owner`, it blocks the event loop for some
+   * milliseconds at a time, and uses less CPU when idle.
    */
-  readonly callingThread?: ThreadUse;
+  readonly callingThread?: ThreadSharing;
   /** Settings from a properties file. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Replaces the environment of the process. */
@@ -84,7 +84,7 @@ const DEPENDENCIES: OptionKinds<DriverDependencies> = {
   onTerminationRequested: Expect.function,
   validateTermination: Expect.function,
   suppliers: Expect.record,
-  callingThread: Expect.oneOf('guest', 'owner'),
+  callingThread: Expect.oneOf('cooperative', 'owner'),
 };
 
 const SUPPLIERS: OptionKinds<DriverSuppliers> = {
@@ -100,7 +100,7 @@ const SUPPLIERS: OptionKinds<DriverSuppliers> = {
 export type MediaDriverOptions = DriverOptions & DriverDependencies;
 
 /** The resolved options. */
-export interface LaunchPlan {
+export interface LaunchConfig {
   readonly config: DriverConfig;
   /** Warnings about settings that were adjusted or skipped. */
   readonly warnings: readonly (readonly [LogCode, string])[];
@@ -109,7 +109,7 @@ export interface LaunchPlan {
 }
 
 /** @throws ConfigurationError, which names all invalid settings. */
-export function planLaunch(options: MediaDriverOptions): LaunchPlan {
+export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
   const { settings, dependencies: given } = splitOptions(options, driverSettings, DEPENDENCIES);
   checkOptions('suppliers', given.suppliers, SUPPLIERS);
   const platform = given.platform ?? nodePlatform();
@@ -121,9 +121,9 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
   const clampWarnings: string[] = [];
   const warn = (text: string): void => void clampWarnings.push(text);
   const { config, warnings } = adjustSettings(resolveDriverConfig({ ...sources, warn }, platform));
-  refuseUnusable(config, given);
-  const isGuest = mustBeGuest(config, given);
-  const dependencies: DriverDependencies = isGuest ? { ...given, callingThread: 'guest' } : given;
+  checkTransferable(config, given);
+  const isCooperative = mustShareEventLoop(config, given);
+  const dependencies: DriverDependencies = isCooperative ? { ...given, callingThread: 'cooperative' } : given;
   return {
     config,
     warnings: [
@@ -133,7 +133,7 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
         ...missingAgentNotices(driverEvents, sources, platform),
         ...smallSpaceWarnings(config, platform),
       ].map((text) => ['SETTING_NOT_APPLIED', text] as const),
-      ...(isGuest
+      ...(isCooperative
         ? [['THREAD_MODULE_MISSING', `the driver runs in this event loop, because ${BUNDLED}`] as const]
         : []),
     ],
@@ -150,7 +150,7 @@ const BUNDLED =
  *
  * @throws ConfigurationError if that module is missing, and the settings ask for several threads.
  */
-function mustBeGuest(config: DriverConfig, { callingThread }: DriverDependencies): boolean {
+function mustShareEventLoop(config: DriverConfig, { callingThread }: DriverDependencies): boolean {
   const needsThread = hasAgentThreads(config) || (config.threadingMode === 'SHARED' && callingThread === undefined);
   if (!needsThread || isModulePresent(driverThreadModule())) {
     return false;
@@ -166,11 +166,11 @@ function mustBeGuest(config: DriverConfig, { callingThread }: DriverDependencies
 /** The platform of the calling thread. */
 function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies): Platform {
   const isHost = config.threadingMode === 'SHARED' && callingThread !== 'owner';
-  return nodePlatform(isHost ? guestPlatformOptions(config) : platformOptions(config));
+  return nodePlatform(isHost ? cooperativePlatformOptions(config) : platformOptions(config));
 }
 
 /** Refuses options that are code if another thread would need them, because code can't be sent to a thread. */
-function refuseUnusable(config: DriverConfig, dependencies: DriverDependencies): void {
+function checkTransferable(config: DriverConfig, dependencies: DriverDependencies): void {
   const { threadingMode } = config;
   const hasOwnThread = threadingMode !== 'INVOKER' && dependencies.callingThread === undefined;
   const unusable = [
@@ -186,8 +186,8 @@ function refuseUnusable(config: DriverConfig, dependencies: DriverDependencies):
 }
 
 /** @param close closes the driver. By default, a termination request calls it. */
-export function hooksOf(
-  { config, dependencies, platform }: LaunchPlan,
+export function createHooks(
+  { config, dependencies, platform }: LaunchConfig,
   diagnostics: DriverDiagnostics,
   close: () => void,
 ): DriverHooks {

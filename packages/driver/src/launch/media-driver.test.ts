@@ -341,7 +341,7 @@ describe('a driver in INVOKER mode', () => {
   it.each([
     [{ timerIntervalNs: 'soon' }, /CONFIGURATION invalid setting: timerIntervalNs=soon/],
     [{ threadingMode: 'SINGLE' }, /threadingMode=SINGLE: expected one of DEDICATED, SHARED_NETWORK, SHARED, INVOKER/],
-    [{ threadingMode: 'DEDICATED', callingThread: 'guest' }, /platform can't be handed to the threads/],
+    [{ threadingMode: 'DEDICATED', callingThread: 'cooperative' }, /platform can't be handed to the threads/],
     [{ threadingMode: 'SHARED' }, /platform can't be handed to the threads/],
     [{ nonsense: 1 }, /no such option: nonsense=1/],
   ])('refuses %j', async (options, message) => {
@@ -372,7 +372,7 @@ describe('an embedded driver', () => {
   });
 });
 
-describeUnless(NOT_POSIX).each(['guest', 'owner'] as const)(
+describeUnless(NOT_POSIX).each(['cooperative', 'owner'] as const)(
   'a driver in the calling thread, as its %s',
   (callingThread) => {
     const parent = mkdtempSync(join(tmpdir(), 'aeron-media-driver-'));

@@ -16,7 +16,7 @@ import {
   type AgentInvoker,
   ConfigurationError,
   describeSettings,
-  type ThreadUse,
+  type ThreadSharing,
   toError,
   withFields,
 } from '@aeron/core/internal';
@@ -29,7 +29,7 @@ import { prepareDirectory } from '../shared/prepare-directory.ts';
 import { DriverDiagnostics } from '../status/driver-diagnostics.ts';
 import type { DriverSetup } from './assembled-driver.ts';
 import { deliverAtClose } from './deliver-at-close.ts';
-import { hooksOf, type MediaDriverOptions, planLaunch } from './media-driver-options.ts';
+import { createHooks, type MediaDriverOptions, resolveLaunchConfig } from './media-driver-options.ts';
 import { type RunningDriver, startDriver } from './start-driver.ts';
 
 /** A media driver that this process has launched. */
@@ -66,13 +66,13 @@ export class MediaDriver implements AsyncDisposable {
    * prepared; the signal's reason.
    */
   static async launch(options: MediaDriverOptions = {}): Promise<MediaDriver> {
-    const plan = planLaunch(options);
+    const plan = resolveLaunchConfig(options);
     const { signal } = plan.dependencies;
     signal?.throwIfAborted();
     let driver: MediaDriver | undefined;
     let isCloseRequested = false;
     const diagnostics = new DriverDiagnostics(plan.platform.diagnostics, plan.platform.host.pid, plan.config);
-    const hooks = hooksOf(plan, diagnostics, () => {
+    const hooks = createHooks(plan, diagnostics, () => {
       isCloseRequested = true;
       void driver?.close();
     });
@@ -116,7 +116,7 @@ export class MediaDriver implements AsyncDisposable {
    * @throws AeronError as `launch`.
    */
   static async launchEmbedded(options: MediaDriverOptions = {}): Promise<MediaDriver> {
-    const { config, platform } = planLaunch(options);
+    const { config, platform } = resolveLaunchConfig(options);
     if (config.aeronDirectoryName !== platform.files.canonical(defaultAeronDirectory(platform.host))) {
       return MediaDriver.launch(options);
     }
@@ -160,13 +160,13 @@ export class MediaDriver implements AsyncDisposable {
 
   /** Makes the open driver keep the process alive, which is the default. No effect in INVOKER mode. */
   ref(): this {
-    this.#running.server.holdProcess(true);
+    this.#running.server.setKeepAlive(true);
     return this;
   }
 
   /** Lets the process exit while the driver is open. The driver then ends with it. */
   unref(): this {
-    this.#running.server.holdProcess(false);
+    this.#running.server.setKeepAlive(false);
     return this;
   }
 
@@ -233,7 +233,7 @@ export class MediaDriver implements AsyncDisposable {
 async function startIn(
   directory: OwnedDirectory,
   setup: DriverSetup,
-  callingThread: ThreadUse | undefined,
+  callingThread: ThreadSharing | undefined,
 ): Promise<RunningDriver> {
   const release = (hasStarted: boolean): void => {
     try {

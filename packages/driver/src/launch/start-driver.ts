@@ -10,7 +10,7 @@ import {
   type Server,
   type SocketBufferLimits,
   startServerThread,
-  type ThreadUse,
+  type ThreadSharing,
   threadPlatform,
   toError,
 } from '@aeron/core/internal';
@@ -19,7 +19,7 @@ import type { DriverConfig } from '../config/driver-config.ts';
 import { hasAgentThreads } from '../config/thread-settings.ts';
 import { QUEUE_NAMES, type QueueContents, threadQueues } from '../shared/driver-queues.ts';
 import { cleanUpCrashedDriver } from '../shared/prepare-directory.ts';
-import { agentThreadPlans } from './agent-thread.ts';
+import { agentThreadSpecs } from './agent-thread.ts';
 import { AssembledDriver, type DriverSetup } from './assembled-driver.ts';
 import { driverThreadModule } from './driver-thread-module.ts';
 
@@ -44,7 +44,10 @@ const SHARED_NAMES = { classic: 'aeron-driver', new: 'aeron-md-shd' } as const;
 const CONDUCTOR_NAMES = { classic: 'driver-conductor', new: 'aeron-md-cnd' } as const;
 
 /** @throws AeronError if the driver can't start. */
-export async function startDriver(setup: DriverSetup, callingThread: ThreadUse | undefined): Promise<RunningDriver> {
+export async function startDriver(
+  setup: DriverSetup,
+  callingThread: ThreadSharing | undefined,
+): Promise<RunningDriver> {
   const datagramTransport = setup.platform.datagrams.name;
   if (setup.config.threadingMode === 'INVOKER') {
     const server = invokeServer(await assembleDriverServer(setup));
@@ -56,7 +59,7 @@ export async function startDriver(setup: DriverSetup, callingThread: ThreadUse |
 }
 
 /** Runs the driver in the calling thread, or only its conductor if the other agents have their own threads. */
-export async function startInCallingThread(setup: DriverSetup, use: ThreadUse): ReturnType<typeof runServer> {
+export async function startInCallingThread(setup: DriverSetup, use: ThreadSharing): ReturnType<typeof runServer> {
   const platform = threadPlatform(setup.platform);
   return runServer(await assembleDriverServer({ ...setup, platform }), platform, use);
 }
@@ -107,7 +110,7 @@ async function assembleDriverServer(setup: DriverSetup): Promise<Server> {
     (resources) => new DriverConductor(resources, threadQueues(queues, resources)),
   );
   const { config, stateMemory, resolverCounterIds, security, onError, logger } = driver.resources;
-  const plans = agentThreadPlans({ config, queues, stateMemory, resolverCounterIds, security });
+  const plans = agentThreadSpecs({ config, queues, stateMemory, resolverCounterIds, security });
   try {
     return openServer(driver, await AgentThreads.start(setup.platform, plans, onError, logger));
   } catch (error) {

@@ -50,11 +50,11 @@ export function createNameResolver(
     cycleTimeThresholdExceededCount: counter(SystemCounterId.NAME_RESOLVER_TIME_THRESHOLD_EXCEEDED),
     cycleTimeThresholdNs: config.nameResolverThresholdNs,
   });
-  const resolver = supplier === undefined ? resolverOf(config, counterIds, dependencies, hosts) : supplier(hosts);
+  const resolver = supplier === undefined ? selectResolver(config, counterIds, dependencies, hosts) : supplier(hosts);
   return new TimeTrackingNameResolver(resolver, clock, times, events);
 }
 
-function resolverOf(
+function selectResolver(
   config: NameResolverConfig,
   counterIds: ResolverCounterIds,
   dependencies: NameResolverDependencies,

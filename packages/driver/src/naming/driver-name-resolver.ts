@@ -120,7 +120,7 @@ export class DriverNameResolver implements NameResolverAgent {
     }
     if (this.#bootstrapDeadlineNs <= nowNs) {
       this.#bootstrapDeadlineNs = nowNs + this.#config.resolverBootstrapNeighborResolutionIntervalNs;
-      this.#resolveSilentBootstrap();
+      this.#reResolveInactiveBootstrap();
     }
     this.#dependencies.status.onNeighborCount(this.#neighbors.size);
     this.#dependencies.status.onCacheEntryCount(this.#cache.size);
@@ -186,7 +186,7 @@ export class DriverNameResolver implements NameResolverAgent {
     });
   }
 
-  #resolveSilentBootstrap(): void {
+  #reResolveInactiveBootstrap(): void {
     for (const bootstrap of this.#bootstrap) {
       if (bootstrap.address === undefined || !this.#neighbors.has(bootstrap.address)) {
         bootstrap.resolve(this.#dependencies.onError);
@@ -220,8 +220,8 @@ export class DriverNameResolver implements NameResolverAgent {
     }
     const bytes = parseIpAddress(address.address) ?? entry.address;
     const isCached = this.#cache.update({ name, address: bytes, port, timeOfLastActivityNs });
-    const isOfThisFamily = address.family === this.#localAddress().family;
-    const isNeighbor = !isOfThisFamily || this.#neighbors.onActivity(address, isSelf, timeOfLastActivityNs);
+    const isSameFamily = address.family === this.#localAddress().family;
+    const isNeighbor = !isSameFamily || this.#neighbors.onActivity(address, isSelf, timeOfLastActivityNs);
     if (!isCached || !isNeighbor) {
       this.#dependencies.status.onInvalidPacket();
     }
@@ -342,7 +342,7 @@ export class NeighborTable {
   }
 
   has(address: SocketAddress): boolean {
-    return this.#neighbors.has(keyOf(address));
+    return this.#neighbors.has(neighborKey(address));
   }
 
   /**
@@ -353,7 +353,7 @@ export class NeighborTable {
    * @returns false if the table is full.
    */
   onActivity(address: SocketAddress, isSelf: boolean, timeOfLastActivityNs: number): boolean {
-    const known = this.#neighbors.get(keyOf(address));
+    const known = this.#neighbors.get(neighborKey(address));
     if (known !== undefined) {
       known.timeOfLastActivityNs = isSelf ? timeOfLastActivityNs : known.timeOfLastActivityNs;
       return true;
@@ -361,7 +361,7 @@ export class NeighborTable {
     if (this.size >= MAX_NEIGHBORS) {
       return false;
     }
-    this.#neighbors.set(keyOf(address), { address, timeOfLastActivityNs });
+    this.#neighbors.set(neighborKey(address), { address, timeOfLastActivityNs });
     if (this.#events.isOn.NAME_RESOLUTION_NEIGHBOR_ADDED) {
       this.#events.log('NAME_RESOLUTION_NEIGHBOR_ADDED', { address: address.address, port: address.port });
     }
@@ -383,7 +383,7 @@ export class NeighborTable {
   }
 }
 
-function keyOf({ address, port }: SocketAddress): string {
+function neighborKey({ address, port }: SocketAddress): string {
   return formatAddressAndPort(address, port);
 }
 

@@ -22,7 +22,7 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
-import { type InterfaceText, parseInterfaceText } from '../channels/interface-search.ts';
+import { type InterfaceSpec, parseInterfaceSpec } from '../channels/interface-search.ts';
 import type { NameResolution } from '../channels/name-resolver.ts';
 import { withSocketAdvice } from '../channels/socket-problem.ts';
 import type { DriverNameResolverConfig, DriverNameResolverDependencies } from './resolver-dependencies.ts';
@@ -47,7 +47,7 @@ export class GossipSocket {
   readonly #config: SocketConfig;
   readonly #dependencies: DriverNameResolverDependencies;
   readonly #handler: OnDatagram;
-  readonly #interface: InterfaceText;
+  readonly #interface: InterfaceSpec;
   #resolution: NameResolution | undefined;
   #socket: DatagramSocket | undefined;
 
@@ -56,7 +56,7 @@ export class GossipSocket {
     this.#config = config;
     this.#dependencies = dependencies;
     this.#handler = onDatagram;
-    this.#interface = parseInterfaceText(config.resolverInterface);
+    this.#interface = parseInterfaceSpec(config.resolverInterface);
   }
 
   /** Undefined until the socket is open. */

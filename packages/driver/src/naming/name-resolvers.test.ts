@@ -212,7 +212,7 @@ describe('a configured name resolver', () => {
     const dependencies = {
       ...platform,
       clock: platform.clock,
-      names: platform.names,
+      dns: platform.dns,
       datagrams: platform.datagrams,
       counters,
     };

@@ -21,7 +21,7 @@ import {
 /** The timeout of a name lookup. It is longer than the operating system's usual timeout for a lookup. */
 export const NAME_LOOKUP_TIMEOUT_NS = 30_000_000_000;
 
-type ResolverPlatform = Pick<Platform, 'names' | 'clock'>;
+type ResolverPlatform = Pick<Platform, 'dns' | 'clock'>;
 
 const LOOPBACK: ResolvedAddress = { family: 'IPv4', address: '127.0.0.1' };
 
@@ -50,8 +50,8 @@ class SystemResolution implements NameResolution {
   readonly #deadlineNs: number;
   #result: 'pending' | ResolvedAddress | undefined = 'pending';
 
-  constructor({ names, clock }: ResolverPlatform, host: string) {
-    this.#lookup = names.lookup(host);
+  constructor({ dns, clock }: ResolverPlatform, host: string) {
+    this.#lookup = dns.lookup(host);
     this.#clock = clock;
     this.#deadlineNs = clock.nanoTime() + NAME_LOOKUP_TIMEOUT_NS;
   }
@@ -110,20 +110,20 @@ export function parseCsvTable(text: string): readonly CsvRow[] {
   });
 }
 
-export interface SwitchedCsvRow extends CsvRow {
+export interface ToggledCsvRow extends CsvRow {
   readonly toggle: Pick<AtomicCounter, 'get'>;
 }
 
 /** @source aeron-driver/aeron_csv_table_name_resolver */
 export class CsvNameResolver implements NameResolver {
   readonly name = 'csv';
-  readonly #rows: ReadonlyMap<string, SwitchedCsvRow>;
+  readonly #rows: ReadonlyMap<string, ToggledCsvRow>;
   readonly #delegate: NameResolver;
 
   /**
    * @param delegate resolves the host that a row of the table gives for a name. It also resolves names without a row.
    */
-  constructor(rows: readonly SwitchedCsvRow[], delegate: NameResolver) {
+  constructor(rows: readonly ToggledCsvRow[], delegate: NameResolver) {
     this.#rows = new Map(rows.map((row) => [row.name, row]));
     this.#delegate = delegate;
   }

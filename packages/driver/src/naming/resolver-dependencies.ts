@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the name resolvers are created with. */
 
-import type { Clock, Datagrams, ErrorHandler, Names } from '@aeron/core/internal';
+import type { Clock, Datagrams, Dns, ErrorHandler } from '@aeron/core/internal';
 import type { NameResolver } from '../channels/name-resolver.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import type { CounterMemory, ResolverCounters } from './resolver-counters.ts';
 
 export interface NameResolverDependencies {
   readonly clock: Clock;
-  readonly names: Names;
+  readonly dns: Dns;
   readonly datagrams: Pick<Datagrams, 'open' | 'interfaces'>;
   readonly counters: CounterMemory;
   readonly events: DriverEvents;

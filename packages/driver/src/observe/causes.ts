@@ -4,41 +4,49 @@ import type { Cluster } from './clusters.ts';
 import { type DriverState, type Finding, type LoggedError, RECENT_MS, SEVERITIES } from './driver-state.ts';
 import type { FindingCode } from './finding-codes.ts';
 import type { Flow } from './flows.ts';
-import { purposeOf } from './purpose.ts';
+import { streamPurposeOf } from './stream-purpose.ts';
 
 /** The findings that say that a cluster has an incident. */
-const SIGNS: readonly FindingCode[] = [
+const INCIDENT_INDICATORS: readonly FindingCode[] = [
   'NOT_READY',
   'MEMBER_DISK_FULL',
   'DRIVER_STOPPED',
-  'MEMBER_SILENT',
+  'MEMBER_UNREACHABLE',
   'COMMIT_STALLED',
   'ELECTION',
 ];
 
 /** The problems of a member that can't reach others. */
-const UNREACHABLE = ['WAITING_FOR_MEMBERS', 'NO_QUORUM_HEARD'];
+const UNREACHABLE = ['WAITING_FOR_MEMBERS', 'QUORUM_UNREACHABLE'];
 
 /**
  * The signs that can follow from any other sign, and from those before them. Every sign that is not listed is a cause.
  * If there is no cause, the first of these stands for it.
  */
-const SYMPTOMS = [...UNREACHABLE, 'LOG_STALLED', 'NO_LEADER', 'WAITING', 'MEMBER_SILENT', 'COMMIT_STALLED', 'ELECTION'];
+const SYMPTOMS = [
+  ...UNREACHABLE,
+  'LOG_STALLED',
+  'NO_LEADER',
+  'WAITING',
+  'MEMBER_UNREACHABLE',
+  'COMMIT_STALLED',
+  'ELECTION',
+];
 
 /**
  * The faults that another fault of the same member explains: a repair, and a thread that hangs, whose problem has no
  * code.
  */
-const UNSPECIFIC = ['REPAIR_NEEDED', 'NOT_READY'];
+const GENERIC_FAULTS = ['REPAIR_NEEDED', 'NOT_READY'];
 
 /** The errors of a driver that explain why members can't reach each other. The most specific comes first. */
 const KEY_ERRORS = [
   'SECURITY_UNKNOWN_KEY',
-  'SECURITY_REFUSED',
+  'SECURITY_REJECTED',
   'SECURITY_MISDIRECTED',
   'SECURITY_ENCRYPTED_PEER',
-  'SECURITY_PLAIN_PEER',
-  'SECURITY_OTHER_KEY',
+  'SECURITY_PLAINTEXT_PEER',
+  'SECURITY_KEY_MISMATCH',
 ];
 
 /** What an incident of a cluster can cause in the drivers of its members, besides errors and stalled streams. */
@@ -51,7 +59,7 @@ export function headlineOf({ text }: LoggedError): string {
   return text.slice(0, HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASSES, '') ?? '';
 }
 
-export function codeOf({ text }: LoggedError): string | undefined {
+export function loggedErrorCode({ text }: LoggedError): string | undefined {
   return /^[\w.]+ \[(\w+)\]: /.exec(text)?.[1];
 }
 
@@ -67,12 +75,12 @@ export function fatalErrorOf({ errors }: DriverState): LoggedError | undefined {
  * @param errors reads the driver's error log.
  * @returns that reason, worded like a member's problem.
  */
-export function keyProblemBehind(problem: string, errors: () => readonly LoggedError[]): string[] {
+export function findKeyProblem(problem: string, errors: () => readonly LoggedError[]): string[] {
   const recent = UNREACHABLE.some((code) => problem.includes(`[${code}]`))
     ? errors().filter(({ ageMs }) => ageMs < RECENT_MS)
     : [];
   return KEY_ERRORS.flatMap((code) =>
-    recent.filter((error) => codeOf(error) === code).map((error) => `${headlineOf(error)} [${code}]`),
+    recent.filter((error) => loggedErrorCode(error) === code).map((error) => `${headlineOf(error)} [${code}]`),
   ).slice(0, 1);
 }
 
@@ -82,11 +90,11 @@ export function groupByCause(
   clusters: readonly Cluster[],
   flows: readonly Flow[],
 ): Finding[] {
-  const internalKeys = new Set(flows.filter((flow) => purposeOf(flow) !== undefined).map(({ key }) => key));
+  const internalKeys = new Set(flows.filter((flow) => streamPurposeOf(flow) !== undefined).map(({ key }) => key));
   // An exception in the application's service is no effect of an incident.
   const isRelated = ({ code, flowKey, reportedCode }: Finding): boolean =>
     flowKey === undefined
-      ? SIGNS.includes(code) || (SIDE_EFFECTS.includes(code) && reportedCode !== 'CLUSTER_SERVICE')
+      ? INCIDENT_INDICATORS.includes(code) || (SIDE_EFFECTS.includes(code) && reportedCode !== 'CLUSTER_SERVICE')
       : internalKeys.has(flowKey);
   const rest = new Set(findings);
   const incidents = clusters.flatMap((cluster) => {
@@ -98,47 +106,48 @@ export function groupByCause(
           : isRelated(finding) && (finding.clusterId ?? member.clusterId) === member.clusterId,
       ),
     );
-    const causes = causesAmong(related);
+    const causes = findRootCauses(related);
     for (const finding of causes.length > 0 ? related : []) {
       rest.delete(finding);
     }
     return withSymptoms(causes, related).map((cause) => withAllStopped(cause, cluster));
   });
-  return [...incidents, ...withoutRepeats([...rest])];
+  return [...incidents, ...deduplicateErrors([...rest])];
 }
 
-function kindOf({ code, reportedCode }: Finding): string {
+function findingKind({ code, reportedCode }: Finding): string {
   return code === 'MEMBER_DISK_FULL' ? 'STORAGE_SPACE' : code === 'DRIVER_STOPPED' ? code : (reportedCode ?? code);
 }
 
 /** @returns one finding for each distinct cause; none if the cluster has no incident. */
-function causesAmong(related: readonly Finding[]): Finding[] {
-  const signs = SIGNS.flatMap((code) => related.filter((finding) => finding.code === code));
+function findRootCauses(related: readonly Finding[]): Finding[] {
+  const indicators = INCIDENT_INDICATORS.flatMap((code) => related.filter((finding) => finding.code === code));
   const firstOf = (kinds: readonly string[], among: readonly Finding[]): Finding[] =>
-    kinds.flatMap((kind) => among.filter((finding) => kindOf(finding) === kind)).slice(0, 1);
-  const faults = signs.filter((sign) => !SYMPTOMS.includes(kindOf(sign)));
+    kinds.flatMap((kind) => among.filter((finding) => findingKind(finding) === kind)).slice(0, 1);
+  const faults = indicators.filter((indicator) => !SYMPTOMS.includes(findingKind(indicator)));
   const isExplained = (fault: Finding): boolean =>
-    UNSPECIFIC.includes(kindOf(fault)) &&
-    faults.some((other) => other.driverId === fault.driverId && !UNSPECIFIC.includes(kindOf(other)));
+    GENERIC_FAULTS.includes(findingKind(fault)) &&
+    faults.some((other) => other.driverId === fault.driverId && !GENERIC_FAULTS.includes(findingKind(other)));
   const causes = faults.filter((fault) => !isExplained(fault));
   if (causes.length > 0) {
-    return [...new Set(causes.map(kindOf))].flatMap((kind) => firstOf([kind], causes));
+    return [...new Set(causes.map(findingKind))].flatMap((kind) => firstOf([kind], causes));
   }
-  const isUnreachable = firstOf([...UNREACHABLE, 'MEMBER_SILENT'], signs).length > 0;
-  const logged = isUnreachable ? firstOf([...KEY_ERRORS, 'CLUSTER_PEER_REFUSED'], related) : [];
-  return logged.length > 0 ? logged : firstOf(SYMPTOMS, signs);
+  const isUnreachable = firstOf([...UNREACHABLE, 'MEMBER_UNREACHABLE'], indicators).length > 0;
+  const logged = isUnreachable ? firstOf([...KEY_ERRORS, 'CLUSTER_PEER_REJECTED'], related) : [];
+  return logged.length > 0 ? logged : firstOf(SYMPTOMS, indicators);
 }
 
 /** A symptom goes to the cause of its own kind, or else to a cause on its own driver, or else to the first cause. */
 function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): Finding[] {
   const causeOf = (symptom: Finding): Finding | undefined =>
-    causes.find((cause) => kindOf(cause) === kindOf(symptom)) ??
+    causes.find((cause) => findingKind(cause) === findingKind(symptom)) ??
     causes.find(({ driverId }) => driverId === symptom.driverId) ??
     causes[0];
-  const rankOf = ({ code }: Finding): number => (SIGNS.includes(code) ? SIGNS.indexOf(code) : SIGNS.length);
+  const rankOf = ({ code }: Finding): number =>
+    INCIDENT_INDICATORS.includes(code) ? INCIDENT_INDICATORS.indexOf(code) : INCIDENT_INDICATORS.length;
   const all = related.filter((finding) => !causes.includes(finding)).sort((a, b) => rankOf(a) - rankOf(b));
   return causes.map((cause) =>
-    joined(
+    mergeSymptoms(
       cause,
       all.filter((symptom) => causeOf(symptom) === cause),
     ),
@@ -146,9 +155,10 @@ function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): 
 }
 
 /** A cause is as urgent as the most urgent sign that it explains. */
-function joined(cause: Finding, symptoms: readonly Finding[]): Finding {
-  const signs = [cause, ...symptoms.filter(({ code }) => SIGNS.includes(code))];
-  const severity = SEVERITIES.find((each) => signs.some((sign) => sign.severity === each)) ?? cause.severity;
+function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
+  const indicators = [cause, ...symptoms.filter(({ code }) => INCIDENT_INDICATORS.includes(code))];
+  const severity =
+    SEVERITIES.find((each) => indicators.some((indicator) => indicator.severity === each)) ?? cause.severity;
   const distinct = new Map(symptoms.map((each) => [`${each.driverId} ${each.flowKey} ${each.text}`, each]));
   return symptoms.length === 0 ? cause : { ...cause, severity, symptoms: [...distinct.values()] };
 }
@@ -168,7 +178,7 @@ function withAllStopped(cause: Finding, { nodes }: Cluster): Finding {
 }
 
 /** Logged errors that differ only in their numbers count as one problem. */
-function withoutRepeats(findings: readonly Finding[]): Finding[] {
+function deduplicateErrors(findings: readonly Finding[]): Finding[] {
   const groups = new Map<unknown, [Finding, ...Finding[]]>();
   for (const finding of findings) {
     const key = finding.code === 'ERROR_LOGGED' ? finding.text.replace(/\d+/g, '') : finding;
@@ -179,5 +189,5 @@ function withoutRepeats(findings: readonly Finding[]): Finding[] {
       group.push(finding);
     }
   }
-  return Array.from(groups.values(), ([first, ...others]) => joined(first, others));
+  return Array.from(groups.values(), ([first, ...others]) => mergeSymptoms(first, others));
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { clustersOf, diagnoseConsumer, standingOf } from './clusters.ts';
+import { consumerStatusOf, diagnoseConsumer, groupIntoClusters } from './clusters.ts';
 import type { ConsumerState, DriverState } from './driver-state.ts';
 
 const HOUR_MS = 3_600_000;
@@ -28,7 +28,7 @@ it.each<[Partial<ConsumerState>, string, string[]]>([
   [{ lagMessages: 0, deadLetterCount: 1 }, 'up to date', ['DEAD_LETTERS']],
 ])('a consumer with %j is %s', (info, state, codes) => {
   const consumer = { ...CONSUMER, ...info };
-  expect(standingOf(consumer).state).toBe(state);
+  expect(consumerStatusOf(consumer).state).toBe(state);
   expect([...diagnoseConsumer(consumer, '0')].map(({ code }) => code)).toEqual(codes);
 });
 
@@ -48,5 +48,5 @@ it.each<[string, (string | null)[], number[], string[][]]>([
     const members = [{ clusterId: 0, incarnationId, memberId: memberIds[index] }];
     return { id: `d${index}`, status: 'running', members } as unknown as DriverState;
   });
-  expect(clustersOf(drivers).map(({ nodes }) => nodes.map(({ driver }) => driver.id))).toEqual(expected);
+  expect(groupIntoClusters(drivers).map(({ nodes }) => nodes.map(({ driver }) => driver.id))).toEqual(expected);
 });

@@ -4,7 +4,7 @@
  * docs/internals/typed-services.md#consumers.
  */
 import type { ConsumerState, Diagnosis, DriverState, MemberState } from './driver-state.ts';
-import { countText, durationText } from './wording.ts';
+import { formatCount, formatDuration } from './format.ts';
 
 /**
  * A consumer without an instance counts as stuck once a message is overdue by this long. The time is long enough for
@@ -32,7 +32,7 @@ export interface Cluster {
    * The running member with the latest leadership term, from which the topics are read. All members have the same
    * topics, so it need not be the leader.
    */
-  readonly witness: ClusterNode | undefined;
+  readonly referenceMember: ClusterNode | undefined;
 }
 
 /**
@@ -41,7 +41,7 @@ export interface Cluster {
  * Java members have no incarnation id. If two Java members have the same member id, it is unknown which members belong
  * together, and each is shown alone.
  */
-export function clustersOf(drivers: readonly DriverState[]): Cluster[] {
+export function groupIntoClusters(drivers: readonly DriverState[]): Cluster[] {
   const all = drivers.flatMap((driver) => driver.members.map((member) => ({ driver, member })));
   return [...groupBy(all, ({ member }) => [member.clusterId, incarnationOf(member, all) ?? []].flat().join('-'))]
     .flatMap(([key, nodes]) => {
@@ -49,7 +49,7 @@ export function clustersOf(drivers: readonly DriverState[]): Cluster[] {
       const isAmbiguous = !key.includes('-') && new Set(ids).size < ids.length;
       return isAmbiguous ? [...groupBy(nodes, ({ driver }) => `${key}-${driver.id}`)] : [[key, nodes] as const];
     })
-    .map(([key, nodes]) => ({ key, nodes, witness: witnessOf(nodes) }));
+    .map(([key, nodes]) => ({ key, nodes, referenceMember: findReferenceMember(nodes) }));
 }
 
 /**
@@ -71,7 +71,7 @@ function groupBy(nodes: readonly ClusterNode[], keyOf: (node: ClusterNode) => st
   return groups;
 }
 
-function witnessOf(nodes: readonly ClusterNode[]): ClusterNode | undefined {
+function findReferenceMember(nodes: readonly ClusterNode[]): ClusterNode | undefined {
   const rankOf = ({ member }: ClusterNode): number => 2 * member.termId + Number(member.role === 'LEADER');
   return nodes
     .filter(({ driver, member }) => driver.status === 'running' && member.electionState === 'CLOSED')
@@ -79,11 +79,11 @@ function witnessOf(nodes: readonly ClusterNode[]): ClusterNode | undefined {
 }
 
 /** A follower answers several times a second. */
-const SILENT_MS = 3000;
+const UNREACHABLE_AFTER_MS = 3000;
 
 /** The members that a leader does not hear. */
-export function silentFollowersOf({ followers }: MemberState): MemberState['followers'] {
-  return followers.filter(({ silenceMs }) => silenceMs >= SILENT_MS);
+export function unreachableFollowers({ followers }: MemberState): MemberState['followers'] {
+  return followers.filter(({ lastContactMs }) => lastContactMs >= UNREACHABLE_AFTER_MS);
 }
 
 /** The cluster id, and the incarnation id if there is one. */
@@ -91,15 +91,15 @@ export function clusterText(key: string): string {
   return `Cluster ${key.replace(/-(.*)/, ' ($1)')}`;
 }
 
-export interface ConsumerStanding {
+export interface ConsumerStatus {
   /** Messages that wait on purpose, for a retry or a delay, never make the state worse than `waiting`. */
   readonly state: 'stuck' | 'behind' | 'waiting' | 'working' | 'up to date';
   readonly reason: string;
 }
 
-export function standingOf(consumer: ConsumerState): ConsumerStanding {
+export function consumerStatusOf(consumer: ConsumerState): ConsumerStatus {
   const { lagMessages, overdueMs, instanceCount, retryingCount, delayedCount, done } = consumer;
-  const waited = `a message has been due for ${durationText(overdueMs)}`;
+  const waited = `a message has been due for ${formatDuration(overdueMs)}`;
   if (lagMessages === 0) {
     return { state: 'up to date', reason: instanceCount === 0 ? 'no instance runs' : '' };
   }
@@ -115,15 +115,15 @@ export function standingOf(consumer: ConsumerState): ConsumerStanding {
     return { state: 'behind', reason: waited };
   }
   const waits = [
-    retryingCount > 0 ? `${countText(retryingCount, 'message')} waiting for a retry` : [],
-    delayedCount > 0 ? `${countText(delayedCount, 'message')} delayed` : [],
+    retryingCount > 0 ? `${formatCount(retryingCount, 'message')} waiting for a retry` : [],
+    delayedCount > 0 ? `${formatCount(delayedCount, 'message')} delayed` : [],
   ].flat();
   return { state: waits.length > 0 && done.rate === 0 ? 'waiting' : 'working', reason: waits.join(', ') };
 }
 
 export function* diagnoseConsumer(consumer: ConsumerState, clusterKey: string): Generator<Diagnosis> {
   const { topic, name, deadLetterCount } = consumer;
-  const { state, reason } = standingOf(consumer);
+  const { state, reason } = consumerStatusOf(consumer);
   const subject = `The consumer ${name} of the topic ${topic}`;
   const where = `${clusterText(clusterKey)}: aeron-topics`;
   if (state === 'stuck' || state === 'behind') {
@@ -138,8 +138,8 @@ export function* diagnoseConsumer(consumer: ConsumerState, clusterKey: string): 
     yield {
       code: 'DEAD_LETTERS',
       severity: 'warning',
-      text: `${subject} has given up on ${countText(deadLetterCount ?? 0, 'message')}.`,
-      advice: `${where} dead shows them, and aeron-topics redeliver sends them back.`,
+      text: `${subject} has given up on ${formatCount(deadLetterCount ?? 0, 'message')}.`,
+      advice: `${where} dead shows them, and aeron-topics redrive sends them back.`,
     };
   }
 }

@@ -13,17 +13,17 @@ import {
 } from '@aeron/codecs/internal';
 import { NS_PER_MS, type OpenFile, toError } from '@aeron/core/internal';
 import type { CopiedCounter } from './counter-table.ts';
-import type { AgentState, Count, DriverState } from './driver-state.ts';
+import type { AgentState, CountReading, DriverState } from './driver-state.ts';
 import { copyUsed, ifReadable, withFile } from './file-copies.ts';
 import { readArchives } from './read-archives.ts';
 import { type Clients, readClients } from './read-clients.ts';
 import { copyCounters, copyErrorLog, type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { readErrors } from './read-errors.ts';
 import { readImageLengths, readPublisherPositions } from './read-logs.ts';
-import type { Mark } from './read-marks.ts';
+import type { MarkFileInfo } from './read-mark-files.ts';
 import { readMembers } from './read-members.ts';
 import { readImages, readPublications } from './read-streams.ts';
-import { type Sample, SERVERS_MAX } from './sample.ts';
+import { type DriverSample, SERVERS_MAX } from './sample.ts';
 import { Trends } from './trends.ts';
 
 const LOSS_REPORT_LENGTH_MAX = 1024 * 1024;
@@ -44,15 +44,15 @@ export class DriverObserver {
   }
 
   /** Reads the driver's current state. It never throws: a failure gives a state with the status `unreadable`. */
-  sample(marks: readonly Mark[]): DriverState {
+  sample(markFiles: readonly MarkFileInfo[]): DriverState {
     try {
-      return withFile(this.#platform.files, cncFilePath(this.#directory), (file) => this.#read(file, marks));
+      return withFile(this.#platform.files, cncFilePath(this.#directory), (file) => this.#read(file, markFiles));
     } catch (error) {
       return unreadableDriver(this.#id, this.#directory, toError(error).message);
     }
   }
 
-  #read(file: OpenFile, marks: readonly Mark[]): DriverState {
+  #read(file: OpenFile, markFiles: readonly MarkFileInfo[]): DriverState {
     const { files, clock } = this.#platform;
     const directory = this.#directory;
     const header = readCncHeader(this.#platform, file);
@@ -67,7 +67,7 @@ export class DriverObserver {
     const table = copyCounters(file, header);
     this.#trends.beginSample(clock.nanoTime() / NS_PER_MS);
     this.#clients = readClients(this.#platform, table, this.#clients);
-    const sample = { table, timeMs, marks, trends: this.#trends, clients: this.#clients };
+    const sample = { table, timeMs, markFiles, trends: this.#trends, clients: this.#clients };
     const losses = ifReadable(() =>
       withFile(files, lossReportPath(directory), (report) =>
         readLossReport(copyUsed(report, 0, LOSS_REPORT_LENGTH_MAX)),
@@ -91,7 +91,7 @@ export class DriverObserver {
       agents: readAgents(sample, counters),
       errors: [
         ...readErrors(copyErrorLog(file, header), 'driver', clock.epochMs()),
-        ...marks.flatMap(({ errors }) => errors),
+        ...markFiles.flatMap(({ errors }) => errors),
       ],
       archives: readArchives(sample, files, streams.publications),
       members: readMembers(sample, streams),
@@ -99,7 +99,7 @@ export class DriverObserver {
   }
 }
 
-function readSystemCounters({ table, trends }: Sample): Record<string, Count> {
+function readSystemCounters({ table, trends }: DriverSample): Record<string, CountReading> {
   const values = new Map(table.of({ typeId: 0 }).map(({ id, value }) => [id, value]));
   return Object.fromEntries(SYSTEM_COUNTERS.map(({ id, name }) => [name, trends.count(name, values.get(id))]));
 }
@@ -144,8 +144,8 @@ const SERVER_AGENTS = [
   },
 ];
 
-function readAgents({ table, trends }: Sample, counters: DriverState['counters']): AgentState[] {
-  const ofDriver = ['CONDUCTOR', 'SENDER', 'RECEIVER'].map((agent) => ({
+function readAgents({ table, trends }: DriverSample, counters: DriverState['counters']): AgentState[] {
+  const driverAgents = ['CONDUCTOR', 'SENDER', 'RECEIVER'].map((agent) => ({
     name: agent.toLowerCase(),
     maxCycleNs: counters[`${agent}_MAX_CYCLE_TIME`]?.value ?? 0,
     slowCycles: counters[`${agent}_CYCLE_TIME_THRESHOLD_EXCEEDED`] ?? { value: 0, rate: 0, recent: 0 },
@@ -162,5 +162,5 @@ function readAgents({ table, trends }: Sample, counters: DriverState['counters']
         return { name, maxCycleNs: counter.value, slowCycles: trends.count(`cycles ${counter.id}`, count?.value) };
       }),
   );
-  return [...ofDriver, ...ofServers];
+  return [...driverAgents, ...ofServers];
 }

@@ -6,13 +6,13 @@
  */
 import type { FindingCode } from './finding-codes.ts';
 
-export interface Reading {
+export interface MetricReading {
   readonly value: number;
   /** Growth per second since the sample before. */
   readonly rate: number;
 }
 
-export interface Count extends Reading {
+export interface CountReading extends MetricReading {
   /** How much the count has grown recently. It goes back to 0 whenever the count stays unchanged for 30 s. */
   readonly recent: number;
 }
@@ -28,7 +28,7 @@ export interface SubscriberState {
   readonly id: number;
   readonly client: ClientState;
   readonly isTethered: boolean;
-  readonly consumed: Reading;
+  readonly consumed: MetricReading;
   readonly backlogBytes: number;
   /** For how long it has had data to read, and read none. */
   readonly stalledMs: number;
@@ -44,8 +44,8 @@ export interface StreamState {
   readonly sessionId: number;
   readonly channel: string;
   /** The position up to which the stream was published or, for an image, received without gaps. */
-  readonly position: Reading;
-  readonly naks: Count;
+  readonly position: MetricReading;
+  readonly naks: CountReading;
   /** Memory that its log holds. Null if the driver does not tell, as with the Java and C drivers. */
   readonly memoryBytes: number | null;
   readonly subscribers: readonly SubscriberState[];
@@ -55,7 +55,7 @@ export interface PublicationState extends StreamState {
   readonly client: ClientState;
   readonly limit: number;
   /** Null for IPC. */
-  readonly sender: { readonly sent: Reading; readonly limit: number; readonly backPressure: Count } | null;
+  readonly sender: { readonly sent: MetricReading; readonly limit: number; readonly backPressure: CountReading } | null;
   /** For how long the publication's window has been full in every sample. */
   readonly backPressuredMs: number;
   /** For how long the publisher has stood still at its limit. */
@@ -67,14 +67,14 @@ export interface ImageState extends StreamState {
   readonly highWaterMark: number;
   /** For how long the same gap has been open. */
   readonly gapMs: number;
-  readonly lostBytes: Count;
+  readonly lostBytes: CountReading;
 }
 
 export interface AgentState {
   readonly name: string;
   readonly maxCycleNs: number;
   /** Duty cycles that exceeded the agent's threshold. */
-  readonly slowCycles: Count;
+  readonly slowCycles: CountReading;
 }
 
 export interface LoggedError {
@@ -93,7 +93,7 @@ export interface RecordingState {
   /** The recording's length. Null if the catalog could not be read. */
   readonly bytes: number | null;
   /** The recording's current position. Null once the recording has stopped. */
-  readonly recorded: Reading | null;
+  readonly recorded: MetricReading | null;
 }
 
 export interface ArchiveState {
@@ -102,8 +102,8 @@ export interface ArchiveState {
   readonly directory: string | null;
   readonly freeBytes: number | null;
   readonly recordedBytes: number | null;
-  readonly written: Reading;
-  readonly read: Reading;
+  readonly written: MetricReading;
+  readonly read: MetricReading;
   readonly sessionCount: number;
   /** The active recordings, followed by the latest stopped recordings. */
   readonly recordings: readonly RecordingState[];
@@ -121,9 +121,9 @@ export interface MemberState {
   /** `CLOSED` outside of elections. */
   readonly electionState: string;
   readonly electionMs: number;
-  readonly elections: Count;
+  readonly elections: CountReading;
   readonly termId: number;
-  readonly commit: Reading;
+  readonly commit: MetricReading;
   /** Null while the member records no log. */
   readonly appendPosition: number | null;
   /** For how long the commit position has stood still while appended entries were waiting to be committed. */
@@ -133,7 +133,7 @@ export interface MemberState {
   /** Whether it has less free disk space than its storage reserve. Such a member may still be ready. */
   readonly isDiskLow: boolean;
   /** The other members, and for how long this one has not heard them. Only a leader has them, and no Java member. */
-  readonly followers: readonly { readonly memberId: number; readonly silenceMs: number }[];
+  readonly followers: readonly { readonly memberId: number; readonly lastContactMs: number }[];
   readonly snapshotCount: number;
   readonly sessions: readonly { readonly id: number; readonly description: string }[];
   /** The named consumers that are furthest behind, among those that read the topics and events of the typed service. */
@@ -144,7 +144,7 @@ export interface MemberState {
 
 export interface TopicState {
   readonly name: string;
-  readonly published: Reading;
+  readonly published: MetricReading;
   readonly bytes: number;
 }
 
@@ -157,7 +157,7 @@ export interface ConsumerState {
   readonly overdueMs: number;
   /** For how long it has had messages, and finished none. */
   readonly idleMs: number;
-  readonly done: Reading;
+  readonly done: MetricReading;
   readonly instanceCount: number;
   readonly retryingCount: number;
   readonly delayedCount: number;
@@ -179,7 +179,7 @@ export interface DriverState {
   /** The free space on the file system that holds the driver's directory. */
   readonly freeBytes: number | null;
   /** The system counters, keyed by their names in the table of system counters. */
-  readonly counters: Readonly<Record<string, Count>>;
+  readonly counters: Readonly<Record<string, CountReading>>;
   readonly publications: readonly PublicationState[];
   readonly images: readonly ImageState[];
   readonly agents: readonly AgentState[];
@@ -195,7 +195,7 @@ export const SEVERITIES = ['critical', 'warning', 'notice'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /** A condition is reported only after it has lasted this long. Shorter ones are part of normal operation. */
-export const LASTING_MS = 2000;
+export const MIN_DURATION_MS = 2000;
 /** An event is reported for this long. */
 export const RECENT_MS = 30_000;
 

@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The table "What each symptom means" of docs/guides/operating/driver.md, as rules. */
-import { parseLongDatagramsWarning } from '../channels/long-datagrams-text.ts';
-import { codeOf, fatalErrorOf, groupByCause, headlineOf } from './causes.ts';
-import { clustersOf, diagnoseConsumer, silentFollowersOf } from './clusters.ts';
+import { parseLargeDatagramsWarning } from '../channels/large-datagrams-warning.ts';
+import { fatalErrorOf, groupByCause, headlineOf, loggedErrorCode } from './causes.ts';
+import { diagnoseConsumer, groupIntoClusters, unreachableFollowers } from './clusters.ts';
 import {
   type ArchiveState,
   type Diagnosis,
   type DriverState,
   type Finding,
-  LASTING_MS,
   type MemberState,
+  MIN_DURATION_MS,
   RECENT_MS,
   SEVERITIES,
 } from './driver-state.ts';
 import type { FindingCode } from './finding-codes.ts';
-import { backlogOf, bottleneckOf, type Flow, type FlowReader, flowsOf } from './flows.ts';
-import { bytesText, clientText, countText, driverText, durationText, memberText } from './wording.ts';
+import { backlogOf, bottleneckOf, buildFlows, type Flow, type FlowReader } from './flows.ts';
+import { describeClient, describeDriver, describeMember, formatBytes, formatCount, formatDuration } from './format.ts';
 
 /**
  * @returns the causes, most urgent first, each with its symptoms. Within one severity, the incidents of clusters come
  * first, then consumers, streams and drivers. Packet loss comes last, because it only delays messages.
  */
-export function explain(drivers: readonly DriverState[], flows: readonly Flow[] = flowsOf(drivers)): Finding[] {
-  const clusters = clustersOf(drivers);
+export function explain(drivers: readonly DriverState[], flows: readonly Flow[] = buildFlows(drivers)): Finding[] {
+  const clusters = groupIntoClusters(drivers);
   const findings = [
-    ...clusters.flatMap(({ key, witness }) =>
+    ...clusters.flatMap(({ key, referenceMember: witness }) =>
       (witness?.member.consumers ?? [])
         .toSorted((a, b) => b.overdueMs - a.overdueMs)
         .flatMap((consumer) => [...diagnoseConsumer(consumer, key)])
@@ -51,15 +51,17 @@ const DISK_FULL_SOON_MS = 600_000;
 const LONG_ELECTION_MS = 30_000;
 
 /** Members keep serving if no majority outvotes them. Such an error must not hide behind other warnings. */
-const DIVERGENCE_CODES = ['CLUSTER_DIVERGED', 'CLUSTER_VERSIONS_DISAGREE'];
+const DIVERGENCE_CODES = ['CLUSTER_DIVERGED', 'CLUSTER_VERSIONS_DIVERGED'];
 
 /** What to do about the problem of a member, by its code. The recovery guide has the details. */
 const MEMBER_ADVICE: Readonly<Record<string, string>> = {
   WAITING: 'If this lasts, check what it waits for.',
   WAITING_FOR_MEMBERS: 'Start the members in memberIds, and check the network in both directions.',
-  NO_QUORUM_HEARD: 'Start the members in silentIds. If they run, check the network of this member in both directions.',
-  CLUSTER_PEER_REFUSED: 'Correct the setting or the volume on the member that differs from the others, and restart it.',
-  WRONG_ADDRESS: 'Correct the member list or /etc/hosts, and restart the member.',
+  QUORUM_UNREACHABLE:
+    'Start the members in unreachableIds. If they run, check the network of this member in both directions.',
+  CLUSTER_PEER_REJECTED:
+    'Correct the setting or the volume on the member that differs from the others, and restart it.',
+  ADDRESS_MISCONFIGURED: 'Correct the member list or /etc/hosts, and restart the member.',
   STORAGE_SPACE: 'Add disk space. Keep the other members running.',
   REPAIR_NEEDED: 'It repairs itself if it can reach the archives of the other members. Keep them running.',
 };
@@ -67,25 +69,25 @@ const MEMBER_ADVICE: Readonly<Record<string, string>> = {
 /** System counters that should not grow. The name of the counter is the code of the finding. */
 const SYMPTOMS: Partial<Record<FindingCode, { readonly text: (count: number) => string; readonly advice: string }>> = {
   SHORT_SENDS: {
-    text: (count) => `Sockets have refused ${countText(count, 'datagram')}.`,
+    text: (count) => `Sockets have refused ${formatCount(count, 'datagram')}.`,
     advice:
       'Check that the receiving drivers run and are reachable. If they are, raise so-sndbuf and net.core.wmem_max.',
   },
   CLIENT_TIMEOUTS: {
-    text: (count) => `The driver has dropped ${countText(count, 'client')} that ended or sent no heartbeat.`,
+    text: (count) => `The driver has dropped ${formatCount(count, 'client')} that ended or sent no heartbeat.`,
     advice:
       'If the program still runs, it may block its event loop or pause for garbage collection, or the machine may swap. Split long work into short steps.',
   },
   LOSS_GAP_FILLS: {
-    text: (count) => `Unreliable streams have skipped ${countText(count, 'gap')}.`,
+    text: (count) => `Unreliable streams have skipped ${formatCount(count, 'gap')}.`,
     advice: 'Subscribers never get this data. Raise so-rcvbuf, or remove reliable=false.',
   },
   UNBLOCKED_PUBLICATIONS: {
-    text: (count) => `The driver has skipped ${countText(count, 'unfinished message')}.`,
+    text: (count) => `The driver has skipped ${formatCount(count, 'unfinished message')}.`,
     advice: 'A publisher died while it wrote, or did not commit or abort a claim.',
   },
   INVALID_PACKETS: {
-    text: (count) => `The driver has received ${countText(count, 'invalid packet')}.`,
+    text: (count) => `The driver has received ${formatCount(count, 'invalid packet')}.`,
     advice: 'Find the program that sends something other than Aeron frames to its ports.',
   },
 };
@@ -95,16 +97,16 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
     yield {
       code: 'UNREADABLE',
       severity: 'warning',
-      text: `Can't read ${driverText(driver)}: ${driver.problem}`,
+      text: `Can't read ${describeDriver(driver)}: ${driver.problem}`,
       advice: 'Check that it exists, and that this user may read it.',
     };
   } else if (driver.status === 'stopped') {
-    const losses = driver.members.map((member) => `${memberText(member)} of cluster ${member.clusterId} is down. `);
+    const losses = driver.members.map((member) => `${describeMember(member)} of cluster ${member.clusterId} is down. `);
     const fatal = fatalErrorOf(driver);
     const reason = fatal === undefined ? '' : ` The ${fatal.source} has logged: ${headlineOf(fatal)}`;
     yield {
       code: 'DRIVER_STOPPED',
-      reportedCode: fatal && codeOf(fatal),
+      reportedCode: fatal && loggedErrorCode(fatal),
       severity: 'critical',
       text: `${losses.join('')}The driver in process ${driver.pid} has ended or hangs.${reason}`,
       advice: 'Its clients get DRIVER_TIMEOUT. Read its error log. If the process has ended, start it again.',
@@ -129,15 +131,15 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
     yield {
       code: 'SLOW_CYCLE',
       severity: maxCycleNs >= 1e9 ? 'warning' : 'notice',
-      text: `The ${name} had ${countText(slowCycles.recent, 'slow duty cycle')}. Its longest so far took ${durationText(maxCycleNs / 1e6)}.`,
+      text: `The ${name} had ${formatCount(slowCycles.recent, 'slow duty cycle')}. Its longest so far took ${formatDuration(maxCycleNs / 1e6)}.`,
       advice: 'This causes latency peaks. Run fewer spinning threads, or give it a core of its own.',
     };
   }
   for (const error of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
-    if (parseLongDatagramsWarning(error.text) !== undefined) {
+    if (parseLargeDatagramsWarning(error.text) !== undefined) {
       continue; // this warning is reported with its stream instead
     }
-    const reportedCode = codeOf(error);
+    const reportedCode = loggedErrorCode(error);
     const text = `The ${error.source} has logged: ${headlineOf(error)}${reportedCode ? ` [${reportedCode}]` : ''}`;
     yield { code: 'ERROR_LOGGED', severity: 'warning', text, advice: error.advice, reportedCode };
   }
@@ -145,7 +147,7 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
     yield {
       code: 'MEMORY_LOW',
       severity: 'warning',
-      text: `The driver's directory has only ${bytesText(freeBytes)} free.`,
+      text: `The driver's directory has only ${formatBytes(freeBytes)} free.`,
       advice: 'Publishers crash if it fills up. Close unused publications, use smaller terms, or enlarge /dev/shm.',
     };
   }
@@ -155,16 +157,16 @@ function diagnoseArchive({ id, freeBytes, written }: ArchiveState): Diagnosis[] 
   if (freeBytes === null || freeBytes >= Math.max(LOW_DISK_BYTES, (written.rate * DISK_FULL_SOON_MS) / 1000)) {
     return [];
   }
-  const outlook =
-    written.rate > 0 ? ` At this rate it is full in ${durationText((1000 * freeBytes) / written.rate)}.` : '';
-  const text = `The disk of archive ${id} has ${bytesText(freeBytes)} free.${outlook}`;
+  const forecast =
+    written.rate > 0 ? ` At this rate it is full in ${formatDuration((1000 * freeBytes) / written.rate)}.` : '';
+  const text = `The disk of archive ${id} has ${formatBytes(freeBytes)} free.${forecast}`;
   return [
     { code: 'DISK_LOW', severity: 'warning', text, advice: 'Add disk space, or purge recordings that nobody needs.' },
   ];
 }
 
 function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
-  const subject = `${memberText(member)} of cluster ${member.clusterId}`;
+  const subject = `${describeMember(member)} of cluster ${member.clusterId}`;
   for (const problem of member.problems) {
     const reportedCode = /\[(\w+)\]$/.exec(problem)?.[1];
     yield {
@@ -185,11 +187,11 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
       advice: 'Add disk space, or delete data in the cluster. Keep the other members running.',
     };
   }
-  for (const { memberId, silenceMs } of silentFollowersOf(member)) {
+  for (const { memberId, lastContactMs } of unreachableFollowers(member)) {
     yield {
-      code: 'MEMBER_SILENT',
+      code: 'MEMBER_UNREACHABLE',
       severity: 'warning',
-      text: `The leader of cluster ${member.clusterId} has not heard member ${memberId} for ${durationText(silenceMs)}.`,
+      text: `The leader of cluster ${member.clusterId} has not heard member ${memberId} for ${formatDuration(lastContactMs)}.`,
       advice: 'Start that member, or check the network. Do not take another member down meanwhile.',
     };
   }
@@ -198,11 +200,11 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
     const since =
       member.electionMs === 0
         ? 'is in an election'
-        : `has been in an election for at least ${durationText(member.electionMs)}`;
+        : `has been in an election for at least ${formatDuration(member.electionMs)}`;
     const severity = member.electionMs >= LONG_ELECTION_MS ? 'critical' : 'warning';
     yield { code: 'ELECTION', severity, text: `${subject} ${since}, in state ${member.electionState}.`, advice };
-  } else if (member.uncommittedMs >= LASTING_MS) {
-    const text = `${subject} has new entries, but has committed none for ${durationText(member.uncommittedMs)}.`;
+  } else if (member.uncommittedMs >= MIN_DURATION_MS) {
+    const text = `${subject} has new entries, but has committed none for ${formatDuration(member.uncommittedMs)}.`;
     yield { code: 'COMMIT_STALLED', severity: 'critical', text, advice };
   }
 }
@@ -215,42 +217,42 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
  */
 const SMALL_BACKLOG_BYTES = 16 * 1024;
 /** Any network loses a packet now and then. Fewer NAKs than this are a notice, and not a warning. */
-const MANY_NAKS = 10;
+const NAK_THRESHOLD = 10;
 const SLOW_ADVICE = 'Read faster. If it may miss messages, subscribe with tether=false.';
 const POLL_ADVICE =
   'Check that it still polls. If it may miss messages, subscribe with tether=false. If it polls, a publisher may not have committed a claim: the driver skips that after aeron.publication.unblock.timeout.';
 
 function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<Diagnosis> {
-  const dropped = longDatagramsDropped(flow, drivers);
+  const dropped = largeDatagramsDropped(flow, drivers);
   if (dropped !== undefined) {
     yield dropped; // the other symptoms follow from it
     return;
   }
   const { publication, source } = flow;
-  const isBackPressured = (publication?.backPressuredMs ?? 0) >= LASTING_MS;
+  const isBackPressured = (publication?.backPressuredMs ?? 0) >= MIN_DURATION_MS;
   const bottleneck = isBackPressured ? bottleneckOf(flow) : undefined;
   if (isBackPressured) {
-    yield bottleneck === undefined ? heldByFlowControl(flow) : heldBySubscriber(flow, bottleneck);
+    yield bottleneck === undefined ? blockedByFlowControl(flow) : blockedBySubscriber(flow, bottleneck);
   }
   for (const reader of flow.readers.filter((each) => each !== bottleneck)) {
     const { stalledMs, backlogBytes, windowFullMs, isTethered } = reader.subscriber;
-    if (windowFullMs >= LASTING_MS && isTethered) {
+    if (windowFullMs >= MIN_DURATION_MS && isTethered) {
       yield windowFull(flow, reader);
-    } else if (stalledMs >= LASTING_MS) {
+    } else if (stalledMs >= MIN_DURATION_MS) {
       yield {
         code: 'SUBSCRIBER_STALLED',
         severity: backlogBytes < SMALL_BACKLOG_BYTES ? 'notice' : 'warning',
-        text: `${subscriberText(flow, reader)} has not read for ${durationText(stalledMs)}, with ${bytesText(backlogBytes)} waiting.`,
+        text: `${subscriberText(flow, reader)} has not read for ${formatDuration(stalledMs)}, with ${formatBytes(backlogBytes)} waiting.`,
         advice: POLL_ADVICE,
       };
     }
   }
   const onlyHoldsSocket = source.channel.includes('accepts-paths=true');
-  if (publication !== undefined && publication.unconnectedMs >= LASTING_MS && !onlyHoldsSocket) {
+  if (publication !== undefined && publication.unconnectedMs >= MIN_DURATION_MS && !onlyHoldsSocket) {
     yield {
       code: 'NOT_CONNECTED',
       severity: 'notice',
-      text: `The publisher of stream ${source.streamId} in ${clientText(publication.client)} has no subscriber.`,
+      text: `The publisher of stream ${source.streamId} in ${describeClient(publication.client)} has no subscriber.`,
       advice: `Check that the subscriber of ${source.channel} runs. If it does, compare channel and stream id on both sides, and over UDP check the firewall.`,
     };
   }
@@ -262,15 +264,15 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
  * driver. The warning counts only while the stream still asks for lost data, because the path may have been repaired
  * after the warning was logged.
  */
-function longDatagramsDropped({ source, images }: Flow, drivers: readonly DriverState[]): Diagnosis | undefined {
+function largeDatagramsDropped({ source, images }: Flow, drivers: readonly DriverState[]): Diagnosis | undefined {
   const isStuck = images.length === 0 ? source.naks.rate > 0 : images.some(({ gapMs }) => gapMs > 0);
   const warning = (isStuck ? drivers : [])
     .flatMap(({ errors }) => errors.filter(({ ageMs }) => ageMs < RECENT_MS))
-    .map(({ text }) => parseLongDatagramsWarning(text))
+    .map(({ text }) => parseLargeDatagramsWarning(text))
     .find((found) => found?.streamId === source.streamId && found.sessionId === source.sessionId);
   return (
     warning && {
-      code: 'LONG_DATAGRAMS_DROPPED',
+      code: 'LARGE_DATAGRAMS_DROPPED',
       severity: 'critical',
       text: `Stream ${source.streamId} has stopped, because the network seems to drop its long datagrams. Short ones arrive.`,
       advice: `Add the publication again with mtu=${warning.mtuLength} in its channel. Or repair the path: a tunnel or a firewall is the usual cause.`,
@@ -278,21 +280,21 @@ function longDatagramsDropped({ source, images }: Flow, drivers: readonly Driver
   );
 }
 
-function heldBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
+function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
   const { stalledMs } = reader.subscriber;
   const subject = subscriberText(flow, reader);
-  if (stalledMs >= LASTING_MS && isBlocked(flow)) {
+  if (stalledMs >= MIN_DURATION_MS && isBlocked(flow)) {
     return {
-      code: 'SUBSCRIBER_BLOCKS',
+      code: 'SUBSCRIBER_BLOCKING',
       severity: 'critical',
-      text: `${subject} has not read for ${durationText(stalledMs)} and is blocking its publisher.`,
+      text: `${subject} has not read for ${formatDuration(stalledMs)} and is blocking its publisher.`,
       advice: POLL_ADVICE,
     };
   }
   return {
     code: 'SUBSCRIBER_SLOW',
     severity: 'warning',
-    text: `${subject} ${paceText(reader)} and is slowing its publisher down.`,
+    text: `${subject} ${formatThroughput(reader)} and is slowing its publisher down.`,
     advice: SLOW_ADVICE,
   };
 }
@@ -304,20 +306,20 @@ function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
   return {
     code: 'RECEIVER_WINDOW_FULL',
     severity: 'warning',
-    text: `${subscriberText(flow, reader)} ${paceText(reader)}, and its ${bytesText(backlogBytes)} of unread data fill the receiver window.`,
-    advice: `${unseen}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= LASTING_MS ? 'Check that it still polls.' : SLOW_ADVICE}`,
+    text: `${subscriberText(flow, reader)} ${formatThroughput(reader)}, and its ${formatBytes(backlogBytes)} of unread data fill the receiver window.`,
+    advice: `${unseen}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= MIN_DURATION_MS ? 'Check that it still polls.' : SLOW_ADVICE}`,
   };
 }
 
-function paceText({ subscriber: { stalledMs, consumed } }: FlowReader): string {
-  return stalledMs > 0 ? `has not read for ${durationText(stalledMs)}` : `reads ${bytesText(consumed.rate)}/s`;
+function formatThroughput({ subscriber: { stalledMs, consumed } }: FlowReader): string {
+  return stalledMs > 0 ? `has not read for ${formatDuration(stalledMs)}` : `reads ${formatBytes(consumed.rate)}/s`;
 }
 
 function isBlocked({ publication }: Flow): boolean {
-  return (publication?.blockedMs ?? 0) >= LASTING_MS;
+  return (publication?.blockedMs ?? 0) >= MIN_DURATION_MS;
 }
 
-function heldByFlowControl(flow: Flow): Diagnosis {
+function blockedByFlowControl(flow: Flow): Diagnosis {
   const { streamId } = flow.source;
   const rate = flow.publication?.sender?.sent.rate ?? 0;
   const where =
@@ -329,7 +331,7 @@ function heldByFlowControl(flow: Flow): Diagnosis {
     return {
       code: 'SENDER_BLOCKED',
       severity: 'critical',
-      text: `Stream ${streamId} is not being sent, and its publisher is blocked with ${bytesText(backlogOf(flow))} waiting.`,
+      text: `Stream ${streamId} is not being sent, and its publisher is blocked with ${formatBytes(backlogOf(flow))} waiting.`,
       advice:
         flow.source.naks.rate > 0
           ? 'Its receivers keep asking for lost data. Check that the mtu of the channel fits the network.'
@@ -339,7 +341,7 @@ function heldByFlowControl(flow: Flow): Diagnosis {
   return {
     code: 'SENDER_LIMITED',
     severity: 'warning',
-    text: `Stream ${streamId} is sent at ${bytesText(rate)}/s, which is less than its publisher offers.`,
+    text: `Stream ${streamId} is sent at ${formatBytes(rate)}/s, which is less than its publisher offers.`,
     advice: `${advice} Only if all subscribers keep up, and the drivers have CPU time left, raise rcv-wnd and so-rcvbuf.`,
   };
 }
@@ -348,21 +350,21 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
   const gapMs = images.reduce((longest, image) => Math.max(longest, image.gapMs), 0);
   const lostBytes = images.reduce((sum, image) => sum + image.lostBytes.recent, 0);
   const naks = images.reduce((most, image) => Math.max(most, image.naks.recent), source.naks.recent);
-  if (gapMs >= LASTING_MS) {
+  if (gapMs >= MIN_DURATION_MS) {
     yield {
       code: 'GAP_OPEN',
       severity: 'critical',
-      text: `Stream ${source.streamId} has waited ${durationText(gapMs)} for lost data.`,
+      text: `Stream ${source.streamId} has waited ${formatDuration(gapMs)} for lost data.`,
       advice: 'Check that NAKs reach the sender, and that the mtu of the channel fits the network.',
     };
   } else if (naks > 0 || lostBytes > 0) {
     const amount =
       lostBytes > 0
-        ? `${bytesText(lostBytes)} did not arrive at first`
-        : `its receivers sent ${countText(naks, 'NAK')}`;
+        ? `${formatBytes(lostBytes)} did not arrive at first`
+        : `its receivers sent ${formatCount(naks, 'NAK')}`;
     yield {
       code: 'LOSS',
-      severity: naks > 0 && naks < MANY_NAKS ? 'notice' : 'warning',
+      severity: naks > 0 && naks < NAK_THRESHOLD ? 'notice' : 'warning',
       text: `Stream ${source.streamId} is losing packets: ${amount}.`,
       advice:
         'Retransmitted messages arrive late. Usually a socket buffer is full: raise so-rcvbuf, or use a smaller window.',
@@ -372,5 +374,5 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
 
 function subscriberText({ source }: Flow, { driver, subscriber }: FlowReader): string {
   const where = driver.machine === '' ? '' : ` on ${driver.machine}`;
-  return `The subscriber of stream ${source.streamId} in ${clientText(subscriber.client)}${where}`;
+  return `The subscriber of stream ${source.streamId} in ${describeClient(subscriber.client)}${where}`;
 }

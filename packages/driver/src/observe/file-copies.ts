@@ -10,7 +10,7 @@ import { AeronError, AtomicBuffer, type Files, type OpenFile, withFields } from 
  * a row.
  */
 const PROBE_LENGTH = 1024;
-const FIRST_GUESS = 8 * PROBE_LENGTH;
+const INITIAL_READ_BYTES = 8 * PROBE_LENGTH;
 
 export function withFile<T>(files: Files, path: string, read: (file: OpenFile) => T): T {
   if (files.kind(path) !== 'file') {
@@ -25,7 +25,7 @@ export function withFile<T>(files: Files, path: string, read: (file: OpenFile) =
 }
 
 /** What lies beyond the end of the file reads as zeros. */
-export function copyRange(file: OpenFile, offset: number, length: number): AtomicBuffer {
+export function readFileRange(file: OpenFile, offset: number, length: number): AtomicBuffer {
   const bytes = new Uint8Array(length);
   file.read(offset, bytes, 0, length);
   return new AtomicBuffer(bytes);
@@ -33,11 +33,11 @@ export function copyRange(file: OpenFile, offset: number, length: number): Atomi
 
 /** Copies the used part of a table that fills from its start. Most of such a table is empty. */
 export function copyUsed(file: OpenFile, offset: number, maxLength: number): AtomicBuffer {
-  let length = FIRST_GUESS;
-  while (length < maxLength && copyRange(file, offset + length - PROBE_LENGTH, PROBE_LENGTH).bytes.some(Boolean)) {
+  let length = INITIAL_READ_BYTES;
+  while (length < maxLength && readFileRange(file, offset + length - PROBE_LENGTH, PROBE_LENGTH).bytes.some(Boolean)) {
     length *= 2;
   }
-  return copyRange(file, offset, Math.min(length, maxLength));
+  return readFileRange(file, offset, Math.min(length, maxLength));
 }
 
 /**

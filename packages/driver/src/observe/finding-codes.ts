@@ -2,7 +2,7 @@
 
 /** The codes of findings. As in `WARNING_CODES`, each row is the condition under which its code may be reported. */
 export const FINDING_CODES = {
-  SUBSCRIBER_BLOCKS: "A subscriber has stopped reading, so its publisher can't send.",
+  SUBSCRIBER_BLOCKING: "A subscriber has stopped reading, so its publisher can't send.",
   SUBSCRIBER_SLOW: 'A subscriber reads so slowly that its publisher must wait.',
   RECEIVER_WINDOW_FULL:
     "A subscriber of a UDP stream does not keep up, so its driver holds the sender back. The subscriber's driver alone shows this.",
@@ -15,7 +15,7 @@ export const FINDING_CODES = {
   NOT_CONNECTED: 'A publisher has no subscriber.',
   LOSS: 'The network loses packets, so the driver must send them again. Fewer than 10 NAKs are only a notice.',
   GAP_OPEN: 'A stream has stopped, because lost data has still not arrived after 2 s.',
-  LONG_DATAGRAMS_DROPPED:
+  LARGE_DATAGRAMS_DROPPED:
     'A stream has stopped, because the network drops its long packets. The finding names the `mtu` that you should use.',
   SHORT_SENDS: 'The operating system has refused to send some packets.',
   CLIENT_TIMEOUTS: 'The driver has disconnected a program that had crashed or no longer responded.',
@@ -28,7 +28,7 @@ export const FINDING_CODES = {
   DISK_LOW: "An archive's disk has less than 1 GiB free, or will be full within ten minutes at the current speed.",
   MEMBER_DISK_FULL: 'A cluster member has less free disk space than `aeron.cluster.storage.reserve.bytes`.',
   ELECTION: 'A cluster member is taking part in the election of a leader.',
-  MEMBER_SILENT:
+  MEMBER_UNREACHABLE:
     'The leader of a cluster has not heard a member for 3 seconds. That member is down, paused or cut off.',
   COMMIT_STALLED:
     "A cluster member has received new commands, but can't run them yet. Too few members have confirmed that they have stored these commands.",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Joins each publication with its images in all known drivers, and finds the subscriber that holds it back. */
 import type { DriverState, ImageState, PublicationState, StreamState, SubscriberState } from './driver-state.ts';
-import { channelParameter, countText } from './wording.ts';
+import { channelParameter, formatCount } from './format.ts';
 
 export interface FlowReader {
   readonly driver: DriverState;
@@ -26,7 +26,7 @@ export interface Flow {
 }
 
 /** Builds the flows of all running drivers. Stopped drivers are left out, because their positions are out of date. */
-export function flowsOf(drivers: readonly DriverState[]): Flow[] {
+export function buildFlows(drivers: readonly DriverState[]): Flow[] {
   const running = drivers.filter(({ status }) => status === 'running');
   const flows: Flow[] = [];
   const senders = new Map<string, Flow>();
@@ -39,14 +39,14 @@ export function flowsOf(drivers: readonly DriverState[]): Flow[] {
   for (const driver of running) {
     for (const publication of driver.publications) {
       const flow = add(driver, publication, publication);
-      for (const name of publication.sender === null ? [] : namesOf(publication)) {
+      for (const name of publication.sender === null ? [] : matchKeysOf(publication)) {
         senders.set(name, senders.get(name) ?? flow);
       }
     }
   }
   for (const driver of running) {
     for (const image of driver.images) {
-      const [exact, loose] = namesOf(image);
+      const [exact, loose] = matchKeysOf(image);
       const flow = senders.get(exact) ?? senders.get(loose) ?? add(driver, image);
       flow.images.push(image);
       for (const subscriber of image.subscribers) {
@@ -62,7 +62,7 @@ export function flowsOf(drivers: readonly DriverState[]): Flow[] {
  * can have the same session id if users have chosen it. The loose key omits the endpoint, because the two sides can
  * spell the endpoint differently.
  */
-function namesOf({ streamId, sessionId, channel }: StreamState): [exact: string, loose: string] {
+function matchKeysOf({ streamId, sessionId, channel }: StreamState): [exact: string, loose: string] {
   const loose = `${streamId} ${sessionId}`;
   return [`${loose} ${channelParameter(channel, 'endpoint')}`, loose];
 }
@@ -108,13 +108,13 @@ export function bottleneckOf({ driver: sending, publication, readers }: Flow): F
 }
 
 /** Says which ends of the streams are on drivers that were not observed. Undefined if all ends were seen. */
-export function unseenEndsText(flows: readonly Flow[]): string | undefined {
+export function describeUnobservedEnds(flows: readonly Flow[]): string | undefined {
   const unseen = {
     publishers: flows.filter(({ publication }) => publication === undefined),
     receivers: flows.filter(({ publication, images }) => publication?.sender?.limit && images.length === 0),
   };
   const parts = Object.entries(unseen).flatMap(([end, { length }]) =>
-    length === 0 ? [] : `the ${end} of ${countText(length, 'stream')}`,
+    length === 0 ? [] : `the ${end} of ${formatCount(length, 'stream')}`,
   );
   return parts.length === 0 ? undefined : `Not seen, because they are on other drivers: ${parts.join(', and ')}.`;
 }

@@ -23,17 +23,20 @@ export function stuckAgents(
       ? ([counters.getCounterLabel(id).split(' ', 1)[0], counters.getCounterValue(id)] as const)
       : undefined,
   );
-  return stuckAmong(heartbeats, nowMs);
+  return findStuckAgents(heartbeats, nowMs);
 }
 
 /** As `stuckAgents`. @param heartbeats the name of each agent, and its last heartbeat as epoch time. */
-export function stuckAmong(heartbeats: readonly (readonly [string | undefined, number])[], nowMs: number): string[] {
+export function findStuckAgents(
+  heartbeats: readonly (readonly [string | undefined, number])[],
+  nowMs: number,
+): string[] {
   // The counter of a killed agent stays for some seconds beside that of its successor, so only the newest time counts.
   const newest = new Map(heartbeats.toSorted(([, a], [, b]) => a - b));
   return [...newest]
     .filter(([, timeMs]) => timeMs > 0 && nowMs - timeMs > STUCK_MS)
     .map(
       ([name, timeMs]) =>
-        `${name} makes no progress, because its thread or its disk hangs: silentMs=${Math.round(nowMs - timeMs)}`,
+        `${name} makes no progress, because its thread or its disk hangs: lastContactAgeMs=${Math.round(nowMs - timeMs)}`,
     );
 }

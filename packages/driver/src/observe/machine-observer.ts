@@ -6,7 +6,7 @@ import { DriverObserver } from './driver-observer.ts';
 import type { DriverState } from './driver-state.ts';
 import { ifReadable, withFile } from './file-copies.ts';
 import { type ObserverPlatform, readCncHeader } from './read-cnc.ts';
-import { type Mark, parentOf, readMark } from './read-marks.ts';
+import { type MarkFileInfo, parentOf, readMarkFileInfo } from './read-mark-files.ts';
 
 /**
  * Searching all processes costs more than taking a sample. So a search is repeated only after both this many samples
@@ -48,7 +48,7 @@ export class MachineObserver {
       return found.length > 0 ? found : [cncFilePath(root)];
     });
     const markPaths = new Set([...named, ...this.#mappedFiles].filter((path) => !isCncFile(path)));
-    const marks = [...markPaths].flatMap((path) => readMark(files, path, clock.epochMs()) ?? []);
+    const marks = [...markPaths].flatMap((path) => readMarkFileInfo(files, path, clock.epochMs()) ?? []);
     const directories = new Set(this.#roots.length > 0 ? this.#namedDrivers(named, marks) : this.#foundDrivers());
     for (const directory of this.#observers.keys()) {
       if (!directories.has(directory)) {
@@ -60,7 +60,7 @@ export class MachineObserver {
       .map((directory) =>
         this.#observerOf(directory).sample(marks.filter((mark) => mark.driverDirectory === directory)),
       );
-    this.#noticeNewServers(drivers);
+    this.#detectNewServers(drivers);
     return drivers;
   }
 
@@ -73,7 +73,7 @@ export class MachineObserver {
     }
   }
 
-  #noticeNewServers(drivers: readonly DriverState[]): void {
+  #detectNewServers(drivers: readonly DriverState[]): void {
     const servers = drivers
       .flatMap(({ id, archives, members }) => [...archives.map((archive) => archive.id), ...members.map(() => id)])
       .join();
@@ -83,7 +83,7 @@ export class MachineObserver {
     }
   }
 
-  #namedDrivers(paths: readonly string[], marks: readonly Mark[]): string[] {
+  #namedDrivers(paths: readonly string[], marks: readonly MarkFileInfo[]): string[] {
     const parents = new Set(paths.map(parentOf));
     return [
       ...paths.filter(isCncFile).map((path) => this.#canonical(parentOf(path))),
@@ -98,7 +98,7 @@ export class MachineObserver {
   #foundDrivers(): string[] {
     const platform = this.#platform;
     const known = [...this.#observers.keys()].filter((directory) => this.#exists(cncFilePath(directory)));
-    const running = [...usualCncFiles(platform), ...this.#mappedFiles.filter(isCncFile)]
+    const running = [...defaultCncFiles(platform), ...this.#mappedFiles.filter(isCncFile)]
       .filter((path) => !this.#observers.has(parentOf(path)) && this.#exists(path))
       .filter((path) =>
         ifReadable(() => withFile(platform.files, path, (file) => readCncHeader(platform, file).isRunning)),
@@ -135,7 +135,7 @@ const SEARCHED_NAMES_MAX = 2000;
 /** The files that any process has mapped, wherever they are. Finds nothing without `/proc`. */
 function findMappedFiles(files: Files): string[] {
   const decoder = new TextDecoder();
-  return namesIn(files, '/proc')
+  return listDirectory(files, '/proc')
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => {
       const maps = ifReadable(() => decoder.decode(files.read(`/proc/${pid}/maps`))) ?? '';
@@ -145,11 +145,11 @@ function findMappedFiles(files: Files): string[] {
 }
 
 /** The paths at which drivers usually have their CnC file. The files need not exist. */
-function usualCncFiles({ files, host }: ObserverPlatform): string[] {
+function defaultCncFiles({ files, host }: ObserverPlatform): string[] {
   const { temporaryDirectory, environment } = host;
   return [
-    ...namesIn(files, '/dev/shm').map((name) => `/dev/shm/${name}`),
-    ...namesIn(files, temporaryDirectory)
+    ...listDirectory(files, '/dev/shm').map((name) => `/dev/shm/${name}`),
+    ...listDirectory(files, temporaryDirectory)
       .filter((name) => name.startsWith('aeron'))
       .map((name) => `${temporaryDirectory}/${name}`),
     ...(environment['AERON_DIR'] === undefined ? [] : [environment['AERON_DIR']]),
@@ -163,7 +163,7 @@ function findFilesBelow(files: Files, root: string): string[] {
   for (let depth = 0; depth <= SEARCH_DEPTH; depth++) {
     directories = directories
       .flatMap((directory) => {
-        const paths = namesIn(files, directory).map((name) => `${directory}/${name}`);
+        const paths = listDirectory(files, directory).map((name) => `${directory}/${name}`);
         found.push(...paths.filter((path) => AERON_FILE.test(path)));
         return paths.filter((path) => !/(\.rec|\/publications|\/images|\/node_modules)$/.test(path));
       })
@@ -173,6 +173,6 @@ function findFilesBelow(files: Files, root: string): string[] {
   return found;
 }
 
-function namesIn(files: Files, directory: string): string[] {
+function listDirectory(files: Files, directory: string): string[] {
   return ifReadable(() => files.list(directory)) ?? [];
 }

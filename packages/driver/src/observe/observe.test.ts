@@ -14,7 +14,7 @@ import {
   ROLE_NAMES,
   SystemCounterId,
 } from '@aeron/codecs/internal';
-import { StagedDriver } from '@aeron/codecs/testing/staged-driver';
+import { StubDriver } from '@aeron/codecs/testing/stub-driver';
 import { nodePlatform } from '@aeron/core/internal';
 import { parseDrivers } from '@aeron/view/snapshot/snapshot-schema';
 import fc from 'fast-check';
@@ -30,12 +30,12 @@ jest.spyOn(files, 'list').mockImplementation((path) => (['/proc', '/dev/shm'].in
 let nowMs = 1_000_000;
 const platform = { files, host, clock: { epochMs: () => nowMs, nanoTime: () => nowMs * 1e6 } };
 let directory: string;
-let driver: StagedDriver;
+let driver: StubDriver;
 let observer: MachineObserver;
 
 beforeEach(() => {
   directory = realpathSync(mkdtempSync(join(tmpdir(), 'aeron-observed-')));
-  driver = new StagedDriver();
+  driver = new StubDriver();
   observer = new MachineObserver(platform, [directory]);
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
@@ -67,13 +67,13 @@ it.each<[string, 'stands' | 'moves', Partial<Record<keyof typeof STAGES, number>
   ['the subscriber keeps up', 'moves', { limit: 600, published: 120, local: 100 }, []],
   ['the published position is out of date', 'moves', { limit: 600, published: 0, local: 100 }, []],
   ['data waits', 'stands', { limit: 600, published: 200, local: 100 }, ['SUBSCRIBER_STALLED']],
-  ['the window is full', 'stands', { limit: 600, published: 600, local: 100 }, ['SUBSCRIBER_BLOCKS']],
+  ['the window is full', 'stands', { limit: 600, published: 600, local: 100 }, ['SUBSCRIBER_BLOCKING']],
   ['the window is full', 'moves', { limit: 600, published: 600, local: 100 }, ['SUBSCRIBER_SLOW']],
   ['nobody subscribes', 'stands', { limit: 0, published: 0 }, ['NOT_CONNECTED']],
   ['the receiver has left', 'stands', { ...FULL, limit: 100 }, ['NOT_CONNECTED']],
   ['the receiver is unknown', 'stands', FULL, ['SENDER_BLOCKED']],
-  ['a spy is last', 'stands', { ...FULL, sent: 600, local: 100 }, ['SUBSCRIBER_BLOCKS']],
-  ['the image is unread', 'stands', { ...FULL, received: 100, remote: 0 }, ['SUBSCRIBER_BLOCKS']],
+  ['a spy is last', 'stands', { ...FULL, sent: 600, local: 100 }, ['SUBSCRIBER_BLOCKING']],
+  ['the image is unread', 'stands', { ...FULL, received: 100, remote: 0 }, ['SUBSCRIBER_BLOCKING']],
   ['the limit has just stepped', 'moves', { ...FULL, published: 450, received: 100, remote: 0 }, ['SUBSCRIBER_SLOW']],
   ['the window is in flight', 'moves', { ...FULL, received: 10, remote: 0 }, ['SENDER_LIMITED']],
   ['a packet is missing', 'stands', { highest: 100, received: 50, remote: 50 }, ['GAP_OPEN']],
@@ -162,10 +162,10 @@ itUnless(NOT_POSIX).each<[string, (path: string) => unknown]>([
   ['truncated', (path) => truncateSync(path, 4096)],
   ['deleted', (path) => rmSync(path)],
   ['replaced by a FIFO', (path) => [rmSync(path), execFileSync('mkfifo', [path])]],
-])('reports a file that was %s, and recovers', (_what, damage) => {
+])('reports a file that was %s, and recovers', (_what, corruption) => {
   const path = join(directory, 'cnc.dat');
   findingsAfter(0);
-  damage(path);
+  corruption(path);
   expect(explain(observer.sample())).toMatchObject([{ code: 'UNREADABLE' }]);
   rmSync(path, { force: true });
   expect(findingsAfter(1000)).toEqual([]);
@@ -180,7 +180,7 @@ it('turns any counters and any other files into a valid state', () => {
     value: fc.maxSafeInteger(),
   });
   const property = fc.property(fc.array(counter, { maxLength: 50, size: 'max' }), noise, (counters, bytes) => {
-    driver = new StagedDriver();
+    driver = new StubDriver();
     for (const each of counters) {
       driver.set(driver.add(each), each.value);
     }

@@ -9,11 +9,11 @@ import {
 } from '@aeron/codecs/internal-archive';
 import type { Files, OpenFile } from '@aeron/core/internal';
 import type { CounterType } from './counter-table.ts';
-import type { ArchiveState, PublicationState, Reading, RecordingState } from './driver-state.ts';
+import type { ArchiveState, MetricReading, PublicationState, RecordingState } from './driver-state.ts';
 import { copyUsed, ifReadable, withFile } from './file-copies.ts';
-import { channelIn } from './read-streams.ts';
-import { type Sample, SERVERS_MAX } from './sample.ts';
-import { channelParameter } from './wording.ts';
+import { channelParameter } from './format.ts';
+import { channelFromLabel } from './read-streams.ts';
+import { type DriverSample, SERVERS_MAX } from './sample.ts';
 
 /** The length of the catalog's header, and also of the header of each catalog entry. */
 const CATALOG_PREFIX_LENGTH = 32;
@@ -23,17 +23,21 @@ const LATEST_RECORDINGS = 50;
 
 type Catalog = Map<number, { readonly startPosition: number; readonly recording: RecordingState }>;
 
-export function readArchives(sample: Sample, files: Files, publications: readonly PublicationState[]): ArchiveState[] {
-  const { table, trends, marks } = sample;
+export function readArchives(
+  sample: DriverSample,
+  files: Files,
+  publications: readonly PublicationState[],
+): ArchiveState[] {
+  const { table, trends, markFiles: marks } = sample;
   return table
     .of(ARCHIVE_COUNTERS.CONTROL_SESSIONS)
     .slice(0, SERVERS_MAX)
     .map((sessions) => {
       const archiveId = readArchiveId(sessions.key);
       const id = String(archiveId);
-      const total = (type: CounterType, parts: readonly (Reading | null)[]): Reading => {
+      const total = (type: CounterType, parts: readonly (MetricReading | null)[]): MetricReading => {
         const counter = table.of(type).find(({ key }) => readArchiveId(key) === archiveId);
-        return counter === undefined ? sumOf(parts) : trends.reading(`total ${type.typeId} ${id}`, counter.value);
+        return counter === undefined ? sumReadings(parts) : trends.reading(`total ${type.typeId} ${id}`, counter.value);
       };
       const replays = publications.filter((publication) => isReplay(publication, sessions.ownerId));
       const directory = marks.find((mark) => mark.archiveId === id)?.directory;
@@ -70,8 +74,8 @@ export function readArchives(sample: Sample, files: Files, publications: readonl
 }
 
 /** Adds up readings. It is used for an archive that has no counters for its totals. */
-function sumOf(parts: readonly (Reading | null)[]): Reading {
-  const sum = (field: keyof Reading) => parts.reduce((total, part) => total + (part?.[field] ?? 0), 0);
+function sumReadings(parts: readonly (MetricReading | null)[]): MetricReading {
+  const sum = (field: keyof MetricReading) => parts.reduce((total, part) => total + (part?.[field] ?? 0), 0);
   return { value: sum('value'), rate: sum('rate') };
 }
 
@@ -84,7 +88,7 @@ function isReplay({ client, channel }: PublicationState, archiveClientId: number
 }
 
 function activeRecordings(
-  { table, trends }: Sample,
+  { table, trends }: DriverSample,
   archiveId: bigint,
   catalog: Catalog | undefined,
 ): RecordingState[] {
@@ -97,7 +101,7 @@ function activeRecordings(
       return {
         id,
         streamId: Number(counter.label.split(' ')[3]) | 0,
-        channel: channelIn(counter.label),
+        channel: channelFromLabel(counter.label),
         bytes: startPosition === undefined ? null : Math.max(0, counter.value - startPosition),
         recorded: trends.reading(`recorded ${archiveId} ${id}`, counter.value),
       };

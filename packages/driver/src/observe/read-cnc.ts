@@ -24,7 +24,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { CounterTable } from './counter-table.ts';
-import { copyRange, copyUsed } from './file-copies.ts';
+import { copyUsed, readFileRange } from './file-copies.ts';
 import { ERROR_LOG_LENGTH_MAX } from './read-errors.ts';
 
 export type ObserverPlatform = Pick<Platform, 'clock' | 'files' | 'host'>;
@@ -41,7 +41,7 @@ export interface CncHeader extends CncMetadata {
 
 /** @throws AeronError CNC_NOT_READY, CNC_VERSION or CNC_CORRUPT. */
 export function readCncHeader({ clock, host }: ObserverPlatform, file: OpenFile): CncHeader {
-  const header = copyRange(file, 0, CNC_BLOCK_LENGTH);
+  const header = readFileRange(file, 0, CNC_BLOCK_LENGTH);
   if (cncVersionVolatile(header) === 0) {
     throw new AeronError('CNC_NOT_READY', 'CnC file is empty or not complete yet');
   }
@@ -54,7 +54,7 @@ export function readCncHeader({ clock, host }: ObserverPlatform, file: OpenFile)
       withFields`CnC file too short: length=${file.length()} required=${minFileLength}`,
     );
   }
-  const trailer = copyRange(file, toClients.offset - RING_BUFFER_TRAILER_LENGTH, RING_BUFFER_TRAILER_LENGTH);
+  const trailer = readFileRange(file, toClients.offset - RING_BUFFER_TRAILER_LENGTH, RING_BUFFER_TRAILER_LENGTH);
   const ageMs = clock.epochMs() - trailer.getInt64(CONSUMER_HEARTBEAT_OFFSET);
   const namespace = header.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
   const hasEnded = namespace !== 0 && namespace === host.pidNamespace && !host.isProcessAlive(metadata.pid);
@@ -66,7 +66,7 @@ export function copyCounters(file: OpenFile, header: CncHeader): CounterTable {
   const capacity = Math.min(countersValues.length / COUNTER_LENGTH, COUNTERS_MAX);
   const metadata = copyUsed(file, countersMetadata.offset, capacity * COUNTER_METADATA_LENGTH);
   const count = metadata.capacity / COUNTER_METADATA_LENGTH;
-  const values = copyRange(file, countersValues.offset, count * COUNTER_LENGTH);
+  const values = readFileRange(file, countersValues.offset, count * COUNTER_LENGTH);
   return new CounterTable(new CountersReader(metadata, values));
 }
 

@@ -10,7 +10,7 @@ const ERROR_TEXT_LENGTH = 4000;
 /** Advice by error text. The first matching pattern is used. The patterns cover our texts and those of Java Aeron. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^(?=.*\[SECURITY\]).*aeron\.security\.\w+\.file=/m, 'Correct the file. The driver reads it again every second.'],
-  [/\[SECURITY_(NO_ANSWER|SEND_FAILED)\]/, 'Check that the peer runs and can be reached. Then read its error log.'],
+  [/\[SECURITY_(NO_RESPONSE|SEND_FAILED)\]/, 'Check that the peer runs and can be reached. Then read its error log.'],
   [
     /\[SECURITY\w*\]/,
     'Compare the keys and peers files of both drivers with `aeron-key list`. See the security guide.',

@@ -12,7 +12,7 @@ import {
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer, Files } from '@aeron/core/internal';
 import type { PublicationState } from './driver-state.ts';
-import { copyRange, ifReadable, withFile } from './file-copies.ts';
+import { ifReadable, readFileRange, withFile } from './file-copies.ts';
 
 /** Each log costs a few system calls in each sample, so only the busiest publications are read. */
 const PUBLICATIONS_MAX = 128;
@@ -59,7 +59,7 @@ export function readImageLengths(files: Files, directory: string, id: number): I
 function readMetadata<T>(files: Files, path: string, read: (metadata: AtomicBuffer) => T): T | undefined {
   return ifReadable(() =>
     withFile(files, path, (file) =>
-      read(copyRange(file, file.length() - LOG_METADATA_BLOCK_LENGTH, LOG_METADATA_BLOCK_LENGTH)),
+      read(readFileRange(file, file.length() - LOG_METADATA_BLOCK_LENGTH, LOG_METADATA_BLOCK_LENGTH)),
     ),
   );
 }

@@ -12,11 +12,11 @@ import {
 } from '@aeron/codecs/internal';
 import type { CounterType } from './counter-table.ts';
 import type { DriverState, MemberState } from './driver-state.ts';
-import { stuckAmong } from './heartbeats.ts';
+import { channelParameter } from './format.ts';
+import { findStuckAgents } from './heartbeats.ts';
 import { clientOf } from './read-clients.ts';
-import { channelIn } from './read-streams.ts';
-import { type Sample, SERVERS_MAX } from './sample.ts';
-import { channelParameter } from './wording.ts';
+import { channelFromLabel } from './read-streams.ts';
+import { type DriverSample, SERVERS_MAX } from './sample.ts';
 
 type Streams = Pick<DriverState, 'publications' | 'images'>;
 
@@ -29,7 +29,7 @@ const FOLLOWER_LABEL = /followerId=(\d{1,9})/;
 const TOPIC_LABEL = /^topic_messages_total(\{topic="([ -~]*)"\})$/;
 const LAG_LABEL = /^consumer_lag_messages(\{topic="([ !#-~]*)",consumer="([ !#-~]*)"\})$/;
 
-export function readMembers(sample: Sample, streams: Streams): MemberState[] {
+export function readMembers(sample: DriverSample, streams: Streams): MemberState[] {
   const { table, trends } = sample;
   return table
     .of(CLUSTER_COUNTERS.CONSENSUS_MODULE_STATE)
@@ -52,26 +52,26 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
         role: ROLE_NAMES[one(CLUSTER_COUNTERS.CLUSTER_NODE_ROLE)] ?? 'UNKNOWN',
         moduleState: MODULE_STATE_NAMES[state.value] ?? 'UNKNOWN',
         electionState,
-        electionMs: trends.heldMs(`election ${clusterId}`, electionState !== 'CLOSED'),
+        electionMs: trends.conditionDurationMs(`election ${clusterId}`, electionState !== 'CLOSED'),
         elections: trends.count(`elections ${clusterId}`, one(CLUSTER_COUNTERS.ELECTION_COUNT)),
         termId: one(CLUSTER_COUNTERS.LEADERSHIP_TERM_ID),
         commit: trends.reading(`commit ${clusterId}`, commitPosition),
         appendPosition,
-        uncommittedMs: trends.heldMs(
+        uncommittedMs: trends.conditionDurationMs(
           `uncommitted ${clusterId}`,
           (appendPosition ?? 0) > commitPosition,
           commitPosition,
         ),
         problems: [
-          ...stuckAmong(heartbeats, sample.timeMs),
+          ...findStuckAgents(heartbeats, sample.timeMs),
           ...all(CLUSTER_COUNTERS.PROBLEMS)
             .filter(({ value }) => value > 0)
             .flatMap(({ label }) => problemInLabel(label).split(/(?<=\]); /)),
         ],
         isDiskLow: one(CLUSTER_COUNTERS.DISK_LEVEL) > 0,
-        followers: all(CLUSTER_COUNTERS.FOLLOWER_SILENCE).flatMap(({ label, value }) => {
+        followers: all(CLUSTER_COUNTERS.FOLLOWER_LAST_CONTACT).flatMap(({ label, value }) => {
           const memberId = FOLLOWER_LABEL.exec(label)?.[1];
-          return memberId === undefined ? [] : { memberId: Number(memberId), silenceMs: value };
+          return memberId === undefined ? [] : { memberId: Number(memberId), lastContactMs: value };
         }),
         snapshotCount: one(CLUSTER_COUNTERS.SNAPSHOT_COUNT),
         sessions: all(CLUSTER_COUNTERS.CLUSTER_SESSION).map(({ value, label }) => ({
@@ -83,7 +83,7 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
     });
 }
 
-function readTopics({ table, trends }: Sample, clusterId: number): Pick<MemberState, 'topics' | 'consumers'> {
+function readTopics({ table, trends }: DriverSample, clusterId: number): Pick<MemberState, 'topics' | 'consumers'> {
   // Several clusters can share a driver. The metrics of this cluster are those that belong to the same client as the
   // counters of its services.
   const services = table.of(CLUSTER_COUNTERS.CONTAINER_MAX_CYCLE_TIME).filter((each) => each.keyInt32(0) === clusterId);
@@ -110,7 +110,7 @@ function readTopics({ table, trends }: Sample, clusterId: number): Pick<MemberSt
       lagMessages,
       lagMs: (metric('lag_seconds') ?? 0) / 1e6,
       overdueMs: (metric('overdue_seconds') ?? 0) / 1e6,
-      idleMs: trends.heldMs(`idle ${clusterId} ${labels}`, lagMessages > 0, doneCount),
+      idleMs: trends.conditionDurationMs(`idle ${clusterId} ${labels}`, lagMessages > 0, doneCount),
       done: trends.reading(`done ${clusterId} ${labels}`, doneCount),
       instanceCount,
       retryingCount: metric('retrying_messages') ?? 0,
@@ -122,7 +122,7 @@ function readTopics({ table, trends }: Sample, clusterId: number): Pick<MemberSt
 }
 
 /** Takes the member id from the mark file, or else from the default client name of the consensus module. */
-function memberIdOf({ marks, clients }: Sample, clusterId: number, clientId: number): number | null {
+function memberIdOf({ markFiles: marks, clients }: DriverSample, clusterId: number, clientId: number): number | null {
   const named = /^consensus-module.*\D(\d{1,9})$/.exec(clientOf(clients, clientId).name)?.[1];
   return (
     marks.find(({ member }) => member?.clusterId === clusterId)?.member?.memberId ??
@@ -134,7 +134,7 @@ function memberIdOf({ marks, clients }: Sample, clusterId: number, clientId: num
  * The position up to which the member has recorded the log. The recording is found through the log stream that the
  * consensus module publishes or reads.
  */
-function appendPositionOf({ table }: Sample, { publications, images }: Streams, clientId: number): number | null {
+function appendPositionOf({ table }: DriverSample, { publications, images }: Streams, clientId: number): number | null {
   // The driver of Java Aeron 1.47 does not say who owns a publication. A driver's only member then owns the log.
   const isOnlyMember = table.of(CLUSTER_COUNTERS.CONSENSUS_MODULE_STATE).length === 1;
   const own = [
@@ -147,7 +147,7 @@ function appendPositionOf({ table }: Sample, { publications, images }: Streams, 
     .find(
       (counter) =>
         sessionIds.has(counter.keyInt32(RECORDING_KEY.sessionId)) &&
-        channelParameter(channelIn(counter.label), 'alias')?.startsWith('log'),
+        channelParameter(channelFromLabel(counter.label), 'alias')?.startsWith('log'),
     );
   return log?.value ?? null;
 }

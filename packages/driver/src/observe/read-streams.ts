@@ -10,10 +10,10 @@ import {
 import { parseSize } from '@aeron/core/internal';
 import { addTo, type CopiedCounter, type CounterType } from './counter-table.ts';
 import type { ImageState, PublicationState, SubscriberState } from './driver-state.ts';
+import { channelParameter } from './format.ts';
 import { clientOf } from './read-clients.ts';
 import type { ImageLengths } from './read-logs.ts';
-import type { Sample } from './sample.ts';
-import { channelParameter } from './wording.ts';
+import type { DriverSample } from './sample.ts';
 
 /**
  * The window of a moving stream counts as full if at most this fraction of it is free. The publisher limit moves in
@@ -25,7 +25,7 @@ const MOVING_WINDOW_SLACK = 0.4;
 const DEFAULT_RECEIVER_WINDOW_LENGTH = 128 * 1024;
 
 /** @param positions the exact positions of some publications, by registration id. */
-export function readPublications(sample: Sample, positions: ReadonlyMap<number, number>): PublicationState[] {
+export function readPublications(sample: DriverSample, positions: ReadonlyMap<number, number>): PublicationState[] {
   const { trends, clients } = sample;
   const limits = byRegistration(sample, DRIVER_COUNTERS.PUBLISHER_LIMIT);
   const senders = byRegistration(sample, DRIVER_COUNTERS.SENDER_POSITION);
@@ -43,17 +43,18 @@ export function readPublications(sample: Sample, positions: ReadonlyMap<number, 
       (front, { value }) => Math.max(front, value),
       Math.max(counter.value, positions.get(id) ?? 0),
     );
-    const rear = consumers.reduce((least, { value }) => Math.min(least, value), published);
+    const slowestPosition = consumers.reduce((least, { value }) => Math.min(least, value), published);
     const limit = limits.get(id)?.value ?? 0;
     const position = trends.reading(`position ${id}`, published);
-    const isConnected = consumers.length > 0 && limit > rear;
+    const isConnected = consumers.length > 0 && limit > slowestPosition;
     const hasLimitMoved = trends.reading(`limit ${id}`, limit).rate > 0;
-    const isFull = limit - published <= (hasLimitMoved && position.rate > 0 ? (limit - rear) * MOVING_WINDOW_SLACK : 0);
+    const isFull =
+      limit - published <= (hasLimitMoved && position.rate > 0 ? (limit - slowestPosition) * MOVING_WINDOW_SLACK : 0);
     const hasBacklog = consumers.some(
       (consumer) => consumer.value < published && (position.rate === 0 || isTethered(consumer)),
     );
     return {
-      ...identityOf(counter),
+      ...streamIdentityOf(counter),
       id,
       client: clientOf(clients, counter.ownerId),
       position,
@@ -68,16 +69,20 @@ export function readPublications(sample: Sample, positions: ReadonlyMap<number, 
             },
       naks: trends.count(`naks ${id}`, naks.get(id)?.value),
       memoryBytes: memories.get(id)?.value ?? null,
-      backPressuredMs: trends.heldMs(`full ${id}`, isConnected && isFull && hasBacklog),
-      blockedMs: trends.heldMs(`blocked ${id}`, isConnected && published >= limit && hasBacklog, published),
-      unconnectedMs: trends.heldMs(`unconnected ${id}`, !isConnected, published),
-      subscribers: readers.map((reader) => subscriberOf(sample, reader, id, { position: published })),
+      backPressuredMs: trends.conditionDurationMs(`full ${id}`, isConnected && isFull && hasBacklog),
+      blockedMs: trends.conditionDurationMs(
+        `blocked ${id}`,
+        isConnected && published >= limit && hasBacklog,
+        published,
+      ),
+      unconnectedMs: trends.conditionDurationMs(`unconnected ${id}`, !isConnected, published),
+      subscribers: readers.map((reader) => readSubscriber(sample, reader, id, { position: published })),
     };
   });
 }
 
 export function readImages(
-  sample: Sample,
+  sample: DriverSample,
   losses: readonly StreamLoss[],
   lengthsOf: (id: number) => ImageLengths | undefined,
 ): ImageState[] {
@@ -89,7 +94,7 @@ export function readImages(
   const cubicWindows = byRegistration(sample, DRIVER_COUNTERS.CUBIC_WINDOW, DRIVER_COUNTERS.CUBIC_WINDOW.label);
   const lost = new Map(losses.map((loss) => [`${loss.streamId} ${loss.sessionId}`, loss.totalBytesLost]));
   return [...byRegistration(sample, DRIVER_COUNTERS.RECEIVER_POSITION)].map(([id, counter]) => {
-    const identity = identityOf(counter);
+    const identity = streamIdentityOf(counter);
     const readers = subscribers.get(id) ?? [];
     const received = readers.reduce((front, { value }) => Math.max(front, value), counter.value);
     const highWaterMark = Math.max(highWaterMarks.get(id)?.value ?? 0, received);
@@ -101,17 +106,17 @@ export function readImages(
       id,
       position: trends.reading(`position ${id}`, received),
       highWaterMark,
-      gapMs: trends.heldMs(`gap ${id}`, readers.length > 0 && highWaterMark > received, received),
+      gapMs: trends.conditionDurationMs(`gap ${id}`, readers.length > 0 && highWaterMark > received, received),
       naks: trends.count(`naks ${id}`, naks.get(id)?.value),
       memoryBytes: memories.get(id)?.value ?? null,
       lostBytes: trends.count(`lost ${id}`, lost.get(`${identity.streamId} ${identity.sessionId}`)),
-      subscribers: readers.map((reader) => subscriberOf(sample, reader, id, { position: received, window })),
+      subscribers: readers.map((reader) => readSubscriber(sample, reader, id, { position: received, window })),
     };
   });
 }
 
 /** Takes the channel from a counter's label, which has more room for the channel than the counter's key has. */
-export function channelIn(label: string): string {
+export function channelFromLabel(label: string): string {
   return /aeron(?:-spy)?:\S*/.exec(label)?.[0] ?? '';
 }
 
@@ -135,8 +140,8 @@ function receiverWindowOf(
   };
 }
 
-function subscriberOf(
-  { trends, clients }: Sample,
+function readSubscriber(
+  { trends, clients }: DriverSample,
   counter: CopiedCounter,
   sourceId: number,
   { position: available, window }: { readonly position: number; readonly window?: ReceiverWindow | undefined },
@@ -152,8 +157,8 @@ function subscriberOf(
     isTethered: isTethered(counter),
     consumed,
     backlogBytes: available - value,
-    stalledMs: trends.heldMs(`stalled ${sourceId} ${id}`, value < available, value),
-    windowFullMs: trends.heldMs(
+    stalledMs: trends.conditionDurationMs(`stalled ${sourceId} ${id}`, value < available, value),
+    windowFullMs: trends.conditionDurationMs(
       `window ${sourceId} ${id}`,
       fullLength !== undefined && available - value >= fullLength,
     ),
@@ -164,16 +169,16 @@ function isTethered({ label }: CopiedCounter): boolean {
   return !label.includes('tether=false');
 }
 
-function identityOf(counter: CopiedCounter): Pick<ImageState, 'streamId' | 'sessionId' | 'channel'> {
+function streamIdentityOf(counter: CopiedCounter): Pick<ImageState, 'streamId' | 'sessionId' | 'channel'> {
   return {
     streamId: counter.keyInt32(STREAM_COUNTER_KEY_STREAM_ID_OFFSET),
     sessionId: counter.keyInt32(STREAM_COUNTER_KEY_SESSION_ID_OFFSET),
-    channel: channelIn(counter.label),
+    channel: channelFromLabel(counter.label),
   };
 }
 
 /** @param labelStart chooses among counters that share a type id. */
-function byRegistration({ table }: Sample, type: CounterType, labelStart = ''): Map<number, CopiedCounter> {
+function byRegistration({ table }: DriverSample, type: CounterType, labelStart = ''): Map<number, CopiedCounter> {
   return new Map(
     table
       .of(type)
@@ -183,7 +188,7 @@ function byRegistration({ table }: Sample, type: CounterType, labelStart = ''): 
 }
 
 /** Groups the subscribers' position counters by the registration id of the publication or image that they read. */
-function subscribersBySource({ table }: Sample): Map<number, CopiedCounter[]> {
+function subscribersBySource({ table }: DriverSample): Map<number, CopiedCounter[]> {
   const groups = new Map<number, CopiedCounter[]>();
   for (const counter of table.of(DRIVER_COUNTERS.SUBSCRIBER_POSITION)) {
     addTo(groups, Number(counter.referenceId), counter);

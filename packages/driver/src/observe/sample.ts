@@ -5,7 +5,7 @@
  */
 import type { CounterTable } from './counter-table.ts';
 import type { Clients } from './read-clients.ts';
-import type { Mark } from './read-marks.ts';
+import type { MarkFileInfo } from './read-mark-files.ts';
 import type { Trends } from './trends.ts';
 
 /**
@@ -14,12 +14,12 @@ import type { Trends } from './trends.ts';
  */
 export const SERVERS_MAX = 32;
 
-export interface Sample {
+export interface DriverSample {
   readonly table: CounterTable;
   /** When the counters were read, as epoch time. */
   readonly timeMs: number;
   readonly trends: Trends;
   readonly clients: Clients;
   /** Mark files that name this driver. */
-  readonly marks: readonly Mark[];
+  readonly markFiles: readonly MarkFileInfo[];
 }

@@ -3,18 +3,18 @@
  * Remembers the values of one sample until the next sample, to derive rates and durations. A key that a sample does not
  * use is forgotten.
  */
-import type { Count, Reading } from './driver-state.ts';
+import type { CountReading, MetricReading } from './driver-state.ts';
 import { RECENT_MS } from './driver-state.ts';
 
-interface Trace {
+interface TrendEntry {
   readonly value: number;
   readonly sinceMs: number;
   readonly recent: number;
 }
 
 export class Trends {
-  #before = new Map<string, Trace>();
-  #current = new Map<string, Trace>();
+  #before = new Map<string, TrendEntry>();
+  #current = new Map<string, TrendEntry>();
   #nowMs = 0;
   #elapsedMs = 0;
 
@@ -26,11 +26,11 @@ export class Trends {
     this.#nowMs = nowMs;
   }
 
-  reading(key: string, value = 0): Reading {
+  reading(key: string, value = 0): MetricReading {
     return { value, rate: this.count(key, value).rate };
   }
 
-  count(key: string, value = 0): Count {
+  count(key: string, value = 0): CountReading {
     const before = this.#before.get(key) ?? { value, sinceMs: this.#nowMs, recent: 0 };
     const growth = Math.max(0, value - before.value);
     const recent = growth + (this.#nowMs - before.sinceMs < RECENT_MS ? before.recent : 0);
@@ -39,7 +39,7 @@ export class Trends {
   }
 
   /** Returns for how long the condition `key` has been true in every sample. The time restarts when `value` changes. */
-  heldMs(key: string, isTrue: boolean, value = 0): number {
+  conditionDurationMs(key: string, isTrue: boolean, value = 0): number {
     if (!isTrue) {
       return 0;
     }

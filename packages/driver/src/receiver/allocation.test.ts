@@ -12,13 +12,13 @@ const BOXED_LENGTH = 40;
 
 describe('a duty cycle of the receiver allocates nothing', () => {
   it('with packets, idle, and with control frames', () => {
-    const { socket, image, naksSent, idle, receive, answer } = busyReceiver();
+    const { socket, image, naksSent, idle, receive, response } = busyReceiver();
     receive();
     expect(image.hwmPosition.get()).toBe(PACKET_COUNT * PACKET_LENGTH);
     expect(image.log.terms[0]?.bytes.slice(0, PACKET_COUNT * PACKET_LENGTH)).toEqual(socket.bytes.slice(START));
     expect(allocationPerCall(receive, CALLS)).toBeLessThan(8);
     expect(allocationPerCall(idle, CALLS)).toBeLessThan(8);
-    expect(allocationPerCall(answer, CALLS)).toBeLessThan(BOXED_LENGTH);
+    expect(allocationPerCall(response, CALLS)).toBeLessThan(BOXED_LENGTH);
     expect(naksSent.get()).toBeGreaterThan(CALLS);
   });
 });

@@ -17,7 +17,7 @@ import {
   TERM_LENGTH,
 } from '../testing/receiver-harness.ts';
 import { MAX_CREATIONS_IN_PROGRESS } from './data-packet-dispatcher.ts';
-import { SESSION_ACTIONS, SESSION_TRANSITIONS, Session } from './session-states.ts';
+import { DispatcherSession, SESSION_ACTIONS, SESSION_TRANSITIONS } from './session-states.ts';
 import { MAX_COOL_DOWN_SESSIONS, MAX_UNWANTED_SESSIONS, StreamInterest } from './stream-interest.ts';
 
 const SETUP_REQUEST = { type: FrameType.SM, flags: 0x80 };
@@ -117,7 +117,7 @@ describe('data of an unknown session', () => {
 
   it('triggers a bounded number of SETUP requests each second', () => {
     const harness = idle({ config: { receiverIoVectorCapacity: 2000 } });
-    const { each } = LIMITS.NEW_STREAMS;
+    const { perPeer: each } = LIMITS.NEW_STREAMS;
     for (let i = 0; i < each + 200; i++) {
       harness.peer.data(0, payloadOf(0, 0), { sessionId: 5000 + i });
     }
@@ -195,7 +195,7 @@ describe('a SETUP', () => {
     const harness = idle();
     harness.peer.setup();
     harness.run(1 * MS);
-    harness.command({ kind: 'image-refused', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: SESSION_ID });
+    harness.command({ kind: 'setup-rejected', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: SESSION_ID });
     harness.run(1 * MS);
     harness.peer.setup();
     harness.run(1 * MS);
@@ -209,7 +209,7 @@ describe('a SETUP', () => {
     }
     harness.run(1 * MS);
     expect(harness.take('create-image')).toHaveLength(MAX_CREATIONS_IN_PROGRESS);
-    harness.command({ kind: 'image-refused', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: 5000 });
+    harness.command({ kind: 'setup-rejected', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: 5000 });
     harness.run(1 * MS);
     harness.peer.setup({ sessionId: -5 });
     harness.run(1 * MS);
@@ -237,12 +237,17 @@ describe('a SETUP', () => {
       for (let i = 0; i < count; i++) {
         harness.peer.setup();
         harness.run(1 * MS);
-        harness.command({ kind: 'image-refused', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: SESSION_ID });
+        harness.command({
+          kind: 'setup-rejected',
+          endpointId: ENDPOINT_ID,
+          streamId: STREAM_ID,
+          sessionId: SESSION_ID,
+        });
         harness.run(1 * MS);
       }
       return harness.take('create-image').length;
     };
-    expect(repeat(200)).toBe(LIMITS.NEW_STREAMS.each / 8);
+    expect(repeat(200)).toBe(LIMITS.NEW_STREAMS.perPeer / 8);
     harness.run(SECOND);
     expect(repeat(1)).toBe(1);
   });
@@ -365,7 +370,7 @@ describe('an image without packets', () => {
   it('is the only kind of session with a cool-down', () => {
     const harness = ReceiverHarness.connected();
     harness.command({ kind: 'remove-cool-down', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: SESSION_ID });
-    harness.command({ kind: 'image-refused', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: SESSION_ID });
+    harness.command({ kind: 'setup-rejected', endpointId: ENDPOINT_ID, streamId: STREAM_ID, sessionId: SESSION_ID });
     harness.run(1 * MS);
     harness.peer.data(0, payloadOf(32, 1));
     harness.run(1 * MS);
@@ -525,7 +530,7 @@ describe('an image that cannot be added', () => {
 
 describe('the session table', () => {
   it('rejects other transitions', () => {
-    const session = new Session(1);
+    const session = new DispatcherSession(1);
     session.enter('NO_INTEREST');
     expect(() => session.enter('ACTIVE')).toThrow('sessionId=1 from=NO_INTEREST to=ACTIVE');
   });

@@ -180,7 +180,7 @@ export class DataPacketDispatcher {
   }
 
   /** Called when the conductor ends a cool-down or could not create a requested image. */
-  forgetSession(streamId: number, sessionId: number, state: 'ON_COOL_DOWN' | 'INIT_IN_PROGRESS'): void {
+  removeSession(streamId: number, sessionId: number, state: 'ON_COOL_DOWN' | 'INIT_IN_PROGRESS'): void {
     const interest = this.#interests.get(streamId);
     if (interest !== undefined && interest.sessions.get(sessionId)?.state === state) {
       interest.forget(sessionId);
@@ -204,11 +204,11 @@ export class DataPacketDispatcher {
   }
 
   /** Inserts several consecutive datagrams as one packet. @returns false if the caller must pass them one by one. */
-  onRun(datagram: ReceivedDatagram): boolean {
+  onBatch(datagram: ReceivedDatagram): boolean {
     const { buffer, offset } = datagram;
     const interest = this.#interests.get(buffer.view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true));
     const image = interest?.sessions.get(buffer.view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true))?.image;
-    if (image === undefined || !image.takesWhole(datagram)) {
+    if (image === undefined || !image.canInsertAsOnePacket(datagram)) {
       return false;
     }
     image.insertPacket(datagram, true);

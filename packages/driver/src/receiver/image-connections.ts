@@ -12,7 +12,7 @@ import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 const NEVER_NS = -Number.MAX_SAFE_INTEGER;
 
 /** How long a sender's address must be silent before the image follows the sender to a new address. */
-const SENDER_SILENCE_NS = 1_000_000_000;
+const SENDER_TIMEOUT_NS = 1_000_000_000;
 
 /** The transports of an endpoint, by index. */
 export interface TransportSlots {
@@ -59,14 +59,14 @@ export class ImageConnection {
    *
    * @cold
    */
-  onRepeatedFrame(address: string, port: number, nowNs: number): void {
+  onDuplicateFrame(address: string, port: number, nowNs: number): void {
     const { controlAddress, nextAddress } = this;
     if (isFrom(controlAddress, address, port)) {
       this.nextAddress = undefined;
     } else if (nextAddress === undefined || !isFrom(nextAddress, address, port)) {
       this.nextAddress = { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
       this.nextAddressNs = nowNs;
-    } else if (nowNs - this.nextAddressNs >= SENDER_SILENCE_NS) {
+    } else if (nowNs - this.nextAddressNs >= SENDER_TIMEOUT_NS) {
       this.controlAddress = nextAddress;
       this.nextAddress = undefined;
     }

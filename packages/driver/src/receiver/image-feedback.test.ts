@@ -147,7 +147,7 @@ describe('status messages', () => {
     harness.addInterest();
     harness.connect();
     expect(harness.images).toHaveLength(2);
-    harness.peer.earnFeedback();
+    harness.peer.buildReplyCredit();
     harness.run(1 * SECOND);
     const flags = harness.peer.takeFields(FrameType.SM).map((fields) => fields.flags);
     expect(flags.length).toBeGreaterThanOrEqual(4);
@@ -158,7 +158,7 @@ describe('status messages', () => {
 describe('loss', () => {
   it('is requested with one NAK per report of the conductor', () => {
     const harness = ReceiverHarness.connected();
-    harness.peer.earnFeedback();
+    harness.peer.buildReplyCredit();
     harness.run(1 * MS);
     harness.image.state.scheduleLoss((INITIAL_TERM_ID + 1) | 0, 1024, 2048);
     harness.run(5 * MS);
@@ -182,7 +182,7 @@ describe('loss', () => {
 
   it('is requested with one NAK per parallel gap', () => {
     const harness = ReceiverHarness.connected();
-    harness.peer.earnFeedback();
+    harness.peer.buildReplyCredit();
     harness.run(1 * MS);
     const { state } = harness.image;
     for (const frame of [1, 4, 9]) {
@@ -365,7 +365,7 @@ describe('feedback to an address that has not answered', () => {
 describe('a rejected image', () => {
   it('ignores packets, sends its reason instead of status messages, and times out', () => {
     const harness = ReceiverHarness.connected({ config: { receiverGroupTag: 9n } });
-    harness.peer.earnFeedback();
+    harness.peer.buildReplyCredit();
     harness.run(1 * MS);
     harness.command({ kind: 'reject-image', correlationId: 1000, reason: 'no thanks' });
     harness.command({ kind: 'response-session', correlationId: 1000, responseSessionId: 5 });
@@ -399,7 +399,7 @@ describe('a rejected image', () => {
 
   it('sends at most 1023 characters of its reason', () => {
     const harness = ReceiverHarness.connected();
-    harness.peer.earnFeedback();
+    harness.peer.buildReplyCredit();
     harness.run(1 * MS);
     harness.command({ kind: 'reject-image', correlationId: 1000, reason: `${'x'.repeat(1023)}y` });
     harness.run(205 * MS);

@@ -16,14 +16,14 @@ import {
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
 } from '@aeron/codecs/internal';
 import type { AtomicCounter, CycleTime, Job } from '@aeron/core/internal';
-import { IN_CHANGE, NO_CHANGE } from '../shared/shared-image-state.ts';
+import { NO_CHANGE, WRITE_IN_PROGRESS } from '../shared/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared/state-table.ts';
 import type { Frame } from './receive-channel-endpoint.ts';
 import type { ReceivedDatagram } from './received-datagram.ts';
 import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts';
 
 /** A deadline that has always passed. */
-const AT_ONCE_NS = -1;
+const PAST_DEADLINE_NS = -1;
 /** The time between two probes, which ask the sender's address to prove that it receives our frames. */
 const PROBE_INTERVAL_NS = 200_000_000;
 /**
@@ -37,7 +37,7 @@ const SMS_PER_LIVENESS_TIMEOUT = 10;
  * How often the interval between status messages may double. The interval thus grows to at most eight times the
  * configured one, and stays short if the settings ask for a short one.
  */
-const MAX_DOUBLINGS = 3;
+const MAX_BACKOFF_DOUBLINGS = 3;
 
 /** @source aeron-driver/PublicationImage (what it sends) */
 export class ImageFeedback {
@@ -59,7 +59,7 @@ export class ImageFeedback {
   #repeatCount = 0;
   #lastLossChange: number;
   #lastRttRequest: number;
-  #nextProbeNs = AT_ONCE_NS;
+  #nextProbeNs = PAST_DEADLINE_NS;
   /**
    * The timestamp in the last request for a round-trip measurement. Only a recipient of that request knows the exact
    * value, so a reply that echoes it proves that our frames reach the sender's address.
@@ -83,7 +83,7 @@ export class ImageFeedback {
     this.#lastSmChange = NO_CHANGE;
     this.#lastLossChange = NO_CHANGE;
     this.#lastRttRequest = NO_CHANGE;
-    this.smDeadlineNs = AT_ONCE_NS; // send the first status message at once, because it opens the window
+    this.smDeadlineNs = PAST_DEADLINE_NS; // send the first status message at once, because it opens the window
     this.#isSmEnabled = true;
     this.#rejectionReason = undefined;
     this.#responseSessionId = undefined;
@@ -96,7 +96,7 @@ export class ImageFeedback {
   /** Sets the end-of-stream flag in all further status messages. */
   startSendingEos(): void {
     this.isSendingEos = true;
-    this.smDeadlineNs = AT_ONCE_NS;
+    this.smDeadlineNs = PAST_DEADLINE_NS;
     this.#job.wake();
   }
 
@@ -112,7 +112,7 @@ export class ImageFeedback {
   setResponseSession(responseSessionId: number | undefined): void {
     this.#responseSessionId = responseSessionId;
     if (responseSessionId !== undefined) {
-      this.smDeadlineNs = AT_ONCE_NS;
+      this.smDeadlineNs = PAST_DEADLINE_NS;
       this.#job.wake();
     }
   }
@@ -166,7 +166,7 @@ export class ImageFeedback {
     const { receiver, state } = this.#dependencies;
     const echoTimestampNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET);
     const receptionDeltaNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_RECEPTION_DELTA_NS_OFFSET);
-    this.credit.isAnswered ||=
+    this.credit.hasResponded ||=
       echoTimestampNs === this.#probeTimestampNs || echoTimestampNs === this.#earlierProbeTimestampNs;
     const sinceSentNs = receiver.clock.nanoTime() - echoTimestampNs;
     const isPossible = receptionDeltaNs >= 0 && receptionDeltaNs <= sinceSentNs;
@@ -186,7 +186,7 @@ export class ImageFeedback {
     if (hasTimedOut && this.#responseSessionId !== undefined) {
       this.#sendResponseSetup(this.#responseSessionId);
     }
-    if (change !== IN_CHANGE) {
+    if (change !== WRITE_IN_PROGRESS) {
       this.#sendStatusMessage(change, now);
     }
     return 1;
@@ -212,17 +212,16 @@ export class ImageFeedback {
     this.lastWindowLength = statusMessage.receiverWindowLength;
     this.overRunThreshold = position + termLength / 2;
     const isRepeated = change === this.#lastSmChange && !this.isSendingEos && this.#responseSessionId === undefined;
-    this.#repeatCount = isRepeated ? Math.min(this.#repeatCount + 1, MAX_DOUBLINGS) : 0;
+    this.#repeatCount = isRepeated ? Math.min(this.#repeatCount + 1, MAX_BACKOFF_DOUBLINGS) : 0;
     this.#lastSmChange = change;
     const { statusMessageTimeoutNs, imageLivenessTimeoutNs, timerSlackNs } = receiver.config;
-    const stretchedNs = Math.min(
+    const backoffNs = Math.min(
       statusMessageTimeoutNs * (1 << this.#repeatCount),
       receiver.counters.images.count * SM_INTERVAL_PER_STREAM_NS,
       imageLivenessTimeoutNs / SMS_PER_LIVENESS_TIMEOUT,
       MAX_SM_INTERVAL_NS,
     );
-    this.smDeadlineNs =
-      now.ns + receiver.schedule.alignedNs(Math.max(stretchedNs, statusMessageTimeoutNs), timerSlackNs);
+    this.smDeadlineNs = now.ns + receiver.schedule.alignedNs(Math.max(backoffNs, statusMessageTimeoutNs), timerSlackNs);
     this.updateActiveTransportCount(now);
   }
 
@@ -278,7 +277,7 @@ export class ImageFeedback {
     if (change === this.#lastLossChange || state.isRevoked) {
       return 0;
     }
-    if (change !== IN_CHANGE) {
+    if (change !== WRITE_IN_PROGRESS) {
       this.#lastLossChange = change;
       if (spec.isReliable) {
         this.#sendNak();
@@ -331,7 +330,7 @@ export class ImageFeedback {
       counter?.incrementRelease();
       return true;
     }
-    receiver.counters.feedbackWithheld.incrementRelease();
+    receiver.counters.feedbackThrottled.incrementRelease();
     if (endpoint.now.ns > this.#nextProbeNs) {
       this.#nextProbeNs = endpoint.now.ns + PROBE_INTERVAL_NS;
       this.#sendRttRequest();
@@ -360,22 +359,22 @@ export class ImageFeedback {
 // that address has proved that it receives our frames, as QUIC does. The proof is a handshake, or the answer to a
 // round-trip measurement. Runs in the receiver.
 
-const { each: RATIO } = LIMITS.FEEDBACK;
+const { perPeer: FEEDBACK_RATIO } = LIMITS.FEEDBACK;
 /** NAKs may use only a part of the credit, so that some remains for status messages. */
-const NAK_RATIO = RATIO - 1;
+const NAK_RATIO = FEEDBACK_RATIO - 1;
 
 class ReplyCredit {
   receivedLength = 0;
   /** Whether the address has proved that it receives our frames. */
-  isAnswered = false;
+  hasResponded = false;
   #sentLength = 0;
 
   /** Charges a frame of this length to the credit, if the credit allows it. @returns whether the frame may be sent. */
   take(length: number, isNak: boolean): boolean {
-    if (this.isAnswered) {
+    if (this.hasResponded) {
       return true;
     }
-    if (this.#sentLength + length > (isNak ? NAK_RATIO : RATIO) * this.receivedLength) {
+    if (this.#sentLength + length > (isNak ? NAK_RATIO : FEEDBACK_RATIO) * this.receivedLength) {
       return false;
     }
     this.#sentLength += length;

@@ -61,7 +61,7 @@ export class ImageWriter {
     const { terms, metadata } = this.#log;
     const term = terms[indexByTerm(this.#initialTermId, termId)];
     this.#position.value = ((termId - this.#initialTermId) | 0) * this.#termLength + termOffset;
-    this.#missing.forgetBelow(this.floor);
+    this.#missing.discardBelow(this.floor);
     if (term === undefined || !this.#missing.tryFill(this.#position, length)) {
       return false;
     }
@@ -73,7 +73,7 @@ export class ImageWriter {
     const { buffer, offset, length } = datagram;
     const missing = this.#missing;
     const position = this.#position;
-    missing.forgetBelow(this.floor);
+    missing.discardBelow(this.floor);
     if (missing.tryFill(position, covered)) {
       insertFrames(term, termOffset, buffer, offset, length);
     } else if (missing.overlaps(position, covered)) {

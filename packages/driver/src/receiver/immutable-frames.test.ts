@@ -29,12 +29,12 @@ class OffloadSocket extends FuzzSocket {
   readonly batches: Uint8Array[][] = [];
   takenCount = 0;
 
-  override poll(...[handler, context, , onRun]: Poll): number {
+  override poll(...[handler, context, , onBatch]: Poll): number {
     const datagrams = this.batches.shift() ?? [];
     const bytes = Uint8Array.from(Buffer.concat(datagrams));
     const segmentLength = datagrams[0]?.length ?? 0;
     const isRun = datagrams.length > 1 && datagrams.every(({ length }) => length === segmentLength);
-    if (isRun && onRun?.(bytes, 0, bytes.length, SENDER_ADDRESS, SENDER_PORT, context, segmentLength)) {
+    if (isRun && onBatch?.(bytes, 0, bytes.length, SENDER_ADDRESS, SENDER_PORT, context, segmentLength)) {
       this.takenCount++;
       return bytes.length;
     }

@@ -14,7 +14,7 @@ it('allows a write exactly if no byte of it was written or skipped', () => {
       const written = new Uint8Array(210);
       for (const [dice, offset, length] of steps) {
         if (dice === 0) {
-          ranges.forgetBelow(at(offset));
+          ranges.discardBelow(at(offset));
           written.fill(1, 0, offset);
           continue;
         }

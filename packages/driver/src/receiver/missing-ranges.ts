@@ -87,7 +87,7 @@ export class MissingRanges {
   }
 
   /** Drops the gaps that the subscribers have skipped. Nothing fills them, so they would pile up. */
-  forgetBelow(position: Int64Cell): void {
+  discardBelow(position: Int64Cell): void {
     this.#end = Math.max(this.#end, position.value);
     if (this.#count > 0 && (this.#bounds[0] as number) < position.value) {
       this.#removeGaps(0, this.#firstGapEndingAfter(position));

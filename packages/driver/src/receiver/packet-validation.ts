@@ -40,7 +40,7 @@ export const HEARTBEAT_PACKET = 0;
  * HEARTBEAT_PACKET or INVALID_PACKET.
  * @source aeron-driver/PublicationImage
  */
-export function packetCover(buffer: AtomicBuffer, offset: number, length: number, termLength: number): number {
+export function packetTermLength(buffer: AtomicBuffer, offset: number, length: number, termLength: number): number {
   const termOffset = buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
   if (termOffset < 0 || termOffset >= termLength || (termOffset & (FRAME_ALIGNMENT - 1)) !== 0) {
     return INVALID_PACKET;

@@ -22,14 +22,14 @@ import {
 } from '@aeron/codecs/internal';
 import {
   type CycleTime,
+  type DatagramBatchHandler,
   type DatagramHandler,
-  type DatagramRunHandler,
   type Job,
   NS_PER_MS,
   type SocketAddress,
 } from '@aeron/core/internal';
 import { DESTINATION_TIMEOUT_NS, routeIdOf, type UdpChannel } from '../channels/udp-channel.ts';
-import type { ImageRefusal } from '../shared/agent-commands.ts';
+import type { SetupRejection } from '../shared/agent-commands.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import { type EndpointLoss, NO_LOSS } from '../strategies/loss-generator.ts';
 import { ControlFrames } from './control-frames.ts';
@@ -49,7 +49,7 @@ const MIN_LENGTH_PER_POLL = 128 * 1024;
  * A refused stream counts as this many new streams. Its sender repeats the SETUP, and each repetition costs a round
  * trip to the conductor.
  */
-const REFUSED_STREAM_COST = 8;
+const REJECTED_STREAM_COST = 8;
 
 /** One of the frames of `ControlFrames`. */
 export interface Frame {
@@ -113,7 +113,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       // might overflow before the next pass. The datagrams are counted too, because empty ones add no length.
       for (let count = 0; isFull && length < maxLength && count * FRAME_ALIGNMENT < maxLength; count += limit) {
         const countBefore = this.#datagramCount;
-        length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit, this.#onRun);
+        length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit, this.#onBatch);
         isFull = ((this.#datagramCount - countBefore) | 0) >= limit;
       }
       if (isFull || transport?.secureSocket?.hasBacklog === true) {
@@ -210,7 +210,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   probePath(target: SocketAddress): void {
     const transport = this.transports.at(0);
     if (transport?.isOpen && transport.bindAddress.family === target.family) {
-      transport.secureSocket?.tolerateSilence(target);
+      transport.secureSocket?.suppressUnreachableWarning(target);
       try {
         this.#transmit(transport, this.#setupRequest(0, routeIdOf(target)), target);
       } catch {
@@ -221,20 +221,23 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
 
   /** @cold */
   admitSession(datagram: ReceivedDatagram): boolean {
-    return this.#dependencies.newStreams.spend(datagram.identity, this.now.ns / NS_PER_MS);
+    return this.#dependencies.newStreams.consume(datagram.identity, this.now.ns / NS_PER_MS);
   }
 
   /** Called if the conductor has made no image for a SETUP. @cold */
-  onImageRefused(streamId: number, sessionId: number, refusal: ImageRefusal | undefined): void {
+  onSetupRejected(streamId: number, sessionId: number, rejection: SetupRejection | undefined): void {
     const { newStreams } = this.#dependencies;
     const identity = this.dispatcher.requesterOf(streamId, sessionId);
     if (identity !== undefined && !isTrusted(identity)) {
-      newStreams.take(identity, Math.min(REFUSED_STREAM_COST - 1, newStreams.each - newStreams.heldBy(identity)));
+      newStreams.forceAcquire(
+        identity,
+        Math.min(REJECTED_STREAM_COST - 1, newStreams.perPeer - newStreams.usedBy(identity)),
+      );
     }
-    this.dispatcher.forgetSession(streamId, sessionId, 'INIT_IN_PROGRESS');
-    const transport = refusal && this.transports.at(refusal.transportIndex);
-    if (refusal !== undefined && transport !== undefined) {
-      this.#sendOne(transport, this.frames.rejection(sessionId, streamId, refusal.reason), refusal.controlAddress);
+    this.dispatcher.removeSession(streamId, sessionId, 'INIT_IN_PROGRESS');
+    const transport = rejection && this.transports.at(rejection.transportIndex);
+    if (rejection !== undefined && transport !== undefined) {
+      this.#sendOne(transport, this.frames.rejection(sessionId, streamId, rejection.reason), rejection.controlAddress);
       this.#dependencies.counters.errorFramesSent.incrementRelease();
     }
   }
@@ -249,7 +252,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   /** @cold */
   createImage(datagram: ReceivedDatagram, setup: SetupFlyweight): boolean {
     const { transportIndex } = datagram;
-    const isAsked = this.#dependencies.outbox.offer({
+    const isRequested = this.#dependencies.outbox.offer({
       kind: 'create-image',
       endpointId: this.endpointId,
       transportIndex,
@@ -266,10 +269,10 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       identity: datagram.identity,
     });
     const transport = this.transports.at(transportIndex);
-    if (isAsked && transport?.isMulticast && transport.multicastTtl < setup.ttl) {
+    if (isRequested && transport?.isMulticast && transport.multicastTtl < setup.ttl) {
       this.#dependencies.counters.possibleTtlAsymmetry.incrementRelease();
     }
-    return isAsked;
+    return isRequested;
   }
 
   replyToRttMeasurement(datagram: ReceivedDatagram): void {
@@ -366,7 +369,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
    * Handles a run of up to 64 datagrams as one packet. Such runs arrive under load. The handler returns false while the
    * event log or a loss generator is active, because these must see each datagram.
    */
-  readonly #onRun: DatagramRunHandler = (bytes, offset, length, address, port, transportIndex, segmentLength) => {
+  readonly #onBatch: DatagramBatchHandler = (bytes, offset, length, address, port, transportIndex, segmentLength) => {
     const datagram = this.#datagram;
     try {
       datagram.wrap(bytes, offset, length);
@@ -376,7 +379,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       datagram.sender = this.transports.all[transportIndex]?.secureSocket?.sender;
       const mayJoin = !this.#events.isOn.FRAME_IN && this.#loss.data === undefined;
       if (
-        !(mayJoin && isOnePacket(datagram.buffer, offset, length, segmentLength) && this.dispatcher.onRun(datagram))
+        !(mayJoin && isOnePacket(datagram.buffer, offset, length, segmentLength) && this.dispatcher.onBatch(datagram))
       ) {
         return false;
       }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { DATA_HEADER_RESERVED_VALUE_OFFSET, endOfStreamPosition, FrameType } from '@aeron/codecs/internal';
-import { REST_DUE } from '@aeron/core/internal';
+import { IDLE_DUE } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
-import { IN_CHANGE, SharedImageState } from '../shared/shared-image-state.ts';
+import { SharedImageState, WRITE_IN_PROGRESS } from '../shared/shared-image-state.ts';
 import {
   dataFrame,
   ENDPOINT_ID,
@@ -74,14 +74,14 @@ describe('an idle receiver', () => {
   it('is due when there is a command, and does not count idle time as a duty cycle', () => {
     const harness = new ReceiverHarness();
     harness.run(2 * MS);
-    expect(harness.receiver.schedule.restNs()).toBeGreaterThan(0);
+    expect(harness.receiver.schedule.idleTimeNs()).toBeGreaterThan(0);
     harness.inbox.offer({ kind: 'close-receive-endpoint', endpointId: 1 });
-    expect(harness.receiver.schedule.restNs()).toBe(REST_DUE);
+    expect(harness.receiver.schedule.idleTimeNs()).toBe(IDLE_DUE);
     harness.receiver.doWork();
     harness.receiver.doWork();
-    expect(harness.receiver.schedule.restNs()).toBeGreaterThan(0);
+    expect(harness.receiver.schedule.idleTimeNs()).toBeGreaterThan(0);
     harness.world.step(500 * MS);
-    harness.receiver.schedule.hasRested = true;
+    harness.receiver.schedule.hasParked = true;
     harness.receiver.doWork();
     expect(harness.counter('RECEIVER_MAX_CYCLE_TIME')).toBe(MS / 10);
   });
@@ -152,7 +152,7 @@ describe('an endpoint', () => {
   it('tells the sender that it leaves, even if the conductor is changing the status message', () => {
     const harness = ReceiverHarness.connected();
     const sentCount = harness.counter('STATUS_MESSAGES_SENT');
-    const read = jest.spyOn(SharedImageState.prototype, 'readStatusMessage').mockReturnValue(IN_CHANGE);
+    const read = jest.spyOn(SharedImageState.prototype, 'readStatusMessage').mockReturnValue(WRITE_IN_PROGRESS);
     harness.removeInterest();
     harness.command({ kind: 'close-receive-endpoint', endpointId: ENDPOINT_ID });
     harness.run(1 * MS);
@@ -477,7 +477,7 @@ describe('a multi-destination subscription', () => {
     harness.run(1 * MS);
     a.setup();
     harness.run(3 * MS);
-    a.earnFeedback();
+    a.buildReplyCredit();
     b.setup(); // a SETUP is enough to be known
     for (let i = 0; i < 6; i++) {
       a.heartbeat(0);

@@ -9,7 +9,7 @@ import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { ReceiverCommand } from '../shared/agent-commands.ts';
 import { ENDPOINT_ITSELF } from '../shared/agent-commands.ts';
 import type { ReceiverResources } from '../shared/network-resources.ts';
-import { PathKeeper } from './path-keeper.ts';
+import { PathKeepalive } from './path-keepalive.ts';
 import { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
 import type { ReceiverDependencies } from './receiver-dependencies.ts';
@@ -21,7 +21,7 @@ export class ReceiveChannelEndpoints {
   readonly #dependencies: ReceiverDependencies;
   readonly #endpointLoss: ReceiverResources['endpointLoss'];
   readonly #images: ReceiverImages;
-  readonly #paths: PathKeeper;
+  readonly #paths: PathKeepalive;
   readonly #endpoints: ReceiveChannelEndpoint[] = [];
 
   constructor(
@@ -32,7 +32,7 @@ export class ReceiveChannelEndpoints {
     this.#dependencies = dependencies;
     this.#endpointLoss = endpointLoss;
     this.#images = images;
-    this.#paths = new PathKeeper(dependencies.outbox);
+    this.#paths = new PathKeepalive(dependencies.outbox);
   }
 
   get isEmpty(): boolean {
@@ -145,7 +145,7 @@ export class ReceiveChannelEndpoints {
         if (warning !== undefined) {
           this.#dependencies.outbox.onError(warning);
         }
-        if (transport?.needsReResolution(nowNs, isMissingStream) && this.#askForResolution(endpointId, transport)) {
+        if (transport?.needsReResolution(nowNs, isMissingStream) && this.#requestResolution(endpointId, transport)) {
           transport.lastResolutionNs = nowNs; // the next request follows after another timeout
         }
       }
@@ -159,7 +159,7 @@ export class ReceiveChannelEndpoints {
     }
   }
 
-  #askForResolution(endpointId: number, { destinationId, channel, explicitControl }: ReceiveTransport): boolean {
+  #requestResolution(endpointId: number, { destinationId, channel, explicitControl }: ReceiveTransport): boolean {
     const endpoint = channel.controlText ?? '';
     return this.#dependencies.outbox.offer({
       kind: 're-resolve',

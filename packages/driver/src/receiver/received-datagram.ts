@@ -8,7 +8,7 @@
 
 import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer, type SocketAddress } from '@aeron/core/internal';
-import type { Peer } from '../security/keyring.ts';
+import type { PeerKey } from '../security/keyring.ts';
 
 export class ReceivedDatagram {
   buffer: AtomicBuffer;
@@ -20,7 +20,7 @@ export class ReceivedDatagram {
   sourceAddress = '';
   sourcePort = 0;
   /** The authenticated peer that sent the datagram. Undefined on a channel without security keys. */
-  sender: Peer | undefined = undefined;
+  sender: PeerKey | undefined = undefined;
   /**
    * Caches one wrapper for each receive buffer. Real transports reuse a few buffers. The map is weak, because a
    * simulated network uses a new buffer for each datagram.

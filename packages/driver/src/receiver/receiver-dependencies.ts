@@ -62,7 +62,7 @@ export function receiverCounters(values: AtomicBuffer) {
     shortSends: counter('SHORT_SENDS'),
     conductorProxyFails: counter('CONDUCTOR_PROXY_FAILS'),
     newStreamsIgnored: limitCounter(values, 'NEW_STREAMS'),
-    feedbackWithheld: limitCounter(values, 'FEEDBACK'),
+    feedbackThrottled: limitCounter(values, 'FEEDBACK'),
     resolutionChanges: counter('RESOLUTION_CHANGES'),
   };
 }

@@ -34,7 +34,7 @@ describe.each([11, 12])('datagrams of all kinds, seed %d', (seed) => {
       while (socket.waitingCount > 0) {
         harness.work();
       }
-      for (const command of harness.told.splice(0)) {
+      for (const command of harness.conductorCommands.splice(0)) {
         creationCount += command.kind === 'create-image' ? 1 : 0;
         if (command.kind === 'agent-error' && !command.message.startsWith('exceeded session limit')) {
           problems.push(command.message);

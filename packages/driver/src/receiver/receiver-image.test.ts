@@ -171,8 +171,8 @@ describe('the pages of an image', () => {
   it('are written only as far as they are reserved', () => {
     const harness = ReceiverHarness.connected();
     const frame = dataFrame(PAGE - 32, payloadOf(32, 1));
-    const receiveWithin = (bookedPosition: number): Uint8Array => {
-      harness.image.state.bookedPosition = bookedPosition;
+    const receiveWithin = (reservedPosition: number): Uint8Array => {
+      harness.image.state.reservedPosition = reservedPosition;
       harness.peer.send(frame);
       harness.run(1 * MS);
       return logBytes(harness.image, PAGE - 32, 64);
@@ -368,9 +368,9 @@ describe('datagrams that arrive joined', () => {
   const changed = (frame: Uint8Array, offset: number): Uint8Array => frame.with(offset, (frame[offset] as number) ^ 1);
 
   /** Each inner list arrives at once. */
-  function outcomeOf(runLimit: number, bursts: readonly (readonly Uint8Array[])[]) {
+  function outcomeOf(maxBatchSize: number, bursts: readonly (readonly Uint8Array[])[]) {
     const harness = ReceiverHarness.connected();
-    harness.world.network.runLimit = runLimit;
+    harness.world.network.maxBatchSize = maxBatchSize;
     for (const burst of bursts) {
       for (const frame of burst) {
         harness.peer.send(frame);

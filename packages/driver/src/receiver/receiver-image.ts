@@ -31,7 +31,7 @@ import { MAX_COUNTED_LENGTH, NO_CHANGE, type SharedImageState } from '../shared/
 import { reportStepLength } from '../shared/stream-wakes.ts';
 import type { ImageConnection } from './image-connections.ts';
 import { ImageFeedback } from './image-feedback.ts';
-import { HEARTBEAT_PACKET, INVALID_PACKET, packetCover } from './packet-validation.ts';
+import { HEARTBEAT_PACKET, INVALID_PACKET, packetTermLength } from './packet-validation.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiveTimestamp } from './receive-timestamp.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
@@ -60,7 +60,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #packetEnd = new Int64Cell();
   readonly #highest = new Int64Cell();
   /** The booked position, as it was last read. */
-  readonly #bookedPosition = new Int64Cell();
+  readonly #reservedPosition = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
   #lastPacketTimeNs = 0;
@@ -100,7 +100,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#isEndOfStream = false;
     this.#isDeactivated = false;
     this.feedback.credit.receivedLength = SETUP_BLOCK_LENGTH;
-    this.feedback.credit.isAnswered = endpoint.transports.at(spec.transportIndex)?.secureSocket !== undefined;
+    this.feedback.credit.hasResponded = endpoint.transports.at(spec.transportIndex)?.secureSocket !== undefined;
     receiver.counters.images.count++;
     state.onPacket(endpoint.now);
     connections.add(spec.transportIndex, spec.controlAddress, this.#lastPacketTimeNs).identity = spec.identity;
@@ -148,11 +148,11 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#conductorChange = change;
     this.#checkEndOfStream(hasChanged);
     const workCount = feedback.work(now, hasChanged);
-    this.#planVisit(now);
+    this.#scheduleNextRun(now);
     return workCount;
   }
 
-  #planVisit(now: CycleTime): void {
+  #scheduleNextRun(now: CycleTime): void {
     const { feedback, job } = this;
     let dueNs = this.#lastPacketTimeNs + this.#livenessTimeoutNs;
     if (feedback.smDeadlineNs >= now.ns) {
@@ -179,7 +179,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const { buffer, offset, length } = datagram;
     const { counters } = this.#dependencies.receiver;
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
-    const covered = isWhole ? length : packetCover(buffer, offset, length, this.#termLength);
+    const covered = isWhole ? length : packetTermLength(buffer, offset, length, this.#termLength);
     if (termCount < 0 || covered === INVALID_PACKET) {
       counters.invalidPackets.increment();
       return;
@@ -199,15 +199,15 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         this.#trackConnection(datagram, this.endpoint.now); // a duplicate shows that its transport is alive
       }
     } else {
-      if (position + length > this.#bookedPosition.value) {
-        this.#readBookedPosition();
+      if (position + length > this.#reservedPosition.value) {
+        this.#readReservedPosition();
       }
       const connection = this.#onPacket(datagram);
       if (!connection.isAt(datagram.sourceAddress, datagram.sourcePort)) {
         // Data packets must reveal a new sender address too, because a busy stream sends no heartbeats.
         this.#followSender(connection, datagram);
       }
-      if (position + length <= this.#bookedPosition.value) {
+      if (position + length <= this.#reservedPosition.value) {
         this.#hasNewData = true;
         this.#timestamp?.writeTo(buffer, offset, length);
         this.#dependencies.writer.insert(datagram, termCount, termOffset, covered);
@@ -228,18 +228,18 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
    * Whether inserting several datagrams as one packet has the same effect as inserting them one by one. That is so if
    * all frames are valid, fit the window, and begin at the highest position, beyond which the term is empty.
    */
-  takesWhole({ buffer, offset, length }: ReceivedDatagram): boolean {
+  canInsertAsOnePacket({ buffer, offset, length }: ReceivedDatagram): boolean {
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
     const position = termCount * this.#termLength + buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
     this.#dependencies.hwmPosition.getInto(this.#highest);
-    if (position + length > this.#bookedPosition.value) {
-      this.#readBookedPosition();
+    if (position + length > this.#reservedPosition.value) {
+      this.#readReservedPosition();
     }
     return (
       position === this.#highest.value &&
-      position + length <= Math.min(this.feedback.overRunThreshold, this.#bookedPosition.value) &&
+      position + length <= Math.min(this.feedback.overRunThreshold, this.#reservedPosition.value) &&
       this.#timestamp === undefined &&
-      packetCover(buffer, offset, length, this.#termLength) === length
+      packetTermLength(buffer, offset, length, this.#termLength) === length
     );
   }
 
@@ -346,13 +346,13 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     } else {
       // The sender has sent more bytes than this receiver will ever send back as feedback. So the feedback no longer
       // needs to be limited.
-      credit.isAnswered = true;
+      credit.hasResponded = true;
     }
   }
 
   /** @cold */
-  #readBookedPosition(): void {
-    this.#bookedPosition.value = this.#state.bookedPosition || Number.POSITIVE_INFINITY;
+  #readReservedPosition(): void {
+    this.#reservedPosition.value = this.#state.reservedPosition || Number.POSITIVE_INFINITY;
   }
 
   #isComplete(): boolean {
@@ -460,9 +460,9 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   ): void {
     if (this.endpoint.transports.at(transportIndex)?.isMulticast === false) {
       const { controlAddress } = connection;
-      connection.onRepeatedFrame(sourceAddress, sourcePort, this.endpoint.now.ns);
+      connection.onDuplicateFrame(sourceAddress, sourcePort, this.endpoint.now.ns);
       if (connection.controlAddress !== controlAddress && sender === undefined) {
-        this.feedback.credit.isAnswered = false;
+        this.feedback.credit.hasResponded = false;
       }
     }
   }

@@ -33,10 +33,10 @@ export class ReceiverImages {
   /** @param endpoint undefined if it was closed meanwhile. */
   add(spec: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint | undefined): void {
     if (endpoint === undefined) {
-      this.#refuse(spec);
+      this.#reportAddFailure(spec);
       return;
     }
-    this.#stopOlderOnes(spec, endpoint);
+    this.#deactivateOlderImages(spec, endpoint);
     try {
       const image = this.#create(spec, endpoint);
       this.#images.push(image);
@@ -45,8 +45,8 @@ export class ReceiverImages {
         this.#releaseAt(this.#images.length - 1, image);
       }
     } catch (error) {
-      endpoint.dispatcher.forgetSession(spec.streamId, spec.sessionId, 'INIT_IN_PROGRESS');
-      this.#refuse(spec);
+      endpoint.dispatcher.removeSession(spec.streamId, spec.sessionId, 'INIT_IN_PROGRESS');
+      this.#reportAddFailure(spec);
       this.#dependencies.outbox.onError(error);
     }
   }
@@ -68,7 +68,7 @@ export class ReceiverImages {
         image.sessionId === sessionId &&
         !image.isConnected(now),
     );
-    endpoint?.dispatcher.forgetSession(streamId, sessionId, 'ON_COOL_DOWN');
+    endpoint?.dispatcher.removeSession(streamId, sessionId, 'ON_COOL_DOWN');
   }
 
   onDestinationAdded(endpoint: ReceiveChannelEndpoint, transport: ReceiveTransport): void {
@@ -117,7 +117,7 @@ export class ReceiverImages {
    * Stops the status messages of older images of the same session, so that the publication gets status messages only
    * from the newest image.
    */
-  #stopOlderOnes({ streamId, sessionId }: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint): void {
+  #deactivateOlderImages({ streamId, sessionId }: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint): void {
     for (const image of this.#images) {
       if (image.endpoint === endpoint && image.streamId === streamId && image.sessionId === sessionId) {
         image.feedback.stopStatusMessages();
@@ -126,7 +126,7 @@ export class ReceiverImages {
   }
 
   /** Reports an image that could not be added. */
-  #refuse({ stateIndex, correlationId }: ReceiverImageSpec): void {
+  #reportAddFailure({ stateIndex, correlationId }: ReceiverImageSpec): void {
     const state = new SharedImageState(stateSlot(this.#resources.stateMemory, stateIndex));
     state.isDeactivated = true;
     this.#dependencies.outbox.send({ kind: 'image-released', correlationId });

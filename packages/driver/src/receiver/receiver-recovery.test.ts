@@ -8,9 +8,9 @@ import { SeededRandom } from '@aeron/core/internal-testing';
 import { StaticDelayGenerator } from '../strategies/feedback-delay.ts';
 import { LossDetector } from '../strategies/loss-detector.ts';
 import {
+  type CreatedImage,
   dataFrame,
   INITIAL_TERM_ID,
-  type MadeImage,
   MS,
   padFrame,
   payloadOf,
@@ -47,7 +47,7 @@ function makeStream(random: SeededRandom): Frame[] {
 
 /** The conductor's half of an image, and a subscriber that checks every byte. */
 class Consumer {
-  readonly #image: MadeImage;
+  readonly #image: CreatedImage;
   readonly #detector: LossDetector;
   readonly #expected: Frame[];
   readonly problems: string[] = [];
@@ -56,7 +56,7 @@ class Consumer {
   #smPosition = 0;
   #cleaner: TermCleaner | undefined;
 
-  constructor(image: MadeImage, expected: Frame[]) {
+  constructor(image: CreatedImage, expected: Frame[]) {
     this.#image = image;
     this.#expected = expected;
     this.#detector = new LossDetector(new StaticDelayGenerator(0, 2 * MS), (termId, offset, length) =>

@@ -57,7 +57,7 @@ export class Receiver implements Agent {
     });
     this.schedule = new Schedule(resources, { time: this.#time, tracker, onError: (error) => this.#onError(error) });
     this.#job = this.schedule.add({ doWork: (now) => this.#serveCommands(now) }, { stage: ReceiverStage.COMMANDS });
-    resources.inbox.wakes(this.#job);
+    resources.inbox.registerJob(this.#job);
     this.#dependencies = {
       schedule: this.schedule,
       time: this.#time,
@@ -166,8 +166,8 @@ function receiverCommandHandlers(endpoints: ReceiveChannelEndpoints, images: Rec
       endpoints.find(endpointId)?.dispatcher.removeInterest(streamId, sessionId),
     'request-setup': ({ endpointId, streamId, sessionId }) =>
       endpoints.find(endpointId)?.requestSessionSetup(streamId, sessionId),
-    'image-refused': ({ endpointId, streamId, sessionId, refusal }) =>
-      endpoints.find(endpointId)?.onImageRefused(streamId, sessionId, refusal),
+    'setup-rejected': ({ endpointId, streamId, sessionId, rejection }) =>
+      endpoints.find(endpointId)?.onSetupRejected(streamId, sessionId, rejection),
     'add-image': ({ image }) => images.add(image, endpoints.find(image.endpointId)),
     'remove-cool-down': (command) => images.removeCoolDown(command, endpoints.find(command.endpointId)),
     'reject-image': ({ correlationId, reason }) => images.find(correlationId)?.feedback.reject(reason),

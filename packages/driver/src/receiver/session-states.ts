@@ -18,7 +18,7 @@ import { assert } from '@aeron/core/internal';
 export type SessionState = 'PENDING_SETUP_FRAME' | 'INIT_IN_PROGRESS' | 'ACTIVE' | 'ON_COOL_DOWN' | 'NO_INTEREST';
 
 /** UNKNOWN stands for a session without an entry. */
-export type SessionKnowledge = SessionState | 'UNKNOWN';
+export type SessionStateOrUnknown = SessionState | 'UNKNOWN';
 
 /**
  * What the dispatcher does with a packet. For a session that no subscription wants, `elicit` and `create` are skipped,
@@ -29,7 +29,7 @@ export type SetupAction = 'create' | 'connect' | 'ignore';
 
 /** The action for each kind of packet in each state. */
 export const SESSION_ACTIONS: Readonly<
-  Record<SessionKnowledge, { readonly data: DataAction; readonly setup: SetupAction }>
+  Record<SessionStateOrUnknown, { readonly data: DataAction; readonly setup: SetupAction }>
 > = {
   UNKNOWN: { data: 'elicit', setup: 'create' },
   PENDING_SETUP_FRAME: { data: 'ignore', setup: 'create' },
@@ -40,7 +40,7 @@ export const SESSION_ACTIONS: Readonly<
 };
 
 /** The allowed transitions. Any session can also be removed. */
-export const SESSION_TRANSITIONS: Readonly<Record<SessionKnowledge, readonly SessionState[]>> = {
+export const SESSION_TRANSITIONS: Readonly<Record<SessionStateOrUnknown, readonly SessionState[]>> = {
   // UNKNOWN can become ACTIVE, because the conductor may finish an image after its session was removed. That happens if
   // a subscription was closed and added again meanwhile.
   UNKNOWN: ['PENDING_SETUP_FRAME', 'INIT_IN_PROGRESS', 'NO_INTEREST', 'ACTIVE'],
@@ -57,10 +57,13 @@ export interface DispatchedImage<Datagram> {
   readonly streamId: number;
   readonly sessionId: number;
   readonly isEndOfStream: boolean;
-  /** @param isWhole whether `takesWhole` has just accepted the datagram, so that its frames are already validated. */
+  /**
+   * @param isWhole whether `canInsertAsOnePacket` has just accepted the datagram, so that its frames are already
+   * validated.
+   */
   insertPacket(datagram: Datagram, isWhole?: boolean): void;
   /** Whether these datagrams may be passed to `insertPacket` as one packet. */
-  takesWhole(datagram: Datagram): boolean;
+  canInsertAsOnePacket(datagram: Datagram): boolean;
   /** Called for each SETUP. Its transport may be new to the image, and the sender may have moved. */
   onSetup(datagram: Datagram, setup: SetupFlyweight): void;
   onRttMeasurement(datagram: Datagram): void;
@@ -71,9 +74,9 @@ export interface DispatchedImage<Datagram> {
 }
 
 /** One session. Only `enter` changes its state. */
-export class Session<Image> {
+export class DispatcherSession<Image> {
   readonly sessionId: number;
-  state: SessionKnowledge = 'UNKNOWN';
+  state: SessionStateOrUnknown = 'UNKNOWN';
   /** Defined in state ACTIVE. */
   image: Image | undefined = undefined;
   /** When a pending SETUP times out. */

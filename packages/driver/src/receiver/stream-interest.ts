@@ -3,7 +3,7 @@
  * The subscriptions to one stream of a receive channel endpoint, and its known sessions. The number of sessions without
  * an image is bounded, because anybody can send packets with invented session ids. Runs in the receiver.
  */
-import { Session, type SessionState } from './session-states.ts';
+import { DispatcherSession, type SessionState } from './session-states.ts';
 
 /**
  * Maximum number of remembered sessions that no subscription wants. Forgetting one is harmless, since this is a cache.
@@ -23,7 +23,7 @@ export class StreamInterest<Image> {
   isAllSessions = false;
   /** When the next session limit error may be reported. */
   nextLimitErrorNs = 0;
-  readonly sessions = new Map<number, Session<Image>>();
+  readonly sessions = new Map<number, DispatcherSession<Image>>();
   readonly #subscribedSessionIds = new Set<number>();
   readonly #counts: Record<CountedState, number> = { INIT_IN_PROGRESS: 0, ACTIVE: 0, ON_COOL_DOWN: 0, NO_INTEREST: 0 };
   readonly #creatingCounts = new Map<string, number>();
@@ -52,10 +52,10 @@ export class StreamInterest<Image> {
   add(sessionId: number | undefined): void {
     if (sessionId === undefined) {
       this.isAllSessions = true;
-      this.#forgetIf((session) => session.state === 'NO_INTEREST');
+      this.#removeIf((session) => session.state === 'NO_INTEREST');
     } else {
       this.#subscribedSessionIds.add(sessionId);
-      this.#forgetIf((session) => session.sessionId === sessionId && session.state === 'NO_INTEREST');
+      this.#removeIf((session) => session.sessionId === sessionId && session.state === 'NO_INTEREST');
     }
   }
 
@@ -66,7 +66,7 @@ export class StreamInterest<Image> {
     } else {
       this.#subscribedSessionIds.delete(sessionId);
     }
-    return this.#forgetIf((session) => !this.isWanted(session.sessionId));
+    return this.#removeIf((session) => !this.isWanted(session.sessionId));
   }
 
   /**
@@ -74,7 +74,7 @@ export class StreamInterest<Image> {
    * @param identity who has sent the SETUP, for the state INIT_IN_PROGRESS.
    * @returns the session, or undefined if that state already has its maximum number of sessions.
    */
-  enter(sessionId: number, state: SessionState, identity = ''): Session<Image> | undefined {
+  enter(sessionId: number, state: SessionState, identity = ''): DispatcherSession<Image> | undefined {
     const limit = state === 'NO_INTEREST' ? MAX_UNWANTED_SESSIONS : MAX_COOL_DOWN_SESSIONS;
     if ((state === 'NO_INTEREST' || state === 'ON_COOL_DOWN') && this.#counts[state] >= limit) {
       this.forget(sessionId);
@@ -82,7 +82,7 @@ export class StreamInterest<Image> {
     }
     let session = this.sessions.get(sessionId);
     if (session === undefined) {
-      session = new Session(sessionId);
+      session = new DispatcherSession(sessionId);
       this.sessions.set(sessionId, session);
     }
     this.#count(session, -1);
@@ -101,7 +101,7 @@ export class StreamInterest<Image> {
     }
   }
 
-  #forgetIf(condition: (session: Session<Image>) => boolean): Image[] {
+  #removeIf(condition: (session: DispatcherSession<Image>) => boolean): Image[] {
     const images: Image[] = [];
     for (const session of [...this.sessions.values()].filter(condition)) {
       if (session.image !== undefined) {
@@ -112,7 +112,7 @@ export class StreamInterest<Image> {
     return images;
   }
 
-  #count({ state, identity }: Session<Image>, delta: number): void {
+  #count({ state, identity }: DispatcherSession<Image>, delta: number): void {
     if (state !== 'UNKNOWN' && state !== 'PENDING_SETUP_FRAME') {
       this.#counts[state] += delta;
     }

@@ -23,7 +23,7 @@ export function createNativeResourceAgent(resources: AgentResources, queues: Dri
     schedule: new Schedule(resources.platform),
     timerSlackNs: timerSlackNs(resources.config),
     commands: queues.inbox('to-native'),
-    answers: queues.proxy('from-native'),
+    responses: queues.proxy('from-native'),
     store: new LogFileStore(resources.platform, resources.config, resources.onError),
     channels: createChannelDependencies(resources, security, (): void => agent.job.wake()),
     onDutyCycle:
@@ -52,8 +52,8 @@ function createChannelDependencies(
   onReadable: () => void,
 ) {
   const { platform, config, counters, resolverCounterIds, suppliers, events, onError } = resources;
-  const { clock, names, datagrams } = platform;
-  const sockets = security?.sockets('members', false) ?? plainSockets(resources);
+  const { clock, dns, datagrams } = platform;
+  const sockets = security?.sockets('members', false) ?? plaintextSockets(resources);
   let uniqueNumber = 0;
   return {
     resolver: createNameResolver(
@@ -61,7 +61,7 @@ function createChannelDependencies(
       resolverCounterIds,
       {
         clock,
-        names,
+        dns,
         datagrams: {
           open: (options) => sockets.open({ ...options, onReadable }),
           interfaces: () => datagrams.interfaces(),
@@ -81,14 +81,16 @@ function createChannelDependencies(
 }
 
 /** Opens unencrypted sockets for the name resolver of a driver without security keys. */
-function plainSockets({ platform, config, logger }: AgentResources): SocketSource {
+function plaintextSockets({ platform, config, logger }: AgentResources): SocketSource {
   const exposure = new ExposureGuard(config, logger);
   const subject = withFields`aeron.driver.resolver.interface=${config.resolverInterface}`;
   return {
     open: (options) => {
-      const refusal = exposure.refusal(options.bind.address, undefined);
-      if (refusal !== undefined) {
-        throw new AgentTerminationError(withFields`can't open the socket of the name resolver: ${subject}: ${refusal}`);
+      const rejection = exposure.rejection(options.bind.address, undefined);
+      if (rejection !== undefined) {
+        throw new AgentTerminationError(
+          withFields`can't open the socket of the name resolver: ${subject}: ${rejection}`,
+        );
       }
       exposure.onListening(options.bind.address, undefined, subject);
       return platform.datagrams.open(options);

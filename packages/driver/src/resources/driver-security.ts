@@ -42,7 +42,7 @@ export function createSharedSecurity(
   const sharedKeys = new SharedKeys();
   sharedKeys.write(readKeys(files, paths));
   const aead = config.securityAead === 'auto' && cryptography.hasFastAead ? 'fast' : 'portable';
-  const counterIds = eachCounter((name) => {
+  const counterIds = mapCounters((name) => {
     const label = SECURITY_COUNTERS[name].label + (name === 'trustedKeys' ? `, aead=${aead}` : '');
     const { id } = counters.newCounter(label, SECURITY_COUNTER_TYPE_ID);
     counters.setCounterOwnerId(id, NO_OWNER);
@@ -58,7 +58,7 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
     return undefined;
   }
   const values = resources.counters.valuesBuffer;
-  const counters: SecurityCounters = eachCounter((name) => new AtomicCounter(values, security.counterIds[name]));
+  const counters: SecurityCounters = mapCounters((name) => new AtomicCounter(values, security.counterIds[name]));
   const sharedKeys = new SharedKeys(security.keyMemory);
   const isPortable = config.securityAead === 'portable';
   const published = {
@@ -92,7 +92,7 @@ export function keyReloader({ platform, onError, logger }: AgentResources, secur
   };
 }
 
-export function eachCounter<T>(create: (name: CounterName) => T): Record<CounterName, T> {
+export function mapCounters<T>(create: (name: CounterName) => T): Record<CounterName, T> {
   const names = Object.keys(SECURITY_COUNTERS) as CounterName[];
   return Object.fromEntries(names.map((name) => [name, create(name)])) as Record<CounterName, T>;
 }

@@ -9,7 +9,7 @@ import { TICK_MS } from '../security/limits.ts';
 import type { SecureSocket } from '../security/secure-socket.ts';
 import { SharedKeys } from '../security/shared-keys.ts';
 import { TransportSecurity } from '../security/transport-security.ts';
-import { eachCounter, type KeySettings, keyPaths } from './driver-security.ts';
+import { type KeySettings, keyPaths, mapCounters } from './driver-security.ts';
 
 /**
  * How long `keyAt` tries a handshake. It is long enough for the other driver to report a wrong key in its error log.
@@ -61,7 +61,7 @@ export function inspectKeys(config: KeySettings, platform: Platform): KeyInspect
 async function keyAt(target: SocketAddress, keys: Keys, platform: Platform): Promise<string | undefined> {
   const sharedKeys = new SharedKeys();
   sharedKeys.write(keys);
-  const counters = eachCounter(() => ({ increment: () => 0, set: () => undefined }));
+  const counters = mapCounters(() => ({ increment: () => 0, set: () => undefined }));
   // Errors are ignored, because they would say nothing beyond this function's result.
   const security = new TransportSecurity({
     platform,

@@ -15,7 +15,7 @@ import {
 import type { DriverConfig } from '../config/driver-config.ts';
 import type { LogId, LogKind } from '../shared/agent-commands.ts';
 
-const FOLDERS: Readonly<Record<LogKind, string>> = {
+const DIRECTORIES: Readonly<Record<LogKind, string>> = {
   publication: PUBLICATIONS_DIRECTORY,
   image: IMAGES_DIRECTORY,
 };
@@ -29,7 +29,7 @@ type LogFileSettings = Pick<
 >;
 
 export function logFilePath(aeronDirectory: string, { logKind, registrationId }: LogId): string {
-  return `${aeronDirectory}/${FOLDERS[logKind]}/${registrationId}${FILE_SUFFIX}`;
+  return `${aeronDirectory}/${DIRECTORIES[logKind]}/${registrationId}${FILE_SUFFIX}`;
 }
 
 /** @source aeron-driver/FileStoreLogFactory */
@@ -46,8 +46,8 @@ export class LogFileStore {
 
   /** Creates the directories for log buffers. */
   prepare(): void {
-    for (const folder of Object.values(FOLDERS)) {
-      this.#files.createDirectories(`${this.#settings.aeronDirectoryName}/${folder}`);
+    for (const directory of Object.values(DIRECTORIES)) {
+      this.#files.createDirectories(`${this.#settings.aeronDirectoryName}/${directory}`);
     }
   }
 

@@ -18,10 +18,10 @@ import {
   toError,
 } from '@aeron/core/internal';
 import { AddressResolution } from '../channels/address-resolution.ts';
-import { errorAnswer } from '../channels/control-protocol-error.ts';
+import { errorResponse } from '../channels/control-protocol-error.ts';
 import type { NameResolverAgent } from '../channels/name-resolver.ts';
 import { type UdpChannelDependencies, UdpChannelResolution } from '../channels/udp-channel-resolution.ts';
-import type { LogId, NativeResourceAnswer, NativeResourceCommand } from '../shared/agent-commands.ts';
+import type { LogId, NativeResourceCommand, NativeResourceResponse } from '../shared/agent-commands.ts';
 import { COMMAND_DRAIN_LIMIT } from '../shared/agent-commands.ts';
 import type { LogFileStore } from './log-file-store.ts';
 
@@ -32,7 +32,7 @@ export interface NativeResourceDependencies {
   /** How late the timers of the name resolver and of transport security may fire. */
   readonly timerSlackNs: number;
   readonly commands: AgentInbox<NativeResourceCommand>;
-  readonly answers: AgentProxy<NativeResourceAnswer>;
+  readonly responses: AgentProxy<NativeResourceResponse>;
   readonly store: LogFileStore;
   readonly channels: UdpChannelDependencies & { readonly resolver: NameResolverAgent };
   /** Counts failed deletions. */
@@ -61,21 +61,21 @@ export class NativeResourceAgent implements Agent {
   readonly #creations: Generator<void, void>[] = [];
   /** The name resolutions in progress. Each one has a timeout. */
   #resolutions: Resolution[] = [];
-  readonly #answers: AgentOutbox<NativeResourceAnswer>;
+  readonly #responses: AgentOutbox<NativeResourceResponse>;
 
   /**
    * @param freeLimit maximum number of retried deletions per duty cycle (property aeron.driver.resource.free.limit).
    */
   constructor(dependencies: NativeResourceDependencies, freeLimit: number, roleName: string) {
     this.#dependencies = dependencies;
-    this.#answers = new AgentOutbox(dependencies.answers);
+    this.#responses = new AgentOutbox(dependencies.responses);
     this.#freeLimit = freeLimit;
     this.roleName = roleName;
     this.schedule = dependencies.schedule;
     const needsWakeUps = dependencies.channels.resolver.hasOwnWork !== false;
     this.job = this.schedule.add({ doWork: (now) => this.#serve(now) }, { needsWakeUps });
-    dependencies.commands.wakes(this.job);
-    this.#answers.retriesIn(this.job);
+    dependencies.commands.registerJob(this.job);
+    this.#responses.registerRetryJob(this.job);
   }
 
   onStart(): void {
@@ -89,7 +89,7 @@ export class NativeResourceAgent implements Agent {
   #serve(now: CycleTime): number {
     const { commands, channels, onDutyCycle, timerSlackNs } = this.#dependencies;
     onDutyCycle?.();
-    this.#answers.flush();
+    this.#responses.flush();
     const commandCount = commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     const workCount =
       commandCount + channels.resolver.doWork() + this.#resolve() + this.#stepCreation() + this.#retryDeletions();
@@ -109,7 +109,7 @@ export class NativeResourceAgent implements Agent {
   /** Executes the remaining commands and retries all deletions, so that no files stay behind. */
   onClose(): void {
     while (this.#dependencies.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) > 0) {
-      this.#answers.flush();
+      this.#responses.flush();
     }
     this.#creations.splice(0)[0]?.return();
     for (const { log } of this.#toFree.splice(0)) {
@@ -151,9 +151,9 @@ export class NativeResourceAgent implements Agent {
     const { requestId, log, termLength, isSparse } = command;
     try {
       yield* this.#dependencies.store.create(log, termLength, isSparse);
-      this.#answers.send({ kind: 'done', requestId });
+      this.#responses.send({ kind: 'done', requestId });
     } catch (error) {
-      this.#answers.send({ kind: 'failed', requestId, ...errorAnswer(error) });
+      this.#responses.send({ kind: 'failed', requestId, ...errorResponse(error) });
     }
   }
 
@@ -167,7 +167,7 @@ export class NativeResourceAgent implements Agent {
           : new AddressResolution(command, channels.resolver);
       this.#resolutions.push({ requestId, resolution });
     } catch (error) {
-      this.#answers.send({ kind: 'failed', requestId, ...errorAnswer(error) });
+      this.#responses.send({ kind: 'failed', requestId, ...errorResponse(error) });
     }
   }
 
@@ -191,9 +191,9 @@ export class NativeResourceAgent implements Agent {
       if (result === 'pending') {
         return false;
       }
-      this.#answers.send({ kind: 'done', requestId, result });
+      this.#responses.send({ kind: 'done', requestId, result });
     } catch (error) {
-      this.#answers.send({ kind: 'failed', requestId, ...errorAnswer(error) });
+      this.#responses.send({ kind: 'failed', requestId, ...errorResponse(error) });
     }
     return true;
   }

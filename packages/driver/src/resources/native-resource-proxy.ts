@@ -7,13 +7,13 @@ import { type AgentInbox, AgentOutbox, type Job, type SocketAddress } from '@aer
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { NameParameter } from '../channels/name-resolver.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
-import type { LogId, NativeResourceAnswer, NativeResourceCommand } from '../shared/agent-commands.ts';
+import type { LogId, NativeResourceCommand, NativeResourceResponse } from '../shared/agent-commands.ts';
 import type { DriverQueues } from '../shared/driver-queues.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 import { LogFileStore, logFilePath } from './log-file-store.ts';
 import { MappedLog } from './mapped-log.ts';
 
-const ANSWER_LIMIT = 16;
+const RESPONSE_LIMIT = 16;
 
 type ProxyResources = Pick<
   DriverResources,
@@ -39,12 +39,12 @@ export interface ResolvedName {
   readonly address: SocketAddress | undefined;
 }
 
-type ProperAnswer = Exclude<NativeResourceAnswer, { readonly kind: 'failed' }>;
+type SuccessResponse = Exclude<NativeResourceResponse, { readonly kind: 'failed' }>;
 
 interface Pending {
   /** The requested log, if the request is for a log. */
   readonly log: LogId | undefined;
-  answer: NativeResourceAnswer | undefined;
+  response: NativeResourceResponse | undefined;
   isCancelled: boolean;
 }
 
@@ -52,7 +52,7 @@ interface Pending {
 export class NativeResourceProxy {
   readonly #resources: ProxyResources;
   readonly #outbox: AgentOutbox<NativeResourceCommand>;
-  readonly #answers: AgentInbox<NativeResourceAnswer>;
+  readonly #responses: AgentInbox<NativeResourceResponse>;
   /** Deletes files after the agent has ended. */
   readonly #store: LogFileStore;
   readonly #pending = new Map<number, Pending>();
@@ -64,7 +64,7 @@ export class NativeResourceProxy {
     const failedOffers = systemCounters.get('NATIVE_RESOURCE_AGENT_PROXY_FAILS');
     this.#resources = resources;
     this.#outbox = new AgentOutbox(queues.proxy('to-native'), () => void failedOffers.incrementRelease());
-    this.#answers = queues.inbox('from-native');
+    this.#responses = queues.inbox('from-native');
     this.#store = new LogFileStore(platform, config, onError);
   }
 
@@ -73,15 +73,15 @@ export class NativeResourceProxy {
   }
 
   /** Wakes the job for each answer, and also when commands that found the queue full must be sent again. */
-  wakes(job: Job): void {
-    this.#answers.wakes(job);
-    this.#outbox.retriesIn(job);
+  registerJob(job: Job): void {
+    this.#responses.registerJob(job);
+    this.#outbox.registerRetryJob(job);
   }
 
   /** Sends waiting commands and reads answers. @returns the number of answers. */
   doWork(): number {
     this.#outbox.flush();
-    return this.#answers.drain(this.#onAnswer, ANSWER_LIMIT);
+    return this.#responses.drain(this.#onResponse, RESPONSE_LIMIT);
   }
 
   newLog(log: LogId, termLength: number, isSparse: boolean): LogRequest {
@@ -122,41 +122,41 @@ export class NativeResourceProxy {
   close(): void {
     this.#isClosed = true;
     const left = this.#outbox.takeUnsent().flatMap((command) => (command.kind === 'free-log' ? [command.log] : []));
-    const untaken = [...this.#pending.values()].flatMap(({ log }) => log ?? []);
+    const unclaimed = [...this.#pending.values()].flatMap(({ log }) => log ?? []);
     this.#pending.clear();
-    for (const log of [...left, ...untaken]) {
+    for (const log of [...left, ...unclaimed]) {
       this.#freeFile(log);
     }
   }
 
   #request<Result>(
     command: (requestId: number) => NativeResourceCommand,
-    finish: (answer: ProperAnswer) => Result,
+    finish: (response: SuccessResponse) => Result,
     log?: LogId,
   ): NativeRequest<Result> {
     const requestId = this.#nextRequestId++;
-    this.#pending.set(requestId, { log, answer: undefined, isCancelled: false });
+    this.#pending.set(requestId, { log, response: undefined, isCancelled: false });
     this.#outbox.send(command(requestId));
     return {
       poll: () => {
-        const answer = this.#poll(requestId);
-        return answer && finish(answer);
+        const response = this.#poll(requestId);
+        return response && finish(response);
       },
       cancel: () => this.#cancel(requestId),
     };
   }
 
-  #poll(requestId: number): ProperAnswer | undefined {
+  #poll(requestId: number): SuccessResponse | undefined {
     this.doWork();
-    const answer = this.#pending.get(requestId)?.answer;
-    if (answer === undefined) {
+    const response = this.#pending.get(requestId)?.response;
+    if (response === undefined) {
       return undefined;
     }
     this.#pending.delete(requestId);
-    if (answer.kind === 'failed') {
-      throw new ControlProtocolError(answer.errorCode, answer.message);
+    if (response.kind === 'failed') {
+      throw new ControlProtocolError(response.errorCode, response.message);
     }
-    return answer;
+    return response;
   }
 
   #map(log: LogId, termLength: number): MappedLog {
@@ -184,12 +184,12 @@ export class NativeResourceProxy {
     }
   }
 
-  #settleIfCancelled(requestId: number, { log, answer, isCancelled }: Pending): void {
-    if (!isCancelled || answer === undefined) {
+  #settleIfCancelled(requestId: number, { log, response, isCancelled }: Pending): void {
+    if (!isCancelled || response === undefined) {
       return;
     }
     this.#pending.delete(requestId);
-    if (log !== undefined && answer.kind !== 'failed') {
+    if (log !== undefined && response.kind !== 'failed') {
       this.#freeFile(log);
     }
   }
@@ -202,11 +202,11 @@ export class NativeResourceProxy {
     }
   }
 
-  readonly #onAnswer = (answer: NativeResourceAnswer): void => {
-    const pending = this.#pending.get(answer.requestId);
+  readonly #onResponse = (response: NativeResourceResponse): void => {
+    const pending = this.#pending.get(response.requestId);
     if (pending !== undefined) {
-      pending.answer = answer;
-      this.#settleIfCancelled(answer.requestId, pending);
+      pending.response = response;
+      this.#settleIfCancelled(response.requestId, pending);
     }
   };
 }

@@ -4,8 +4,8 @@ import { ErrorCode } from '@aeron/codecs/internal';
 import {
   AtomicBuffer,
   CountersManager,
-  REST_DUE,
-  REST_UNSIGNALLED,
+  IDLE_DUE,
+  IDLE_UNSIGNALLED,
   Schedule,
   ThreadLocalQueue,
 } from '@aeron/core/internal';
@@ -13,7 +13,7 @@ import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import { settledResolution } from '../channels/name-resolver.ts';
 import { resolveDriverConfig } from '../config/driver-config.ts';
-import type { LogId, NativeResourceAnswer, NativeResourceCommand } from '../shared/agent-commands.ts';
+import type { LogId, NativeResourceCommand, NativeResourceResponse } from '../shared/agent-commands.ts';
 import type { DriverQueues } from '../shared/driver-queues.ts';
 import { SystemCounters } from '../status/system-counters.ts';
 import { LogFileStore } from './log-file-store.ts';
@@ -42,7 +42,7 @@ function fixture({
   const errors: Error[] = [];
   const counts = { freeFails: 0 };
   const commands = new ThreadLocalQueue<NativeResourceCommand>(queueCapacity);
-  const answers = new ThreadLocalQueue<NativeResourceAnswer>(queueCapacity);
+  const responses = new ThreadLocalQueue<NativeResourceResponse>(queueCapacity);
   const onError = (error: Error) => {
     errors.push(error);
   };
@@ -73,11 +73,11 @@ function fixture({
     nextUniqueNumber: () => 1,
   };
   const agent = new NativeResourceAgent(
-    { schedule: new Schedule(platform), timerSlackNs: 0, commands, answers, store, channels, onFreeFail, onError },
+    { schedule: new Schedule(platform), timerSlackNs: 0, commands, responses, store, channels, onFreeFail, onError },
     freeLimit,
     'nra',
   );
-  const queues = { proxy: () => commands, inbox: () => answers } as Partial<DriverQueues> as DriverQueues;
+  const queues = { proxy: () => commands, inbox: () => responses } as Partial<DriverQueues> as DriverQueues;
   const proxy = new NativeResourceProxy({ config, platform, systemCounters, onError }, queues);
   agent.onStart();
   return { files: platform.files, disk: host.disk, errors, counts, systemCounters, agent, proxy };
@@ -117,10 +117,10 @@ describe('native resources', () => {
     const [driver, withResolver] = [fixture(), fixture({ hasOwnWork: true })];
     driver.agent.doWork();
     withResolver.agent.doWork();
-    expect(driver.agent.schedule.restNs()).toBeGreaterThan(0);
-    expect(withResolver.agent.schedule.restNs()).toBe(REST_UNSIGNALLED);
+    expect(driver.agent.schedule.idleTimeNs()).toBeGreaterThan(0);
+    expect(withResolver.agent.schedule.idleTimeNs()).toBe(IDLE_UNSIGNALLED);
     driver.proxy.newLog(LOG, TERM_LENGTH, true);
-    expect(driver.agent.schedule.restNs()).toBe(REST_DUE);
+    expect(driver.agent.schedule.idleTimeNs()).toBe(IDLE_DUE);
   });
 
   it('reserve a long log in steps, and leave no file if the space runs out meanwhile', () => {
@@ -129,10 +129,10 @@ describe('native resources', () => {
     const request = proxy.newLog(LOG, 4 * 2 ** 20, false);
     for (const mebibytes of [2, 4, 6]) {
       agent.doWork();
-      expect([volume.used / 2 ** 20, request.poll(), agent.schedule.restNs()]).toEqual([
+      expect([volume.used / 2 ** 20, request.poll(), agent.schedule.idleTimeNs()]).toEqual([
         mebibytes,
         undefined,
-        REST_DUE,
+        IDLE_DUE,
       ]);
     }
     volume.capacity = volume.used;
@@ -179,10 +179,10 @@ describe('native resources', () => {
 
   it('limit the number of retried deletions per duty cycle', () => {
     const driver = fixture({ freeLimit: 3 });
-    const folder = `${DIRECTORY}/publications`;
+    const directory = `${DIRECTORY}/publications`;
     const ids = [1, 2, 3, 4].map((registrationId) => ({ logKind: 'publication', registrationId }) as const);
     const logs = ids.map((id) => create(driver, id));
-    driver.disk.faults.permit(folder, 'read-only');
+    driver.disk.faults.permit(directory, 'read-only');
     ids.forEach((id, i) => {
       driver.proxy.free(id, logs[i] as MappedLog);
       driver.agent.doWork();
@@ -190,11 +190,11 @@ describe('native resources', () => {
     const failsBefore = driver.counts.freeFails;
     driver.agent.doWork();
     expect(driver.counts.freeFails - failsBefore).toBe(3);
-    driver.disk.faults.permit(folder, 'read-write');
+    driver.disk.faults.permit(directory, 'read-write');
     driver.agent.doWork();
-    expect(driver.files.list(folder)).toHaveLength(1);
+    expect(driver.files.list(directory)).toHaveLength(1);
     driver.agent.doWork();
-    expect(driver.files.list(folder)).toEqual([]);
+    expect(driver.files.list(directory)).toEqual([]);
   });
 
   it('answer with STORAGE_SPACE if there is not enough disk space, and leave no file', () => {

@@ -2,7 +2,7 @@
 /** Rules for the destinations and the tags of channels. Pure. */
 import type { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, type SocketAddress, withFields } from '@aeron/core/internal';
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import { isSameSocketAddress, isWildcardAddress } from '../channels/ip-addresses.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
@@ -21,10 +21,10 @@ const CHANNEL_ONLY_PARAMETERS = ['mtu', 'rcv-wnd', 'so-rcvbuf', 'so-sndbuf', 're
 export function checkDestinationUri(uri: ChannelUri): void {
   const misplaced = CHANNEL_ONLY_PARAMETERS.find((name) => uri.get(name) !== undefined);
   if (misplaced !== undefined) {
-    refuseChannel(uri, `destinations must not contain the key: ${misplaced}, set it on the channel`);
+    throwInvalidUri(uri, `destinations must not contain the key: ${misplaced}, set it on the channel`);
   }
   if (uri.get('control-mode') === 'response') {
-    refuseChannel(uri, 'destinations may not specify control-mode=response');
+    throwInvalidUri(uri, 'destinations may not specify control-mode=response');
   }
 }
 
@@ -38,15 +38,15 @@ export function checkDestinationUri(uri: ChannelUri): void {
 export function sendDestinationEndpoint(text: string): string {
   const uri = parseChannel(text, 'udp');
   if (uri.isSpy) {
-    refuseChannel(uri, 'Aeron spies are invalid as send destinations');
+    throwInvalidUri(uri, 'Aeron spies are invalid as send destinations');
   }
   checkDestinationUri(uri);
   const endpoint = uri.get('endpoint') ?? '';
   if (endpoint === '') {
-    refuseChannel(uri, 'a send destination must specify an endpoint');
+    throwInvalidUri(uri, 'a send destination must specify an endpoint');
   }
   if (/:0+$/.test(endpoint)) {
-    refuseChannel(uri, 'endpoint has port=0 for send destination, must be the port of the receiver');
+    throwInvalidUri(uri, 'endpoint has port=0 for send destination, must be the port of the receiver');
   }
   return endpoint;
 }
@@ -54,7 +54,7 @@ export function sendDestinationEndpoint(text: string): string {
 /** @throws AeronError INVALID_URI unless clients can add destinations to the channel. */
 export function checkAllowsManualControl({ controlMode, uri }: Pick<UdpChannel, 'controlMode' | 'uri'>): void {
   if (controlMode !== 'manual') {
-    refuseChannel(uri, 'channel does not allow manual control, destinations need control-mode=manual');
+    throwInvalidUri(uri, 'channel does not allow manual control, destinations need control-mode=manual');
   }
 }
 

@@ -2,7 +2,7 @@
 /** What transport security requires of channels. Pure. */
 import { FRAME_ALIGNMENT, MAX_UDP_PAYLOAD_LENGTH, uriParameter } from '@aeron/codecs/internal';
 import { type SocketAddress, withFields } from '@aeron/core/internal';
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import { isMulticastAddress } from '../channels/ip-addresses.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
 import type { ChannelSecurity, UdpChannel } from '../channels/udp-channel.ts';
@@ -34,7 +34,7 @@ export function securedMtuLength(mtuLength: number): number {
 export function checkSecuredMtu(channel: UdpChannel, mtuLength: number, config: Config): void {
   const limit = securedMtuLength(MAX_UDP_PAYLOAD_LENGTH);
   if (mtuLength > limit && securityOf(channel, config) !== 'off') {
-    refuseChannel(channel.uri, withFields`mtu=${mtuLength} must be at most ${limit} with transport security`);
+    throwInvalidUri(channel.uri, withFields`mtu=${mtuLength} must be at most ${limit} with transport security`);
   }
 }
 
@@ -46,7 +46,7 @@ export function checkSameSecurity(channel: UdpChannel, existing: UdpChannel, con
   const wanted = securityOf(channel, config);
   const actual = securityOf(existing, config);
   if (wanted !== actual && !(hasOnlyTag && channel.security === undefined)) {
-    refuseChannel(
+    throwInvalidUri(
       channel.uri,
       withFields`security=${wanted} does not match security=${actual} of channel=${existing.uri}`,
     );
@@ -65,9 +65,9 @@ export function checkDestinationSecurity(
   const actual = securityOf(channel, config);
   const wanted = uriParameter(parseChannel(uri, 'udp'), 'security') ?? actual;
   if (wanted !== actual) {
-    refuseChannel(uri, withFields`security=${wanted} does not match security=${actual} of the publication`);
+    throwInvalidUri(uri, withFields`security=${wanted} does not match security=${actual} of the publication`);
   }
   if (actual !== 'off' && address !== undefined && isMulticastAddress(address.address)) {
-    refuseChannel(uri, MULTICAST_PROBLEM);
+    throwInvalidUri(uri, MULTICAST_PROBLEM);
   }
 }

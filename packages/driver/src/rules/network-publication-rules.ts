@@ -2,7 +2,7 @@
 /** Requirements for UDP channels of publications, also with regard to existing streams. Pure. */
 import { type ChannelUri, computeMaxMessageLength, TERM_MIN_LENGTH } from '@aeron/codecs/internal';
 import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import { hasGroupSemantics, isMultiDestination, type UdpChannel } from '../channels/udp-channel.ts';
 import { parseFlowControl } from '../strategies/create-flow-control.ts';
 import {
@@ -19,13 +19,17 @@ import {
  */
 export function checkPublicationChannel(channel: UdpChannel): void {
   if (!isMultiDestination(channel) && channel.hasExplicitEndpoint && channel.remoteData.port === 0) {
-    refuse(withFields`endpoint has port=0 for publication, must be the port of the receiver: channel=${channel.uri}`);
+    throwInvalidArgument(
+      withFields`endpoint has port=0 for publication, must be the port of the receiver: channel=${channel.uri}`,
+    );
   }
   if (channel.controlMode === 'dynamic' && !channel.hasExplicitControl) {
-    refuse(withFields`'control-mode=dynamic' requires that 'control' parameter is set, channel=${channel.uri}`);
+    throwInvalidArgument(
+      withFields`'control-mode=dynamic' requires that 'control' parameter is set, channel=${channel.uri}`,
+    );
   }
   if (channel.hasExplicitControl && !channel.hasExplicitEndpoint && channel.controlMode === 'none') {
-    refuse(
+    throwInvalidArgument(
       withFields`'control' parameter requires that either 'endpoint' or 'control-mode' is specified, channel=${channel.uri}`,
     );
   }
@@ -42,7 +46,7 @@ export function flowControlParameter(uri: ChannelUri, channel: UdpChannel): stri
   const text = uri.get('fc');
   if (text !== undefined) {
     if (!hasGroupSemantics(channel)) {
-      refuse(
+      throwInvalidArgument(
         withFields`unsupported unicast flow control strategy: fc=${text}, use it with multicast or control: channel=${channel.uri}`,
       );
     }
@@ -60,7 +64,7 @@ export function flowControlParameter(uri: ChannelUri, channel: UdpChannel): stri
 export function checkSendTimestampOffset(channel: UdpChannel, existing: UdpChannel): void {
   if (channel.sendTimestampOffset !== existing.sendTimestampOffset) {
     const offset = channel.sendTimestampOffset ?? -1;
-    refuseChannel(
+    throwInvalidUri(
       channel.uri,
       withFields`option conflicts with existing publication: channel-snd-ts-offset=${offset} existingChannel=${existing.uri}`,
     );
@@ -107,7 +111,9 @@ export function checkResponseSubscription(
 ): void {
   const isRequest = !isResponse && responseCorrelationId !== NO_RESPONSE_CORRELATION_ID;
   if (isRequest && findSubscription(responseCorrelationId) === undefined) {
-    refuse(withFields`unable to find response subscription for response-correlation-id=${responseCorrelationId}`);
+    throwInvalidArgument(
+      withFields`unable to find response subscription for response-correlation-id=${responseCorrelationId}`,
+    );
   }
 }
 
@@ -127,15 +133,16 @@ export function responseImage<Image extends { readonly isResponseRequested: bool
     return undefined;
   }
   if (responseCorrelationId === NO_RESPONSE_CORRELATION_ID) {
-    refuse(
+    throwInvalidArgument(
       'control-mode=response was specified, but no response-correlation-id set: use the correlation id of the image',
     );
   }
   const image =
-    findImage(responseCorrelationId) ?? refuse(withFields`image.correlationId=${responseCorrelationId} not found`);
+    findImage(responseCorrelationId) ??
+    throwInvalidArgument(withFields`image.correlationId=${responseCorrelationId} not found`);
   return image.isResponseRequested
     ? image
-    : refuse(withFields`image.correlationId=${responseCorrelationId} did not request a response channel`);
+    : throwInvalidArgument(withFields`image.correlationId=${responseCorrelationId} did not request a response channel`);
 }
 
 /**
@@ -154,6 +161,6 @@ export function newPublicationParams(params: PublicationParams): PublicationPara
     : params;
 }
 
-function refuse(problem: MessageText): never {
+function throwInvalidArgument(problem: MessageText): never {
   throw new AeronError('INVALID_ARGUMENT', problem);
 }

@@ -2,7 +2,7 @@
 import { ChannelUri, ErrorCode } from '@aeron/codecs/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import fc from 'fast-check';
-import { type ErrorAnswer, errorAnswer } from '../channels/control-protocol-error.ts';
+import { type ErrorResponse, errorResponse } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import { UdpChannelResolution } from '../channels/udp-channel-resolution.ts';
 import {
@@ -52,12 +52,12 @@ function channelOf(parameters: string): UdpChannel {
 const uriOf = (parameters: string): ChannelUri => ChannelUri.parse(`aeron:udp?${parameters}`);
 
 /** What a client would be told, or undefined. */
-function answerTo(work: () => unknown): ErrorAnswer | undefined {
+function responseTo(work: () => unknown): ErrorResponse | undefined {
   try {
     work();
     return undefined;
   } catch (error) {
-    return errorAnswer(error);
+    return errorResponse(error);
   }
 }
 
@@ -74,9 +74,9 @@ describe('a UDP channel for a publication', () => {
     ['control=127.0.0.1:7', GENERIC_ERROR, "requires that either 'endpoint' or 'control-mode' is specified"],
     ['control=127.0.0.1:7|control-mode=unheard-of', GENERIC_ERROR, "either 'endpoint' or 'control-mode'"],
   ])('with %s gets %s', (parameters, code, text) => {
-    const answer = answerTo(() => checkPublicationChannel(channelOf(parameters)));
-    expect(answer?.errorCode).toBe(code);
-    expect(answer?.message ?? '').toContain(text);
+    const response = responseTo(() => checkPublicationChannel(channelOf(parameters)));
+    expect(response?.errorCode).toBe(code);
+    expect(response?.message ?? '').toContain(text);
   });
 
   it.each<[string, string | undefined, string]>([
@@ -91,11 +91,11 @@ describe('a UDP channel for a publication', () => {
     ['control=127.0.0.1:7|control-mode=dynamic|fc=min,t:soon', undefined, 'receiver timeout: soon'],
   ])('with %s has flow control %s', (parameters, expected, problem) => {
     let found: string | undefined;
-    const answer = answerTo(() => {
+    const response = responseTo(() => {
       found = flowControlParameter(uriOf(parameters), channelOf(parameters));
     });
-    expect(answer?.errorCode).toBe(problem === '' ? undefined : GENERIC_ERROR);
-    expect(answer?.message ?? '').toContain(problem);
+    expect(response?.errorCode).toBe(problem === '' ? undefined : GENERIC_ERROR);
+    expect(response?.message ?? '').toContain(problem);
     expect(found).toBe(expected);
   });
 
@@ -104,18 +104,18 @@ describe('a UDP channel for a publication', () => {
     const reserved = channelOf('endpoint=127.0.0.1:5|channel-snd-ts-offset=reserved');
     const eight = channelOf('endpoint=127.0.0.1:5|channel-snd-ts-offset=8');
     const same = channelOf('endpoint=127.0.0.1:5|channel-snd-ts-offset=-8|alias=x');
-    expect(answerTo(() => checkSendTimestampOffset(reserved, same))).toBeUndefined();
-    expect(answerTo(() => checkSendTimestampOffset(eight, plain))).toEqual({
+    expect(responseTo(() => checkSendTimestampOffset(reserved, same))).toBeUndefined();
+    expect(responseTo(() => checkSendTimestampOffset(eight, plain))).toEqual({
       errorCode: INVALID_CHANNEL,
       message: expect.stringContaining(`channel-snd-ts-offset=8 existingChannel=${plain.uri}: channel=${eight.uri}`),
     });
-    expect(answerTo(() => checkSendTimestampOffset(plain, reserved))?.message).toContain('channel-snd-ts-offset=-1');
+    expect(responseTo(() => checkSendTimestampOffset(plain, reserved))?.message).toContain('channel-snd-ts-offset=-1');
   });
 
   it('must have the same ssc as the shared publication, also if it is not in the URI', () => {
     const existing = { params: { spiesSimulateConnection: true }, channel: 'aeron:udp?old' };
     const check = (spiesSimulateConnection: boolean) =>
-      answerTo(() => checkSpiesSimulateConnection('aeron:udp?new', { spiesSimulateConnection }, existing));
+      responseTo(() => checkSpiesSimulateConnection('aeron:udp?new', { spiesSimulateConnection }, existing));
     expect(check(true)).toBeUndefined();
     expect(check(false)).toEqual({
       errorCode: GENERIC_ERROR,
@@ -133,7 +133,7 @@ describe('a response channel', () => {
 
   it('requires the subscription of the request publication', () => {
     const check = (isResponse: boolean, responseCorrelationId: number) =>
-      answerTo(() =>
+      responseTo(() =>
         checkResponseSubscription({ isResponse, responseCorrelationId }, (id) => (id === 7 ? {} : undefined)),
       )?.message;
     expect(check(false, -1)).toBeUndefined();
@@ -152,13 +152,13 @@ describe('a response channel', () => {
     [true, 9, 'image.correlationId=9 not found'],
   ])('response=%s id=%s finds the image', (isResponse, responseCorrelationId, expected) => {
     let found: unknown;
-    const answer = answerTo(() => {
+    const response = responseTo(() => {
       found = responseImage({ isResponse, responseCorrelationId }, find);
     });
     if (typeof expected === 'string') {
-      expect(answer).toEqual({ errorCode: GENERIC_ERROR, message: expect.stringContaining(expected) });
+      expect(response).toEqual({ errorCode: GENERIC_ERROR, message: expect.stringContaining(expected) });
     } else {
-      expect([answer, found]).toEqual([undefined, expected]);
+      expect([response, found]).toEqual([undefined, expected]);
     }
   });
 
@@ -178,9 +178,9 @@ describe('a UDP channel for a subscription', () => {
     ['endpoint=127.0.0.1:5|control=127.0.0.1:0', GENERIC_ERROR, 'control has port=0 for subscription'],
     ['endpoint=127.0.0.1:5|media-rcv-ts-offset=reserved', INVALID_CHANNEL, 'Media timestamps'],
   ])('with %s gets %s', (parameters, code, text) => {
-    const answer = answerTo(() => checkSubscriptionChannel(uriOf(parameters), channelOf(parameters)));
-    expect(answer?.errorCode).toBe(code);
-    expect(answer?.message ?? '').toContain(text);
+    const response = responseTo(() => checkSubscriptionChannel(uriOf(parameters), channelOf(parameters)));
+    expect(response?.errorCode).toBe(code);
+    expect(response?.message ?? '').toContain(text);
   });
 
   it('chooses its congestion control unless the setting does', () => {
@@ -189,7 +189,7 @@ describe('a UDP channel for a subscription', () => {
     expect(congestionControlName(uriOf('endpoint=a:1|cc=cubic'), 'default')).toBe('cubic');
     expect(congestionControlName(uriOf('endpoint=a:1|cc=cubic'), 'static')).toBe('static');
     expect(congestionControlName(uriOf('endpoint=a:1|cc=reno'), 'cubic')).toBe('cubic');
-    expect(answerTo(() => congestionControlName(uriOf('endpoint=a:1|cc=reno'), 'default'))).toEqual({
+    expect(responseTo(() => congestionControlName(uriOf('endpoint=a:1|cc=reno'), 'default'))).toEqual({
       errorCode: GENERIC_ERROR,
       message: expect.stringContaining('unsupported congestion control: cc=reno'),
     });
@@ -198,12 +198,12 @@ describe('a UDP channel for a subscription', () => {
   it('must have the same receive timestamp offset as its endpoint', () => {
     const plain = channelOf('endpoint=127.0.0.1:5');
     const zero = channelOf('endpoint=127.0.0.1:5|channel-rcv-ts-offset=0');
-    expect(answerTo(() => checkReceiveTimestampOffset(zero, zero))).toBeUndefined();
-    expect(answerTo(() => checkReceiveTimestampOffset(zero, plain))).toEqual({
+    expect(responseTo(() => checkReceiveTimestampOffset(zero, zero))).toBeUndefined();
+    expect(responseTo(() => checkReceiveTimestampOffset(zero, plain))).toEqual({
       errorCode: INVALID_CHANNEL,
       message: expect.stringContaining('channel-rcv-ts-offset=0 existingChannel='),
     });
-    expect(answerTo(() => checkReceiveTimestampOffset(plain, zero))?.message).toContain('channel-rcv-ts-offset=-1');
+    expect(responseTo(() => checkReceiveTimestampOffset(plain, zero))?.message).toContain('channel-rcv-ts-offset=-1');
   });
 
   it.each(['isReliable', 'isRejoin', 'isResponse'] as const)(
@@ -211,12 +211,12 @@ describe('a UDP channel for a subscription', () => {
     (key) => {
       const options = { isReliable: true, isRejoin: false, isResponse: false };
       const existing = { ...options, channel: 'aeron:udp?old' };
-      expect(answerTo(() => checkSubscriptionOptions('aeron:udp?new', options, existing))).toBeUndefined();
-      const answer = answerTo(() =>
+      expect(responseTo(() => checkSubscriptionOptions('aeron:udp?new', options, existing))).toBeUndefined();
+      const response = responseTo(() =>
         checkSubscriptionOptions('aeron:udp?new', { ...options, [key]: !options[key] }, existing),
       );
-      expect(answer?.errorCode).toBe(INVALID_CHANNEL);
-      expect(answer?.message).toMatch(/(reliable=false|rejoin=true|isResponse=true) existingChannel=aeron:udp\?old/);
+      expect(response?.errorCode).toBe(INVALID_CHANNEL);
+      expect(response?.message).toMatch(/(reliable=false|rejoin=true|isResponse=true) existingChannel=aeron:udp\?old/);
     },
   );
 });
@@ -230,7 +230,7 @@ describe('socket buffers', () => {
 
   it('must have room for a datagram', () => {
     const check = (mtuLength: number, has: typeof lengths, limits = osDefaults) =>
-      answerTo(() => checkMtuFitsSendBuffer(mtuLength, has, limits, { channel, existing }));
+      responseTo(() => checkMtuFitsSendBuffer(mtuLength, has, limits, { channel, existing }));
     expect(check(4096, lengths)).toBeUndefined();
     expect(check(4128, lengths)).toEqual({
       errorCode: GENERIC_ERROR,
@@ -245,7 +245,7 @@ describe('socket buffers', () => {
 
   it('must have room for a receiver window', () => {
     const check = (windowLength: number, has: typeof lengths, limits = osDefaults) =>
-      answerTo(() => checkWindowFitsReceiveBuffer(windowLength, has, limits, { channel, existing: undefined }));
+      responseTo(() => checkWindowFitsReceiveBuffer(windowLength, has, limits, { channel, existing: undefined }));
     expect(check(8192, lengths)).toBeUndefined();
     expect(check(8193, lengths)).toEqual({
       errorCode: GENERIC_ERROR,
@@ -257,7 +257,7 @@ describe('socket buffers', () => {
 
   it('must be the same as those of the endpoint', () => {
     const check = (parameters: string, has = lengths) =>
-      answerTo(() => checkSameSocketBuffers(channelOf(`endpoint=127.0.0.1:5|${parameters}`), existing, has));
+      responseTo(() => checkSameSocketBuffers(channelOf(`endpoint=127.0.0.1:5|${parameters}`), existing, has));
     expect(check('alias=none')).toBeUndefined();
     expect(check('so-sndbuf=4k|so-rcvbuf=8k')).toBeUndefined();
     expect(check('so-sndbuf=8k')).toEqual({
@@ -293,20 +293,20 @@ describe('a destination', () => {
       `must not contain the key: ${key}`,
     ]),
   ])('of a publication is refused for %s', (text, problem) => {
-    expect(answerTo(() => sendDestinationEndpoint(text))).toEqual({
+    expect(responseTo(() => sendDestinationEndpoint(text))).toEqual({
       errorCode: INVALID_CHANNEL,
       message: expect.stringContaining(problem),
     });
   });
 
   it("of a subscription can't have parameters of the channel either", () => {
-    expect(answerTo(() => checkDestinationUri(uriOf('endpoint=a:0|control=b:1')))).toBeUndefined();
-    expect(answerTo(() => checkDestinationUri(uriOf('endpoint=a:1|rcv-wnd=4k')))?.errorCode).toBe(INVALID_CHANNEL);
+    expect(responseTo(() => checkDestinationUri(uriOf('endpoint=a:0|control=b:1')))).toBeUndefined();
+    expect(responseTo(() => checkDestinationUri(uriOf('endpoint=a:1|rcv-wnd=4k')))?.errorCode).toBe(INVALID_CHANNEL);
   });
 
   it('requires control-mode=manual', () => {
     const check = (controlMode: UdpChannel['controlMode']) =>
-      answerTo(() => checkAllowsManualControl({ controlMode, uri: 'aeron:udp' }));
+      responseTo(() => checkAllowsManualControl({ controlMode, uri: 'aeron:udp' }));
     expect(check('manual')).toBeUndefined();
     expect((['none', 'dynamic', 'response'] as const).map((mode) => check(mode)?.errorCode)).toEqual([
       INVALID_CHANNEL,

@@ -2,7 +2,7 @@
 /** Requirements for UDP channels of subscriptions, also with regard to existing streams. Pure. */
 import type { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SubscriptionParams } from './subscription-params.ts';
 
@@ -19,7 +19,7 @@ export function checkSubscriptionChannel(uri: ChannelUri, channel: UdpChannel): 
     );
   }
   if (uri.get('media-rcv-ts-offset') !== undefined) {
-    refuseChannel(
+    throwInvalidUri(
       uri,
       "Media timestamps 'media-rcv-ts-offset' are not supported by this driver, use channel-rcv-ts-offset",
     );
@@ -62,7 +62,7 @@ export function congestionControlName(
 export function checkReceiveTimestampOffset(channel: UdpChannel, existing: UdpChannel): void {
   if (channel.receiveTimestampOffset !== existing.receiveTimestampOffset) {
     const offset = channel.receiveTimestampOffset ?? -1;
-    refuseChannel(
+    throwInvalidUri(
       channel.uri,
       withFields`option conflicts with existing subscription: channel-rcv-ts-offset=${offset} existingChannel=${existing.uri}`,
     );
@@ -90,7 +90,7 @@ export function checkSubscriptionOptions(
   ];
   const clash = options.find(([, wants, has]) => wants !== has);
   if (clash !== undefined) {
-    refuseChannel(
+    throwInvalidUri(
       channel,
       withFields`option conflicts with existing subscription: ${clash[0]}=${clash[1]} existingChannel=${existing.channel}`,
     );

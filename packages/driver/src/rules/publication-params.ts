@@ -8,7 +8,7 @@
 
 import { type ChannelUri, computeMaxMessageLength, uriFlag, uriParameter, uriTag } from '@aeron/codecs/internal';
 import { joinMessages, type MessageText, withFields } from '@aeron/core/internal';
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { type StreamPosition, streamPosition } from './stream-position.ts';
 import { type UntetheredSettings, type UntetheredTimeouts, untetheredTimeouts } from './untethered-timeouts.ts';
@@ -130,7 +130,7 @@ function remoteOwner(uri: ChannelUri): string | undefined {
 function checkStreamId(uri: ChannelUri, streamId: number): void {
   const stated = uriParameter(uri, 'streamId');
   if (stated !== undefined && stated !== streamId) {
-    refuseChannel(uri, withFields`stream-id=${stated} does not match provided streamId=${streamId}`);
+    throwInvalidUri(uri, withFields`stream-id=${stated} does not match provided streamId=${streamId}`);
   }
 }
 
@@ -140,12 +140,12 @@ function newEntityTag(uri: ChannelUri, info: PublicationInfo): bigint {
     return NO_ENTITY_TAG;
   }
   if (tag === NO_ENTITY_TAG) {
-    refuseChannel(uri, `${NO_ENTITY_TAG} tag is reserved`);
+    throwInvalidUri(uri, `${NO_ENTITY_TAG} tag is reserved`);
   }
   const existing = info.findByTag(tag);
   return existing === undefined
     ? tag
-    : refuseChannel(uri, withFields`${tag} entityTag already in use: existingChannel=${existing.channel}`);
+    : throwInvalidUri(uri, withFields`${tag} entityTag already in use: existingChannel=${existing.channel}`);
 }
 
 const TAG_PREFIX = 'tag:';
@@ -155,7 +155,7 @@ function taggedPublication(uri: ChannelUri, sessionId: string, info: Publication
   const existing = tag === NO_ENTITY_TAG ? undefined : info.findByTagInMedium(tag);
   return (
     existing ??
-    refuseChannel(
+    throwInvalidUri(
       uri,
       withFields`no publication has the tag of session-id=${sessionId}, it must exist and have the same medium`,
     )
@@ -173,7 +173,7 @@ function sharedLength(
   const length = uriParameter(uri, key);
   if (length !== undefined && taggedLength !== undefined && length !== taggedLength) {
     const name = key === 'mtu' ? 'mtu' : 'term-length';
-    refuseChannel(uri, `${name}=${length} does not match session-id tag value of ${taggedLength}`);
+    throwInvalidUri(uri, `${name}=${length} does not match session-id tag value of ${taggedLength}`);
   }
   return length ?? taggedLength;
 }
@@ -181,7 +181,7 @@ function sharedLength(
 function checkMtu(uri: ChannelUri, mtuLength: number, termLength: number): void {
   const limit = computeMaxMessageLength(termLength);
   if (mtuLength > limit) {
-    refuseChannel(
+    throwInvalidUri(
       uri,
       withFields`MTU greater than max message length for term length: mtu=${mtuLength} maxMessageLength=${limit} termLength=${termLength}, use a larger term-length`,
     );
@@ -195,10 +195,10 @@ function windowLength(uri: ChannelUri, configuredLength: number, termLength: num
     return configuredLength === 0 ? termLength / 2 : Math.min(configuredLength, termLength / 2);
   }
   if (length < mtuLength) {
-    refuseChannel(uri, withFields`pub-wnd=${length} cannot be less than the mtu=${mtuLength}`);
+    throwInvalidUri(uri, withFields`pub-wnd=${length} cannot be less than the mtu=${mtuLength}`);
   }
   if (length > termLength / 2) {
-    refuseChannel(uri, withFields`pub-wnd=${length} must not exceed half the term-length=${termLength}`);
+    throwInvalidUri(uri, withFields`pub-wnd=${length} must not exceed half the term-length=${termLength}`);
   }
   return length;
 }

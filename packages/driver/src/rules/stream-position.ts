@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The position at which a stream starts, if the URI sets it with `init-term-id`, `term-id` and `term-offset`. Pure. */
 import { type ChannelUri, startPositionProblem, uriParameter } from '@aeron/codecs/internal';
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 
 /** A position in a stream. */
 export interface StreamPosition {
@@ -24,7 +24,7 @@ export function streamPosition(uri: ChannelUri, termLength: number | undefined):
   const termOffset = uriParameter(uri, 'termOffset');
   const problem = startPositionProblem({ initialTermId, termId, termOffset, termLength });
   if (problem !== undefined) {
-    refuseChannel(uri, problem);
+    throwInvalidUri(uri, problem);
   }
   return initialTermId === undefined || termId === undefined || termOffset === undefined
     ? undefined

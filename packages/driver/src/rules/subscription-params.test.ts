@@ -31,7 +31,7 @@ describe('subscriptionParams', () => {
     expect(parse({})).toEqual({
       sessionId: undefined,
       joinPosition: undefined,
-      ownUntethered: { windowLimitNs: undefined, lingerNs: undefined, restingNs: undefined },
+      untetheredFromUri: { windowLimitNs: undefined, lingerNs: undefined, restingNs: undefined },
       isReliable: true,
       isRejoin: true,
       isSparse: true,

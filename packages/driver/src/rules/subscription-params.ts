@@ -3,14 +3,14 @@
 
 import { type ChannelUri, uriFlag, uriParameter } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
-import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { type StreamPosition, streamPosition } from './stream-position.ts';
 import {
-  type OwnUntetheredTimeouts,
-  ownUntetheredTimeouts,
+  type UntetheredOverrides,
   type UntetheredSettings,
   type UntetheredTimeouts,
+  untetheredOverrides,
   untetheredTimeouts,
 } from './untethered-timeouts.ts';
 
@@ -38,7 +38,7 @@ export interface SubscriptionParams {
   readonly owner: string | undefined;
   readonly untethered: UntetheredTimeouts;
   /** The part of `untethered` that the URI sets. */
-  readonly ownUntethered: OwnUntetheredTimeouts;
+  readonly untetheredFromUri: UntetheredOverrides;
 }
 
 /** The settings that apply if the URI does not contain the parameter. */
@@ -81,7 +81,7 @@ export function subscriptionParams(
     peerImages: uriParameter(uri, 'peerImages'),
     owner: uriParameter(uri, 'owner'),
     untethered: untetheredTimeouts(uri, settings),
-    ownUntethered: ownUntetheredTimeouts(uri),
+    untetheredFromUri: untetheredOverrides(uri),
   };
 }
 
@@ -93,7 +93,7 @@ export function receiverWindowLength(termLength: number, configuredLength: numbe
 function sessionId(uri: ChannelUri): number | undefined {
   const value = uriParameter(uri, 'sessionId');
   return typeof value === 'string'
-    ? refuseChannel(uri, withFields`invalid session-id=${value}, must be a 32-bit number`)
+    ? throwInvalidUri(uri, withFields`invalid session-id=${value}, must be a 32-bit number`)
     : value;
 }
 

@@ -16,7 +16,7 @@ export interface UntetheredTimeouts {
 }
 
 /** The timeouts that the URI of a subscription sets. They take precedence over the timeouts of the stream. */
-export type OwnUntetheredTimeouts = { readonly [Name in keyof UntetheredTimeouts]: number | undefined };
+export type UntetheredOverrides = { readonly [Name in keyof UntetheredTimeouts]: number | undefined };
 
 /**
  * The settings that apply if the URI does not contain the parameter. The linger timeout defaults to the window limit
@@ -27,7 +27,7 @@ export type UntetheredSettings = Pick<
   'untetheredWindowLimitTimeoutNs' | 'untetheredLingerTimeoutNs' | 'untetheredRestingTimeoutNs'
 >;
 
-export function ownUntetheredTimeouts(uri: ChannelUri): OwnUntetheredTimeouts {
+export function untetheredOverrides(uri: ChannelUri): UntetheredOverrides {
   return {
     windowLimitNs: uriParameter(uri, 'untetheredWindowLimitTimeout'),
     lingerNs: uriParameter(uri, 'untetheredLingerTimeout'),
@@ -36,7 +36,7 @@ export function ownUntetheredTimeouts(uri: ChannelUri): OwnUntetheredTimeouts {
 }
 
 /** The timeouts of one subscription to a stream. */
-export function combinedTimeouts(own: OwnUntetheredTimeouts, stream: UntetheredTimeouts): UntetheredTimeouts {
+export function combinedTimeouts(own: UntetheredOverrides, stream: UntetheredTimeouts): UntetheredTimeouts {
   return {
     windowLimitNs: own.windowLimitNs ?? stream.windowLimitNs,
     lingerNs: own.lingerNs ?? own.windowLimitNs ?? stream.lingerNs,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A stranger without a key forwards the datagrams of a client to a member that the client has not called. */
-import { SecureScene } from '../testing/security-harness.ts';
+import { SecureFixture } from '../testing/security-harness.ts';
 
 const NAMES = ['production', 'staging', ''];
 const PAIRS = NAMES.flatMap((client) => NAMES.map((member) => ({ client, member })));
@@ -11,7 +11,7 @@ const CASES = PAIRS.flatMap((pair) =>
 );
 
 it.each(CASES)('a forwarded client reaches only the cluster that its key names: %j', (row) => {
-  const scene = new SecureScene(1);
+  const scene = new SecureFixture(1);
   const shop = { ...scene.key('shop', 'client'), cluster: row.client };
   const node = { ...scene.key('node'), cluster: row.member };
   const peersAt = (cluster: string) => [shop, node].map((key) => (row.areLinesEdited ? { ...key, cluster } : key));

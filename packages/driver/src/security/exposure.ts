@@ -29,7 +29,7 @@ export class ExposureGuard {
    * @param security the channel's `security` parameter.
    * @returns the reason why a socket must not listen at the address, or undefined if it may.
    */
-  refusal(address: string, security: ChannelSecurity | undefined): MessageText | undefined {
+  rejection(address: string, security: ChannelSecurity | undefined): MessageText | undefined {
     const { securityKeyFile, securityRequired } = this.#config;
     if (!securityRequired || (securityKeyFile !== undefined && security !== 'off') || isLoopback(address)) {
       return undefined;

@@ -6,30 +6,30 @@
  */
 import type { Cryptography } from '@aeron/core/internal';
 import { hasMac, mac1Of, macOf } from './handshake-macs.ts';
-import type { Peer } from './keyring.ts';
+import type { PeerKey } from './keyring.ts';
 import {
   ADDRESS_RATE,
   CHECK_RATE,
   COOKIE_LIFETIME_MS,
   COOKIE_RATE,
   COOKIE_REPLY_RATE,
+  COOKIELESS_RATE,
   FAILED_HANDSHAKE_COST,
   HANDSHAKE_BURST,
-  OPEN_RATE,
   RESERVED_RATE,
   SOURCE_CHECK_RATE,
   SOURCE_COOKIE_REPLY_RATE,
 } from './limits.ts';
 import { KEY_LENGTH } from './noise.ts';
 import {
-  bytesOf,
   COOKIE_SALT_LENGTH,
+  canonicalHost,
+  concatBytes,
+  encodeString,
   getInt32,
   header,
-  hostOf,
   INITIATION_MAC2_OFFSET,
   IPV4_HOST,
-  joined,
   Kind,
 } from './wire.ts';
 
@@ -38,9 +38,9 @@ import {
  * needs tokens for all waiting datagrams at once.
  */
 const BURST_MS = 20;
-const TURN_MS = 100;
-const CHECKS_PER_TURN = (SOURCE_CHECK_RATE * TURN_MS) / 1000;
-const COOKIES_PER_TURN = (SOURCE_COOKIE_REPLY_RATE * TURN_MS) / 1000;
+const WINDOW_MS = 100;
+const CHECKS_PER_WINDOW = (SOURCE_CHECK_RATE * WINDOW_MS) / 1000;
+const COOKIES_PER_WINDOW = (SOURCE_COOKIE_REPLY_RATE * WINDOW_MS) / 1000;
 const KNOWN_ADDRESSES_MAX = 65_536;
 
 export class TokenBucket {
@@ -77,7 +77,7 @@ export class TokenBucket {
  * The rate limits for one class of source addresses, such as strangers or connected peers. They apply to the work that
  * precedes a handshake.
  */
-class Lane {
+class RateLimitClass {
   readonly checks = new TokenBucket(CHECK_RATE);
   readonly cookieReplies = new TokenBucket(COOKIE_REPLY_RATE);
   readonly reserved: TokenBucket | undefined;
@@ -87,7 +87,7 @@ class Lane {
   }
 }
 
-/** What one address and UDP port has used in the current `TURN_MS` period. */
+/** What one address and UDP port has used in the current `WINDOW_MS` period. */
 interface Source {
   checkCount: number;
   cookieReplyCount: number;
@@ -96,14 +96,14 @@ interface Source {
 }
 
 export class FloodGuard {
-  readonly #lanes = {
-    stranger: new Lane(),
-    knownAddress: new Lane(new TokenBucket(RESERVED_RATE)),
-    connected: new Lane(new TokenBucket(RESERVED_RATE)),
+  readonly #limitClasses = {
+    stranger: new RateLimitClass(),
+    knownAddress: new RateLimitClass(new TokenBucket(RESERVED_RATE)),
+    connected: new RateLimitClass(new TokenBucket(RESERVED_RATE)),
   };
   readonly #knownAddresses = new Set<string>();
   readonly #crypto: Cryptography;
-  readonly #open = new TokenBucket(OPEN_RATE);
+  readonly #open = new TokenBucket(COOKIELESS_RATE);
   readonly #withCookie = new TokenBucket(COOKIE_RATE);
   /**
    * The number of handshakes of each host in the current second. The map's size is bounded, because each new entry
@@ -111,7 +111,7 @@ export class FloodGuard {
    */
   readonly #countsByHost = new Map<string, number>();
   /**
-   * The sources whose initiations were checked in the current `TURN_MS` period, by address and UDP port. The map's
+   * The sources whose initiations were checked in the current `WINDOW_MS` period, by address and UDP port. The map's
    * size is bounded, because each new entry costs a token from a token bucket.
    */
   readonly #sources = new Map<string, Source>();
@@ -125,31 +125,31 @@ export class FloodGuard {
   }
 
   /** Call it for each session that is established. */
-  notePeerAt(address: string): void {
+  recordPeerAddress(address: string): void {
     if (this.#knownAddresses.size >= KNOWN_ADDRESSES_MAX) {
       this.#knownAddresses.clear();
     }
     this.#knownAddresses.add(address);
   }
 
-  laneOf(address: string, isPortOfPeer: boolean): Lane {
+  limitClassOf(address: string, isPeerPort: boolean): RateLimitClass {
     if (!this.#knownAddresses.has(address)) {
-      return this.#lanes.stranger;
+      return this.#limitClasses.stranger;
     }
-    return isPortOfPeer ? this.#lanes.connected : this.#lanes.knownAddress;
+    return isPeerPort ? this.#limitClasses.connected : this.#limitClasses.knownAddress;
   }
 
   /**
    * Whether an initiation may be checked. Each source has its own quota, so one source can't use up the lane's budget.
    */
-  mayCheck(lane: Lane, address: string, port: number, nowMs: number): boolean {
-    if (this.#turn !== Math.floor(nowMs / TURN_MS)) {
-      this.#turn = Math.floor(nowMs / TURN_MS);
+  mayCheck(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
+    if (this.#turn !== Math.floor(nowMs / WINDOW_MS)) {
+      this.#turn = Math.floor(nowMs / WINDOW_MS);
       this.#sources.clear();
     }
     const name = sourceName(address, port);
     const source = this.#sources.get(name) ?? { checkCount: 0, cookieReplyCount: 0, cookie: undefined };
-    if (source.checkCount >= CHECKS_PER_TURN || !lane.checks.take(nowMs)) {
+    if (source.checkCount >= CHECKS_PER_WINDOW || !limitClass.checks.take(nowMs)) {
       return false;
     }
     source.checkCount++;
@@ -158,9 +158,13 @@ export class FloodGuard {
   }
 
   /** Whether an initiation that was just checked may be answered with a cookie. */
-  maySendCookie(lane: Lane, address: string, port: number, nowMs: number): boolean {
+  maySendCookie(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
     const source = this.#sources.get(sourceName(address, port));
-    if (source === undefined || source.cookieReplyCount >= COOKIES_PER_TURN || !lane.cookieReplies.take(nowMs)) {
+    if (
+      source === undefined ||
+      source.cookieReplyCount >= COOKIES_PER_WINDOW ||
+      !limitClass.cookieReplies.take(nowMs)
+    ) {
       return false;
     }
     source.cookieReplyCount++;
@@ -178,7 +182,7 @@ export class FloodGuard {
   /** Decides what to do with an initiation. @param initiation a datagram whose mac1 has been found valid. */
   admit(
     initiation: Uint8Array,
-    lane: Lane,
+    limitClass: RateLimitClass,
     address: string,
     port: number,
     nowMs: number,
@@ -193,11 +197,11 @@ export class FloodGuard {
       this.#second = Math.floor(nowMs / 1000);
       this.#countsByHost.clear();
     }
-    const host = hostOf(address);
+    const host = canonicalHost(address);
     // Count IPv6 sources by their /64 prefix, because one machine can use all addresses of such a network.
     const owner = host.startsWith(IPV4_HOST) ? host : host.slice(0, 16);
     const count = this.#countsByHost.get(owner) ?? 0;
-    if (count >= ADDRESS_RATE || !(this.#withCookie.take(nowMs) || lane.reserved?.take(nowMs))) {
+    if (count >= ADDRESS_RATE || !(this.#withCookie.take(nowMs) || limitClass.reserved?.take(nowMs))) {
       return 'drop';
     }
     this.#countsByHost.set(owner, count + 1);
@@ -208,12 +212,12 @@ export class FloodGuard {
    * Builds the reply that carries a cookie. The reply is shorter than the initiation. A salt gives each reply its own
    * key, which replaces WireGuard's long random nonce.
    */
-  cookieReply(own: Peer, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
+  cookieReply(own: PeerKey, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
     const crypto = this.#crypto;
     const salt = crypto.randomBytes(COOKIE_SALT_LENGTH);
     const cookie = this.#cookieFor(address, port, nowMs);
     const encrypted = crypto.encrypt(crypto.hmac(own.cookieKey, salt), 0, mac1Of(initiation), cookie);
-    return joined(header(Kind.COOKIE, getInt32(initiation, 0)), salt, encrypted);
+    return concatBytes(header(Kind.COOKIE, getInt32(initiation, 0)), salt, encrypted);
   }
 
   #cookieFor(address: string, port: number, nowMs: number): Uint8Array {
@@ -223,7 +227,7 @@ export class FloodGuard {
     }
     const name = sourceName(address, port);
     const source = this.#sources.get(name);
-    const cookie = source?.cookie ?? macOf(this.#crypto, this.#secret, bytesOf(name));
+    const cookie = source?.cookie ?? macOf(this.#crypto, this.#secret, encodeString(name));
     if (source !== undefined) {
       source.cookie = cookie;
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The MACs and cookies of handshake datagrams, for both ends. `FloodGuard` explains their purpose. */
 import type { Cryptography } from '@aeron/core/internal';
-import type { Peer } from './keyring.ts';
+import type { PeerKey } from './keyring.ts';
 import {
   COOKIE_SALT_LENGTH,
   HEADER_LENGTH,
@@ -23,7 +23,7 @@ export function hasMac(crypto: Cryptography, key: Uint8Array, message: Uint8Arra
 /** Decrypts the cookie in a reply. @returns undefined unless the peer has made the reply for this initiation. */
 export function readCookie(
   crypto: Cryptography,
-  peer: Peer,
+  peer: PeerKey,
   initiation: Uint8Array,
   reply: Uint8Array,
 ): Uint8Array | undefined {

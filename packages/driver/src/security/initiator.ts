@@ -9,32 +9,32 @@
  */
 import { withFields } from '@aeron/core/internal';
 import { hasMac, putMac, readCookie } from './handshake-macs.ts';
-import type { OwnKey, Peer } from './keyring.ts';
+import type { OwnKey, PeerKey } from './keyring.ts';
 import {
   HANDSHAKE_TIMEOUT_MS,
+  INITIATION_REUSE_MS,
   INITIATIONS_PER_TICK,
-  REPEAT_MS,
+  NO_RESPONSE_REPORT_MS,
   RETRY_MAX_MS,
   RETRY_MIN_MS,
-  SERVER_UNANSWERED_REPORT_MS,
-  UNANSWERED_REPORT_MS,
-  UNPROVEN_RETRY_MAX_MS,
-  UNPROVEN_RETRY_MIN_MS,
+  SERVER_NO_RESPONSE_REPORT_MS,
+  UNVERIFIED_RETRY_MAX_MS,
+  UNVERIFIED_RETRY_MIN_MS,
 } from './limits.ts';
 import { type Link, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { type Initiation, initiate } from './noise.ts';
 import { prologueOf } from './secure-socket-dependencies.ts';
 import {
-  decodeAnswer,
-  encodeOffer,
+  canonicalHost,
+  concatBytes,
+  decodeResponsePayload,
+  encodeInitiationPayload,
   getInt32,
   HEADER_LENGTH,
   header,
-  hostOf,
   INITIATION_MAC1_OFFSET,
   INITIATION_MAC2_OFFSET,
-  joined,
   Kind,
   MAC_LENGTH,
   RESPONSE_MAC1_OFFSET,
@@ -48,19 +48,19 @@ const FULL_ATTEMPT_INTERVAL = 3;
  */
 const REPLIES_MAX = 8;
 
-interface Pending {
+interface PendingInitiation {
   readonly link: Link;
   readonly own: OwnKey;
-  readonly peer: Peer;
+  readonly peer: PeerKey;
   readonly noise: Initiation;
   readonly datagram: Uint8Array;
   readonly sentMs: number;
   replyCount: number;
 }
 
-export class Initiator {
+export class HandshakeInitiator {
   /** The initiations that wait for a response, by the index that each one carries. */
-  readonly pending = new Map<number, Pending>();
+  readonly pending = new Map<number, PendingInitiation>();
   readonly #table: LinkTable;
 
   constructor(table: LinkTable) {
@@ -80,14 +80,14 @@ export class Initiator {
 
   /** Sends the initiations that are due. */
   advance(link: Link): void {
-    const { keyring, nowMs, guesses } = this.#table.dependencies;
+    const { keyring, nowMs, keyGuesses: guesses } = this.#table.dependencies;
     const { own } = keyring;
     if (own === undefined || nowMs < link.nextAttemptMs || !link.needsHandshake(nowMs, own)) {
       return;
     }
     let isFirst = link.candidates.length === 0;
     if (isFirst) {
-      this.#beginAttempt(link, nowMs);
+      this.#startAttempt(link, nowMs);
     }
     for (let i = 0; i < INITIATIONS_PER_TICK; i++, isFirst = false) {
       const peer = link.candidates.at(-1);
@@ -99,11 +99,11 @@ export class Initiator {
       link.candidates.pop();
       this.#initiate(link, own, peer);
     }
-    const [minMs, maxMs] = this.#isUnproven(link)
-      ? [UNPROVEN_RETRY_MIN_MS, UNPROVEN_RETRY_MAX_MS]
+    const [minMs, maxMs] = this.#isUnverified(link)
+      ? [UNVERIFIED_RETRY_MIN_MS, UNVERIFIED_RETRY_MAX_MS]
       : [RETRY_MIN_MS, RETRY_MAX_MS];
-    const pauseMs = Math.min(maxMs, minMs * 2 ** (link.attemptCount - 1));
-    link.nextAttemptMs = nowMs + (link.candidates.length > 0 ? 1 : pauseMs);
+    const backoffMs = Math.min(maxMs, minMs * 2 ** (link.attemptCount - 1));
+    link.nextAttemptMs = nowMs + (link.candidates.length > 0 ? 1 : backoffMs);
   }
 
   onResponse(datagram: Uint8Array, address: string, port: number): void {
@@ -126,19 +126,19 @@ export class Initiator {
         this.pending.delete(index);
       }
     }
-    const answer = decodeAnswer(response.payload);
-    const hosts = [link.host, hostOf(address)];
-    const refusal = dependencies.keyring.refusal(peer, table.policy, hosts, answer.sendsForClients);
-    if (refusal !== undefined) {
-      dependencies.refuse('SECURITY_REFUSED', withFields`${refusal}: key=${peer} address=${address}`);
+    const reply = decodeResponsePayload(response.payload);
+    const hosts = [link.host, canonicalHost(address)];
+    const rejection = dependencies.keyring.rejection(peer, table.policy, hosts, reply.sendsForClients);
+    if (rejection !== undefined) {
+      dependencies.reject('SECURITY_REJECTED', withFields`${rejection}: key=${peer} address=${address}`);
       return;
     }
     const info = {
       index: getInt32(datagram, 0),
-      remoteIndex: answer.index,
+      remoteIndex: reply.index,
       own,
       peer,
-      peerSendsForClients: answer.sendsForClients,
+      peerSendsForClients: reply.sendsForClients,
       isInitiator: true,
       address: socketAddress(address, port),
       renews: link,
@@ -162,7 +162,7 @@ export class Initiator {
     this.#send(pending);
   }
 
-  #pendingFor(reply: Uint8Array): Pending | undefined {
+  #pendingFor(reply: Uint8Array): PendingInitiation | undefined {
     const pending = this.pending.get(getInt32(reply, 0));
     if (pending === undefined || pending.link.isClosed || ++pending.replyCount > REPLIES_MAX) {
       this.#table.dependencies.counters.sessionless.increment();
@@ -171,7 +171,7 @@ export class Initiator {
     return pending;
   }
 
-  #candidates({ host }: Link): Peer[] {
+  #candidates({ host }: Link): PeerKey[] {
     const { dependencies, policy } = this.#table;
     return dependencies.keyring.candidates(policy, host);
   }
@@ -180,7 +180,7 @@ export class Initiator {
    * Whether a client has chosen the link's host, and the client's key has not yet answered from there. The host may
    * then belong to somebody else.
    */
-  #isUnproven(link: Link): boolean {
+  #isUnverified(link: Link): boolean {
     const { dependencies, policy } = this.#table;
     if (policy.keyName === undefined || link.lastPeer !== undefined) {
       return false;
@@ -189,7 +189,7 @@ export class Initiator {
     return !this.#candidates(link).some(({ id }) => id === hint);
   }
 
-  #beginAttempt(link: Link, nowMs: number): void {
+  #startAttempt(link: Link, nowMs: number): void {
     const { dependencies, policy } = this.#table;
     const { lastPeer, name } = link;
     if (link.attemptCount++ === 0) {
@@ -197,49 +197,49 @@ export class Initiator {
     }
     const all = this.#candidates(link);
     const hint = dependencies.sharedKeys.hintAt(link.host);
-    const rank = (peer: Peer): number =>
+    const rank = (peer: PeerKey): number =>
       peer === lastPeer ? 3 : peer.id === hint ? 2 : Number(peer.role === 'member');
     const isKnown = lastPeer !== undefined && all.includes(lastPeer);
     // Once the peer's key is known, only outbound links also try other keys. On an inbound link, the peer starts a new
     // handshake by itself if its key changes.
-    const triesAll = link.isOutbound && link.attemptCount % FULL_ATTEMPT_INTERVAL === 0;
-    link.candidates = isKnown && !triesAll ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
+    const triesAllKeys = link.isOutbound && link.attemptCount % FULL_ATTEMPT_INTERVAL === 0;
+    link.candidates = isKnown && !triesAllKeys ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
     // An unanswered handshake is reported, because it may mean that the keys are set up wrongly. The exception is a
     // peer whose key is known to work, such as a client that has asked for replies. Such a peer has probably just
     // exited.
-    const hasProvenKeys = lastPeer !== undefined || policy.keyName !== undefined;
-    const isWorthReport = !hasProvenKeys && !link.wasReported && !link.mayBeSilent;
-    const limitMs = dependencies.keyring.isServer ? SERVER_UNANSWERED_REPORT_MS : UNANSWERED_REPORT_MS;
-    if (isWorthReport && nowMs - link.firstAttemptMs >= limitMs) {
+    const hasVerifiedKeys = lastPeer !== undefined || policy.keyName !== undefined;
+    const shouldReport = !hasVerifiedKeys && !link.wasReported && !link.mayBeUnreachable;
+    const limitMs = dependencies.keyring.isServer ? SERVER_NO_RESPONSE_REPORT_MS : NO_RESPONSE_REPORT_MS;
+    if (shouldReport && nowMs - link.firstAttemptMs >= limitMs) {
       link.wasReported = true;
-      dependencies.onUnanswered(name);
+      dependencies.onNoResponse(name);
     }
   }
 
-  #initiate(link: Link, own: OwnKey, peer: Peer): void {
+  #initiate(link: Link, own: OwnKey, peer: PeerKey): void {
     const table = this.#table;
     const { dependencies } = table;
     const last = this.pending.get(link.initiations.get(peer) ?? 0);
     const isUsable = last?.link === link && last.own === own && last.replyCount < REPLIES_MAX;
-    if (isUsable && dependencies.nowMs - last.sentMs < REPEAT_MS) {
+    if (isUsable && dependencies.nowMs - last.sentMs < INITIATION_REUSE_MS) {
       this.#send(last);
       return;
     }
     const index = table.newIndex(this.pending);
     const start = header(Kind.INITIATION, index);
-    const offer = encodeOffer({
+    const offer = encodeInitiationPayload({
       timestamp: dependencies.nextTimestamp(),
       previousIndex: link.current?.info.remoteIndex ?? 0,
       sendsForClients: table.sendsForClients(peer),
-      targetHost: hostOf(link.name.address),
+      targetHost: canonicalHost(link.name.address),
       targetPort: link.name.port,
     });
     const noise = initiate(dependencies.crypto, own.pair, peer.publicKey, prologueOf(start, own.cluster), offer);
     if (noise === undefined) {
-      dependencies.explain('SECURITY_REFUSED', withFields`its line in the peers file has no usable key: key=${peer}`);
+      dependencies.explain('SECURITY_REJECTED', withFields`its line in the peers file has no usable key: key=${peer}`);
       return;
     }
-    const datagram = joined(start, noise.message, new Uint8Array(2 * MAC_LENGTH));
+    const datagram = concatBytes(start, noise.message, new Uint8Array(2 * MAC_LENGTH));
     putMac(dependencies.crypto, peer.macKey, datagram, INITIATION_MAC1_OFFSET);
     const pending = { link, own, peer, noise, datagram, sentMs: dependencies.nowMs, replyCount: 0 };
     this.pending.set(index, pending);
@@ -247,10 +247,10 @@ export class Initiator {
     this.#send(pending);
   }
 
-  #send({ link, datagram }: Pending): void {
+  #send({ link, datagram }: PendingInitiation): void {
     if (link.cookie !== undefined) {
       putMac(this.#table.dependencies.crypto, link.cookie, datagram, INITIATION_MAC2_OFFSET);
     }
-    this.#table.send(datagram, datagram.length, link.handshakeAddress, link.mayBeSilent);
+    this.#table.send(datagram, datagram.length, link.handshakeAddress, link.mayBeUnreachable);
   }
 }

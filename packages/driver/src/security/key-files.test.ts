@@ -136,7 +136,7 @@ it('logs once that a wrong line was repaired', () => {
   const endCounts = ['mistake', 'mistake', '', ''].map((line) => {
     write(paths.securityPeersFile, `${formatPeer(own)}\n${line}`, 0o644);
     watch.check();
-    return notices.filter((text) => text.endsWith('[PROBLEM_OVER]')).length;
+    return notices.filter((text) => text.endsWith('[PROBLEM_RESOLVED]')).length;
   });
   expect(endCounts).toEqual([0, 0, 1, 1]);
 });

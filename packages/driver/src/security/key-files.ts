@@ -2,9 +2,9 @@
 /** Reads key file and peers file: at the start, and then in the native-resource agent, which may block. */
 
 import {
-  clustersOf,
   describeCluster,
   describePeer,
+  distinctClusters,
   formatPeer,
   type KeyFile,
   type PeerEntry,
@@ -15,15 +15,15 @@ import {
   AeronError,
   type ComponentLogger,
   ConfigurationError,
+  checkFormatVersion,
   type Files,
   FORMATS,
   type MessageText,
   type OpenFile,
   type Platform,
+  parseFormatVersion,
   plainText,
-  refuseNewer,
   toError,
-  versionOfText,
   withFields,
 } from '@aeron/core/internal';
 
@@ -47,7 +47,7 @@ export function readKeys(files: Files, paths: KeyPaths): Keys {
   if (problems.length > 0) {
     throw new ConfigurationError(peersProblem(paths.securityPeersFile, problems));
   }
-  const clusters = clustersOf(peers);
+  const clusters = distinctClusters(peers);
   if (clusters.length > 0 && !clusters.includes(own.cluster)) {
     const details = `clusterOfKey=${describeCluster(own.cluster)} clustersInFile=${clusters.map(describeCluster)}`;
     const problem = `the file has no key of the cluster to which ${paths.securityKeyFile} belongs: ${details}`;
@@ -63,7 +63,7 @@ export function readPrivateKey(files: Files, path: string): KeyFile {
   const advice =
     'other users have access to the private key. Run chmod 600 on it. For a Kubernetes Secret, set defaultMode: 0400 and an fsGroup';
   const text = readText(files, 'aeron.security.key.file', path, 0o037, advice);
-  refuseNewer(FORMATS.privateKey, versionOfText(FORMATS.privateKey, text), `path=${path}`);
+  checkFormatVersion(FORMATS.privateKey, parseFormatVersion(FORMATS.privateKey, text), `path=${path}`);
   const key = parsePrivateKey(text);
   if (key === undefined) {
     throw new ConfigurationError(
@@ -91,8 +91,8 @@ export class KeyFileWatch {
   #keys: Keys;
   #peersText: string | undefined;
   #lastProblems: readonly string[] = [];
-  #hasWrongLines = false;
-  #endProblem: ((message: string) => void) | undefined;
+  #hasInvalidLines = false;
+  #resolveProblem: ((message: string) => void) | undefined;
 
   constructor(platform: WatchPlatform, paths: KeyPaths, keys: Keys, hooks: WatchHooks) {
     this.#platform = platform;
@@ -118,8 +118,8 @@ export class KeyFileWatch {
     const privateKey = attempt(() => this.#readPrivateKey()) ?? before.privateKey;
     const readPeers = (): string | undefined => attempt(() => readPeersText(files, securityPeersFile));
     const text = readPeers();
-    problems.push(...detachedProblems(files, 'aeron.security.key.file', securityKeyFile));
-    problems.push(...detachedProblems(files, 'aeron.security.peers.file', securityPeersFile));
+    problems.push(...detectReplacedFiles(files, 'aeron.security.key.file', securityKeyFile));
+    problems.push(...detectReplacedFiles(files, 'aeron.security.peers.file', securityPeersFile));
     let { peers } = before;
     // Read the peers file twice, because it is edited in place. If the two texts differ, an edit is in progress, and
     // the change is left for the next check.
@@ -128,8 +128,8 @@ export class KeyFileWatch {
       this.#peersText = text;
       peers = parsed.peers;
       this.#logChanges(before.peers, peers);
-      this.#hasWrongLines = parsed.problems.length > 0;
-      if (this.#hasWrongLines) {
+      this.#hasInvalidLines = parsed.problems.length > 0;
+      if (this.#hasInvalidLines) {
         problems.push(withFields`${peersProblem(securityPeersFile, parsed.problems)}. These keys are not trusted.`);
       }
     }
@@ -140,13 +140,13 @@ export class KeyFileWatch {
 
   #report(problems: readonly MessageText[]): void {
     for (const problem of problems.filter((each) => !this.#lastProblems.includes(plainText(each)))) {
-      this.#endProblem ??= this.#hooks.logger.beginProblem('SECURITY');
+      this.#resolveProblem ??= this.#hooks.logger.beginProblem('SECURITY');
       this.#hooks.onError(new AeronError('SECURITY', problem, { category: 'ERROR' }));
     }
     this.#lastProblems = problems.map(plainText);
-    if (problems.length === 0 && !this.#hasWrongLines) {
-      this.#endProblem?.('the key file and the peers file are valid again');
-      this.#endProblem = undefined;
+    if (problems.length === 0 && !this.#hasInvalidLines) {
+      this.#resolveProblem?.('the key file and the peers file are valid again');
+      this.#resolveProblem = undefined;
     }
   }
 
@@ -185,7 +185,7 @@ export class KeyFileWatch {
  * whose link count is 0. The file is opened twice, because an ordinary file also shows a link count of 0 if it happens
  * to be replaced while it is open.
  */
-function detachedProblems(files: Files, setting: string, path: string): string[] {
+function detectReplacedFiles(files: Files, setting: string, path: string): string[] {
   const hasName = (): boolean => {
     let file: OpenFile | undefined;
     try {
@@ -205,7 +205,7 @@ function detachedProblems(files: Files, setting: string, path: string): string[]
 
 function readPeersText(files: Files, path: string): string {
   const text = readText(files, 'aeron.security.peers.file', path, 0o002, 'all users can add keys. Run chmod o-w on it');
-  refuseNewer(FORMATS.peers, versionOfText(FORMATS.peers, text), `path=${path}`);
+  checkFormatVersion(FORMATS.peers, parseFormatVersion(FORMATS.peers, text), `path=${path}`);
   return text;
 }
 

@@ -5,7 +5,7 @@ import { decodeKey, encodeKey, fingerprintOf, type PeerEntry } from '@aeron/code
 import type { Cryptography, KeyPair } from '@aeron/core/internal';
 import type { Keys } from './key-files.ts';
 import { OLD_TIMESTAMP_INTERVAL_MS } from './limits.ts';
-import { bytesOf, getInt32, hostOf, joined } from './wire.ts';
+import { canonicalHost, concatBytes, encodeString, getInt32 } from './wire.ts';
 
 /** Who may be at the other end of a socket: the parameter `security` of its channel. */
 export type Audience = 'members' | 'replicas' | 'clients' | 'replies';
@@ -24,7 +24,7 @@ export interface SocketPolicy {
  * Returns the reason why a peer with this role may not use a socket, or undefined if it may. A replica may receive
  * everything that members may. It may publish only to channels whose `security` parameter admits replicas.
  */
-function roleRefusal(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
+function roleRejection(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
   if (role === 'client' && audience !== 'clients') {
     return 'it is a client, and the channel is for members. A channel for clients has security=clients';
   }
@@ -37,7 +37,7 @@ function roleRefusal(role: KeyRole, { audience, isPublisher }: SocketPolicy): st
 const REVOKED_MAX = 1024;
 
 /** A public key that is trusted, or was. */
-export class Peer {
+export class PeerKey {
   readonly publicKey: Uint8Array;
   /** A short id taken from the key, for the hints about which key is at a host. It is not unique. */
   readonly id: number;
@@ -63,13 +63,13 @@ export class Peer {
 
   /** The key of mac1 in handshakes to this peer. */
   get macKey(): Uint8Array {
-    this.#macKey ??= this.#crypto.sha256(joined(bytesOf('mac1----'), this.publicKey));
+    this.#macKey ??= this.#crypto.sha256(concatBytes(encodeString('mac1----'), this.publicKey));
     return this.#macKey;
   }
 
   /** The key from which the encryption keys of this peer's cookie replies are derived. */
   get cookieKey(): Uint8Array {
-    this.#cookieKey ??= this.#crypto.sha256(joined(bytesOf('cookie--'), this.publicKey));
+    this.#cookieKey ??= this.#crypto.sha256(concatBytes(encodeString('cookie--'), this.publicKey));
     return this.#cookieKey;
   }
 
@@ -80,7 +80,7 @@ export class Peer {
 
 export interface OwnKey {
   readonly pair: KeyPair;
-  readonly peer: Peer;
+  readonly peer: PeerKey;
   readonly cluster: string;
 }
 
@@ -91,15 +91,15 @@ export class Keyring {
   isServer = false;
   readonly #crypto: Cryptography;
   readonly #isLocalHost: (host: string) => boolean;
-  readonly #revoked = new Map<string, Peer>();
-  #peers = new Map<string, Peer>();
+  readonly #revoked = new Map<string, PeerKey>();
+  #peers = new Map<string, PeerKey>();
   /** The driver's own key, if the peers file does not list it. */
-  #unlisted: Peer | undefined;
+  #unlisted: PeerKey | undefined;
   /**
    * The keys of the members and replicas. They have a list of their own, so that searching them does not mean scanning
    * thousands of client keys.
    */
-  #servers: readonly Peer[] = [];
+  #servers: readonly PeerKey[] = [];
   #listedHosts = new Set<string>();
 
   constructor(crypto: Cryptography, isLocalHost: (host: string) => boolean) {
@@ -121,13 +121,13 @@ export class Keyring {
     const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', cluster, addresses: [] };
     this.#peers = new Map();
     for (const { role, key, name, addresses } of [unlisted, ...peers]) {
-      const peer = this.#peers.get(key) ?? before.get(key) ?? this.#revoked.get(key) ?? new Peer(this.#crypto, key);
+      const peer = this.#peers.get(key) ?? before.get(key) ?? this.#revoked.get(key) ?? new PeerKey(this.#crypto, key);
       this.#revoked.delete(key);
       peer.isRevoked = false;
       peer.name = name;
       peer.role = key === ownKey ? 'member' : role;
       peer.identity = `${peer.role}:${name}`;
-      peer.hosts = addresses.map(hostOf);
+      peer.hosts = addresses.map(canonicalHost);
       this.#peers.set(key, peer);
     }
     for (const [key, peer] of before) {
@@ -142,25 +142,25 @@ export class Keyring {
     const all = [...this.#peers.values()];
     this.#servers = all.filter(({ role }) => role !== 'client');
     this.#listedHosts = new Set(all.flatMap(({ hosts }) => hosts));
-    const peer = this.#peers.get(ownKey) as Peer;
+    const peer = this.#peers.get(ownKey) as PeerKey;
     this.#unlisted = peers.some(({ key }) => key === ownKey) ? undefined : peer;
     this.isServer = peers.some(({ key, role }) => key === ownKey && role !== 'client');
     this.own = this.own?.peer === peer ? this.own : { pair, peer, cluster };
   }
 
   /**
-   * Finds the peer with this public key, even if the key was revoked while the driver ran. Call `refusal` before
+   * Finds the peer with this public key, even if the key was revoked while the driver ran. Call `rejection` before
    * trusting the peer.
    */
-  find(publicKey: Uint8Array): Peer | undefined {
+  find(publicKey: Uint8Array): PeerKey | undefined {
     const key = encodeKey(publicKey);
     return this.#peers.get(key) ?? this.#revoked.get(key);
   }
 
   /** The keys that may answer at a host. */
-  candidates(policy: SocketPolicy, host: string): Peer[] {
+  candidates(policy: SocketPolicy, host: string): PeerKey[] {
     const peers = policy.audience === 'clients' ? [...this.#peers.values()] : this.#servers;
-    return peers.filter((peer) => this.refusal(peer, policy, [host], false) === undefined);
+    return peers.filter((peer) => this.rejection(peer, policy, [host], false) === undefined);
   }
 
   /**
@@ -169,14 +169,20 @@ export class Keyring {
    * @param hosts the host by which the driver knows the peer, and the host from which the peer's handshake came.
    * @returns the reason why the peer may not use the socket, or undefined if it may.
    */
-  refusal(peer: Peer, policy: SocketPolicy, hosts: readonly string[], sendsForClients: boolean): string | undefined {
+  rejection(
+    peer: PeerKey,
+    policy: SocketPolicy,
+    hosts: readonly string[],
+    sendsForClients: boolean,
+  ): string | undefined {
     if (peer.isRevoked) {
       return 'its key is revoked';
     }
     const { audience, keyName = peer.name } = policy;
-    const refusal = keyName === peer.name ? roleRefusal(peer.role, policy) : 'the channel was opened for another key';
-    if (refusal !== undefined) {
-      return refusal;
+    const rejection =
+      keyName === peer.name ? roleRejection(peer.role, policy) : 'the channel was opened for another key';
+    if (rejection !== undefined) {
+      return rejection;
     }
     if (sendsForClients && (audience === 'members' || audience === 'replicas')) {
       // A channel for members or replicas refuses a socket that sends on behalf of clients. Otherwise a client could
@@ -195,7 +201,7 @@ export class Keyring {
    * If the peers file has no line for the driver's own key, that key is valid only on this machine. So revoking it
    * locks out copies of it on other machines.
    */
-  #isValidAt(peer: Peer, host: string): boolean {
+  #isValidAt(peer: PeerKey, host: string): boolean {
     if (peer === this.#unlisted && !this.#isLocalHost(host)) {
       return false;
     }

@@ -22,7 +22,7 @@ export const REKEY_AFTER_DATAGRAMS = 2 ** 24;
  * The highest datagram counter of a session [Reject-After-Messages]. A datagram with exactly this counter ends the
  * session.
  */
-export const LAST_COUNTER = 2 ** 30 - 1;
+export const REJECT_AFTER_DATAGRAMS = 2 ** 30 - 1;
 
 /**
  * A link answers received data within this time. If it has nothing else to send, it sends an empty datagram. WireGuard
@@ -30,30 +30,30 @@ export const LAST_COUNTER = 2 ** 30 - 1;
  */
 export const KEEPALIVE_MS = 250;
 /** After this time without an answer, the peer has probably lost the session, so a new handshake begins. */
-export const SILENCE_MS = 1000;
+export const RESPONSE_TIMEOUT_MS = 1000;
 /** A link keeps attempting handshakes for this long after the driver last used it for a datagram. */
-export const DEMAND_MS = 3000;
+export const LINK_IDLE_TIMEOUT_MS = 3000;
 /** The pause between handshake attempts starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout]. */
 export const RETRY_MIN_MS = 50;
 export const RETRY_MAX_MS = 500;
 /** The pause between attempts for an address that a client has named, and that has not answered yet. */
-export const UNPROVEN_RETRY_MIN_MS = 1000;
-export const UNPROVEN_RETRY_MAX_MS = 8000;
+export const UNVERIFIED_RETRY_MIN_MS = 1000;
+export const UNVERIFIED_RETRY_MAX_MS = 8000;
 /**
  * How long an initiator waits for the response to its initiation, and how long a responder waits for the first data.
  */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** For this long, a retry resends the same initiation, so that neither side has to compute a new key agreement. */
-export const REPEAT_MS = 3000;
+export const INITIATION_REUSE_MS = 3000;
 /**
- * The most responses that are sent for one initiation and its repetitions. After `hastenHandshake`, an initiator can
+ * The most responses that are sent for one initiation and its repetitions. After `retryHandshakeNow`, an initiator can
  * repeat the initiation in every tick.
  */
-export const RESPONSES_MAX = REPEAT_MS / TICK_MS;
+export const RESPONSES_MAX = INITIATION_REUSE_MS / TICK_MS;
 /** A peer that has never answered is reported after this time. */
-export const UNANSWERED_REPORT_MS = 10_000;
+export const NO_RESPONSE_REPORT_MS = 10_000;
 /** A server waits longer, because servers start one after the other. A peer that refuses its key says so at once. */
-export const SERVER_UNANSWERED_REPORT_MS = 60_000;
+export const SERVER_NO_RESPONSE_REPORT_MS = 60_000;
 /** An initiation whose timestamp is older than its key's `TimestampWindow` is answered at most once in this time. */
 export const OLD_TIMESTAMP_INTERVAL_MS = 1000;
 /** The lifetime of the secret from which cookies are computed. */
@@ -61,7 +61,7 @@ export const COOKIE_LIFETIME_MS = 120_000;
 export const KEY_FILE_CHECK_MS = 1000;
 
 /** The most datagrams that may wait for the first session of a link. Aeron resends any that are dropped. */
-export const STAGED_MAX = 8;
+export const MAX_STAGED_DATAGRAMS = 8;
 export const SESSIONS_PER_LINK = 3;
 /** The most sessions that one key may have in each agent. It bounds the memory that the holder of a key can use up. */
 export const SESSIONS_PER_KEY = 4096;
@@ -69,14 +69,14 @@ export const SESSIONS_PER_KEY = 4096;
 export const INITIATIONS_PER_TICK = 4;
 
 /**
- * Limits on handshakes per second and agent. `OPEN_RATE` is for handshakes without a cookie, `COOKIE_RATE` for those
- * with a cookie, and `ADDRESS_RATE` for those with a cookie from one address. `GUESS_RATE` limits the initiations that
- * the agent sends to guess a client's key.
+ * Limits on handshakes per second and agent. `COOKIELESS_RATE` is for handshakes without a cookie, `COOKIE_RATE` for
+ * those with a cookie, and `ADDRESS_RATE` for those with a cookie from one address. `KEY_GUESS_RATE` limits the
+ * initiations that the agent sends to guess a client's key.
  */
-export const OPEN_RATE = 100;
+export const COOKIELESS_RATE = 100;
 export const COOKIE_RATE = 300;
 export const ADDRESS_RATE = 50;
-export const GUESS_RATE = 500;
+export const KEY_GUESS_RATE = 500;
 /**
  * The number of extra handshakes per second in each of two reserved budgets, which strangers can't use up. These
  * handshakes need a cookie. One budget is for the addresses of earlier peers, and the other for the UDP ports of
@@ -96,7 +96,7 @@ export const HANDSHAKE_BURST = 32;
 export const CHECK_RATE = 10_000;
 export const COOKIE_REPLY_RATE = 2000;
 /** The part of `CHECK_RATE` that one address and UDP port may use. It is enough for the key guesses of one socket. */
-export const SOURCE_CHECK_RATE = GUESS_RATE;
+export const SOURCE_CHECK_RATE = KEY_GUESS_RATE;
 /**
  * The part of `COOKIE_REPLY_RATE` that one address and UDP port may use. More cookies would not help that source,
  * because it can present only `ADDRESS_RATE` of them.

@@ -4,11 +4,17 @@
 import { type DatagramSocket, type SocketAddress, toError, withFields } from '@aeron/core/internal';
 import { describeSendFailure } from '../channels/socket-problem.ts';
 import type { SocketPolicy } from './keyring.ts';
-import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, REJECT_AFTER_MS, SESSIONS_PER_LINK, SILENCE_MS } from './limits.ts';
-import { Link, linkName, NEVER, Session, type SessionInfo } from './link.ts';
+import {
+  HANDSHAKE_TIMEOUT_MS,
+  KEEPALIVE_MS,
+  REJECT_AFTER_MS,
+  RESPONSE_TIMEOUT_MS,
+  SESSIONS_PER_LINK,
+} from './limits.ts';
+import { Link, linkName, NEVER, SecureSession, type SessionInfo } from './link.ts';
 import type { TransportKeys } from './noise.ts';
 import type { SecureSocketDependencies } from './secure-socket-dependencies.ts';
-import { getInt32, hostOf, SECURITY_OVERHEAD } from './wire.ts';
+import { canonicalHost, getInt32, SECURITY_OVERHEAD } from './wire.ts';
 
 export class LinkTable {
   readonly dependencies: SecureSocketDependencies;
@@ -16,7 +22,7 @@ export class LinkTable {
   readonly policy: SocketPolicy;
   readonly links = new Map<string, Link>();
   /** The sessions, by the index that this socket has given them. */
-  readonly sessions = new Map<number, Session>();
+  readonly sessions = new Map<number, SecureSession>();
   /** The remote UDP ports of the peers that have established a session. */
   readonly peerPorts = new Set<number>();
   /** The peer of a connected socket. */
@@ -40,7 +46,7 @@ export class LinkTable {
   }
 
   linkTo(address: SocketAddress, isOutbound: boolean): Link {
-    const name = linkName(hostOf(address.address), address.port);
+    const name = linkName(canonicalHost(address.address), address.port);
     const link = this.links.get(name) ?? new Link(address, isOutbound, this.dependencies.nowMs);
     this.links.set(name, link);
     return link;
@@ -56,8 +62,8 @@ export class LinkTable {
     }
   }
 
-  addSession(info: SessionInfo, keys: TransportKeys): Session {
-    const session = new Session(info, keys, this.dependencies.createAead);
+  addSession(info: SessionInfo, keys: TransportKeys): SecureSession {
+    const session = new SecureSession(info, keys, this.dependencies.createAead);
     this.sessions.set(info.index, session);
     return session;
   }
@@ -65,7 +71,7 @@ export class LinkTable {
   /**
    * Makes a session the one with which its link sends. Call it when the peer has proved that it has the session's keys.
    */
-  establish(session: Session): Link {
+  establish(session: SecureSession): Link {
     const { dependencies } = this;
     const { renews, address, peer, isInitiator, timestamp } = session.info;
     if (timestamp !== undefined) {
@@ -78,20 +84,20 @@ export class LinkTable {
     link.lastPeer = peer;
     link.address = address;
     this.peerPorts.add(address.port);
-    dependencies.guard.notePeerAt(address.address);
-    link.unansweredSinceMs = NEVER;
+    dependencies.guard.recordPeerAddress(address.address);
+    link.awaitingReplySinceMs = NEVER;
     link.attemptCount = 0;
     link.nextAttemptMs = 0;
     link.candidates = [];
     link.initiations.clear();
     if (link.sessions.length > SESSIONS_PER_LINK) {
-      this.endSession(link.sessions[0] as Session);
+      this.endSession(link.sessions[0] as SecureSession);
     }
     dependencies.sharedKeys.putHint(link.host, peer.id);
-    dependencies.onAnswered(link.name);
+    dependencies.onHandshakeResponse(link.name);
     dependencies.onAccepted(peer, address.address);
     dependencies.counters.handshakes.increment();
-    const staged = link.staged.splice(0).filter(({ atMs }) => dependencies.nowMs - atMs < SILENCE_MS);
+    const staged = link.staged.splice(0).filter(({ atMs }) => dependencies.nowMs - atMs < RESPONSE_TIMEOUT_MS);
     for (const { bytes } of staged) {
       this.#sendEncrypted(link, session, bytes);
     }
@@ -102,7 +108,7 @@ export class LinkTable {
     return link;
   }
 
-  endSession(session: Session): void {
+  endSession(session: SecureSession): void {
     const { link } = session;
     this.sessions.delete(session.info.index);
     session.close();
@@ -116,8 +122,8 @@ export class LinkTable {
   onKeysChanged(): void {
     for (const session of this.sessions.values()) {
       const { peer, address, renews, peerSendsForClients } = session.info;
-      const host = (session.link ?? renews)?.host ?? hostOf(address.address);
-      if (this.dependencies.keyring.refusal(peer, this.policy, [host], peerSendsForClients) !== undefined) {
+      const host = (session.link ?? renews)?.host ?? canonicalHost(address.address);
+      if (this.dependencies.keyring.rejection(peer, this.policy, [host], peerSendsForClients) !== undefined) {
         this.endSession(session);
       }
     }
@@ -134,7 +140,11 @@ export class LinkTable {
       if (link.sessions.length === 0 && !link.isInUse(nowMs)) {
         link.isClosed = true;
         this.links.delete(name);
-      } else if (link.current !== undefined && link.owedSinceMs !== NEVER && nowMs - link.owedSinceMs >= KEEPALIVE_MS) {
+      } else if (
+        link.current !== undefined &&
+        link.replyDueSinceMs !== NEVER &&
+        nowMs - link.replyDueSinceMs >= KEEPALIVE_MS
+      ) {
         this.#sendEncrypted(link, link.current, new Uint8Array(0));
       }
     }
@@ -160,7 +170,7 @@ export class LinkTable {
       // Notify the peer even if the session has no link. No data has arrived on such a session yet, but its initiator
       // may already be using it.
       if (link === undefined || link.current === session) {
-        session.encryptLast(encrypted);
+        session.encryptClose(encrypted);
         this.send(encrypted, SECURITY_OVERHEAD, (link ?? info).address);
       }
       this.endSession(session);
@@ -184,9 +194,9 @@ export class LinkTable {
     }
   }
 
-  #sendEncrypted(link: Link, session: Session, bytes: Uint8Array): void {
+  #sendEncrypted(link: Link, session: SecureSession, bytes: Uint8Array): void {
     const { encrypted } = this.dependencies;
-    link.owedSinceMs = NEVER;
+    link.replyDueSinceMs = NEVER;
     if (session.canEncrypt(1)) {
       session.encrypt(bytes, 0, bytes.length, encrypted, 0);
       this.send(encrypted, bytes.length + SECURITY_OVERHEAD, link.address);

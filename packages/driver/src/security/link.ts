@@ -6,18 +6,18 @@
  * @hot
  */
 import type { Aead, SocketAddress } from '@aeron/core/internal';
-import type { OwnKey, Peer } from './keyring.ts';
+import type { OwnKey, PeerKey } from './keyring.ts';
 import {
-  DEMAND_MS,
-  LAST_COUNTER,
+  LINK_IDLE_TIMEOUT_MS,
+  MAX_STAGED_DATAGRAMS,
+  REJECT_AFTER_DATAGRAMS,
   REKEY_AFTER_DATAGRAMS,
   REKEY_AFTER_MS,
   RESPONDER_REKEY_AFTER_MS,
-  SILENCE_MS,
-  STAGED_MAX,
+  RESPONSE_TIMEOUT_MS,
 } from './limits.ts';
 import type { TransportKeys } from './noise.ts';
-import { COUNTER_OFFSET, DATA_OFFSET, hostOf, Kind, putHeader, putInt32 } from './wire.ts';
+import { COUNTER_OFFSET, canonicalHost, DATA_OFFSET, Kind, putHeader, putInt32 } from './wire.ts';
 
 /** For times that are not set. */
 export const NEVER = -1;
@@ -31,37 +31,37 @@ export class Link {
   /** Where the latest authentic datagram came from. */
   address: SocketAddress;
   /** The link's sessions, newest last. Datagrams are accepted on all of them. */
-  sessions: Session[] = [];
+  sessions: SecureSession[] = [];
   /** The session that sends. */
-  current: Session | undefined = undefined;
+  current: SecureSession | undefined = undefined;
   /** The peer of the last session that was established on this link. */
-  lastPeer: Peer | undefined = undefined;
+  lastPeer: PeerKey | undefined = undefined;
   isClosed = false;
 
   /** When the driver has last sent or received a datagram. */
   lastUseMs: number;
   /** The send time of the oldest datagram that the peer has not answered yet. */
-  unansweredSinceMs = NEVER;
+  awaitingReplySinceMs = NEVER;
   /** When the first datagram arrived that this socket has not answered yet. */
-  owedSinceMs = NEVER;
+  replyDueSinceMs = NEVER;
 
   /** Attempts at a handshake since the last one that was completed. */
   attemptCount = 0;
   firstAttemptMs = NEVER;
   nextAttemptMs = 0;
   /** The keys that the current attempt still has to try. They are taken from the end of the array. */
-  candidates: Peer[] = [];
+  candidates: PeerKey[] = [];
   /** The index of the latest initiation for each key. */
-  readonly initiations = new Map<Peer, number>();
+  readonly initiations = new Map<PeerKey, number>();
   cookie: Uint8Array | undefined = undefined;
   wasReported = false;
   /** Whether the address is expected to be unreachable at times. If so, an unanswered handshake is not reported. */
-  mayBeSilent = false;
+  mayBeUnreachable = false;
   staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
 
   constructor(name: SocketAddress, isOutbound: boolean, nowMs: number) {
     this.name = name;
-    this.host = hostOf(name.address);
+    this.host = canonicalHost(name.address);
     this.address = name;
     this.isOutbound = isOutbound;
     this.lastUseMs = nowMs;
@@ -76,20 +76,20 @@ export class Link {
   }
 
   isInUse(nowMs: number): boolean {
-    return nowMs - this.lastUseMs < DEMAND_MS;
+    return nowMs - this.lastUseMs < LINK_IDLE_TIMEOUT_MS;
   }
 
   needsHandshake(nowMs: number, own: OwnKey): boolean {
-    const { current, unansweredSinceMs } = this;
+    const { current, awaitingReplySinceMs } = this;
     if (!this.isInUse(nowMs)) {
       return false;
     }
     if (current === undefined) {
-      return unansweredSinceMs !== NEVER;
+      return awaitingReplySinceMs !== NEVER;
     }
     const { createdMs, isInitiator } = current.info;
     return (
-      (unansweredSinceMs !== NEVER && nowMs - unansweredSinceMs >= SILENCE_MS) ||
+      (awaitingReplySinceMs !== NEVER && nowMs - awaitingReplySinceMs >= RESPONSE_TIMEOUT_MS) ||
       nowMs - createdMs >= (isInitiator ? REKEY_AFTER_MS : RESPONDER_REKEY_AFTER_MS) ||
       current.counter >= REKEY_AFTER_DATAGRAMS ||
       current.info.own !== own
@@ -99,7 +99,7 @@ export class Link {
   /** Keeps a copy of a datagram until there is a session. @cold */
   stage(source: Uint8Array, offset: number, length: number, nowMs: number): void {
     this.staged.push({ bytes: Uint8Array.from(source.subarray(offset, offset + length)), atMs: nowMs });
-    if (this.staged.length > STAGED_MAX) {
+    if (this.staged.length > MAX_STAGED_DATAGRAMS) {
       this.staged.shift();
     }
   }
@@ -120,7 +120,7 @@ export interface SessionInfo {
   readonly index: number;
   readonly remoteIndex: number;
   readonly own: OwnKey;
-  readonly peer: Peer;
+  readonly peer: PeerKey;
   readonly peerSendsForClients: boolean;
   readonly isInitiator: boolean;
   /** The timestamp of the peer's initiation. Only a responder has it. */
@@ -133,7 +133,7 @@ export interface SessionInfo {
 }
 
 /** The keys and counters that one handshake has made. */
-export class Session {
+export class SecureSession {
   readonly info: SessionInfo;
   readonly window = new ReplayWindow();
   readonly decryptor: Aead;
@@ -162,7 +162,7 @@ export class Session {
   }
 
   canEncrypt(count: number): boolean {
-    return this.counter + count <= LAST_COUNTER;
+    return this.counter + count <= REJECT_AFTER_DATAGRAMS;
   }
 
   /** Writes a datagram of `length + SECURITY_OVERHEAD` bytes. Check `canEncrypt` first. */
@@ -175,8 +175,8 @@ export class Session {
   }
 
   /** Writes the empty datagram that ends the session. Call it once. */
-  encryptLast(target: Uint8Array): void {
-    this.counter = LAST_COUNTER;
+  encryptClose(target: Uint8Array): void {
+    this.counter = REJECT_AFTER_DATAGRAMS;
     this.encrypt(target, 0, 0, target, 0);
   }
 

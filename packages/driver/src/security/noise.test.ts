@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type Cryptography, nodePlatform } from '@aeron/core/internal';
 import { initiate, readInitiation } from './noise.ts';
-import { bytesOf, hexOf } from './wire.ts';
+import { encodeString, toHexString } from './wire.ts';
 
 /** The results that github.com/flynn/noise v1.1.0 publishes for Noise_IK_25519_AESGCM_SHA256 with the inputs below. */
 const VECTOR = [
@@ -10,7 +10,7 @@ const VECTOR = [
   '80a75e75c8e8d2e9c2a6c7bc6e550c4997d6d2b45429a530821c4aa5d36f27',
   'b8475410da62a98493d33a1e669f8f56dd8f61d449b53bd375299c3435424a',
 ];
-const PROLOGUE = bytesOf('notsecret');
+const PROLOGUE = encodeString('notsecret');
 
 const { cryptography } = nodePlatform();
 const counting = (first: number): Uint8Array => Uint8Array.from({ length: 32 }, (_, i) => first + i);
@@ -20,9 +20,15 @@ const initiatorKey = cryptography.keyPair(counting(0));
 const responderKey = cryptography.keyPair(counting(1));
 
 function handshake() {
-  const first = initiate(withEphemeral(0x20), initiatorKey, responderKey.publicKey, PROLOGUE, bytesOf('test_msg_0'));
+  const first = initiate(
+    withEphemeral(0x20),
+    initiatorKey,
+    responderKey.publicKey,
+    PROLOGUE,
+    encodeString('test_msg_0'),
+  );
   const read = first && readInitiation(withEphemeral(0x41), responderKey, PROLOGUE, first.message);
-  const second = read?.respond(bytesOf('test_msg_1'));
+  const second = read?.respond(encodeString('test_msg_1'));
   if (first === undefined || read === undefined || second === undefined) {
     throw new Error('the handshake has failed');
   }
@@ -38,12 +44,14 @@ it.each([true, false])('gives the published bytes: isPortable=%s', (isPortable) 
   const result = first.readResponse(second.message);
   const encrypt = (key: Uint8Array, text: string): Uint8Array => {
     const encrypted = new Uint8Array(text.length + 16);
-    cryptography.aead(key, isPortable).encrypt(0, bytesOf(text), 0, text.length, encrypted, 0);
+    cryptography.aead(key, isPortable).encrypt(0, encodeString(text), 0, text.length, encrypted, 0);
     return encrypted;
   };
   const data = [encrypt(second.keys.receive, 'yellowsubmarine'), encrypt(second.keys.send, 'submarineyellow')];
-  expect([first.message, second.message, ...data].map(hexOf)).toEqual(VECTOR);
-  expect([read.remoteKey, read.payload].map(hexOf)).toEqual([initiatorKey.publicKey, bytesOf('test_msg_0')].map(hexOf));
+  expect([first.message, second.message, ...data].map(toHexString)).toEqual(VECTOR);
+  expect([read.remoteKey, read.payload].map(toHexString)).toEqual(
+    [initiatorKey.publicKey, encodeString('test_msg_0')].map(toHexString),
+  );
   expect(result?.keys).toEqual({ send: second.keys.receive, receive: second.keys.send });
 });
 
@@ -55,7 +63,7 @@ it('refuses a change of any byte, and then still takes the real response', () =>
   for (let i = 0; i < second.message.length; i++) {
     expect(first.readResponse(flipped(second.message, i))).toBeUndefined();
   }
-  expect(readInitiation(cryptography, responderKey, bytesOf('another'), first.message)).toBeUndefined();
+  expect(readInitiation(cryptography, responderKey, encodeString('another'), first.message)).toBeUndefined();
   expect(first.readResponse(second.message)).toBeDefined();
 });
 

@@ -11,7 +11,7 @@
  * A function returns undefined if a message is not authentic, or a key is a point of low order.
  */
 import { AEAD_TAG_LENGTH, type Cryptography, type KeyPair } from '@aeron/core/internal';
-import { bytesOf, joined } from './wire.ts';
+import { concatBytes, encodeString } from './wire.ts';
 
 const PROTOCOL_NAME = 'Noise_IK_25519_AESGCM_SHA256';
 export const KEY_LENGTH = 32;
@@ -51,16 +51,16 @@ export function initiate(
     return undefined;
   }
   return {
-    message: joined(ephemeral.publicKey, encryptedKey, encryptedPayload),
+    message: concatBytes(ephemeral.publicKey, encryptedKey, encryptedPayload),
     readResponse: (message) => {
       const remoteEphemeral = message.subarray(0, KEY_LENGTH);
       const next = state.copy().mixHash(remoteEphemeral);
-      const answer = next
+      const response = next
         .mixKey(ephemeral.agree(remoteEphemeral))
         ?.mixKey(own.agree(remoteEphemeral))
         ?.decryptAndHash(message.subarray(KEY_LENGTH));
       const [send, receive] = next.split();
-      return answer && { payload: answer, keys: { send, receive } };
+      return response && { payload: response, keys: { send, receive } };
     },
   };
 }
@@ -71,7 +71,7 @@ export function readInitiation(
   prologue: Uint8Array,
   message: Uint8Array,
 ): ReceivedInitiation | undefined {
-  const remoteEphemeral = joined(message.subarray(0, KEY_LENGTH));
+  const remoteEphemeral = concatBytes(message.subarray(0, KEY_LENGTH));
   const state = SymmetricState.start(crypto, prologue, own.publicKey).mixHash(remoteEphemeral);
   const encryptedKey = message.subarray(KEY_LENGTH, ENCRYPTED_KEY_END);
   const remoteKey = state.mixKey(own.agree(remoteEphemeral))?.decryptAndHash(encryptedKey);
@@ -82,15 +82,15 @@ export function readInitiation(
   return {
     remoteKey,
     payload,
-    respond: (answer) => {
+    respond: (response) => {
       const ephemeral = newKeyPair(crypto);
       const next = state.copy().mixHash(ephemeral.publicKey);
       const encrypted = next
         .mixKey(ephemeral.agree(remoteEphemeral))
         ?.mixKey(ephemeral.agree(remoteKey))
-        ?.encryptAndHash(answer);
+        ?.encryptAndHash(response);
       const [receive, send] = next.split();
-      return encrypted && { message: joined(ephemeral.publicKey, encrypted), keys: { send, receive } };
+      return encrypted && { message: concatBytes(ephemeral.publicKey, encrypted), keys: { send, receive } };
     },
   };
 }
@@ -119,7 +119,7 @@ class SymmetricState {
   }
 
   static start(crypto: Cryptography, prologue: Uint8Array, responderKey: Uint8Array): SymmetricState {
-    const name = bytesOf(PROTOCOL_NAME.padEnd(KEY_LENGTH, '\0'));
+    const name = encodeString(PROTOCOL_NAME.padEnd(KEY_LENGTH, '\0'));
     return new SymmetricState(crypto, name, name).mixHash(prologue).mixHash(responderKey);
   }
 
@@ -129,7 +129,7 @@ class SymmetricState {
   }
 
   mixHash(data: Uint8Array): this {
-    this.#hash = this.#crypto.sha256(joined(this.#hash, data));
+    this.#hash = this.#crypto.sha256(concatBytes(this.#hash, data));
     return this;
   }
 
@@ -162,7 +162,7 @@ class SymmetricState {
     const crypto = this.#crypto;
     const key = crypto.hmac(this.#chainingKey, input);
     const first = crypto.hmac(key, Uint8Array.of(1));
-    const second = crypto.hmac(key, joined(first, Uint8Array.of(2)));
+    const second = crypto.hmac(key, concatBytes(first, Uint8Array.of(2)));
     key.fill(0);
     return [first, second];
   }

@@ -7,47 +7,47 @@
 import { fingerprintOf } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
 import { hasMac, putMac } from './handshake-macs.ts';
-import type { Initiator } from './initiator.ts';
+import type { HandshakeInitiator } from './initiator.ts';
 import type { OwnKey } from './keyring.ts';
 import { RESPONSES_MAX, SESSIONS_PER_KEY } from './limits.ts';
-import { type Link, type Session, type SessionInfo, socketAddress } from './link.ts';
+import { type Link, type SecureSession, type SessionInfo, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { type ReceivedInitiation, readInitiation } from './noise.ts';
 import { prologueOf } from './secure-socket-dependencies.ts';
 import {
   ANY_HOST,
-  decodeOffer,
-  encodeAnswer,
+  canonicalHost,
+  concatBytes,
+  decodeInitiationPayload,
+  encodeResponsePayload,
+  formatHost,
   getInt32,
   HEADER_LENGTH,
   header,
-  hostOf,
-  hostText,
   INITIATION_MAC1_OFFSET,
   INITIATION_MAC2_OFFSET,
-  joined,
+  type InitiationPayload,
   Kind,
   MAC_LENGTH,
-  type Offer,
   RESPONSE_MAC1_OFFSET,
 } from './wire.ts';
 
 /** A response whose session waits for its first data. */
-interface Sent {
+interface SentResponse {
   /** The initiation that was answered, without its mac2, which changes when the initiator gets a cookie. */
   readonly initiation: Uint8Array;
   readonly response: Uint8Array;
-  readonly session: Session;
+  readonly session: SecureSession;
   count: number;
 }
 
-export class Responder {
+export class HandshakeResponder {
   /** By the index in the initiation. */
-  readonly #sent = new Map<number, Sent>();
+  readonly #sent = new Map<number, SentResponse>();
   readonly #table: LinkTable;
-  readonly #initiator: Initiator;
+  readonly #initiator: HandshakeInitiator;
 
-  constructor(table: LinkTable, initiator: Initiator) {
+  constructor(table: LinkTable, initiator: HandshakeInitiator) {
     this.#table = table;
     this.#initiator = initiator;
   }
@@ -55,7 +55,11 @@ export class Responder {
   onInitiation(datagram: Uint8Array, address: string, port: number): void {
     const { dependencies } = this.#table;
     const { own } = dependencies.keyring;
-    if (own === undefined || this.#repeat(datagram, address, port) || !this.#mayRead(datagram, own, address, port)) {
+    if (
+      own === undefined ||
+      this.#resendIfDuplicate(datagram, address, port) ||
+      !this.#mayRead(datagram, own, address, port)
+    ) {
       return;
     }
     const prologue = prologueOf(datagram.subarray(0, HEADER_LENGTH), own.cluster);
@@ -69,14 +73,14 @@ export class Responder {
     const peer = dependencies.keyring.find(initiation.remoteKey);
     if (peer === undefined) {
       dependencies.guard.onFailedHandshake();
-      dependencies.refuse(
+      dependencies.reject(
         'SECURITY_UNKNOWN_KEY',
         withFields`key=${fingerprintOf(dependencies.crypto, initiation.remoteKey)} address=${address}`,
       );
       return;
     }
     const origin = { own, peer, remoteIndex: getInt32(datagram, 0), address: socketAddress(address, port) };
-    this.#answer(initiation, origin, Uint8Array.from(datagram.subarray(0, INITIATION_MAC2_OFFSET)));
+    this.#respond(initiation, origin, Uint8Array.from(datagram.subarray(0, INITIATION_MAC2_OFFSET)));
   }
 
   onTick(): void {
@@ -91,7 +95,7 @@ export class Responder {
    * If the initiation is a repetition, sends the response again, since it may have been lost.
    * @returns whether it was a repetition.
    */
-  #repeat(datagram: Uint8Array, address: string, port: number): boolean {
+  #resendIfDuplicate(datagram: Uint8Array, address: string, port: number): boolean {
     const sent = this.#sent.get(getInt32(datagram, 0));
     if (sent === undefined || sent.count >= RESPONSES_MAX || !this.#isUnconfirmed(sent.session)) {
       return false;
@@ -100,57 +104,57 @@ export class Responder {
     const isSame =
       origin.address === address && origin.port === port && sent.initiation.every((byte, i) => byte === datagram[i]);
     if (isSame) {
-      const { explanations, nowMs } = this.#table.dependencies;
-      explanations.noteInitiation(address, port, true, nowMs);
+      const { dropReporter, nowMs } = this.#table.dependencies;
+      dropReporter.recordInitiation(address, port, true, nowMs);
       sent.count++;
       this.#table.send(sent.response, sent.response.length, origin);
     }
     return isSame;
   }
 
-  #isUnconfirmed(session: Session): boolean {
+  #isUnconfirmed(session: SecureSession): boolean {
     return session.link === undefined && this.#table.sessions.get(session.info.index) === session;
   }
 
   #mayRead(datagram: Uint8Array, own: OwnKey, address: string, port: number): boolean {
-    const { crypto, counters, explanations, guard, nowMs } = this.#table.dependencies;
+    const { crypto, counters, dropReporter, guard, nowMs } = this.#table.dependencies;
     if (this.#initiator.pending.has(getInt32(datagram, 0))) {
       counters.replayed.increment(); // this socket's own initiation was sent back to it
       return false;
     }
-    const lane = guard.laneOf(address, this.#table.peerPorts.has(port));
+    const lane = guard.limitClassOf(address, this.#table.peerPorts.has(port));
     if (!guard.mayCheck(lane, address, port, nowMs)) {
       counters.throttled.increment();
       return false;
     }
     const isForOwnKey = hasMac(crypto, own.peer.macKey, datagram, INITIATION_MAC1_OFFSET);
-    explanations.noteInitiation(address, port, isForOwnKey, nowMs);
+    dropReporter.recordInitiation(address, port, isForOwnKey, nowMs);
     if (!isForOwnKey) {
       counters.otherKey.increment();
       return false;
     }
-    const verdict = guard.admit(datagram, lane, address, port, nowMs);
-    if (verdict === 'send-cookie' && guard.maySendCookie(lane, address, port, nowMs)) {
+    const decision = guard.admit(datagram, lane, address, port, nowMs);
+    if (decision === 'send-cookie' && guard.maySendCookie(lane, address, port, nowMs)) {
       const reply = guard.cookieReply(own.peer, datagram, address, port, nowMs);
       this.#table.send(reply, reply.length, socketAddress(address, port));
     }
-    if (verdict !== 'read') {
+    if (decision !== 'read') {
       counters.throttled.increment();
     }
-    return verdict === 'read';
+    return decision === 'read';
   }
 
-  #answer(initiation: ReceivedInitiation, origin: Origin, bytes: Uint8Array): void {
+  #respond(initiation: ReceivedInitiation, origin: Origin, bytes: Uint8Array): void {
     const table = this.#table;
     const { dependencies } = table;
     const { peer, address, remoteIndex } = origin;
-    const offer = decodeOffer(initiation.payload);
+    const offer = decodeInitiationPayload(initiation.payload);
     const renews = this.#renewedLink(offer, origin);
     if (!this.#isAcceptable(offer, origin, renews)) {
       return;
     }
     const index = table.newIndex(this.#initiator.pending);
-    const response = initiation.respond(encodeAnswer({ index, sendsForClients: table.sendsForClients(peer) }));
+    const response = initiation.respond(encodeResponsePayload({ index, sendsForClients: table.sendsForClients(peer) }));
     if (response === undefined) {
       dependencies.counters.forged.increment();
       return;
@@ -159,31 +163,31 @@ export class Responder {
     const createdMs = dependencies.nowMs;
     const info = { ...origin, index, peerSendsForClients, isInitiator: false, timestamp, renews, createdMs };
     const session = table.addSession(info, response.keys);
-    const datagram = joined(header(Kind.RESPONSE, remoteIndex), response.message, new Uint8Array(MAC_LENGTH));
+    const datagram = concatBytes(header(Kind.RESPONSE, remoteIndex), response.message, new Uint8Array(MAC_LENGTH));
     putMac(dependencies.crypto, peer.macKey, datagram, RESPONSE_MAC1_OFFSET);
     table.send(datagram, datagram.length, address);
     this.#sent.set(remoteIndex, { initiation: bytes, response: datagram, session, count: 1 });
   }
 
-  #isAcceptable(offer: Offer, { own, peer, address }: Origin, renews: Link | undefined): boolean {
+  #isAcceptable(offer: InitiationPayload, { own, peer, address }: Origin, renews: Link | undefined): boolean {
     const { dependencies, policy } = this.#table;
     const who = withFields`key=${peer} address=${address.address}`;
-    const source = hostOf(address.address);
-    const refusal =
+    const source = canonicalHost(address.address);
+    const rejection =
       peer.sessionCount >= SESSIONS_PER_KEY
         ? `its key has ${SESSIONS_PER_KEY} sessions`
-        : dependencies.keyring.refusal(peer, policy, [renews?.host ?? source, source], offer.sendsForClients);
-    if (refusal !== undefined) {
-      dependencies.refuse(
-        'SECURITY_REFUSED',
-        withFields`${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`,
+        : dependencies.keyring.rejection(peer, policy, [renews?.host ?? source, source], offer.sendsForClients);
+    if (rejection !== undefined) {
+      dependencies.reject(
+        'SECURITY_REJECTED',
+        withFields`${rejection}: ${who} localPort=${this.#table.socket.localAddress?.port}`,
       );
       return false;
     }
     if (renews === undefined && !this.#isTarget(offer, own) && !this.#isPublished(own, peer)) {
-      dependencies.refuse(
+      dependencies.reject(
         'SECURITY_MISDIRECTED',
-        withFields`sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`,
+        withFields`sentTo=${formatHost(offer.targetHost)} port=${offer.targetPort} ${who}`,
       );
       return false;
     }
@@ -199,7 +203,7 @@ export class Responder {
    * enough. The initiation must also come from the same key as that session, or from the link's address. The second
    * case allows a peer to change its key.
    */
-  #renewedLink({ previousIndex }: Offer, { peer, address }: Origin): Link | undefined {
+  #renewedLink({ previousIndex }: InitiationPayload, { peer, address }: Origin): Link | undefined {
     const previous = this.#table.sessions.get(previousIndex);
     const link = previous?.link;
     const isThere = link?.address.address === address.address && link.address.port === address.port;
@@ -219,7 +223,7 @@ export class Responder {
    * Whether the initiation was addressed to this socket. Without this check, an attacker on the network could redirect
    * the initiator to a different member than the one it addressed, without having any key.
    */
-  #isTarget({ targetHost, targetPort }: Offer, own: OwnKey): boolean {
+  #isTarget({ targetHost, targetPort }: InitiationPayload, own: OwnKey): boolean {
     const { socket, dependencies } = this.#table;
     const bound = socket.localAddress;
     if (
@@ -228,7 +232,7 @@ export class Responder {
     ) {
       return false;
     }
-    const boundHost = hostOf(bound.address);
+    const boundHost = canonicalHost(bound.address);
     // Accept a target address that the peers file lists for this driver's key, even if the socket is bound to another
     // one. The network may translate the address on the way. That includes loopback addresses, because containers
     // publish their UDP ports on the host's loopback address.

@@ -2,32 +2,32 @@
 /** What the secure sockets of one agent share. */
 import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
 import {
+  ActiveProblems,
   type Aead,
   type AtomicCounter,
   type ComponentLogger,
   type Cryptography,
   type MessageText,
   NS_PER_MS,
-  OpenProblems,
   type Platform,
   type SocketAddress,
   withFields,
 } from '@aeron/core/internal';
-import { Explanations, type Subject } from './explanations.ts';
+import { type DropReason, DropReporter } from './drop-reporter.ts';
 import { FloodGuard, TokenBucket } from './flood-guard.ts';
-import { Keyring, type Peer } from './keyring.ts';
-import { GUESS_RATE } from './limits.ts';
+import { Keyring, type PeerKey } from './keyring.ts';
+import { KEY_GUESS_RATE } from './limits.ts';
 import type { SharedKeys } from './shared-keys.ts';
-import { ANY_HOST, bytesOf, getInt32, hostOf, joined, LOOPBACK_HOST } from './wire.ts';
+import { ANY_HOST, canonicalHost, concatBytes, encodeString, getInt32, LOOPBACK_HOST } from './wire.ts';
 
 /** Room for 64 datagrams of the default length, and for the longest one. */
 const ENCRYPTED_LENGTH = 128 * 1024;
 const DECRYPTED_LENGTH = 65_536;
-const RUN_LIMIT = 64;
+const MAX_BATCH_SIZE = 64;
 const INTERFACES_LIFETIME_MS = 1000;
 /** The most addresses for which the acceptance of one key is logged. A peer can have very many addresses. */
 const NOTICES_PER_KEY = 64;
-const SET_BACK_US = 1_000_000;
+const CLOCK_STEP_BACK_US = 1_000_000;
 
 export type SecurityCounters = Readonly<
   Record<keyof typeof SECURITY_COUNTERS, Pick<AtomicCounter, 'increment' | 'set'>>
@@ -50,7 +50,7 @@ export interface SecurityDependencies {
  * header, and that both key files name the same cluster.
  */
 export function prologueOf(header: Uint8Array, cluster: string): Uint8Array {
-  return joined(bytesOf('aeron-ts udp 1'), header, bytesOf(cluster));
+  return concatBytes(encodeString('aeron-ts udp 1'), header, encodeString(cluster));
 }
 
 export class SecureSocketDependencies {
@@ -58,22 +58,22 @@ export class SecureSocketDependencies {
   readonly keyring: Keyring;
   readonly sharedKeys: SharedKeys;
   readonly counters: SecurityCounters;
-  readonly explanations: Explanations;
+  readonly dropReporter: DropReporter;
   readonly guard: FloodGuard;
   readonly publishedPorts: readonly string[];
   readonly isPublishedToClients: boolean;
-  readonly guesses = new TokenBucket(GUESS_RATE);
+  readonly keyGuesses = new TokenBucket(KEY_GUESS_RATE);
   readonly createAead: (key: Uint8Array) => Aead;
   /** Scratch buffers for outgoing and incoming datagrams. Their content is valid only during one call. */
   readonly encrypted = new Uint8Array(ENCRYPTED_LENGTH);
-  readonly encryptedLengths = new Int32Array(RUN_LIMIT);
+  readonly encryptedLengths = new Int32Array(MAX_BATCH_SIZE);
   readonly decrypted = new Uint8Array(DECRYPTED_LENGTH);
   /** Monotonic time of the duty cycle. Never negative. */
   nowMs = 0;
   readonly #platform: SecurityDependencies['platform'];
   readonly #logger: SecurityDependencies['logger'];
   readonly #startNs: number;
-  readonly #unanswered = new OpenProblems<string>();
+  readonly #unresponsivePeers = new ActiveProblems<string>();
   #lastTimestamp = 0;
   #hosts: readonly string[] = [];
   #hostsMs = Number.NEGATIVE_INFINITY;
@@ -96,7 +96,7 @@ export class SecureSocketDependencies {
     this.#logger = logger;
     this.sharedKeys = sharedKeys;
     this.counters = counters;
-    this.explanations = new Explanations(onError);
+    this.dropReporter = new DropReporter(onError);
     this.guard = new FloodGuard(crypto);
     this.createAead = (key) => crypto.aead(key, isPortable);
     this.#platform = platform;
@@ -115,8 +115,8 @@ export class SecureSocketDependencies {
     const microseconds = (getInt32(this.crypto.randomBytes(4), 0) >>> 0) % 1000;
     const epochMs = Math.floor(this.#platform.clock.epochMs());
     const timestamp = epochMs * 1000 + microseconds;
-    const isSetBack = this.#lastTimestamp - timestamp > SET_BACK_US;
-    this.#lastTimestamp = isSetBack ? timestamp : Math.max(this.#lastTimestamp + 1, timestamp);
+    const hasClockSteppedBack = this.#lastTimestamp - timestamp > CLOCK_STEP_BACK_US;
+    this.#lastTimestamp = hasClockSteppedBack ? timestamp : Math.max(this.#lastTimestamp + 1, timestamp);
     return this.#lastTimestamp;
   }
 
@@ -127,7 +127,7 @@ export class SecureSocketDependencies {
     }
     if (this.nowMs - this.#hostsMs >= INTERFACES_LIFETIME_MS) {
       this.#hostsMs = this.nowMs;
-      this.#hosts = this.#platform.datagrams.interfaces().map(({ address }) => hostOf(address));
+      this.#hosts = this.#platform.datagrams.interfaces().map(({ address }) => canonicalHost(address));
     }
     return this.#hosts.includes(host);
   }
@@ -136,13 +136,13 @@ export class SecureSocketDependencies {
    * Logs that a key was accepted. It does so only once for each address, although every agent establishes and renews
    * its own sessions with that key.
    */
-  onAccepted(peer: Peer, address: string): void {
-    const isOwnDriver = peer === this.keyring.own?.peer && this.isLocalHost(hostOf(address));
+  onAccepted(peer: PeerKey, address: string): void {
+    const isOwnDriver = peer === this.keyring.own?.peer && this.isLocalHost(canonicalHost(address));
     if (isOwnDriver || peer.noticeCount >= NOTICES_PER_KEY) {
       return;
     }
     const text = withFields`key accepted: key=${peer} role=${peer.role} address=${address}`;
-    if (this.sharedKeys.noteText(text.text)) {
+    if (this.sharedKeys.markLogged(text.text)) {
       peer.noticeCount++;
       this.#logger?.log(
         'KEY_ACCEPTED',
@@ -151,25 +151,25 @@ export class SecureSocketDependencies {
     }
   }
 
-  onUnanswered({ address, port }: SocketAddress): void {
+  onNoResponse({ address, port }: SocketAddress): void {
     const details = withFields`address=${address} port=${port}`;
-    this.explain('SECURITY_NO_ANSWER', details);
-    if (this.#logger !== undefined && this.explanations.hasExplained('SECURITY_NO_ANSWER', details.text)) {
-      this.#unanswered.begin(details.text, this.#logger, 'SECURITY_NO_ANSWER');
+    this.explain('SECURITY_NO_RESPONSE', details);
+    if (this.#logger !== undefined && this.dropReporter.hasReported('SECURITY_NO_RESPONSE', details.text)) {
+      this.#unresponsivePeers.begin(details.text, this.#logger, 'SECURITY_NO_RESPONSE');
     }
   }
 
-  onAnswered({ address, port }: SocketAddress): void {
+  onHandshakeResponse({ address, port }: SocketAddress): void {
     const details = withFields`address=${address} port=${port}`;
-    this.#unanswered.end(details.text, withFields`the peer has answered a handshake: ${details}`);
+    this.#unresponsivePeers.end(details.text, withFields`the peer has answered a handshake: ${details}`);
   }
 
-  explain(subject: Subject, details: MessageText): void {
-    this.explanations.explain(subject, this.nowMs, details);
+  explain(subject: DropReason, details: MessageText): void {
+    this.dropReporter.report(subject, this.nowMs, details);
   }
 
-  refuse(subject: Subject, details: MessageText): void {
-    this.counters.refused.increment();
+  reject(subject: DropReason, details: MessageText): void {
+    this.counters.rejected.increment();
     this.explain(subject, details);
   }
 }

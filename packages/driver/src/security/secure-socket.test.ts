@@ -3,28 +3,34 @@
 
 import { decodeKey } from '@aeron/codecs/internal';
 import type { SocketAddress } from '@aeron/core/internal';
-import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/security-harness.ts';
-import { Explanations } from './explanations.ts';
+import { type SecureEndpointOptions, SecureFixture, type SeenDatagram } from '../testing/security-harness.ts';
+import { DropReporter } from './drop-reporter.ts';
 import { putMac, readCookie } from './handshake-macs.ts';
-import { Peer, TIMESTAMPS_KEPT } from './keyring.ts';
-import { HANDSHAKE_BURST, HANDSHAKE_TIMEOUT_MS, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
-import { Session } from './link.ts';
+import { PeerKey, TIMESTAMPS_KEPT } from './keyring.ts';
 import {
-  bytesOf,
+  COOKIELESS_RATE,
+  HANDSHAKE_BURST,
+  HANDSHAKE_TIMEOUT_MS,
+  REJECT_AFTER_DATAGRAMS,
+  REKEY_AFTER_DATAGRAMS,
+} from './limits.ts';
+import { SecureSession } from './link.ts';
+import {
+  concatBytes,
+  datagramKindOf,
+  encodeString,
   header,
   INITIATION_LENGTH,
   INITIATION_MAC1_OFFSET,
   INITIATION_MAC2_OFFSET,
-  joined,
   Kind,
-  kindOf,
 } from './wire.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 const ELSEWHERE: SocketAddress = { family: 'IPv4', address: '10.9.9.9', port: 999 };
 
-function pair(seed = 1, aOptions?: EndOptions, bOptions?: EndOptions) {
-  const scene = new SecureScene(seed);
+function pair(seed = 1, aOptions?: SecureEndpointOptions, bOptions?: SecureEndpointOptions) {
+  const scene = new SecureFixture(seed);
   const keys = { a: scene.key('a'), b: scene.key('b') };
   const a = scene.open('a', [keys.a, keys.b], aOptions);
   const b = scene.open('b', [keys.b, keys.a], bOptions);
@@ -39,8 +45,8 @@ function connected(seed = 1) {
   return parts;
 }
 
-const kind = ({ content }: SeenDatagram): number => kindOf(content, 0, content.length);
-const sentBy = ({ tap }: SecureScene, { address }: SocketAddress) =>
+const kind = ({ content }: SeenDatagram): number => datagramKindOf(content, 0, content.length);
+const sentBy = ({ tap }: SecureFixture, { address }: SocketAddress) =>
   tap.seen.filter(({ source }) => source.address === address);
 
 describe('a session', () => {
@@ -68,7 +74,7 @@ describe('a session', () => {
     const { scene, a, b } = connected();
     const texts = ['p', 'q', 'r'].map((letter) => letter.repeat(60_000));
     const lengths = Int32Array.from(texts, ({ length }) => length);
-    expect(a.socket.sendRun(bytesOf(`-${texts.join('')}`), 1, lengths, 3, b.address)).toBe(3);
+    expect(a.socket.sendBatch(encodeString(`-${texts.join('')}`), 1, lengths, 3, b.address)).toBe(3);
     scene.elapse(10);
     expect(b.received.map((text, i) => text === texts[i])).toEqual([true, true, true]);
   });
@@ -83,16 +89,16 @@ describe('a session', () => {
   });
 
   it('is renewed after its share of datagrams, and never wraps its counter', () => {
-    const encrypt = jest.spyOn(Session.prototype, 'encrypt');
+    const encrypt = jest.spyOn(SecureSession.prototype, 'encrypt');
     const { scene, tap, a, b } = connected();
-    const sessionOfA = (): Session => {
+    const sessionOfA = (): SecureSession => {
       a.send('x', b.address);
-      return encrypt.mock.contexts.at(-1) as Session;
+      return encrypt.mock.contexts.at(-1) as SecureSession;
     };
     sessionOfA().counter = REKEY_AFTER_DATAGRAMS;
     scene.elapse(20);
     expect(a.counts.handshakes).toBe(2);
-    sessionOfA().counter = LAST_COUNTER;
+    sessionOfA().counter = REJECT_AFTER_DATAGRAMS;
     const before = tap.seen.length;
     a.send('waits', b.address);
     expect(tap.seen.slice(before).map(kind)).toEqual([Kind.INITIATION]);
@@ -122,7 +128,7 @@ describe('a session', () => {
   ])('comes back after a restart with a clock that %s', (_, firstStepMs, secondStepMs) => {
     const { scene, keys, a, b } = connected();
     const host = scene.world.host('a');
-    const { timestamps } = b.security.socketDependencies.keyring.find(decodeKey(keys.a.key)) as Peer;
+    const { timestamps } = b.security.socketDependencies.keyring.find(decodeKey(keys.a.key)) as PeerKey;
     host.setClockBy(firstStepMs);
     for (let i = 0; i <= TIMESTAMPS_KEPT; i++) {
       timestamps.accept(a.security.socketDependencies.nextTimestamp(), 0); // as by the handshakes of some hours
@@ -154,7 +160,7 @@ describe('a session', () => {
   it('begins right after a short loss of responses, also if its initiations were hastened', () => {
     const { scene, tap, a, b } = pair();
     const invite = (): void => {
-      a.socket.hastenHandshake(b.address);
+      a.socket.retryHandshakeNow(b.address);
       a.send('x', b.address);
     };
     tap.onDatagram = (datagram) => (kind(datagram) === Kind.RESPONSE ? 'drop' : 'pass');
@@ -263,7 +269,7 @@ describe('bad datagrams', () => {
   });
 
   it.each(['host', 'port'])('do not connect a socket to another %s than it has named', (other) => {
-    const scene = new SecureScene();
+    const scene = new SecureFixture();
     const [ka, kb, kc] = ['a', 'b', 'c'].map((name) => scene.key(name)) as [never, never, never];
     const a = scene.open('a', [ka, kb, kc]);
     const b = scene.open('b', [kb, ka]);
@@ -282,11 +288,11 @@ describe('bad datagrams', () => {
     const late = scene.open('a', [keys.a, keys.b], { port: 4001 });
     const { crypto, keyring } = b.security.socketDependencies;
     const agree = jest.spyOn(keyring.own?.pair as { agree(key: Uint8Array): unknown }, 'agree');
-    const { macKey } = new Peer(crypto, keys.b.key);
+    const { macKey } = new PeerKey(crypto, keys.b.key);
     let count = 0;
     scene.elapse(500, () => {
       for (let i = 0; i < 10; i++) {
-        const content = joined(header(Kind.INITIATION, ++count), crypto.randomBytes(INITIATION_LENGTH - 8));
+        const content = concatBytes(header(Kind.INITIATION, ++count), crypto.randomBytes(INITIATION_LENGTH - 8));
         putMac(crypto, macKey, content, INITIATION_MAC1_OFFSET);
         tap.inject({ content, source: { ...ELSEWHERE, port: 1 + count }, target: b.address });
       }
@@ -295,14 +301,14 @@ describe('bad datagrams', () => {
         late.send('new', b.address);
       }
     });
-    expect(agree.mock.calls.length).toBeLessThan(HANDSHAKE_BURST + OPEN_RATE / 2 + 10);
+    expect(agree.mock.calls.length).toBeLessThan(HANDSHAKE_BURST + COOKIELESS_RATE / 2 + 10);
     expect([b.received.length, b.received.includes('new'), b.sessionCount]).toEqual([501, true, 2]);
     expect(tap.seen.some((each) => kind(each) === Kind.COOKIE && each.target.port === 4001)).toBe(true);
   });
 
   it('in a greater flood are dropped unread, and sessions are still renewed', () => {
     const { scene, tap, keys, a, b } = connected();
-    const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+    const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
     const source = { ...a.address, port: 999 };
     const hmac = jest.spyOn(b.security.socketDependencies.crypto, 'hmac');
     const flood = (): void => {
@@ -324,7 +330,7 @@ describe('bad datagrams', () => {
   it('from one port take little work, and leave the checks to other ports of that address', () => {
     const { scene, tap, keys, a, b } = connected();
     const late = scene.open('a', [keys.a, keys.b], { port: 4001 });
-    const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+    const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
     const flood = (): void => {
       for (let i = 0; i < 40; i++) {
         tap.inject({ content, source: { ...a.address, port: 999 }, target: b.address });
@@ -340,7 +346,7 @@ describe('bad datagrams', () => {
 
   it('in a flood do not delay the data of a receiver whose passes are rare', () => {
     const { scene, tap, a, b } = connected();
-    const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+    const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
     const flood = (): void => {
       for (let i = 0; i < 200; i++) {
         tap.inject({ content, source: ELSEWHERE, target: b.address });
@@ -357,7 +363,8 @@ describe('bad datagrams', () => {
     for (let i = 0; i < 66; i++) {
       a.send('', b.address);
       const { content } = tap.seen.at(-1) as SeenDatagram;
-      const bad = sort === 'long' ? new Uint8Array(2049) : joined(content, bytesOf(sort === 'forged' ? 'x' : ''));
+      const bad =
+        sort === 'long' ? new Uint8Array(2049) : concatBytes(content, encodeString(sort === 'forged' ? 'x' : ''));
       tap.inject({ content: bad, source: a.address, target: b.address });
     }
     scene.world.step(1);
@@ -383,10 +390,10 @@ describe('bad datagrams', () => {
   it('with cookies for many addresses do not keep a session from being renewed', () => {
     const { scene, tap, keys, a, b } = connected();
     const { crypto, guard, nowMs } = b.security.socketDependencies;
-    const peer = new Peer(crypto, keys.b.key);
+    const peer = new PeerKey(crypto, keys.b.key);
     const datagrams = Array.from({ length: 20 }, (_, i) => {
       const source = { ...ELSEWHERE, address: `10.9.9.${i}` };
-      const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+      const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
       const reply = guard.cookieReply(peer, content, source.address, source.port, nowMs);
       putMac(crypto, readCookie(crypto, peer, content, reply) as Uint8Array, content, INITIATION_MAC2_OFFSET);
       return { content, source, target: b.address };
@@ -416,7 +423,7 @@ describe('bad datagrams', () => {
 
 describe('keys', () => {
   it('are not blamed while the network drops the responses', () => {
-    const scene = new SecureScene();
+    const scene = new SecureFixture();
     const [keyA, keyB, keyC] = [scene.key('a'), scene.key('b'), scene.key('c')];
     const [a, b] = [scene.open('a', [keyA, keyB, keyC]), scene.open('b', [keyB, keyA])];
     scene.world.network.partitionOneWay(b.address.address, a.address.address);
@@ -429,7 +436,7 @@ describe('keys', () => {
   });
 
   it('that one side lacks are explained on both sides', () => {
-    const scene = new SecureScene();
+    const scene = new SecureFixture();
     const keys = { a: scene.key('a'), b: scene.key('b') };
     const [a, b] = [scene.open('a', [keys.a, keys.b]), scene.open('b', [keys.b])];
     const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 50);
@@ -445,11 +452,11 @@ describe('keys', () => {
 
   it('are not reported as missing for a few stray handshakes that were meant for another driver', () => {
     const errors: Error[] = [];
-    const explanations = new Explanations((error) => errors.push(error));
+    const dropReporter = new DropReporter((error) => errors.push(error));
     for (const nowMs of [0, 3400, 5000]) {
-      explanations.noteInitiation('10.0.0.4', 9303, false, nowMs);
+      dropReporter.recordInitiation('10.0.0.4', 9303, false, nowMs);
     }
-    explanations.onTick(10_000, {});
+    dropReporter.onTick(10_000, {});
     expect(errors).toEqual([]);
   });
 
@@ -468,7 +475,7 @@ describe('keys', () => {
     expect(a.errors).toEqual([expect.stringContaining('does not answer handshakes')]);
     b.setKeys(keys.b, keys.a);
     tryFor(5000);
-    expect(a.notices.filter((text) => text.includes('port=4000 (problem=SECURITY_NO_ANSWER'))).toHaveLength(1);
+    expect(a.notices.filter((text) => text.includes('port=4000 (problem=SECURITY_NO_RESPONSE'))).toHaveLength(1);
   });
 
   it('of clients work at neither end of a channel for members', () => {
@@ -583,8 +590,8 @@ describe('keys', () => {
       return kind(datagram) === Kind.DATA ? 'drop' : 'pass';
     };
     scene.elapse(1200, () => a.send('x', b.address), 10);
-    const answers = tap.seen.filter(({ target }) => target.port === elsewhere.port);
-    expect([other.counts.handshakes, answers.length]).toEqual([1, 0]);
+    const responses = tap.seen.filter(({ target }) => target.port === elsewhere.port);
+    expect([other.counts.handshakes, responses.length]).toEqual([1, 0]);
     expect(other.errors).toEqual([expect.stringMatching(/does not list its key for this address.*address=10.0.0.3/)]);
   });
 

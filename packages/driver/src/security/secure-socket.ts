@@ -13,22 +13,22 @@ import {
   type SocketAddress,
   withFields,
 } from '@aeron/core/internal';
-import { Initiator } from './initiator.ts';
-import type { Peer } from './keyring.ts';
-import { LAST_COUNTER, STAGED_MAX } from './limits.ts';
-import { type Link, NEVER, type Session, socketAddress } from './link.ts';
+import { HandshakeInitiator } from './initiator.ts';
+import type { PeerKey } from './keyring.ts';
+import { MAX_STAGED_DATAGRAMS, REJECT_AFTER_DATAGRAMS } from './limits.ts';
+import { type Link, NEVER, type SecureSession, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
-import { Responder } from './responder.ts';
+import { HandshakeResponder } from './responder.ts';
 import type { SecureSocketDependencies } from './secure-socket-dependencies.ts';
 import {
   COOKIE_LENGTH,
   COUNTER_OFFSET,
   DATA_OFFSET,
+  datagramKindOf,
   getInt32,
   HEADER_LENGTH,
   isInitiation,
   Kind,
-  kindOf,
   MARK_OFFSET,
   RESPONSE_LENGTH,
   SECURITY_OVERHEAD,
@@ -40,24 +40,24 @@ import {
  * poll's limit, since each of them would otherwise displace a real datagram. Skipping one costs far less than the
  * rest of a pass. So with a low limit, a busy thread would fall behind a flood, and its receive buffer would overflow.
  */
-const SKIPPED_MAX = 2048;
+const MAX_SKIPPED_PER_POLL = 2048;
 /**
  * How many of them may be costly, because they were decrypted or are longer than `CHEAP_LENGTH_MAX`. Many of those
  * would keep the thread from its other sockets.
  */
-const COSTLY_SKIPPED_MAX = 64;
+const MAX_COSTLY_SKIPPED = 64;
 const CHEAP_LENGTH_MAX = 2048;
 
 export class SecureSocket implements DatagramSocket {
   /** Who has sent the datagram that is being delivered. */
-  sender: Peer | undefined = undefined;
+  sender: PeerKey | undefined = undefined;
   /** Whether the last poll has given up before the socket was empty. */
   hasBacklog = false;
   readonly #socket: DatagramSocket;
   readonly #dependencies: SecureSocketDependencies;
   readonly #table: LinkTable;
-  readonly #initiator: Initiator;
-  readonly #responder: Responder;
+  readonly #initiator: HandshakeInitiator;
+  readonly #responder: HandshakeResponder;
   /** A cache of links by address object. It works because callers pass the same objects again and again. */
   readonly #linksByTarget = new WeakMap<SocketAddress, Link>();
   #handler: DatagramHandler | undefined = undefined;
@@ -73,8 +73,8 @@ export class SecureSocket implements DatagramSocket {
     this.#socket = table.socket;
     this.#dependencies = table.dependencies;
     this.#table = table;
-    this.#initiator = new Initiator(table);
-    this.#responder = new Responder(table, this.#initiator);
+    this.#initiator = new HandshakeInitiator(table);
+    this.#responder = new HandshakeResponder(table, this.#initiator);
   }
 
   get state(): DatagramSocket['state'] {
@@ -109,8 +109,8 @@ export class SecureSocket implements DatagramSocket {
     return this.#socket.droppedCount;
   }
 
-  get runLimit(): number {
-    return Math.min(this.#socket.runLimit, this.#dependencies.encryptedLengths.length);
+  get maxBatchSize(): number {
+    return Math.min(this.#socket.maxBatchSize, this.#dependencies.encryptedLengths.length);
   }
 
   get burstLength(): number {
@@ -132,7 +132,8 @@ export class SecureSocket implements DatagramSocket {
       const isEmpty = this.#arrivedCount - arrivedBefore < wanted;
       const isFull = this.#deliveredCount >= limit;
       const skippedCount = this.#skippedBefore + this.#arrivedCount - this.#deliveredCount;
-      const mustYield = skippedCount >= SKIPPED_MAX || this.#costlyCount - this.#deliveredCount >= COSTLY_SKIPPED_MAX;
+      const mustYield =
+        skippedCount >= MAX_SKIPPED_PER_POLL || this.#costlyCount - this.#deliveredCount >= MAX_COSTLY_SKIPPED;
       if (isEmpty || isFull || mustYield) {
         this.#skippedBefore = isFull ? skippedCount : 0;
         this.hasBacklog = !isEmpty;
@@ -145,7 +146,7 @@ export class SecureSocket implements DatagramSocket {
     if (this.#socket.state !== 'open') {
       return 0;
     }
-    const link = this.#use(target);
+    const link = this.#acquireLink(target);
     const session = link.current;
     if (session === undefined || !session.canEncrypt(1)) {
       this.#stage(link, source, offset, length);
@@ -156,14 +157,14 @@ export class SecureSocket implements DatagramSocket {
     return this.#socket.send(encrypted, 0, length + SECURITY_OVERHEAD, link.address) === 0 ? 0 : length;
   }
 
-  sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
+  sendBatch(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
     if (this.#socket.state !== 'open') {
       return 0;
     }
-    const link = this.#use(target);
+    const link = this.#acquireLink(target);
     const session = link.current;
     if (session === undefined || !session.canEncrypt(count)) {
-      this.#stageRun(link, source, offset, lengths, count);
+      this.#stageBatch(link, source, offset, lengths, count);
       return count;
     }
     const { encrypted, encryptedLengths } = this.#dependencies;
@@ -183,7 +184,7 @@ export class SecureSocket implements DatagramSocket {
         partCount < encryptedLengths.length &&
         at + (lengths[sentCount + partCount] as number) + SECURITY_OVERHEAD <= encrypted.length
       );
-      const accepted = this.#socket.sendRun(encrypted, 0, encryptedLengths, partCount, link.address);
+      const accepted = this.#socket.sendBatch(encrypted, 0, encryptedLengths, partCount, link.address);
       sentCount += accepted;
       if (accepted < partCount) {
         break;
@@ -207,7 +208,7 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /** The peer with which the socket has a session. @cold */
-  peerAt(address: SocketAddress): Peer | undefined {
+  peerAt(address: SocketAddress): PeerKey | undefined {
     return this.#linksByTarget.get(address)?.current?.info.peer;
   }
 
@@ -217,7 +218,7 @@ export class SecureSocket implements DatagramSocket {
    */
   keyNameAt(address: SocketAddress): string | undefined {
     const session = this.#linkOf(address).current;
-    return session?.canEncrypt(this.runLimit) ? session.info.peer.name : undefined;
+    return session?.canEncrypt(this.maxBatchSize) ? session.info.peer.name : undefined;
   }
 
   /** Where a datagram for this address goes now. That changes when the peer's datagrams come from elsewhere. */
@@ -226,13 +227,13 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /** Ends the pause between two attempts at a handshake, because the peer is about to listen. @cold */
-  hastenHandshake(address: SocketAddress): void {
+  retryHandshakeNow(address: SocketAddress): void {
     this.#linkOf(address).nextAttemptMs = 0;
   }
 
   /** Stops the error log from reporting that this address can't be reached. @cold */
-  tolerateSilence(address: SocketAddress): void {
-    this.#linkOf(address).mayBeSilent = true;
+  suppressUnreachableWarning(address: SocketAddress): void {
+    this.#linkOf(address).mayBeUnreachable = true;
   }
 
   /** @cold */
@@ -252,13 +253,13 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /** Finds the link of a datagram that is about to be sent. */
-  #use(target: SocketAddress | undefined): Link {
+  #acquireLink(target: SocketAddress | undefined): Link {
     const link = this.#linkOf(this.#table.connected ?? target ?? throwNoTarget());
     const { nowMs } = this.#dependencies;
     link.lastUseMs = nowMs;
-    link.owedSinceMs = NEVER;
-    if (link.unansweredSinceMs === NEVER) {
-      link.unansweredSinceMs = nowMs;
+    link.replyDueSinceMs = NEVER;
+    if (link.awaitingReplySinceMs === NEVER) {
+      link.awaitingReplySinceMs = nowMs;
     }
     return link;
   }
@@ -282,13 +283,13 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /**
-   * Keeps the first datagrams of a run until the link has a session. Once `STAGED_MAX` datagrams are waiting, the rest
-   * are dropped. Otherwise a stream that runs at full speed to other destinations would be copied in full for this
-   * link. @cold
+   * Keeps the first datagrams of a run until the link has a session. Once `MAX_STAGED_DATAGRAMS` datagrams are waiting,
+   * the rest are dropped. Otherwise a stream that runs at full speed to other destinations would be copied in full for
+   * this link. @cold
    */
-  #stageRun(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
+  #stageBatch(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
     let at = offset;
-    for (let i = 0; i < count && link.staged.length < STAGED_MAX; i++) {
+    for (let i = 0; i < count && link.staged.length < MAX_STAGED_DATAGRAMS; i++) {
       link.stage(source, at, lengths[i] as number, this.#dependencies.nowMs);
       at += lengths[i] as number;
     }
@@ -300,7 +301,7 @@ export class SecureSocket implements DatagramSocket {
     if (length > CHEAP_LENGTH_MAX) {
       this.#costlyCount++;
     }
-    if (length < SECURITY_OVERHEAD || kindOf(bytes, offset, length) !== Kind.DATA) {
+    if (length < SECURITY_OVERHEAD || datagramKindOf(bytes, offset, length) !== Kind.DATA) {
       this.#onOther(bytes, offset, length, address, port);
       return;
     }
@@ -308,8 +309,8 @@ export class SecureSocket implements DatagramSocket {
     if (link !== undefined && length > SECURITY_OVERHEAD) {
       const { nowMs, decrypted } = this.#dependencies;
       link.lastUseMs = nowMs;
-      if (link.owedSinceMs === NEVER) {
-        link.owedSinceMs = nowMs;
+      if (link.replyDueSinceMs === NEVER) {
+        link.replyDueSinceMs = nowMs;
       }
       this.#deliveredCount++;
       this.#handler?.(decrypted, 0, length - SECURITY_OVERHEAD, link.name.address, link.name.port, context);
@@ -329,7 +330,8 @@ export class SecureSocket implements DatagramSocket {
     }
     const { window } = session;
     const counter = getInt32(bytes, offset + COUNTER_OFFSET);
-    const isInRange = counter >= 0 && counter <= LAST_COUNTER && getInt32(bytes, offset + COUNTER_OFFSET + 4) === 0;
+    const isInRange =
+      counter >= 0 && counter <= REJECT_AFTER_DATAGRAMS && getInt32(bytes, offset + COUNTER_OFFSET + 4) === 0;
     if (isInRange && !window.isFresh(counter)) {
       counters.replayed.increment();
       return undefined;
@@ -344,8 +346,8 @@ export class SecureSocket implements DatagramSocket {
       counters.forged.increment();
       return undefined;
     }
-    if (counter === LAST_COUNTER) {
-      this.#onLast(session);
+    if (counter === REJECT_AFTER_DATAGRAMS) {
+      this.#onSessionClose(session);
       return undefined;
     }
     const isLatest = counter > window.highest;
@@ -353,7 +355,7 @@ export class SecureSocket implements DatagramSocket {
     this.#openedCount++;
     const link = session.link ?? this.#table.establish(session);
     this.sender = session.info.peer;
-    link.unansweredSinceMs = NEVER;
+    link.awaitingReplySinceMs = NEVER;
     if (isLatest && session === link.current && (link.address.port !== port || link.address.address !== address)) {
       link.address = socketAddress(address, port);
     }
@@ -364,7 +366,7 @@ export class SecureSocket implements DatagramSocket {
    * Handles the datagram with which the peer ends a session. The session stops sending but keeps receiving, because
    * earlier datagrams can still arrive. @cold
    */
-  #onLast(session: Session): void {
+  #onSessionClose(session: SecureSession): void {
     const { link } = session;
     if (session.hasEnded) {
       this.#dependencies.counters.replayed.increment();
@@ -372,14 +374,14 @@ export class SecureSocket implements DatagramSocket {
     session.hasEnded = true;
     if (link?.current === session) {
       link.current = undefined;
-      link.unansweredSinceMs = NEVER;
+      link.awaitingReplySinceMs = NEVER;
     }
   }
 
   /** @cold */
   #onOther(bytes: Uint8Array, offset: number, length: number, address: string, port: number): void {
     const dependencies = this.#dependencies;
-    const kind = kindOf(bytes, offset, length);
+    const kind = datagramKindOf(bytes, offset, length);
     if (isInitiation(bytes, offset, length)) {
       this.#responder.onInitiation(bytes.subarray(offset, offset + length), address, port);
     } else if (kind === Kind.RESPONSE && length === RESPONSE_LENGTH) {
@@ -388,7 +390,10 @@ export class SecureSocket implements DatagramSocket {
       this.#initiator.onCookie(bytes.subarray(offset, offset + length));
     } else if (length >= HEADER_LENGTH && bytes[offset + MARK_OFFSET] === 0) {
       dependencies.counters.plain.increment();
-      dependencies.explain('SECURITY_PLAIN_PEER', withFields`address=${address} localPort=${this.localAddress?.port}`);
+      dependencies.explain(
+        'SECURITY_PLAINTEXT_PEER',
+        withFields`address=${address} localPort=${this.localAddress?.port}`,
+      );
     } else {
       dependencies.counters.forged.increment();
       const { magic, version } = FORMATS.security;

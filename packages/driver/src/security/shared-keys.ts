@@ -12,7 +12,7 @@
 import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
 import { formatPeer, parsePeers } from '@aeron/codecs/internal';
 import { KEY_FILE_LENGTH_MAX, type KeyPaths, type Keys } from './key-files.ts';
-import { bytesOf } from './wire.ts';
+import { encodeString } from './wire.ts';
 
 const LOCK = 0;
 const WRITE_COUNT = 1;
@@ -40,7 +40,7 @@ export class SharedKeys {
     if (Atomics.compareExchange(words, LOCK, 0, 1) !== 0) {
       return false;
     }
-    const bytes = bytesOf([privateKey, cluster, ...peers.map(formatPeer)].join('\n'));
+    const bytes = encodeString([privateKey, cluster, ...peers.map(formatPeer)].join('\n'));
     this.#text.set(bytes);
     Atomics.store(words, LENGTH, bytes.length);
     Atomics.add(words, WRITE_COUNT, 1);
@@ -77,7 +77,7 @@ export class SharedKeys {
    * @returns whether no agent has logged it yet. After many other texts, a text can be forgotten, and count as new
    * again.
    */
-  noteText(text: string): boolean {
+  markLogged(text: string): boolean {
     const hash = hashOf(text);
     return Atomics.exchange(this.#words, LOGGED + slotOf(hash), hash) !== hash;
   }

@@ -64,12 +64,12 @@ export class TransportSecurity {
   /** The time until the agent must run its next duty cycle. Only handshakes have short timers. */
   restNs(schedule: Schedule, slackNs: number): number {
     const tickNs = TICK_MS * NS_PER_MS;
-    const mayRest = !this.#isHandshaking && schedule.watches?.isWoken === true;
-    return mayRest ? schedule.alignedNs(Math.max(2 * slackNs, tickNs), slackNs) : tickNs;
+    const mayIdle = !this.#isHandshaking && schedule.watches?.isWoken === true;
+    return mayIdle ? schedule.alignedNs(Math.max(2 * slackNs, tickNs), slackNs) : tickNs;
   }
 
   #tick(): void {
-    const { sharedKeys, keyring, counters, explanations, nowMs } = this.socketDependencies;
+    const { sharedKeys, keyring, counters, dropReporter, nowMs } = this.socketDependencies;
     const keys = sharedKeys.readChanged();
     if (keys !== undefined) {
       keyring.update(keys);
@@ -84,7 +84,7 @@ export class TransportSecurity {
       this.#isHandshaking ||= socket.isHandshaking;
     }
     if (keyring.own !== undefined) {
-      explanations.onTick(nowMs, keyring.own.peer);
+      dropReporter.onTick(nowMs, keyring.own.peer);
     }
   }
 }

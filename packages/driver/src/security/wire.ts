@@ -33,20 +33,20 @@ export const COOKIE_SALT_LENGTH = 16;
 export const COOKIE_LENGTH = HEADER_LENGTH + COOKIE_SALT_LENGTH + MAC_LENGTH + AEAD_TAG_LENGTH;
 
 /** The encrypted payload of an initiation. */
-export interface Offer {
+export interface InitiationPayload {
   /** Microseconds since 1970. It identifies the initiation. */
   readonly timestamp: number;
   /** The receiver's index of the session that this one replaces; 0 if there is none. */
   readonly previousIndex: number;
   /** Whether the initiator's socket sends on behalf of clients, which may have chosen the data and its destination. */
   readonly sendsForClients: boolean;
-  /** The host to which the initiator has sent the initiation, in the format of `hostOf`. */
+  /** The host to which the initiator has sent the initiation, in the format of `canonicalHost`. */
   readonly targetHost: string;
   readonly targetPort: number;
 }
 
 /** The encrypted payload of a response. */
-export interface Answer {
+export interface ResponsePayload {
   readonly index: number;
   readonly sendsForClients: boolean;
 }
@@ -55,9 +55,9 @@ export interface Answer {
  * Encodes an offer. The fields, each with its offset and its length in bytes, are: timestamp (0, 8), previous index (8,
  * 4), flag (12, 1), a zero byte (13, 1), port (14, 2), address (16, 16).
  */
-export function encodeOffer(offer: Offer): Uint8Array {
+export function encodeInitiationPayload(offer: InitiationPayload): Uint8Array {
   const bytes = new Uint8Array(32);
-  const view = viewOf(bytes);
+  const view = toDataView(bytes);
   view.setBigUint64(0, BigInt(offer.timestamp), true);
   view.setInt32(8, offer.previousIndex, true);
   view.setUint8(12, Number(offer.sendsForClients));
@@ -66,26 +66,26 @@ export function encodeOffer(offer: Offer): Uint8Array {
   return bytes;
 }
 
-export function decodeOffer(bytes: Uint8Array): Offer {
-  const view = viewOf(bytes);
+export function decodeInitiationPayload(bytes: Uint8Array): InitiationPayload {
+  const view = toDataView(bytes);
   return {
     timestamp: Number(view.getBigUint64(0, true)),
     previousIndex: view.getInt32(8, true),
     sendsForClients: view.getUint8(12) !== 0,
     targetPort: view.getUint16(14, true),
-    targetHost: hexOf(bytes.subarray(16)),
+    targetHost: toHexString(bytes.subarray(16)),
   };
 }
 
 /** 0 index (4), 4 flag, 5 zero (3). */
-export function encodeAnswer({ index, sendsForClients }: Answer): Uint8Array {
+export function encodeResponsePayload({ index, sendsForClients }: ResponsePayload): Uint8Array {
   const bytes = new Uint8Array(8);
   putInt32(bytes, 0, index);
   bytes[4] = Number(sendsForClients);
   return bytes;
 }
 
-export function decodeAnswer(bytes: Uint8Array): Answer {
+export function decodeResponsePayload(bytes: Uint8Array): ResponsePayload {
   return { index: getInt32(bytes, 0), sendsForClients: bytes[4] !== 0 };
 }
 
@@ -101,7 +101,7 @@ export function putHeader(bytes: Uint8Array, offset: number, kind: number, index
 }
 
 /** @returns 0 if the datagram has no valid header. */
-export function kindOf(bytes: Uint8Array, offset: number, length: number): number {
+export function datagramKindOf(bytes: Uint8Array, offset: number, length: number): number {
   const word = length < HEADER_LENGTH ? 0 : getInt32(bytes, offset + MARK_OFFSET);
   return (word & ~0xff00) === MARK ? word >> 8 : 0;
 }
@@ -117,7 +117,7 @@ export function versionOfInitiation(bytes: Uint8Array, offset: number, length: n
  * unreadable.
  */
 export function isInitiation(bytes: Uint8Array, offset: number, length: number): boolean {
-  return length === INITIATION_LENGTH && kindOf(bytes, offset, length) === Kind.INITIATION;
+  return length === INITIATION_LENGTH && datagramKindOf(bytes, offset, length) === Kind.INITIATION;
 }
 
 export function getInt32(bytes: Uint8Array, at: number): number {
@@ -132,27 +132,27 @@ export function putInt32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value >> 24;
 }
 
-/** The start of an IPv4 address in the form of `hostOf`. */
+/** The start of an IPv4 address in the form of `canonicalHost`. */
 export const IPV4_HOST = '00000000000000000000ffff';
-/** 0.0.0.0 and `::`, as results of `hostOf`. */
+/** 0.0.0.0 and `::`, as results of `canonicalHost`. */
 export const ANY_HOST = new RegExp(`^(${IPV4_HOST})?0+$`);
-/** The addresses of `isLoopback`, as results of `hostOf`. */
+/** The addresses of `isLoopback`, as results of `canonicalHost`. */
 export const LOOPBACK_HOST = new RegExp(`^(${IPV4_HOST}7f|0+1$)`);
 
 /** One text for all spellings of a numeric address: the 32 hexadecimal digits of its IPv6 form, without scope. */
-export function hostOf(address: string): string {
-  const digits = hexOf(parseIpAddress(address) ?? new Uint8Array(16));
+export function canonicalHost(address: string): string {
+  const digits = toHexString(parseIpAddress(address) ?? new Uint8Array(16));
   return digits.length === 8 ? IPV4_HOST + digits : digits;
 }
 
-/** Writes a result of `hostOf` for people. */
-export function hostText(host: string): string {
+/** Writes a result of `canonicalHost` for people. */
+export function formatHost(host: string): string {
   return host.startsWith(IPV4_HOST)
     ? (host.slice(-8).match(/../g) ?? []).map((digits) => Number.parseInt(digits, 16)).join('.')
     : (host.match(/..../g) ?? []).map((digits) => Number.parseInt(digits, 16).toString(16)).join(':');
 }
 
-export function hexOf(bytes: Uint8Array): string {
+export function toHexString(bytes: Uint8Array): string {
   let text = '';
   for (const byte of bytes) {
     text += (byte < 16 ? '0' : '') + byte.toString(16);
@@ -160,11 +160,11 @@ export function hexOf(bytes: Uint8Array): string {
   return text;
 }
 
-export function bytesOf(text: string): Uint8Array {
+export function encodeString(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-export function joined(...parts: readonly Uint8Array[]): Uint8Array {
+export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(parts.reduce((length, part) => length + part.length, 0));
   let at = 0;
   for (const part of parts) {
@@ -174,6 +174,6 @@ export function joined(...parts: readonly Uint8Array[]): Uint8Array {
   return bytes;
 }
 
-function viewOf(bytes: Uint8Array): DataView {
+function toDataView(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }

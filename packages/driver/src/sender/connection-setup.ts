@@ -20,18 +20,18 @@ const SETUP_INTERVAL_NS = 100_000_000;
 /**
  * While an address that a peer has named does not answer, the interval between SETUP frames doubles up to this time.
  */
-const MAX_INVITATION_INTERVAL_NS = 1_600_000_000;
+const MAX_SETUP_BACKOFF_NS = 1_600_000_000;
 /**
  * While spies simulate a connection, the sender position follows the fastest spy. When a receiver is about to join, the
  * sender position stops following the spy for this long.
  */
 const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 /**
- * A new destination gets a SETUP at this short interval, for `GREETING_TIME_NS`. The reason is that a destination is
- * often added just before its receiver starts to listen.
+ * A new destination gets a SETUP at this short interval, for `FAST_SETUP_DURATION_NS`. The reason is that a destination
+ * is often added just before its receiver starts to listen.
  */
-const GREETING_INTERVAL_NS = 10_000_000;
-const GREETING_TIME_NS = 500_000_000;
+const FAST_SETUP_INTERVAL_NS = 10_000_000;
+const FAST_SETUP_DURATION_NS = 500_000_000;
 
 export interface ConnectionSetupOptions {
   readonly spec: SenderPublicationSpec;
@@ -54,9 +54,9 @@ export class ConnectionSetup {
    */
   isRequested = false;
   /** No SETUP is sent until this time. */
-  quietUntilNs = Number.NEGATIVE_INFINITY;
+  suppressedUntilNs = Number.NEGATIVE_INFINITY;
   /** The time of the next SETUP for new destinations; infinite if there are none. */
-  greetAtNs = Number.POSITIVE_INFINITY;
+  nextFastSetupNs = Number.POSITIVE_INFINITY;
   readonly #output: StreamOutput;
   readonly #spec: SenderPublicationSpec;
   readonly #state: SharedPublicationState;
@@ -70,10 +70,10 @@ export class ConnectionSetup {
    * How long to wait after the last SETUP before sending the next unrequested SETUP (an invitation). This interval
    * applies if a peer has named the destination address.
    */
-  #invitationIntervalNs = 0;
+  #setupBackoffNs = 0;
   /** The time and stream position of the last invitation that was sent while no receiver was known to be joining. */
-  #invitationNs = Number.NEGATIVE_INFINITY;
-  #invitationPosition = 0;
+  #unsolicitedSetupNs = Number.NEGATIVE_INFINITY;
+  #unsolicitedPosition = 0;
   /**
    * Until this time, the sender position does not follow the spies. A receiver joins at the position in the SETUP. If
    * the sender moved more than half a term beyond that position, it would reject the receiver's status messages, and
@@ -86,9 +86,9 @@ export class ConnectionSetup {
    */
   #setupPosition = 0;
   #setupDeadlineNs = Number.NEGATIVE_INFINITY;
-  #nextRefusalNs = Number.NEGATIVE_INFINITY;
-  #greetingEndNs = 0;
-  #greetingPosition = 0;
+  #nextRejectionNs = Number.NEGATIVE_INFINITY;
+  #fastSetupEndNs = 0;
+  #fastSetupPosition = 0;
 
   constructor(options: ConnectionSetupOptions) {
     const { spec } = options;
@@ -104,13 +104,13 @@ export class ConnectionSetup {
   }
 
   /** Whether the connection setup has no work that needs polling in every pass. */
-  get isResting(): boolean {
+  get isIdle(): boolean {
     return (this.hasConnected || this.#isForPeer) && !this.isRequested && !this.#spec.spiesSimulateConnection;
   }
 
   /** Sends a SETUP if one is due. A stream that has connected needs this only while `isRequested`. */
   poll(now: CycleTime): void {
-    if (this.isRequested || (!this.hasConnected && this.#mayInvite(now))) {
+    if (this.isRequested || (!this.hasConnected && this.#maySendUnsolicited(now))) {
       this.#sendIfDue(now);
     }
   }
@@ -121,9 +121,9 @@ export class ConnectionSetup {
    */
   onDestinationAdded(now: CycleTime): void {
     if (!this.#isForPeer && !this.#spec.spiesSimulateConnection) {
-      this.greetAtNs = now.ns;
-      this.#greetingEndNs = now.ns + GREETING_TIME_NS;
-      this.#greetingPosition = this.#position.getPlain();
+      this.nextFastSetupNs = now.ns;
+      this.#fastSetupEndNs = now.ns + FAST_SETUP_DURATION_NS;
+      this.#fastSetupPosition = this.#position.getPlain();
     }
   }
 
@@ -133,14 +133,14 @@ export class ConnectionSetup {
    *
    * @cold
    */
-  greet(now: CycleTime): void {
+  sendFastSetup(now: CycleTime): void {
     const position = this.#position.getPlain();
-    const isOver = now.ns > this.#greetingEndNs || position !== this.#greetingPosition || this.#state.isEndOfStream;
+    const isOver = now.ns > this.#fastSetupEndNs || position !== this.#fastSetupPosition || this.#state.isEndOfStream;
     const { endpoint } = this.#output;
-    const addresses = isOver ? [] : (endpoint.destinations?.unansweredAddresses() ?? []);
-    this.greetAtNs = addresses.length === 0 ? Number.POSITIVE_INFINITY : now.ns + GREETING_INTERVAL_NS;
+    const addresses = isOver ? [] : (endpoint.destinations?.unresponsiveAddresses() ?? []);
+    this.nextFastSetupNs = addresses.length === 0 ? Number.POSITIVE_INFINITY : now.ns + FAST_SETUP_INTERVAL_NS;
     if (addresses.length > 0) {
-      endpoint.hastenHandshakes(addresses);
+      endpoint.retryHandshakesNow(addresses);
       this.#send(position, now);
     }
   }
@@ -173,16 +173,16 @@ export class ConnectionSetup {
    * Whether to report the error frame of a receiver that has refused the SETUP. The receiver sends one for each SETUP,
    * so at most one is reported per connection timeout.
    */
-  takeRefusal(now: CycleTime): boolean {
-    const isDue = !this.hasConnected && now.ns >= this.#nextRefusalNs;
+  takeRejection(now: CycleTime): boolean {
+    const isDue = !this.hasConnected && now.ns >= this.#nextRejectionNs;
     if (isDue) {
-      this.#nextRefusalNs = now.ns + this.#connectionTimeoutNs;
+      this.#nextRejectionNs = now.ns + this.#connectionTimeoutNs;
     }
     return isDue;
   }
 
   /** Lowers `position` to the position of a recent SETUP, if a receiver may still answer that SETUP. */
-  lowerToSetup(position: Int64Cell, now: CycleTime): void {
+  clampToSetupPosition(position: Int64Cell, now: CycleTime): void {
     if (now.ns <= this.#setupDeadlineNs) {
       position.value = Math.min(position.value, this.#setupPosition);
     }
@@ -209,8 +209,8 @@ export class ConnectionSetup {
   followSpies(now: CycleTime): void {
     const spyPosition = this.#state.maxSpyPosition;
     const isTooFar =
-      now.ns < this.#invitationNs + JOIN_TIMEOUT_NS &&
-      spyPosition > this.#invitationPosition + (this.#spec.termLength >> 2);
+      now.ns < this.#unsolicitedSetupNs + JOIN_TIMEOUT_NS &&
+      spyPosition > this.#unsolicitedPosition + (this.#spec.termLength >> 2);
     if (!isTooFar) {
       this.#position.proposeMaxRelease(spyPosition);
     }
@@ -220,22 +220,22 @@ export class ConnectionSetup {
    * Whether an invitation may be sent. While `followsSpies` is true, only the first invitation is sent. That one lets a
    * receiver that is already listening get the stream from its start.
    */
-  #mayInvite(now: CycleTime): boolean {
-    return this.#invitationNs === Number.NEGATIVE_INFINITY || !this.followsSpies(now);
+  #maySendUnsolicited(now: CycleTime): boolean {
+    return this.#unsolicitedSetupNs === Number.NEGATIVE_INFINITY || !this.followsSpies(now);
   }
 
   #sendIfDue(now: CycleTime): void {
-    if (now.ns <= this.quietUntilNs || (!this.isRequested && !this.#takeInvitation(now))) {
+    if (now.ns <= this.suppressedUntilNs || (!this.isRequested && !this.#tryAcquireUnsolicited(now))) {
       return;
     }
-    this.quietUntilNs = now.ns + SETUP_INTERVAL_NS;
+    this.suppressedUntilNs = now.ns + SETUP_INTERVAL_NS;
     if (this.isRequested) {
       this.#receivers.onSetupSent();
     }
     const position = this.#position.getPlain();
     if (!this.isRequested && now.ns > this.#joinDeadlineNs) {
-      this.#invitationNs = now.ns;
-      this.#invitationPosition = position;
+      this.#unsolicitedSetupNs = now.ns;
+      this.#unsolicitedPosition = position;
     }
     this.#send(position, now);
     // Keep sending SETUP frames until a receiver is connected.
@@ -259,19 +259,19 @@ export class ConnectionSetup {
    * Whether an invitation is due. For an address that a peer has named, the interval grows, because the address may
    * belong to a third party, which must not get much more traffic than the peer has sent.
    */
-  #takeInvitation(now: CycleTime): boolean {
+  #tryAcquireUnsolicited(now: CycleTime): boolean {
     if (!this.#isForPeer) {
       return true;
     }
-    const lastSetupNs = this.quietUntilNs - SETUP_INTERVAL_NS;
-    if (this.#state.isEndOfStream || now.ns - lastSetupNs <= this.#invitationIntervalNs) {
+    const lastSetupNs = this.suppressedUntilNs - SETUP_INTERVAL_NS;
+    if (this.#state.isEndOfStream || now.ns - lastSetupNs <= this.#setupBackoffNs) {
       return false;
     }
-    const intervalNs = Math.max(2 * this.#invitationIntervalNs, SETUP_INTERVAL_NS);
-    if (intervalNs === MAX_INVITATION_INTERVAL_NS) {
-      this.#counters.silentAddresses.increment();
+    const intervalNs = Math.max(2 * this.#setupBackoffNs, SETUP_INTERVAL_NS);
+    if (intervalNs === MAX_SETUP_BACKOFF_NS) {
+      this.#counters.unsolicitedSetupsThrottled.increment();
     }
-    this.#invitationIntervalNs = Math.min(intervalNs, MAX_INVITATION_INTERVAL_NS);
+    this.#setupBackoffNs = Math.min(intervalNs, MAX_SETUP_BACKOFF_NS);
     return true;
   }
 }

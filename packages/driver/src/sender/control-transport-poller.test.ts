@@ -13,7 +13,7 @@ import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { INITIAL_TERM_ID, MS, type ReceiverPeer, SECOND, SESSION_ID, STREAM_ID } from '../testing/receiver-peer.ts';
 import {
   DESTINATIONS_COUNTER_ID,
-  type HandPublication,
+  type ManualPublication,
   MTU_LENGTH,
   multiDestinationChannel,
   SenderHarness,
@@ -36,7 +36,12 @@ function connected(overrides: Partial<SenderPublicationSpec> = {}, options: Send
 }
 
 /** Publishes and has sent `count` datagrams. */
-function sendDatagrams(harness: SenderHarness, peer: ReceiverPeer, publication: HandPublication, count: number): void {
+function sendDatagrams(
+  harness: SenderHarness,
+  peer: ReceiverPeer,
+  publication: ManualPublication,
+  count: number,
+): void {
   for (let i = 0; i < count; i++) {
     publication.publish(FULL_PAYLOAD, i);
     peer.sendStatusMessage({ position: publication.senderPosition });
@@ -415,7 +420,7 @@ describe('response setups', () => {
     const { harness, peer } = connected();
     peer.sendResponseSetup(5);
     harness.run(ROUND_TRIP);
-    expect(harness.told).toEqual([]);
+    expect(harness.conductorCommands).toEqual([]);
   });
 });
 
@@ -451,7 +456,7 @@ describe('simulated loss', () => {
         lost.includes(buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) / MTU_LENGTH),
     };
     const harness = new SenderHarness({ resources: { endpointLoss: () => ({ data, control: undefined }) } });
-    harness.world.network.runLimit = 8;
+    harness.world.network.maxBatchSize = 8;
     const peer = harness.peer(harness.open());
     const publication = harness.add();
     for (let i = 0; i < 8; i++) {
@@ -537,7 +542,7 @@ describe('other datagrams', () => {
         harness.take('response-setup');
         harness.take('publication-error');
       }
-      expect(harness.told).toEqual([]);
+      expect(harness.conductorCommands).toEqual([]);
       harness.isConductorAwake = true;
       peer.sendStatusMessage({ position: publication.senderPosition });
       harness.run(ROUND_TRIP);

@@ -235,7 +235,7 @@ export class ControlTransportPoller {
     const idLow = buffer.getInt32(offset + ERROR_FRAME_RECEIVER_ID_OFFSET);
     const idHigh = buffer.getInt32(offset + ERROR_FRAME_RECEIVER_ID_OFFSET + WORD_LENGTH);
     publication.onReceiverError(error.receiverId, error.groupTagFlag ? error.groupTag : undefined);
-    if (publication.isReceiverLive(idLow, idHigh) || publication.takeRefusal()) {
+    if (publication.isReceiverLive(idLow, idHigh) || publication.takeRejection()) {
       const destinationId =
         endpoint.destinations?.destinationIdOf(idLow, idHigh, this.#sourceAddress, this.#sourcePort) ?? NO_DESTINATION;
       // If the conductor's queue is full, keep the receiver. It repeats its error, which is then reported.

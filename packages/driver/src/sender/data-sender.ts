@@ -20,7 +20,7 @@ import {
 import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
-import { TermRun } from './term-run.ts';
+import { TermBatch } from './term-batch.ts';
 
 /** Maximum number of bytes per pass, so that lengths fit into int32. */
 const MAX_WINDOW_LENGTH = 0x40000000;
@@ -28,7 +28,7 @@ const MAX_WINDOW_LENGTH = 0x40000000;
 export interface DataSenderOptions {
   readonly log: Pick<LogBuffers, 'terms' | 'termLength' | 'initialTermId'>;
   readonly mtuLength: number;
-  /** The most runs of datagrams that one publication sends in a pass. A run is what one call of `sendRun` sends. */
+  /** The most runs of datagrams that one publication sends in a pass. A run is what one call of `sendBatch` sends. */
   readonly maxSendsPerPass: number;
   readonly output: StreamOutput;
   readonly counters: SenderCounters;
@@ -54,7 +54,7 @@ export class DataSender {
   readonly #position: AtomicCounter;
   readonly #limit: AtomicCounter;
   readonly #backPressureEvents: AtomicCounter;
-  readonly #run: TermRun;
+  readonly #run: TermBatch;
   readonly #cell = new Int64Cell();
   /** The term of the next frame if the last `send` found no data; undefined if that term does not exist yet. */
   #awaitedTerm: AtomicBuffer | undefined = undefined;
@@ -68,7 +68,7 @@ export class DataSender {
     this.#mtuLength = options.mtuLength;
     this.#maxSendsPerPass = options.maxSendsPerPass;
     this.#output = options.output;
-    this.#run = new TermRun(options.output.runLimit);
+    this.#run = new TermBatch(options.output.maxBatchSize);
     this.#counters = options.counters;
     this.#position = options.position;
     this.#limit = options.limit;
@@ -94,13 +94,13 @@ export class DataSender {
     let partitionIndex = indexByPosition(position, termLength);
     let length = 0; // sent data and the padding behind it
     let bytesSent = 0;
-    let isHeldBack = false;
+    let isBackPressured = false;
     const run = this.#run;
     const burst = this.#output.burstLength;
     this.#awaitedTerm = undefined;
     for (let i = this.#maxSendsPerPass; i > 0; i--) {
       if (length >= window) {
-        isHeldBack = true;
+        isBackPressured = true;
         break;
       }
       if (burst - length < this.#mtuLength) {
@@ -112,13 +112,13 @@ export class DataSender {
       }
       const term = this.#terms[partitionIndex] as AtomicBuffer;
       const count = run.collect(term, termOffset, Math.min(window, burst) - length, this.#mtuLength);
-      isHeldBack = run.isHeldBack && window <= burst;
+      isBackPressured = run.isBackPressured && window <= burst;
       if (count === 0) {
-        this.#awaitedTerm = isHeldBack || termOffset === termLength ? undefined : term;
+        this.#awaitedTerm = isBackPressured || termOffset === termLength ? undefined : term;
         this.#awaitedOffset = termOffset;
         break;
       }
-      const sentCount = this.#output.sendRun(term, termOffset, run);
+      const sentCount = this.#output.sendBatch(term, termOffset, run);
       const sentLength = run.lengthOf(sentCount);
       const advance = sentLength + (sentCount === count ? run.padding : 0);
       bytesSent += sentLength;
@@ -128,7 +128,7 @@ export class DataSender {
         this.#counters.onShortSend();
         break;
       }
-      if (isHeldBack) {
+      if (isBackPressured) {
         break;
       }
     }
@@ -138,7 +138,7 @@ export class DataSender {
     this.isDrained = this.#awaitedTerm !== undefined;
     if (bytesSent > 0) {
       this.#hasProgressed = true;
-    } else if (isHeldBack && this.#hasProgressed) {
+    } else if (isBackPressured && this.#hasProgressed) {
       this.#countBackPressure();
     }
     return bytesSent;

@@ -81,20 +81,20 @@ export class EndpointSockets {
     if (this.control !== this.data) {
       this.control.close();
     }
-    this.#giveUpPort();
+    this.#releasePort();
   }
 
   #open(datagrams: SocketSource, options: DatagramOptions): DatagramSocket {
     try {
       return datagrams.open(options);
     } catch (error) {
-      this.#giveUpPort();
+      this.#releasePort();
       throw error;
     }
   }
 
   /** Releases the port. Later calls have no effect. */
-  #giveUpPort(): void {
+  #releasePort(): void {
     const release = this.#release;
     this.#release = () => undefined;
     release();

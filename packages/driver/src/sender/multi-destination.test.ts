@@ -2,7 +2,7 @@
 import { AtomicBuffer, type Clock } from '@aeron/core/internal';
 import { ipv4 } from '../testing/receiver-peer.ts';
 import { type DestinationSocket, MultiDestination } from './multi-destination.ts';
-import { TermRun } from './term-run.ts';
+import { TermBatch } from './term-batch.ts';
 
 const COUNT = 3;
 const buffer = AtomicBuffer.allocate(64);
@@ -24,11 +24,11 @@ function fixture(accepted: Readonly<Record<string, number>> = {}) {
     destinations.add(id, `${address}:1`, ipv4(address, 1));
   }
   destinations.add(9, 'nowhere:1', undefined);
-  const run = new TermRun(COUNT);
+  const run = new TermBatch(COUNT);
   run.count = COUNT;
   const ways = {
     'one by one': () => destinations.send(socket, buffer, 0, COUNT),
-    'in runs': () => destinations.sendRun(socket, buffer, 0, run),
+    'in runs': () => destinations.sendBatch(socket, buffer, 0, run),
   };
   return { ways, order };
 }

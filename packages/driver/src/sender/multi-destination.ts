@@ -16,7 +16,7 @@
 
 import type { AtomicBuffer, AtomicCounter, Clock, SocketAddress } from '@aeron/core/internal';
 import { DESTINATION_TIMEOUT_NS } from '../channels/udp-channel.ts';
-import type { TermRun } from './term-run.ts';
+import type { TermBatch } from './term-batch.ts';
 
 /** Maximum number of dynamic destinations per endpoint. Further receivers are added when others have left. */
 export const MAX_DYNAMIC_DESTINATIONS = 4096;
@@ -29,7 +29,7 @@ export interface DestinationSocket {
   /** @returns bytes accepted. */
   sendDatagram(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number;
   /** @returns how many datagrams of the run were accepted. */
-  sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress): number;
+  sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress): number;
 }
 
 interface Destination {
@@ -80,19 +80,19 @@ export class MultiDestination {
     const start = this.#startIndex < count ? this.#startIndex : 0;
     this.#startIndex = start + 1;
     let result = length;
-    let hasSilent = false;
+    let hasInactive = false;
     for (let i = 0, index = start; i < count; i++) {
       const destination = this.#destinations[index] as Destination;
       const { address } = destination;
       if (this.mode === 'dynamic' && this.#isSilent(destination)) {
-        hasSilent = true;
+        hasInactive = true;
       } else if (address !== undefined) {
         result = Math.min(result, socket.sendDatagram(buffer, offset, length, address));
       }
       index = index + 1 === count ? 0 : index + 1;
     }
-    if (hasSilent) {
-      this.#removeSilent();
+    if (hasInactive) {
+      this.#removeInactive();
     }
     return result;
   }
@@ -103,24 +103,24 @@ export class MultiDestination {
    * @returns the lowest number of datagrams that a destination accepted; all of them if there is no resolved
    * destination.
    */
-  sendRun(socket: DestinationSocket, buffer: AtomicBuffer, offset: number, run: TermRun): number {
+  sendBatch(socket: DestinationSocket, buffer: AtomicBuffer, offset: number, run: TermBatch): number {
     const count = this.#destinations.length;
     const start = this.#startIndex < count ? this.#startIndex : 0;
     this.#startIndex = start + 1;
     let result = run.count;
-    let hasSilent = false;
+    let hasInactive = false;
     for (let i = 0, index = start; i < count; i++) {
       const destination = this.#destinations[index] as Destination;
       const { address } = destination;
       if (this.mode === 'dynamic' && this.#isSilent(destination)) {
-        hasSilent = true;
+        hasInactive = true;
       } else if (address !== undefined) {
         result = Math.min(result, socket.sendDatagrams(buffer, offset, run, address));
       }
       index = index + 1 === count ? 0 : index + 1;
     }
-    if (hasSilent) {
-      this.#removeSilent();
+    if (hasInactive) {
+      this.#removeInactive();
     }
     return result;
   }
@@ -170,7 +170,7 @@ export class MultiDestination {
       isReceiverIdKnown: false,
       lastActivityNs: this.#clock.nanoTime(),
     });
-    this.#showCount();
+    this.#publishCount();
   }
 
   /**
@@ -216,7 +216,7 @@ export class MultiDestination {
    * @cold
    */
   checkReResolution(
-    onSilent: (destinationId: number, endpoint: string, address: SocketAddress | undefined) => void,
+    onInactive: (destinationId: number, endpoint: string, address: SocketAddress | undefined) => void,
   ): void {
     if (this.mode === 'dynamic') {
       return;
@@ -224,21 +224,21 @@ export class MultiDestination {
     for (const destination of this.#destinations) {
       if (this.#isSilent(destination)) {
         destination.lastActivityNs = this.#clock.nanoTime();
-        onSilent(destination.destinationId, destination.endpoint, destination.address);
+        onInactive(destination.destinationId, destination.endpoint, destination.address);
       }
     }
   }
 
   /** The destinations from which no status message has come yet. @cold */
-  unansweredAddresses(): SocketAddress[] {
+  unresponsiveAddresses(): SocketAddress[] {
     return this.#destinations.flatMap(({ address, isReceiverIdKnown }) => (isReceiverIdKnown ? [] : (address ?? [])));
   }
 
   /** Whether this receiver gets nothing any more, because a command has removed its destinations. @cold */
   wasRemoved(idLow: number, idHigh: number): boolean {
-    const isIts = ({ isReceiverIdKnown, receiverIdLow, receiverIdHigh }: Destination): boolean =>
+    const belongsToReceiver = ({ isReceiverIdKnown, receiverIdLow, receiverIdHigh }: Destination): boolean =>
       isReceiverIdKnown && receiverIdLow === idLow && receiverIdHigh === idHigh;
-    return this.#removed.some(isIts) && !this.#destinations.some(isIts);
+    return this.#removed.some(belongsToReceiver) && !this.#destinations.some(belongsToReceiver);
   }
 
   #indexOf(idLow: number, idHigh: number, sourceAddress: string, sourcePort: number): number {
@@ -260,7 +260,7 @@ export class MultiDestination {
   /** @cold */
   #addReceiver(idLow: number, idHigh: number, sourceAddress: string, port: number): void {
     if (this.#destinations.length >= MAX_DYNAMIC_DESTINATIONS) {
-      this.#removeSilent();
+      this.#removeInactive();
       if (this.#destinations.length >= MAX_DYNAMIC_DESTINATIONS) {
         return;
       }
@@ -274,14 +274,14 @@ export class MultiDestination {
       isReceiverIdKnown: true,
       lastActivityNs: this.#clock.nanoTime(),
     });
-    this.#showCount();
+    this.#publishCount();
   }
 
   #isSilent(destination: Destination): boolean {
     return destination.lastActivityNs + DESTINATION_TIMEOUT_NS < this.#clock.nanoTime();
   }
 
-  #removeSilent(): void {
+  #removeInactive(): void {
     for (let i = this.#destinations.length - 1; i >= 0; i--) {
       if (this.#isSilent(this.#destinations[i] as Destination)) {
         this.#removeAt(i);
@@ -302,11 +302,11 @@ export class MultiDestination {
     }
     this.#destinations[index] = this.#destinations[last] as Destination;
     this.#destinations.pop();
-    this.#showCount();
+    this.#publishCount();
     return true;
   }
 
-  #showCount(): void {
+  #publishCount(): void {
     this.#countIndicator?.set(this.#destinations.length);
   }
 }

@@ -7,7 +7,7 @@
  * This project's receivers answer a probe with a status message for all that they have received.
  *
  * Java and C receivers only return the RTT request. But the heartbeat makes them send a NAK if anything is missing.
- * Therefore `QUIET_REPLY_COUNT` replies without a NAK count as a receipt.
+ * Therefore `NAK_FREE_REPLY_COUNT` replies without a NAK count as a receipt.
  */
 import { type LogBuffers, producerPosition, Receipts } from '@aeron/codecs/internal';
 import type { AtomicCounter, CycleTime } from '@aeron/core/internal';
@@ -19,19 +19,19 @@ import type { Heartbeats } from './stream-frames.ts';
 import type { StreamOutput } from './stream-output.ts';
 
 const FIRST_PROBE_INTERVAL_NS = 500_000;
-const LONGEST_PROBE_INTERVAL_NS = 10_000_000;
+const MAX_PROBE_INTERVAL_NS = 10_000_000;
 /**
  * If a receiver sends this many RTT replies and no NAK, it counts as having received the data. So many replies take
  * longer than a Java or C receiver needs to send a NAK and to repeat it.
  */
-const QUIET_REPLY_COUNT = 25;
+const NAK_FREE_REPLY_COUNT = 25;
 /**
  * A receiver that announces its end normally counts as having left by choice. If it has ignored the probes for this
  * long before that, it counts as having lost contact with the sender instead.
  */
-const SILENCE_NS = 2e9;
+const RECEIVER_TIMEOUT_NS = 2e9;
 
-interface AskedReceiver {
+interface ProbedReceiver {
   readonly idLow: number;
   readonly idHigh: number;
   /**
@@ -39,9 +39,9 @@ interface AskedReceiver {
    * its window. So while this is false, the absence of NAKs proves nothing.
    */
   isInWindow: boolean;
-  quietReplyCount: number;
+  nakFreeReplyCount: number;
   /** The time of the first probe that it has not answered. */
-  silentSinceNs: number;
+  inactiveSinceNs: number;
 }
 
 export interface ReceiptRequestsOptions {
@@ -93,8 +93,8 @@ export class ReceiptRequests {
       heartbeats.sendProbe();
     }
     if (round.isOver) {
-      this.#receipts.answer(round.position, !round.isAbandoned);
-      state.answeredRequestCount = this.#servedCount;
+      this.#receipts.acknowledge(round.position, !round.isAbandoned);
+      state.completedRequestCount = this.#servedCount;
       this.round = undefined;
     }
   }
@@ -112,7 +112,7 @@ class ReceiptRound {
   readonly #liveness: ReceiverLiveness;
   readonly #destinations: MultiDestination | undefined;
   /** The receivers that have not confirmed yet. Receivers that connect after the round has begun are not asked. */
-  #receivers: AskedReceiver[];
+  #receivers: ProbedReceiver[];
   #nextProbeNs = Number.NEGATIVE_INFINITY;
   #intervalNs = FIRST_PROBE_INTERVAL_NS;
 
@@ -122,7 +122,7 @@ class ReceiptRound {
     this.#liveness = liveness;
     this.#receivers = liveness
       .ids()
-      .map((id) => ({ ...id, isInWindow: false, quietReplyCount: 0, silentSinceNs: Number.POSITIVE_INFINITY }));
+      .map((id) => ({ ...id, isInWindow: false, nakFreeReplyCount: 0, inactiveSinceNs: Number.POSITIVE_INFINITY }));
   }
 
   get isOver(): boolean {
@@ -139,12 +139,12 @@ class ReceiptRound {
     this.isAbandoned ||= live.length < this.#receivers.length;
     this.#receivers = live;
     this.#nextProbeNs = nowNs + this.#intervalNs;
-    this.#intervalNs = Math.min(2 * this.#intervalNs, LONGEST_PROBE_INTERVAL_NS);
+    this.#intervalNs = Math.min(2 * this.#intervalNs, MAX_PROBE_INTERVAL_NS);
     if (sentPosition < this.position) {
       return false;
     }
     for (const receiver of live) {
-      receiver.silentSinceNs = Math.min(receiver.silentSinceNs, nowNs);
+      receiver.inactiveSinceNs = Math.min(receiver.inactiveSinceNs, nowNs);
     }
     return !this.isOver;
   }
@@ -157,9 +157,9 @@ class ReceiptRound {
     const receiver = this.#find(receiverIdLow, receiverIdHigh);
     if (receiver !== undefined) {
       receiver.isInWindow ||= position + windowLength >= this.position;
-      receiver.quietReplyCount = receiver.isInWindow ? receiver.quietReplyCount : 0;
+      receiver.nakFreeReplyCount = receiver.isInWindow ? receiver.nakFreeReplyCount : 0;
       this.isAbandoned ||=
-        isEndOfStream && position < this.position && this.#nextProbeNs - receiver.silentSinceNs > SILENCE_NS;
+        isEndOfStream && position < this.position && this.#nextProbeNs - receiver.inactiveSinceNs > RECEIVER_TIMEOUT_NS;
       this.#removeIf(isEndOfStream || position >= this.position, receiver);
     }
   }
@@ -167,23 +167,23 @@ class ReceiptRound {
   onRttReply(idLow: number, idHigh: number): void {
     const receiver = this.#find(idLow, idHigh);
     if (receiver !== undefined) {
-      receiver.silentSinceNs = Number.POSITIVE_INFINITY;
-      this.#removeIf(++receiver.quietReplyCount >= QUIET_REPLY_COUNT && receiver.isInWindow, receiver);
+      receiver.inactiveSinceNs = Number.POSITIVE_INFINITY;
+      this.#removeIf(++receiver.nakFreeReplyCount >= NAK_FREE_REPLY_COUNT && receiver.isInWindow, receiver);
     }
   }
 
   /** Restarts the count of replies for all receivers, because a NAK does not say which receiver sent it. */
   onNak(): void {
     for (const receiver of this.#receivers) {
-      receiver.quietReplyCount = 0;
+      receiver.nakFreeReplyCount = 0;
     }
   }
 
-  #find(idLow: number, idHigh: number): AskedReceiver | undefined {
+  #find(idLow: number, idHigh: number): ProbedReceiver | undefined {
     return this.#receivers.find((receiver) => receiver.idLow === idLow && receiver.idHigh === idHigh);
   }
 
-  #removeIf(hasConfirmed: boolean, receiver: AskedReceiver): void {
+  #removeIf(hasConfirmed: boolean, receiver: ProbedReceiver): void {
     if (hasConfirmed) {
       this.#receivers.splice(this.#receivers.indexOf(receiver), 1);
     }

@@ -68,7 +68,7 @@ export class ReceiverLiveness {
    * Forgets the positions of silent receivers. A stream for a single receiver calls this at each status message,
    * because the receiver that sent the message has replaced any earlier ones.
    */
-  forgetSilent(): void {
+  evictInactive(): void {
     this.#lowestUntracked = Number.POSITIVE_INFINITY;
     this.#highestUntracked = Number.NEGATIVE_INFINITY;
   }
@@ -79,9 +79,9 @@ export class ReceiverLiveness {
    * @param resendStart the lowest position that can still be resent. Silent receivers below it can't be repaired any
    * more, and do not count.
    */
-  lowerToSlowest(position: Int64Cell, resendStart: Int64Cell): void {
+  clampToSlowest(position: Int64Cell, resendStart: Int64Cell): void {
     if (this.#highestUntracked < resendStart.value) {
-      this.forgetSilent();
+      this.evictInactive();
     }
     position.value = Math.min(position.value, this.#lowestUntracked);
     for (let i = 0; i < this.#count; i++) {
@@ -208,7 +208,7 @@ export class StreamReceivers {
     this.#limit = options.limit;
     this.#clock = options.clock;
     this.#connectionTimeoutNs = options.connectionTimeoutNs;
-    this.#showConnection();
+    this.#publishConnected();
   }
 
   onStatusMessage(report: ReceiverReport, now: CycleTime): void {
@@ -218,7 +218,7 @@ export class StreamReceivers {
       this.liveness.onStatusMessage(report.receiverIdLow, report.receiverIdHigh, now, report);
     }
     if (!this.#isGroup) {
-      this.liveness.forgetSilent();
+      this.liveness.evictInactive();
       if (this.#state.hasUnicastEos !== report.isEndOfStream) {
         // The flag ends the publication's linger time early. It is cleared again if a new receiver connects, because
         // that receiver needs the full linger time.
@@ -228,7 +228,7 @@ export class StreamReceivers {
     this.#limit.getInto(this.#cell);
     this.#cell.value = this.#flowControl.onStatusMessage(report, this.#cell.value, this.#clock.coarseNanoTime());
     this.#limit.updateFrom(this.#cell);
-    this.#showConnection();
+    this.#publishConnected();
   }
 
   onSetupRequested(report: ReceiverReport): void {
@@ -252,10 +252,10 @@ export class StreamReceivers {
     this.#cell.value = this.#flowControl.onIdle(this.#cell.value, this.#clock.coarseNanoTime());
     this.#limit.updateFrom(this.#cell);
     this.liveness.onIdle(now, this.#connectionTimeoutNs);
-    this.#showConnection();
+    this.#publishConnected();
   }
 
-  #showConnection(): void {
+  #publishConnected(): void {
     const { hasRequiredReceivers } = this.#flowControl;
     if (hasRequiredReceivers !== this.#hasRequiredReceivers) {
       this.#hasRequiredReceivers = hasRequiredReceivers;

@@ -4,7 +4,7 @@ import { CachedClock, type DatagramSocket } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { routeIdOf } from '../channels/udp-channel.ts';
 import { ControlFrames } from '../receiver/control-frames.ts';
-import { SecureEnd, type TestKey, testKey } from '../testing/security-harness.ts';
+import { SecureEndpoint, type TestKey, testKey } from '../testing/security-harness.ts';
 import { MAX_UNUSED_PATHS, ReplyPaths } from './reply-paths.ts';
 
 const OWN = { family: 'IPv4', address: '10.0.0.1', port: 9000 } as const;
@@ -45,11 +45,11 @@ it('validates an address only by the number that was sent to that address', () =
   const path = paths.take('', 7n, 'egress');
   const maySendAfter = (port: number, echoTimestampNs: bigint, replyFlag = false) => {
     paths.onEcho(NAT, port, Object.assign(new ControlFrames(1n, 7n).rtt, { echoTimestampNs, replyFlag }));
-    return path.spend(1000);
+    return path.trySpendCredit(1000);
   };
   paths.route(socket, NAT, 1, probe(7n));
   const { nonce } = path;
-  expect([path.spend(90), path.spend(10)]).toEqual([true, false]);
+  expect([path.trySpendCredit(90), path.trySpendCredit(10)]).toEqual([true, false]);
   expect([maySendAfter(1, nonce, true), maySendAfter(1, nonce)]).toEqual([false, true]);
   paths.route(socket, NAT, 2, status(7n));
   expect([maySendAfter(2, nonce), maySendAfter(2, path.nonce)]).toEqual([false, true]);
@@ -71,10 +71,10 @@ it('gives nothing to another key that has the id and the address of a path', () 
   const own = testKey(cryptography, 'member');
   const [shop, thief] = ['shop', 'thief'].map((name) => testKey(cryptography, name, 'client')) as [TestKey, TestKey];
   const options = { audience: 'clients', isPublisher: true } as const;
-  const member = new SecureEnd(world.platform('member'), OWN.address, [own, shop, thief], options);
+  const member = new SecureEndpoint(world.platform('member'), OWN.address, [own, shop, thief], options);
   const address = world.host('nat').addresses[0] as string;
-  const arrive = (key: TestKey): SecureEnd => {
-    const end = new SecureEnd(world.platform('nat'), address, [key, own], { audience: 'replies' });
+  const arrive = (key: TestKey): SecureEndpoint => {
+    const end = new SecureEndpoint(world.platform('nat'), address, [key, own], { audience: 'replies' });
     world.runUntil(() => {
       end.send(key.name, member.address);
       end.pass();

@@ -2,7 +2,7 @@
 /**
  * The paths that receivers have opened to this driver. A publication with a `path-id` sends from the socket at which
  * that id arrived, to the address from which the id came. So its datagrams pass every NAT and firewall that the
- * receiver's probes have passed. The receiver's half is receiver/path-keeper.ts. Runs in the sender. See ADR 276.
+ * receiver's probes have passed. The receiver's half is receiver/path-keepalive.ts. Runs in the sender. See ADR 276.
  *
  * A source address can be forged. So a path is validated as in QUIC: its address gets little until it has echoed a
  * random number. That challenge is an RTT measurement for stream 0 and session 0.
@@ -29,7 +29,7 @@ import { SecureSocket } from '../security/secure-socket.ts';
  * A path may switch to another route once its current route has been silent for this long. By then, two probes have
  * failed to arrive.
  */
-const SILENCE_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
+const ROUTE_TIMEOUT_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
 /**
  * The most unused paths that are kept, since anybody can open paths. A path that is dropped for lack of room comes back
  * with its next probe.
@@ -65,11 +65,11 @@ export class ReplyPath<User> {
    * addresses.
    */
   routeId = 0;
-  heardNs = Number.NEGATIVE_INFINITY;
+  lastContactNs = Number.NEGATIVE_INFINITY;
   /** The random number of the challenge, and the only destination that was told it. */
   nonce = 0n;
   challenged: SocketAddress | undefined = undefined;
-  hasAnswered = false;
+  hasResponded = false;
   /** The bytes that may still be sent while the path is not validated. */
   creditLength = 0;
 
@@ -100,11 +100,11 @@ export class ReplyPath<User> {
   }
 
   get isValidated(): boolean {
-    return this.hasAnswered && this.challenged === this.destination;
+    return this.hasResponded && this.challenged === this.destination;
   }
 
   /** Whether a datagram may be sent. If the path is not validated, this uses up its credit. */
-  spend(length: number): boolean {
+  trySpendCredit(length: number): boolean {
     if (this.isValidated) {
       return true;
     }
@@ -158,7 +158,7 @@ export class ReplyPaths<User> {
   onSocketClosed(socket: DatagramSocket): void {
     for (const path of this.#byName.values()) {
       if (path.socket === socket) {
-        this.#vacate(path);
+        this.#releaseAddress(path);
         path.socket = undefined;
       }
     }
@@ -172,8 +172,8 @@ export class ReplyPaths<User> {
    */
   route(socket: DatagramSocket, address: string, port: number, status?: StatusMessageFlyweight): User | undefined {
     const keyName = socket instanceof SecureSocket ? (socket.sender?.name ?? '') : '';
-    const there = this.#bySource.get(address)?.get(port);
-    let path = there?.socket === socket && there.keyName === keyName ? there : undefined;
+    const pathAtSource = this.#bySource.get(address)?.get(port);
+    let path = pathAtSource?.socket === socket && pathAtSource.keyName === keyName ? pathAtSource : undefined;
     if (status === undefined || !status.hasGroupTag || !isGroupTagValid(status)) {
       return path?.user;
     }
@@ -185,7 +185,7 @@ export class ReplyPaths<User> {
       }
       this.#move(path, socket, socketAddress(address, port));
     }
-    path.heardNs = this.#now.ns;
+    path.lastContactNs = this.#now.ns;
     if (isProbe) {
       path.routeId = status.sessionId;
     }
@@ -199,8 +199,8 @@ export class ReplyPaths<User> {
   onEcho(address: string, port: number, frame: RttMeasurementFlyweight): void {
     const path = this.#bySource.get(address)?.get(port);
     // A host that sends each datagram back unchanged does not count as answering.
-    if (path !== undefined && !path.hasAnswered && !frame.replyFlag) {
-      path.hasAnswered = frame.echoTimestampNs === path.nonce;
+    if (path !== undefined && !path.hasResponded && !frame.replyFlag) {
+      path.hasResponded = frame.echoTimestampNs === path.nonce;
     }
   }
 
@@ -209,11 +209,11 @@ export class ReplyPaths<User> {
     const { destination, target } = path;
     if (path.challenged !== destination) {
       path.challenged = destination;
-      path.hasAnswered = false;
+      path.hasResponded = false;
       path.nonce = (BigInt(this.#randomInt32()) << 32n) | BigInt(this.#randomInt32() >>> 0);
     }
     path.creditLength = Math.min(path.creditLength + AMPLIFICATION * STATUS_MESSAGE_BLOCK_LENGTH, MAX_CREDIT_LENGTH);
-    if (target !== undefined && path.spend(RTT_MEASUREMENT_BLOCK_LENGTH)) {
+    if (target !== undefined && path.trySpendCredit(RTT_MEASUREMENT_BLOCK_LENGTH)) {
       const { buffer } = Object.assign(this.#challengeFrame, {
         frameLength: RTT_MEASUREMENT_BLOCK_LENGTH,
         version: FRAME_PROTOCOL_VERSION,
@@ -243,8 +243,8 @@ export class ReplyPaths<User> {
     return routeId === path.routeId || this.#isSilent(path) || (isDirect && path.user === undefined);
   }
 
-  #isSilent({ address, heardNs }: ReplyPath<User>): boolean {
-    return address === undefined || this.#now.ns - heardNs > SILENCE_NS;
+  #isSilent({ address, lastContactNs }: ReplyPath<User>): boolean {
+    return address === undefined || this.#now.ns - lastContactNs > ROUTE_TIMEOUT_NS;
   }
 
   /** @cold */
@@ -267,7 +267,7 @@ export class ReplyPaths<User> {
       const isDropped = this.#isSilent(path) || this.#unused.size >= MAX_UNUSED_PATHS;
       this.#unused.delete(path);
       if (isDropped) {
-        this.#vacate(path);
+        this.#releaseAddress(path);
         this.#byName.delete(path.name);
       } else {
         this.#unused.add(path);
@@ -278,15 +278,15 @@ export class ReplyPaths<User> {
   /** @cold */
   #move(path: ReplyPath<User>, socket: DatagramSocket, source: SocketAddress): void {
     const { address, port } = source;
-    this.#vacate(path);
-    this.#vacate(this.#bySource.get(address)?.get(port));
+    this.#releaseAddress(path);
+    this.#releaseAddress(this.#bySource.get(address)?.get(port));
     this.#bySource.set(address, (this.#bySource.get(address) ?? new Map()).set(port, path));
     path.socket = socket;
     path.address = source;
   }
 
   /** @cold */
-  #vacate(path: ReplyPath<User> | undefined): void {
+  #releaseAddress(path: ReplyPath<User> | undefined): void {
     if (path?.address !== undefined) {
       const { address, port } = path.address;
       const ports = this.#bySource.get(address);

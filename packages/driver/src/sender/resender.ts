@@ -20,7 +20,7 @@ import {
   TermScanner,
 } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
-import { longDatagramsWarning, PATH_WARNING_INTERVAL_NS, SHORT_DATAGRAM_LENGTH } from '../channels/path-problems.ts';
+import { largeDatagramsWarning, PATH_WARNING_INTERVAL_NS, SMALL_DATAGRAM_BYTES } from '../channels/path-problems.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { ConductorOutbox } from '../shared/driver-queues.ts';
@@ -123,8 +123,8 @@ export class LossRepair {
   #reportStuck(): void {
     const { spec, output, outbox } = this.#options;
     const length = this.#resender.firstDatagramLength(this.#watchedTermId, this.#watchedTermOffset);
-    if (length > SHORT_DATAGRAM_LENGTH) {
-      outbox.onError(longDatagramsWarning(spec, length, output.endpoint.channel.uri));
+    if (length > SMALL_DATAGRAM_BYTES) {
+      outbox.onError(largeDatagramsWarning(spec, length, output.endpoint.channel.uri));
     }
   }
 
@@ -135,12 +135,12 @@ export class LossRepair {
       this.#retransmits.processTimeouts(this.#resend, now);
     }
     if (now.ns > this.#resendStartDeadlineNs) {
-      this.#showResendStart(now);
+      this.#publishResendStart(now);
     }
     return isActive;
   }
 
-  #showResendStart(now: CycleTime): void {
+  #publishResendStart(now: CycleTime): void {
     const { spec, state, position, liveness, setup } = this.#options;
     const { start } = this.#resender;
     const needed = this.#needed;
@@ -148,8 +148,8 @@ export class LossRepair {
     position.getInto(needed);
     this.#resender.followSender(needed);
     needed.value -= spec.isMulticastSemantics ? GROUP_RESEND_LENGTH : 0;
-    liveness.lowerToSlowest(needed, start);
-    setup.lowerToSetup(needed, now);
+    liveness.clampToSlowest(needed, start);
+    setup.clampToSetupPosition(needed, now);
     start.value = Math.max(start.value, needed.value);
     state.putResendStart(start);
   }
@@ -239,11 +239,7 @@ class Resender {
   }
 
   #scan(term: AtomicBuffer, offset: number, maxLength: number, isShort: boolean): number {
-    const available = this.#scanner.scan(
-      term,
-      offset,
-      isShort ? Math.min(maxLength, SHORT_DATAGRAM_LENGTH) : maxLength,
-    );
+    const available = this.#scanner.scan(term, offset, isShort ? Math.min(maxLength, SMALL_DATAGRAM_BYTES) : maxLength);
     return available < 0 && -available <= maxLength ? this.#scanner.scan(term, offset, -available) : available;
   }
 

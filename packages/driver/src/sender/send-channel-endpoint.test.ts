@@ -52,7 +52,7 @@ describe('a send channel endpoint', () => {
     harness.pass();
     const publication = harness.add();
     harness.pass();
-    expect(harness.told).toEqual([]);
+    expect(harness.conductorCommands).toEqual([]);
     expect(harness.system('SHORT_SENDS')).toBe(0);
     harness.run(1 * MS);
     expect(harness.take('endpoint-opened')).toEqual([
@@ -79,14 +79,14 @@ describe('a send channel endpoint', () => {
     ]);
     harness.command({ kind: 'close-send-endpoint', endpointId: ENDPOINT_ID });
     expect(harness.take('endpoint-closed')).toHaveLength(1);
-    expect(harness.told).toEqual([]);
+    expect(harness.conductorCommands).toEqual([]);
   });
 
   it('is reported as failed if the transport refuses at once', () => {
-    const refuse = () => {
+    const reject = () => {
       throw Object.assign(new Error('too many files'), { code: 'EMFILE' });
     };
-    const datagrams = { ...new SenderHarness().platform.datagrams, open: refuse } as never;
+    const datagrams = { ...new SenderHarness().platform.datagrams, open: reject } as never;
     const harness = new SenderHarness({ resources: { datagrams } });
     harness.command(openCommand(udpChannel()));
     expect(harness.take('endpoint-failed')).toMatchObject([{ message: 'too many files', osCode: 'EMFILE' }]);
@@ -109,7 +109,7 @@ describe('a send channel endpoint', () => {
     harness.pass();
     harness.pass();
     harness.run(1 * MS);
-    expect(harness.told.map(({ kind }) => kind)).toEqual(['endpoint-closed']);
+    expect(harness.conductorCommands.map(({ kind }) => kind)).toEqual(['endpoint-closed']);
     expect(harness.open(channel, 6)).toEqual(ipv4(SENDER_ADDRESS, 7000));
   });
 
@@ -334,7 +334,7 @@ describe('manual destinations', () => {
     expect(published()).toEqual([0, 0, 0, 0]);
     harness.command({ ...remove, uri: 'aeron:udp?endpoint=nobody:1' });
     expect(harness.take('send-destinations-changed')).toHaveLength(7);
-    expect(harness.told).toEqual([]);
+    expect(harness.conductorCommands).toEqual([]);
   });
 
   it('count as sent to until they are resolved', () => {
@@ -549,7 +549,7 @@ describe('a unicast name', () => {
     const { harness, endpoint, resolve, end, changes } = onTheWay();
     resolve('10.0.0.3');
     resolve('10.0.0.4');
-    expect([harness.told, changes()]).toEqual([[], 0]);
+    expect([harness.conductorCommands, changes()]).toEqual([[], 0]);
     end();
     harness.run(MS);
     expect([harness.take('send-endpoint-moved'), changes()]).toEqual([[moved(true)], 1]);
@@ -583,7 +583,7 @@ describe('a unicast name', () => {
     resolve('10.0.0.3');
     harness.command({ kind: 'close-send-endpoint', endpointId: ENDPOINT_ID });
     end();
-    expect(harness.told.map(({ kind }) => kind)).toEqual(['endpoint-closed']);
+    expect(harness.conductorCommands.map(({ kind }) => kind)).toEqual(['endpoint-closed']);
   });
 
   it('is not resolved again if that is disabled', () => {

@@ -32,7 +32,7 @@ import type { SendTimestamp } from './send-timestamp.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { SenderPublication } from './sender-publication.ts';
 import { type SenderShared, SenderStage } from './sender-shared.ts';
-import { TermRun } from './term-run.ts';
+import { TermBatch } from './term-batch.ts';
 
 /**
  * Maximum number of control datagrams that one endpoint processes in a pass. An endpoint with more publications than
@@ -91,7 +91,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   #lastResolutionNs: number;
   #lastErrorNs = Number.NEGATIVE_INFINITY;
   /** The part of a run between two dropped datagrams. */
-  readonly #part: TermRun;
+  readonly #part: TermBatch;
   #receivedCount = 0;
   #receivedBytes: Uint8Array | undefined = undefined;
   #received: AtomicBuffer | undefined = undefined;
@@ -110,7 +110,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     this.#events = options.events;
     this.#address = options.channel.remoteData;
     this.#lastResolutionNs = options.clock.nanoTime();
-    this.#part = new TermRun(options.sockets.data.runLimit);
+    this.#part = new TermBatch(options.sockets.data.maxBatchSize);
     const { path, acceptsPaths = false } = options.channel;
     const keyName = options.sockets.data instanceof SecureSocket ? path?.keyName : '';
     this.paths = options.paths;
@@ -149,32 +149,32 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /** Maximum number of datagrams that one call can send. */
-  get runLimit(): number {
-    return this.sockets.data.runLimit;
+  get maxBatchSize(): number {
+    return this.sockets.data.maxBatchSize;
   }
 
   /** Sends a run of datagrams. @returns how many were accepted, counted from the first. */
-  sendRun(buffer: AtomicBuffer, offset: number, run: TermRun): number {
-    return this.#sendRun(buffer, offset, run, undefined);
+  sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): number {
+    return this.#sendBatch(buffer, offset, run, undefined);
   }
 
-  /** Like `sendRun`, but to the given address. */
-  sendRunTo(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress): number {
-    return this.#sendRun(buffer, offset, run, address);
+  /** Like `sendBatch`, but to the given address. */
+  sendBatchTo(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress): number {
+    return this.#sendBatch(buffer, offset, run, address);
   }
 
   /** @returns how many datagrams of the run were accepted. */
-  sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermRun, named: SocketAddress): number {
+  sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermBatch, named: SocketAddress): number {
     const path = this.#path;
     const address = path?.socket === undefined ? named : path.target;
     if (address === undefined || (path?.socket !== undefined && !path.isValidated)) {
       return run.count; // No address may get this much. Count the datagrams as sent, as if the network had lost them.
     }
     if (this.#events.isOn.FRAME_OUT) {
-      this.#logRun(buffer, offset, run, address);
+      this.#logBatch(buffer, offset, run, address);
     }
     try {
-      return (path?.socket ?? this.sockets.data).sendRun(buffer.bytes, offset, run.lengths, run.count, address);
+      return (path?.socket ?? this.sockets.data).sendBatch(buffer.bytes, offset, run.lengths, run.count, address);
     } catch (error) {
       this.#onSendError(error, address);
       return 0;
@@ -184,7 +184,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   sendDatagram(buffer: AtomicBuffer, offset: number, length: number, named: SocketAddress): number {
     const path = this.#path;
     const address = path?.socket === undefined ? named : path.target;
-    if (address === undefined || (path?.socket !== undefined && !path.spend(length))) {
+    if (address === undefined || (path?.socket !== undefined && !path.trySpendCredit(length))) {
       return length;
     }
     if (this.#events.isOn.FRAME_OUT) {
@@ -255,10 +255,10 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /** Retries the handshakes with these addresses at once. Does nothing without security keys. @cold */
-  hastenHandshakes(addresses: readonly SocketAddress[]): void {
+  retryHandshakesNow(addresses: readonly SocketAddress[]): void {
     const { data } = this.sockets;
     if (data instanceof SecureSocket) {
-      addresses.forEach((address) => void data.hastenHandshake(address));
+      addresses.forEach((address) => void data.retryHandshakeNow(address));
     }
   }
 
@@ -268,7 +268,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     const isReused = this.#publicationsByStream.size > 0 && this.isOpen && this.#address.port !== 0;
     if (isReused && owner === undefined && this.destinations === undefined) {
       // A new stream must not inherit the back-off of an earlier one, whose receiver may have been restarting.
-      this.hastenHandshakes([this.#address]);
+      this.retryHandshakesNow([this.#address]);
     }
     let bySession = this.#publicationsByStream.get(streamId);
     if (bySession === undefined) {
@@ -308,7 +308,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     }
     if (destinations !== undefined) {
       destinations.checkReResolution((destinationId, endpoint, address) =>
-        this.#askForResolution(destinationId, endpoint, address),
+        this.#requestResolution(destinationId, endpoint, address),
       );
       return;
     }
@@ -322,12 +322,13 @@ export class SendChannelEndpoint implements DestinationSocket {
     if (isSilent || this.#isCutOff) {
       this.#lastResolutionNs = nowNs;
       // While disconnected, treat any resolved address as changed.
-      this.#askForResolution(NO_DESTINATION, channel.endpointText, this.#isCutOff ? undefined : this.#address);
+      this.#requestResolution(NO_DESTINATION, channel.endpointText, this.#isCutOff ? undefined : this.#address);
     }
   }
 
   /**
-   * Called when the address of a name has changed. A connected socket needs some time to reconnect; see `isMoving`.
+   * Called when the address of a name has changed. A connected socket needs some time to reconnect; see
+   * `isReconnectPending`.
    *
    * @cold
    */
@@ -342,8 +343,8 @@ export class SendChannelEndpoint implements DestinationSocket {
     }
   }
 
-  /** Whether the socket is reconnecting to another address. `checkMoved` reports the end. */
-  get isMoving(): boolean {
+  /** Whether the socket is reconnecting to another address. `checkReconnected` reports the end. */
+  get isReconnectPending(): boolean {
     return this.#nextAddress !== undefined;
   }
 
@@ -352,7 +353,7 @@ export class SendChannelEndpoint implements DestinationSocket {
    *
    * @cold
    */
-  checkMoved(): 'pending' | 'moved' | 'failed' {
+  checkReconnected(): 'pending' | 'moved' | 'failed' {
     const { isReconnecting, reconnectError } = this.sockets.data;
     if (this.#nextAddress === undefined || isReconnecting) {
       return 'pending';
@@ -383,7 +384,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /** @param address undefined to send to the destinations. */
-  #sendRun(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress | undefined): number {
+  #sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress | undefined): number {
     if (!this.isOpen) {
       return 0;
     }
@@ -395,18 +396,18 @@ export class SendChannelEndpoint implements DestinationSocket {
     }
     return this.#dataLoss === undefined
       ? this.#sendWhole(buffer, offset, run, address)
-      : this.#sendSurvivors(buffer, offset, run, address);
+      : this.#sendUndropped(buffer, offset, run, address);
   }
 
-  #sendWhole(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress | undefined): number {
-    this.#timestampRun(buffer, offset, run);
+  #sendWhole(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress | undefined): number {
+    this.#timestampBatch(buffer, offset, run);
     return this.destinations === undefined || address !== undefined
       ? this.sendDatagrams(buffer, offset, run, address ?? this.#address)
-      : this.destinations.sendRun(this, buffer, offset, run);
+      : this.destinations.sendBatch(this, buffer, offset, run);
   }
 
   /** Asks the loss generator about each datagram, and sends the datagrams between two dropped ones together. */
-  #sendSurvivors(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress | undefined): number {
+  #sendUndropped(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress | undefined): number {
     const part = this.#part;
     const target = address ?? this.#address;
     let at = offset;
@@ -432,7 +433,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /** @cold */
-  #logRun(buffer: AtomicBuffer, offset: number, run: TermRun, { address, port }: SocketAddress): void {
+  #logBatch(buffer: AtomicBuffer, offset: number, run: TermBatch, { address, port }: SocketAddress): void {
     let at = offset;
     for (let i = 0; i < run.count; i++) {
       const length = run.lengths[i] as number;
@@ -441,7 +442,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     }
   }
 
-  #timestampRun(buffer: AtomicBuffer, offset: number, run: TermRun): void {
+  #timestampBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): void {
     const timestamp = this.#timestamp;
     if (timestamp !== undefined) {
       let at = offset;
@@ -465,7 +466,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /** @cold */
-  #askForResolution(destinationId: number, endpoint: string, address: SocketAddress | undefined): void {
+  #requestResolution(destinationId: number, endpoint: string, address: SocketAddress | undefined): void {
     const { endpointId } = this;
     this.#outbox.send({ kind: 're-resolve', side: 'send', endpointId, destinationId, endpoint, address });
   }

@@ -47,7 +47,7 @@ export class SenderCommands {
   /** Endpoints whose sockets are being opened. */
   readonly #opening: SendChannelEndpoint[] = [];
   /** Endpoints whose sockets are being reconnected. */
-  readonly #moving: SendChannelEndpoint[] = [];
+  readonly #reconnecting: SendChannelEndpoint[] = [];
 
   /** @param poll reads the control frames of an endpoint. */
   constructor(resources: SenderResources, shared: SenderShared, poll: (endpoint: SendChannelEndpoint) => number) {
@@ -68,7 +68,7 @@ export class SenderCommands {
 
   /** Tells the conductor which endpoints have opened, failed or reconnected. @returns the number of such endpoints. */
   checkSockets(): number {
-    let count = this.#moving.length === 0 ? 0 : this.#checkMoving();
+    let count = this.#reconnecting.length === 0 ? 0 : this.#checkReconnecting();
     for (let i = this.#opening.length - 1; i >= 0; i--) {
       const endpoint = this.#opening[i] as SendChannelEndpoint;
       const { failure } = endpoint.sockets;
@@ -93,7 +93,7 @@ export class SenderCommands {
       publication.release();
     }
     this.#opening.length = 0;
-    this.#moving.length = 0;
+    this.#reconnecting.length = 0;
     for (const endpoint of this.endpoints.splice(0)) {
       endpoint.close();
     }
@@ -207,27 +207,27 @@ export class SenderCommands {
   #drop(endpoint: SendChannelEndpoint): void {
     remove(this.endpoints, endpoint);
     remove(this.#opening, endpoint);
-    remove(this.#moving, endpoint);
+    remove(this.#reconnecting, endpoint);
     endpoint.close();
   }
 
   #onResolved({ endpointId, endpoint: name, address }: ResolvedCommand): void {
     const endpoint = this.#find(endpointId);
     endpoint?.onResolved(name, address);
-    if (endpoint === undefined || !endpoint.isMoving) {
+    if (endpoint === undefined || !endpoint.isReconnectPending) {
       this.#shared.counters.resolutionChanges.increment();
-    } else if (!this.#moving.includes(endpoint)) {
-      this.#moving.push(endpoint);
+    } else if (!this.#reconnecting.includes(endpoint)) {
+      this.#reconnecting.push(endpoint);
     }
   }
 
-  #checkMoving(): number {
+  #checkReconnecting(): number {
     let count = 0;
-    for (let i = this.#moving.length - 1; i >= 0; i--) {
-      const endpoint = this.#moving[i] as SendChannelEndpoint;
-      const outcome = endpoint.checkMoved();
+    for (let i = this.#reconnecting.length - 1; i >= 0; i--) {
+      const endpoint = this.#reconnecting[i] as SendChannelEndpoint;
+      const outcome = endpoint.checkReconnected();
       if (outcome !== 'pending') {
-        this.#moving.splice(i, 1);
+        this.#reconnecting.splice(i, 1);
         count++;
       }
       if (outcome === 'moved') {
@@ -279,7 +279,7 @@ export class SenderCommands {
   }
 
   get isAwaitingSockets(): boolean {
-    return this.#opening.length > 0 || this.#moving.length > 0;
+    return this.#opening.length > 0 || this.#reconnecting.length > 0;
   }
 
   #createFlowControl(spec: SenderPublicationSpec, { channel }: SendChannelEndpoint): FlowControl {
@@ -291,7 +291,7 @@ export class SenderCommands {
         : new AtomicCounter(counterValues, flowControlReceiversCounterId);
     const { events } = this.#shared;
     const { sessionId, streamId } = spec;
-    const told = (
+    const logReceiverEvent = (
       event: 'FLOW_CONTROL_RECEIVER_ADDED' | 'FLOW_CONTROL_RECEIVER_REMOVED',
       receiverId: bigint,
       receiverCount: number,
@@ -302,8 +302,8 @@ export class SenderCommands {
       }
     };
     const listener: FlowControlListener = {
-      onReceiverAdded: (receiverId, count) => told('FLOW_CONTROL_RECEIVER_ADDED', receiverId, count),
-      onReceiverRemoved: (receiverId, count) => told('FLOW_CONTROL_RECEIVER_REMOVED', receiverId, count),
+      onReceiverAdded: (receiverId, count) => logReceiverEvent('FLOW_CONTROL_RECEIVER_ADDED', receiverId, count),
+      onReceiverRemoved: (receiverId, count) => logReceiverEvent('FLOW_CONTROL_RECEIVER_REMOVED', receiverId, count),
     };
     return flowControlSupplier({ ...stream, channel, listener }, config.flowControl);
   }

@@ -23,7 +23,7 @@ export class SenderCounters {
   readonly cycleTimeThresholdExceeded: AtomicCounter;
   readonly conductorProxyFails: AtomicCounter;
   readonly resolutionChanges: AtomicCounter;
-  readonly silentAddresses: AtomicCounter;
+  readonly unsolicitedSetupsThrottled: AtomicCounter;
   /** The number of the sender's short sends. After a short send, the sender polls the control sockets at once. */
   shortSendCount = 0;
   /** Bytes of data and heartbeats in the current pass. */
@@ -51,7 +51,7 @@ export class SenderCounters {
     this.cycleTimeThresholdExceeded = counter('SENDER_CYCLE_TIME_THRESHOLD_EXCEEDED');
     this.conductorProxyFails = counter('CONDUCTOR_PROXY_FAILS');
     this.resolutionChanges = counter('RESOLUTION_CHANGES');
-    this.silentAddresses = limitCounter(values, 'INVITATIONS');
+    this.unsolicitedSetupsThrottled = limitCounter(values, 'UNSOLICITED_SETUPS');
     this.#shortSends = counter('SHORT_SENDS');
     this.#invalidPackets = counter('INVALID_PACKETS');
     this.#retransmitsSent = counter('RETRANSMITS_SENT');

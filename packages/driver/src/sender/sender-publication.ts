@@ -52,7 +52,7 @@ import type { StreamOutput } from './stream-output.ts';
  * How often an idle stream that is polled checks the timeouts of its receivers. A stream that is not polled checks them
  * when it sends a heartbeat.
  */
-export const REST_CHECK_INTERVAL_NS = 10_000_000;
+export const IDLE_CHECK_INTERVAL_NS = 10_000_000;
 
 /** Holds a position for the length of one call, so that reading it allocates nothing. */
 const cell = new Int64Cell();
@@ -107,7 +107,7 @@ export class SenderPublication {
    * Whether no data can be sent until a control frame arrives. A pass can then skip reading the log, which would cause
    * a cache miss.
    */
-  #isMute = false;
+  #isSendBlocked = false;
 
   constructor(options: SenderPublicationOptions) {
     const { spec, log, state, output, flowControl, counters, counterValues, config, clock, events } = options;
@@ -153,7 +153,7 @@ export class SenderPublication {
     const dataSender = this.#dataSender;
     // Return early if there is nothing to do. A polling job runs in every pass, and there may be thousands of idle
     // streams.
-    if (this.#job.hasUnarmed && now.ns < this.#nextCheckNs && (this.#isMute || dataSender.isWaiting)) {
+    if (this.#job.hasUnarmedQueue && now.ns < this.#nextCheckNs && (this.#isSendBlocked || dataSender.isWaiting)) {
       return 0;
     }
     if (this.output.endpoint.acceptsPaths) {
@@ -166,8 +166,8 @@ export class SenderPublication {
     if (this.#setup.isRequested || !this.#setup.hasConnected) {
       this.#setup.poll(now);
     }
-    if (now.ns >= this.#setup.greetAtNs) {
-      this.#setup.greet(now);
+    if (now.ns >= this.#setup.nextFastSetupNs) {
+      this.#setup.sendFastSetup(now);
     }
     const shortSendCount = this.#counters.shortSendCount;
     let bytesSent = dataSender.send();
@@ -192,7 +192,7 @@ export class SenderPublication {
       this.#receipts.poll(now);
       mustPoll = true;
     }
-    this.#planVisit(now, hasSent, mustPoll);
+    this.#scheduleNextRun(now, hasSent, mustPoll);
     this.#counters.passLength += bytesSent;
     return bytesSent;
   }
@@ -216,15 +216,15 @@ export class SenderPublication {
     return bytesSent;
   }
 
-  #planVisit(now: CycleTime, hasSent: boolean, mustPoll: boolean): void {
+  #scheduleNextRun(now: CycleTime, hasSent: boolean, mustPoll: boolean): void {
     const job = this.#job;
     const isConnected = this.#setup.hasConnected;
     const heartbeatNs = this.#heartbeats.dueNs;
-    if (job.hasUnarmed) {
-      const isResting = this.#setup.isResting && !mustPoll;
-      const checkNs = Math.min(now.ns + REST_CHECK_INTERVAL_NS, isConnected ? heartbeatNs : Number.POSITIVE_INFINITY);
+    if (job.hasUnarmedQueue) {
+      const isResting = this.#setup.isIdle && !mustPoll;
+      const checkNs = Math.min(now.ns + IDLE_CHECK_INTERVAL_NS, isConnected ? heartbeatNs : Number.POSITIVE_INFINITY);
       this.#nextCheckNs = isResting ? checkNs : Number.NEGATIVE_INFINITY;
-      this.#isMute = !isConnected || (!hasSent && this.#state.isEndOfStream);
+      this.#isSendBlocked = !isConnected || (!hasSent && this.#state.isEndOfStream);
       return;
     }
     this.#nextCheckNs = Number.NEGATIVE_INFINITY;
@@ -234,11 +234,11 @@ export class SenderPublication {
     // A heartbeat time in the past means that heartbeats are not being sent at present, so wait a whole interval.
     let dueNs =
       heartbeatNs < now.ns ? now.ns + job.schedule.alignedNs(HEARTBEAT_INTERVAL_NS, this.#slackNs) : heartbeatNs;
-    if (this.#setup.quietUntilNs >= now.ns) {
-      dueNs = Math.min(dueNs, this.#setup.quietUntilNs);
+    if (this.#setup.suppressedUntilNs >= now.ns) {
+      dueNs = Math.min(dueNs, this.#setup.suppressedUntilNs);
     }
-    if (this.#setup.greetAtNs !== Number.POSITIVE_INFINITY) {
-      job.wakeAt(Math.min(dueNs + 1, this.#setup.greetAtNs));
+    if (this.#setup.nextFastSetupNs !== Number.POSITIVE_INFINITY) {
+      job.wakeAt(Math.min(dueNs + 1, this.#setup.nextFastSetupNs));
     } else if (dueNs + 1 < job.deadlineNs) {
       job.wakeAt(dueNs + 1, this.#slackNs);
     }
@@ -334,8 +334,8 @@ export class SenderPublication {
   }
 
   /** Whether to report an error frame of a receiver that has refused the SETUP. */
-  takeRefusal(): boolean {
-    return this.#setup.takeRefusal(this.#clock.now);
+  takeRejection(): boolean {
+    return this.#setup.takeRejection(this.#clock.now);
   }
 
   isReceiverLive(idLow: number, idHigh: number): boolean {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DATA_HEADER_BLOCK_LENGTH, FrameType } from '@aeron/codecs/internal';
-import { AtomicCounter, REST_DUE } from '@aeron/core/internal';
+import { AtomicCounter, IDLE_DUE } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { INITIAL_TERM_ID, MS, SECOND, SESSION_ID, STREAM_ID } from '../testing/receiver-peer.ts';
@@ -297,9 +297,9 @@ describe('back-pressure', () => {
     expect(events()).toEqual([2, 2]);
   });
 
-  it.each([1, 64])('is not counted if a pass ends at the burst limit (runs of %i)', (runLimit) => {
+  it.each([1, 64])('is not counted if a pass ends at the burst limit (runs of %i)', (maxBatchSize) => {
     const harness = new SenderHarness();
-    Object.assign(harness.world.network, { runLimit, burstLength: 3 * MTU_LENGTH + 500 });
+    Object.assign(harness.world.network, { maxBatchSize, burstLength: 3 * MTU_LENGTH + 500 });
     const peer = harness.peer(harness.open());
     const publication = harness.add();
     peer.sendStatusMessage();
@@ -548,14 +548,14 @@ describe('a duty cycle', () => {
   it('is due when there is a command, and does not count idle time as a duty cycle', () => {
     const harness = new SenderHarness();
     harness.run(2 * MS);
-    expect(harness.sender.schedule.restNs()).toBeGreaterThan(0);
+    expect(harness.sender.schedule.idleTimeNs()).toBeGreaterThan(0);
     harness.commands.offer({ kind: 'close-send-endpoint', endpointId: 1 });
-    expect(harness.sender.schedule.restNs()).toBe(REST_DUE);
+    expect(harness.sender.schedule.idleTimeNs()).toBe(IDLE_DUE);
     harness.pass();
     harness.pass();
-    expect(harness.sender.schedule.restNs()).toBeGreaterThan(0);
+    expect(harness.sender.schedule.idleTimeNs()).toBeGreaterThan(0);
     harness.world.step(500 * MS);
-    harness.sender.schedule.hasRested = true;
+    harness.sender.schedule.hasParked = true;
     harness.pass();
     expect(harness.system('SENDER_MAX_CYCLE_TIME')).toBe(1 * MS);
   });

@@ -59,7 +59,7 @@ export class Sender implements Agent {
     const outbox = new ConductorOutbox(conductor, counters.conductorProxyFails, roleName, job);
     const shared = { clock: this.#clock, schedule, counters, outbox, events };
     const commands = new SenderCommands(resources, shared, (endpoint) => this.#poll(endpoint));
-    resources.inbox.wakes(job);
+    resources.inbox.registerJob(job);
     this.roleName = roleName;
     this.schedule = schedule;
     this.#resources = resources;
@@ -128,11 +128,11 @@ export class Sender implements Agent {
    */
   #poll(endpoint: SendChannelEndpoint): number {
     const { now } = this.schedule;
-    this.#isPollDue ??= this.schedule.watches?.isWoken === true || this.#takePollTurn(now);
+    this.#isPollDue ??= this.schedule.watches?.isWoken === true || this.#isControlPollDue(now);
     return this.#isPollDue && endpoint.isOpen ? this.#controlPoller.poll(endpoint, now) : 0;
   }
 
-  #takePollTurn(now: CycleTime): boolean {
+  #isControlPollDue(now: CycleTime): boolean {
     const { config } = this.#resources;
     const isDue =
       this.#counters.passLength === 0 ||

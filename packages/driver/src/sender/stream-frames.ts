@@ -81,7 +81,7 @@ export class StreamFrames {
   constructor({ spec, log, position, output }: StreamFramesOptions) {
     const { sessionId, streamId } = spec;
     const version = FRAME_PROTOCOL_VERSION;
-    const isResponseWanted = !spec.isResponse && spec.responseCorrelationId !== NO_CORRELATION;
+    const isResponseRequested = !spec.isResponse && spec.responseCorrelationId !== NO_CORRELATION;
     this.#output = output;
     this.#log = log;
     this.#position = position;
@@ -92,7 +92,7 @@ export class StreamFrames {
       sessionId,
       streamId,
       ttl: output.endpoint.multicastTtl,
-      flags: (isResponseWanted ? SETUP_SEND_RESPONSE_FLAG : 0) | (spec.isMulticastSemantics ? SETUP_GROUP_FLAG : 0),
+      flags: (isResponseRequested ? SETUP_SEND_RESPONSE_FLAG : 0) | (spec.isMulticastSemantics ? SETUP_GROUP_FLAG : 0),
       initialTermId: spec.initialTermId,
       termLength: spec.termLength,
       mtuLength: spec.mtuLength,
@@ -194,14 +194,14 @@ export class Heartbeats {
       this.#counters.onShortSend();
     }
     // Keep the full heartbeat rate while a receiver may still have to join, or to learn that the stream has ended.
-    const mayStretch = hasReceivers && flags === HeartbeatFlags.ALIVE && !this.#spec.isMulticastSemantics;
-    const stretchedNs = Math.min(
+    const mayBackOff = hasReceivers && flags === HeartbeatFlags.ALIVE && !this.#spec.isMulticastSemantics;
+    const backoffNs = Math.min(
       2 * this.#intervalNs,
       this.#counters.publicationCount * HEARTBEAT_INTERVAL_PER_STREAM_NS,
       this.#connectionTimeoutNs / HEARTBEATS_PER_CONNECTION_TIMEOUT,
       MAX_HEARTBEAT_INTERVAL_NS,
     );
-    this.#intervalNs = Math.max(mayStretch ? stretchedNs : 0, HEARTBEAT_INTERVAL_NS) | 0;
+    this.#intervalNs = Math.max(mayBackOff ? backoffNs : 0, HEARTBEAT_INTERVAL_NS) | 0;
     this.dueNs = now.ns + this.#schedule.alignedNs(this.#intervalNs, this.#slackNs);
     this.#counters.heartbeatsSent.incrementRelease();
     return bytesSent;

@@ -10,7 +10,7 @@ import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { EndpointSockets } from './endpoint-sockets.ts';
 import type { MultiDestination } from './multi-destination.ts';
-import type { TermRun } from './term-run.ts';
+import type { TermBatch } from './term-batch.ts';
 
 /** A `SendChannelEndpoint`, as its publications see it. */
 export interface OutputEndpoint {
@@ -20,12 +20,12 @@ export interface OutputEndpoint {
   readonly isOpen: boolean;
   readonly acceptsPaths: boolean;
   readonly multicastTtl: number;
-  readonly runLimit: number;
+  readonly maxBatchSize: number;
   send(buffer: AtomicBuffer, offset: number, length: number): number;
   sendTo(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number;
-  sendRun(buffer: AtomicBuffer, offset: number, run: TermRun): number;
-  sendRunTo(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress): number;
-  hastenHandshakes(addresses: readonly SocketAddress[]): void;
+  sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): number;
+  sendBatchTo(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress): number;
+  retryHandshakesNow(addresses: readonly SocketAddress[]): void;
   removePublication(publication: { readonly spec: SenderPublicationSpec }): void;
 }
 
@@ -50,8 +50,8 @@ export class StreamOutput {
   }
 
   /** Maximum number of datagrams that one call can send. */
-  get runLimit(): number {
-    return this.endpoint.runLimit;
+  get maxBatchSize(): number {
+    return this.endpoint.maxBatchSize;
   }
 
   /** Maximum number of bytes to send in one pass. */
@@ -60,12 +60,12 @@ export class StreamOutput {
   }
 
   /** Sends a run of datagrams. @returns how many were accepted; fewer than all is a short send. */
-  sendRun(buffer: AtomicBuffer, offset: number, run: TermRun): number {
+  sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): number {
     if (!this.isResponse) {
-      return this.endpoint.sendRun(buffer, offset, run);
+      return this.endpoint.sendBatch(buffer, offset, run);
     }
     const requester = this.#requester;
-    return requester === undefined ? 0 : this.endpoint.sendRunTo(buffer, offset, run, requester);
+    return requester === undefined ? 0 : this.endpoint.sendBatchTo(buffer, offset, run, requester);
   }
 
   /** Called when a receiver requests a SETUP. A response publication sends to it from now on. */

@@ -110,7 +110,7 @@ export interface ImageSetup extends EndpointSession {
 }
 
 /** The reason for refusing a SETUP, and the address to which that refusal is sent. */
-export interface ImageRefusal extends Pick<ImageSetup, 'transportIndex' | 'controlAddress'> {
+export interface SetupRejection extends Pick<ImageSetup, 'transportIndex' | 'controlAddress'> {
   readonly reason: string;
 }
 
@@ -143,7 +143,7 @@ export type ReceiverCommand =
   | ({ readonly kind: 'request-setup' } & EndpointSession)
   | { readonly kind: 'add-image'; readonly image: ReceiverImageSpec }
   /** The answer to `create-image` if the conductor has not created the image. */
-  | ({ readonly kind: 'image-refused'; readonly refusal?: ImageRefusal } & EndpointSession)
+  | ({ readonly kind: 'setup-rejected'; readonly rejection?: SetupRejection } & EndpointSession)
   | ({ readonly kind: 'remove-cool-down' } & EndpointSession)
   | {
       readonly kind: 'add-receive-destination';
@@ -272,7 +272,7 @@ export type NativeResourceCommand =
   | { readonly kind: 'free-log'; readonly log: LogId };
 
 /** Native-resource agent → conductor. */
-export type NativeResourceAnswer =
+export type NativeResourceResponse =
   /** `result` is the channel or the address. It is missing for a log, and for a name that is unknown. */
   | { readonly kind: 'done'; readonly requestId: number; readonly result?: UdpChannel | SocketAddress | undefined }
   /** With the error code and the message for the client. */

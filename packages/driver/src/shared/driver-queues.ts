@@ -20,12 +20,12 @@ import {
   type WaitQueueName,
   withFields,
 } from '@aeron/core/internal';
-import { Explanations } from '../security/explanations.ts';
+import { DropReporter } from '../security/drop-reporter.ts';
 import { isInitiation } from '../security/wire.ts';
 import type {
   ConductorCommand,
-  NativeResourceAnswer,
   NativeResourceCommand,
+  NativeResourceResponse,
   ReceiverCommand,
   SenderCommand,
 } from './agent-commands.ts';
@@ -35,7 +35,7 @@ import { signalStreamWakes } from './stream-wakes.ts';
 /** The type of the commands in each queue. */
 export interface QueueContents {
   readonly 'to-native': NativeResourceCommand;
-  readonly 'from-native': NativeResourceAnswer;
+  readonly 'from-native': NativeResourceResponse;
   readonly 'to-sender': SenderCommand;
   readonly 'from-sender': ConductorCommand;
   readonly 'to-receiver': ReceiverCommand;
@@ -80,12 +80,12 @@ export const ERROR_INTERVAL_NS = 1_000_000_000;
 /** @source aeron-driver/DriverConductorProxy */
 export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   readonly #role: string;
-  #explanations: Explanations | undefined;
+  #explanations: DropReporter | undefined;
 
   /** @param role the name of the sending agent, for error messages. @param job the job that flushes the outbox. */
   constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string, job: Job) {
     super(conductor, () => void failedOffers.increment());
-    this.retriesIn(job);
+    this.registerRetryJob(job);
     this.#role = role;
   }
 
@@ -105,8 +105,8 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   /** Logs an explanation if an invalid packet is a handshake from a driver with transport security. */
   onInvalidPacket(bytes: Uint8Array, offset: number, length: number, address: string, nowNs: number): void {
     if (isInitiation(bytes, offset, length)) {
-      this.#explanations ??= new Explanations((error) => this.onError(error, true));
-      this.#explanations.explain('SECURITY_ENCRYPTED_PEER', nowNs / NS_PER_MS, withFields`address=${address}`);
+      this.#explanations ??= new DropReporter((error) => this.onError(error, true));
+      this.#explanations.report('SECURITY_ENCRYPTED_PEER', nowNs / NS_PER_MS, withFields`address=${address}`);
     }
   }
 }

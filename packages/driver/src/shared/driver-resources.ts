@@ -23,7 +23,7 @@ import type { CounterMemory, ResolverCounterIds } from '../naming/resolver-count
 import type { SharedSecurity } from '../security/shared-keys.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import type { LossReport } from '../status/loss-report.ts';
-import type { LimitCounters, SystemCounters } from '../status/system-counters.ts';
+import type { LimitCounterLookup, SystemCounters } from '../status/system-counters.ts';
 import type { DriverSuppliers, TerminationValidator } from './driver-suppliers.ts';
 
 /** The resources that every agent gets. */
@@ -59,7 +59,7 @@ export interface DriverResources extends AgentResources {
   readonly toClients: BroadcastTransmitter;
   readonly counters: CountersManager;
   readonly systemCounters: SystemCounters;
-  readonly limitCounters: LimitCounters;
+  readonly limitCounters: LimitCounterLookup;
   readonly lossReport: LossReport;
   /** Limits of the operating system for socket buffers. */
   readonly socketBufferLimits: SocketBufferLimits;

@@ -22,27 +22,27 @@ const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
  * The error codes with which deleting an empty directory may fail although nothing is wrong: the directory is a mount
  * point, or its parent is not writable for this process.
  */
-const FIXED_DIRECTORY_CODES: ReadonlySet<unknown> = new Set(['EBUSY', 'EROFS', 'EACCES']);
+const UNDELETABLE_DIRECTORY_CODES: ReadonlySet<unknown> = new Set(['EBUSY', 'EROFS', 'EACCES']);
 
 /**
  * The state of the directory's previous driver. `unknown` means that there was none, that it was another Aeron
  * implementation, or that the file system has no locks.
  */
-export type LastDriver = 'active' | 'ended' | 'unknown';
+export type PreviousDriver = 'active' | 'ended' | 'unknown';
 
 export class OwnedDirectory {
-  readonly lastDriver: LastDriver;
+  readonly previousDriver: PreviousDriver;
   readonly #files: Files;
   readonly #path: string;
   readonly #lock: OpenFile;
   #isTemporary = false;
   #isReleased = false;
 
-  private constructor(files: Files, path: string, lock: OpenFile, lastDriver: LastDriver) {
+  private constructor(files: Files, path: string, lock: OpenFile, previousDriver: PreviousDriver) {
     this.#files = files;
     this.#path = path;
     this.#lock = lock;
-    this.lastDriver = lastDriver;
+    this.previousDriver = previousDriver;
   }
 
   /** Creates the directory if necessary, and tries to lock it. Then call `takeOver` or `leave`. */
@@ -86,7 +86,7 @@ export class OwnedDirectory {
   /** Leaves the directory to another driver. */
   leave(): void {
     try {
-      if (this.lastDriver === 'unknown' && this.#lock.length() === 0 && !isRemoved(this.#files, this.#lock)) {
+      if (this.previousDriver === 'unknown' && this.#lock.length() === 0 && !isRemoved(this.#files, this.#lock)) {
         this.#files.deleteFile(this.#lock.path);
       }
     } finally {
@@ -115,9 +115,9 @@ export class OwnedDirectory {
         deleteDirectory(files, this.#path, this.#lock);
         return;
       }
-      for (const folder of [PUBLICATIONS_DIRECTORY, IMAGES_DIRECTORY].map((name) => `${this.#path}/${name}`)) {
-        if (files.kind(folder) === 'directory') {
-          deleteContent(files, folder);
+      for (const directory of [PUBLICATIONS_DIRECTORY, IMAGES_DIRECTORY].map((name) => `${this.#path}/${name}`)) {
+        if (files.kind(directory) === 'directory') {
+          deleteContent(files, directory);
         }
       }
     } finally {
@@ -144,7 +144,7 @@ export function deleteDirectory(files: Files, path: string, lock?: OpenFile): vo
       files.deleteTree(path);
     }
   } catch (error) {
-    if (!FIXED_DIRECTORY_CODES.has((error as { code?: unknown }).code)) {
+    if (!UNDELETABLE_DIRECTORY_CODES.has((error as { code?: unknown }).code)) {
       throw error;
     }
   }
@@ -169,7 +169,7 @@ export function removeIfAbandoned(files: Files, path: string): void {
     const lockPath = `${path}/${LOCK_FILE}`;
     // Try the lock only if the lock file's length marks the directory as temporary. A driver that is just starting has
     // an empty lock file, and must not find its lock taken by this check.
-    const isOwn = files.canonical(lockPath) === lockPath && files.isOfOtherUser?.(path) !== true;
+    const isOwn = files.canonical(lockPath) === lockPath && files.isOwnedByOtherUser?.(path) !== true;
     if (!isOwn || files.length(lockPath) !== TEMPORARY.length) {
       return;
     }

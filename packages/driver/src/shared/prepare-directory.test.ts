@@ -186,7 +186,7 @@ describe('preparing the directory', () => {
     const [saved] = platform.files.list('/dev/shm').filter((name) => name.endsWith('-error.log'));
     expect(saved).toMatch(/^aeron-sim-\d{4}(-\d\d){5}-\d{3}\+0000-error\.log$/);
     expect(Buffer.from(platform.files.read(`/dev/shm/${saved}`)).toString()).toContain('what went wrong');
-    expect(notices).toEqual([`Existing errors saved to: /dev/shm/${saved} [EARLIER_ERRORS]`]);
+    expect(notices).toEqual([`Existing errors saved to: /dev/shm/${saved} [PREVIOUS_RUN_ERRORS]`]);
   });
 
   it('prints that error log instead, if the driver is to leave nothing behind', async () => {

@@ -10,7 +10,7 @@ import {
   type CncFile,
   cncFilePath,
   type DriverActivityPlatform,
-  type DriverLookOptions,
+  type DriverCheckOptions,
   IMAGES_DIRECTORY,
   isDriverRunning,
   mapCncFile,
@@ -40,10 +40,10 @@ import { signalShutdown } from './create-cnc-file.ts';
 import {
   deleteDirectory,
   emptyDirectory,
-  type LastDriver,
   LOCK_FILE,
   LOST_AND_FOUND,
   OwnedDirectory,
+  type PreviousDriver,
   removeAbandonedDirectories,
 } from './owned-directory.ts';
 
@@ -107,22 +107,22 @@ export async function prepareDirectory(
     if (config.dirWarnIfExists) {
       preparation.logger.log('DIRECTORY_EXISTS', `${path} exists`);
     }
-    onFiles(path, 'delete', () => refuseOtherFiles(files, path));
+    withFileErrors(path, 'delete', () => checkNoForeignFiles(files, path));
     // A directory of another user is deleted and created again, because its owner could replace the driver's files.
-    const isForeign = files.isOfOtherUser?.(path) === true;
+    const isForeign = files.isOwnedByOtherUser?.(path) === true;
     if (isForeign && !config.dirDeleteOnStart) {
       await inspectOldDriver(platform, config, preparation, 'unknown');
     }
     if (isForeign || config.dirDeleteOnStart) {
-      onFiles(path, 'delete', () => (isForeign ? deleteDirectory : emptyDirectory)(files, path));
+      withFileErrors(path, 'delete', () => (isForeign ? deleteDirectory : emptyDirectory)(files, path));
     }
   }
-  const directory = onFiles(path, 'create', () => OwnedDirectory.lock(files, path));
+  const directory = withFileErrors(path, 'create', () => OwnedDirectory.lock(files, path));
   try {
-    if (kind === 'directory' || directory.lastDriver === 'active') {
-      await inspectOldDriver(platform, config, preparation, directory.lastDriver);
+    if (kind === 'directory' || directory.previousDriver === 'active') {
+      await inspectOldDriver(platform, config, preparation, directory.previousDriver);
     }
-    onFiles(path, 'delete', () => directory.takeOver(config.dirDeleteOnShutdown));
+    withFileErrors(path, 'delete', () => directory.takeOver(config.dirDeleteOnShutdown));
     return directory;
   } catch (error) {
     directory.leave();
@@ -134,7 +134,7 @@ export async function prepareDirectory(
  * Throws if the directory has files that are not a driver's, and no cnc.dat. So a wrong aeron.dir does not make the
  * driver delete the user's files.
  */
-function refuseOtherFiles(files: Files, directory: string): void {
+function checkNoForeignFiles(files: Files, directory: string): void {
   const others = files.list(directory).filter((name) => !OWN_ENTRIES.has(name));
   if (others.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
     const text = withFields`refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${others[0]}`;
@@ -150,22 +150,22 @@ async function inspectOldDriver(
   platform: DriverActivityPlatform,
   config: DriverConfig,
   { logger, signal }: Preparation,
-  lastDriver: LastDriver,
+  previousDriver: PreviousDriver,
 ): Promise<void> {
   const log = config.dirWarnIfExists
     ? (text: string) => logger.log('DIRECTORY_EXISTS', text.replace(/^INFO: /, ''))
     : undefined;
-  const driverTimeoutMs = lastDriver === 'unknown' ? config.driverTimeoutMs : 0;
+  const driverTimeoutMs = previousDriver === 'unknown' ? config.driverTimeoutMs : 0;
   const cnc = await mapOldCncFile(platform, { ...config, driverTimeoutMs }, { log, signal }).catch((error: unknown) => {
-    if (lastDriver === 'unknown' || !isAeronError(error, 'DRIVER_TIMEOUT')) {
+    if (previousDriver === 'unknown' || !isAeronError(error, 'DRIVER_TIMEOUT')) {
       throw error;
     }
     return undefined;
   });
   try {
     const hasHeartbeat = cnc !== undefined && isDriverRunning(platform, cnc, config.driverTimeoutMs, log);
-    if (lastDriver === 'active' || (lastDriver === 'unknown' && hasHeartbeat)) {
-      const isSeen = lastDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
+    if (previousDriver === 'active' || (previousDriver === 'unknown' && hasHeartbeat)) {
+      const isSeen = previousDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
       const hint = cnc === undefined ? STARTING_HINT : isSeen ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
       const details = withFields`pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
       throw new AeronError('ACTIVE_DRIVER', withFields`active media driver detected: ${details}: ${hint}`);
@@ -181,7 +181,7 @@ async function inspectOldDriver(
 async function mapOldCncFile(
   platform: DriverActivityPlatform,
   config: DriverConfig,
-  options: DriverLookOptions,
+  options: DriverCheckOptions,
 ): Promise<CncFile | undefined> {
   try {
     return await mapExistingCncFile(platform, config.aeronDirectoryName, config.driverTimeoutMs, options);
@@ -208,20 +208,20 @@ function saveErrors(
   if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
     // The stack traces are removed, because an old trace that is printed at the start would look like a new crash.
     const text = report.text.replace(/^[ \t]+at .*\n/gm, '');
-    logger.log('EARLIER_ERRORS', `the last driver in ${directory} has logged these errors:\n${text}`);
+    logger.log('PREVIOUS_RUN_ERRORS', `the last driver in ${directory} has logged these errors:\n${text}`);
   } else if (report.distinctErrorCount > 0) {
     try {
-      logger.log('EARLIER_ERRORS', `Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`);
+      logger.log('PREVIOUS_RUN_ERRORS', `Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`);
     } catch {
       // Print the errors instead. If the directory is a mount point, its parent directory is often read-only.
-      logger.log('EARLIER_ERRORS', `Existing errors can't be saved next to: ${directory}\n${report.text}`);
+      logger.log('PREVIOUS_RUN_ERRORS', `Existing errors can't be saved next to: ${directory}\n${report.text}`);
     }
   }
 }
 
 const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
 
-function onFiles<T>(path: string, action: string, work: () => T): T {
+function withFileErrors<T>(path: string, action: string, work: () => T): T {
   try {
     return work();
   } catch (error) {

@@ -40,7 +40,7 @@ const CONDUCTOR_CHANGE_OFFSET = 52;
 const GAP_TAIL_OFFSET = 56;
 const IS_REJECTED_OFFSET = 60;
 const LAST_PACKET_TIME_OFFSET = 64;
-const BOOKED_POSITION_OFFSET = 72;
+const RESERVED_POSITION_OFFSET = 72;
 const RTT_OFFSET = 80;
 const RTT_CHANGE_OFFSET = 88;
 const IS_EOS_OFFSET = 92;
@@ -61,7 +61,7 @@ export const MAX_COUNTED_LENGTH = 2 ** 28;
 /** The change number before the first change. */
 export const NO_CHANGE = 0;
 /** What a read method returns if the other thread was writing the values at that moment. */
-export const IN_CHANGE = -1;
+export const WRITE_IN_PROGRESS = -1;
 
 const cell = new Int64Cell();
 
@@ -124,14 +124,14 @@ export class SharedImageState {
   /**
    * Receiver: reads the scheduled status message into `smPosition` and `smWindowLength`.
    *
-   * @returns its change number, or IN_CHANGE if it was being written: try in the next duty cycle.
+   * @returns its change number, or WRITE_IN_PROGRESS if it was being written: try in the next duty cycle.
    */
   readStatusMessage(): number {
     const change = this.#buffer.getInt32Volatile(this.#start + SM_END_OFFSET);
     const position = this.#buffer.getInt64Volatile(this.#start + SM_POSITION_OFFSET);
     const windowLength = this.#buffer.getInt32Volatile(this.#start + SM_WINDOW_OFFSET);
     if (this.#buffer.getInt32Volatile(this.#start + SM_BEGIN_OFFSET) !== change) {
-      return IN_CHANGE;
+      return WRITE_IN_PROGRESS;
     }
     this.smPosition = position;
     this.smWindowLength = windowLength;
@@ -194,7 +194,7 @@ export class SharedImageState {
     const termOffset = this.#buffer.getInt32Volatile(this.#start + LOSS_TERM_OFFSET_OFFSET);
     const length = this.#buffer.getInt32Volatile(this.#start + LOSS_LENGTH_OFFSET);
     if (this.#buffer.getInt32Volatile(this.#start + LOSS_BEGIN_OFFSET) !== change) {
-      return IN_CHANGE;
+      return WRITE_IN_PROGRESS;
     }
     this.lossTermId = termId;
     this.lossTermOffset = termOffset;
@@ -233,12 +233,12 @@ export class SharedImageState {
   }
 
   /** Writer: conductor. The receiver may write the log below this position. 0 if there is no such limit. */
-  get bookedPosition(): number {
-    return this.#buffer.getInt64Volatile(this.#start + BOOKED_POSITION_OFFSET);
+  get reservedPosition(): number {
+    return this.#buffer.getInt64Volatile(this.#start + RESERVED_POSITION_OFFSET);
   }
-  set bookedPosition(position: number) {
+  set reservedPosition(position: number) {
     cell.value = position;
-    storeInt64ReleaseCell(this.#buffer, (this.#start + BOOKED_POSITION_OFFSET) >> 3, cell);
+    storeInt64ReleaseCell(this.#buffer, (this.#start + RESERVED_POSITION_OFFSET) >> 3, cell);
   }
 
   /** Writer: receiver. The total length of the stream's received datagrams. Counting stops at `MAX_COUNTED_LENGTH`. */

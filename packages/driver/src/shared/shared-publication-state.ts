@@ -16,7 +16,7 @@ export const GROUP_RESEND_LENGTH = 256 * 1024;
 const RECEIVERS_OFFSET = 0;
 const HAS_UNICAST_EOS_OFFSET = 4;
 const RESEND_START_POSITION_OFFSET = 8;
-const ANSWERED_REQUEST_COUNT_OFFSET = 16;
+const COMPLETED_REQUEST_COUNT_OFFSET = 16;
 const HAS_SPIES_OFFSET = 64;
 const IS_END_OF_STREAM_OFFSET = 68;
 const IS_REVOKED_OFFSET = 72;
@@ -68,7 +68,7 @@ export class SharedPublicationState {
    * Whether both `hasReceivers` and `hasRequiredReceivers` are true. A non-atomic load is enough, because no later read
    * depends on the result.
    */
-  get isReceived(): boolean {
+  get hasAllReceivers(): boolean {
     return this.#buffer.getInt32(this.#start + RECEIVERS_OFFSET) === ALL_RECEIVERS;
   }
 
@@ -90,11 +90,11 @@ export class SharedPublicationState {
   }
 
   /** Writer: sender. The number of the publishers' receipt requests that the sender has answered. */
-  get answeredRequestCount(): number {
-    return this.#buffer.getInt32Volatile(this.#start + ANSWERED_REQUEST_COUNT_OFFSET);
+  get completedRequestCount(): number {
+    return this.#buffer.getInt32Volatile(this.#start + COMPLETED_REQUEST_COUNT_OFFSET);
   }
-  set answeredRequestCount(value: number) {
-    this.#buffer.putInt32Release(this.#start + ANSWERED_REQUEST_COUNT_OFFSET, value);
+  set completedRequestCount(value: number) {
+    this.#buffer.putInt32Release(this.#start + COMPLETED_REQUEST_COUNT_OFFSET, value);
   }
 
   /** Writer: conductor. Whether spies read the publication. */

@@ -113,7 +113,7 @@ export function newChannelCounter(
 }
 
 /**
- * Allocates the counter for the bound address of one socket. Call `showBoundAddress` when it is bound.
+ * Allocates the counter for the bound address of one socket. Call `publishBoundAddress` when it is bound.
  *
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
  * @source aeron-driver/SendLocalSocketAddress, aeron-driver/ReceiveLocalSocketAddress
@@ -134,7 +134,7 @@ export function newLocalSocketAddress(
  *
  * @source aeron-client/LocalSocketAddressStatus
  */
-export function showBoundAddress(counters: CountersManager, counter: AtomicCounter, boundAddress: string): void {
+export function publishBoundAddress(counters: CountersManager, counter: AtomicCounter, boundAddress: string): void {
   checkBoundAddress(boundAddress);
   counters.setCounterKey(counter.id, (key) => {
     key.putUint8Array(TEXT_OFFSET, new TextEncoder().encode(boundAddress));

@@ -3,7 +3,7 @@
  * Publishes events about the drivers of this process on diagnostics channels of Node. Runs in the thread that launches
  * the driver.
  */
-import { type DiagnosticChannel, type Diagnostics, widenTexts } from '@aeron/core/internal';
+import { type DiagnosticChannel, type Diagnostics, widenStrings } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
 /** These fields are in all messages. */
@@ -25,7 +25,7 @@ export interface DriverDiagnosticMessages {
 export type DriverChannelName = keyof DriverDiagnosticMessages;
 
 /** Names of the diagnostics channels on which the driver publishes. */
-export const DRIVER_CHANNELS = /* @__PURE__ */ widenTexts({
+export const DRIVER_CHANNELS = /* @__PURE__ */ widenStrings({
   'aeron:driver:launch': { doc: 'A driver was launched, and clients can connect.', fields: [] },
   'aeron:driver:close': { doc: 'A driver has stopped. `error` is set if it has failed.', fields: ['error'] },
   'aeron:driver:error': { doc: 'The driver has reported an error, which is also in its error log.', fields: ['error'] },

@@ -56,7 +56,7 @@ export function logClientMessage(
     return;
   }
   if (event === 'CMD_IN_TERMINATE_DRIVER') {
-    const withoutToken = blankToken(buffer, offset, length);
+    const withoutToken = redactToken(buffer, offset, length);
     events.logMessage(event, withoutToken, 0, length);
   } else {
     events.logMessage(event, buffer, offset, length);
@@ -64,7 +64,7 @@ export function logClientMessage(
 }
 
 /** Returns a copy of a terminate command without the token, which is a secret. The copy keeps the token's length. */
-function blankToken(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer {
+function redactToken(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer {
   const copy = AtomicBuffer.allocate(length);
   const kept = Math.min(length, TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET + 4);
   copy.putBytes(0, buffer, offset, kept);

@@ -115,9 +115,9 @@ const NAMES = limitsOf('driver');
  */
 const FIRST_ID = SYSTEM_COUNTERS.length + 1;
 
-export type LimitCounters = (name: LimitOf<'driver'>) => { increment(): unknown };
+export type LimitCounterLookup = (name: LimitOf<'driver'>) => { increment(): unknown };
 
-export function allocateLimitCounters(counters: CountersManager): LimitCounters {
+export function allocateLimitCounters(counters: CountersManager): LimitCounterLookup {
   for (const [index, name] of NAMES.entries()) {
     const { id } = counters.newCounter(limitLabel(name), LIMIT_COUNTER_TYPE_ID);
     assert(id === FIRST_ID + index, `the counter of a limit has the wrong id: name=${name} counterId=${id}`);

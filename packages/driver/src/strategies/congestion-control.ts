@@ -171,8 +171,8 @@ export class BacklogCongestionControl implements CongestionControl {
       ? this.#pathLength >> 1
       : Math.min(this.#maxPathLength + initialWindowLength / RECOVERY_STEPS_PER_WINDOW, maxWindowLength) | 0;
     // The path length shrinks only slowly, because a short pause of the sender says nothing about the path.
-    const wantedLength = Math.max(PATH_GAIN * bytesPerNs * this.#rttNs, this.#pathLength - (this.#pathLength >> 3) - 1);
-    this.#pathLength = Math.min(wantedLength, this.#maxPathLength) | 0;
+    const targetLength = Math.max(PATH_GAIN * bytesPerNs * this.#rttNs, this.#pathLength - (this.#pathLength >> 3) - 1);
+    this.#pathLength = Math.min(targetLength, this.#maxPathLength) | 0;
     this.#hasLost = false;
     this.#periodStartNs = nowNs;
     this.#periodStartPosition = position;
@@ -207,7 +207,7 @@ const CUBIC_OPTIONS: OptionKinds<CubicOptions> = {
   mtuLength: Expect.required(Expect.integer(1)),
   maxWindowLength: Expect.required(Expect.integer(1)),
   measureRtt: Expect.required(Expect.boolean),
-  initialRttNs: Expect.required(Expect.natural),
+  initialRttNs: Expect.required(Expect.nonNegativeInteger),
   tcpMode: Expect.required(Expect.boolean),
   onRtt: Expect.required(Expect.function),
   onWindow: Expect.required(Expect.function),

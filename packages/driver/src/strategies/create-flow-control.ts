@@ -108,7 +108,7 @@ export function parseFlowControl(text: string): FlowControlParameter {
   const [name, ...options] = text.split(',');
   const strategy = STRATEGIES.find((candidate) => candidate === name);
   if (strategy === undefined) {
-    refuse(text, `unsupported strategy: ${name}`);
+    throwInvalidFlowControl(text, `unsupported strategy: ${name}`);
   }
   let groupTag: bigint | undefined;
   let groupMinSize: number | undefined;
@@ -117,15 +117,15 @@ export function parseFlowControl(text: string): FlowControlParameter {
   for (const option of options) {
     const value = option.slice(option.indexOf(':') + 1);
     if (option.startsWith('t:')) {
-      receiverTimeoutNs = parseDurationNs(value) ?? refuse(text, `receiver timeout: ${value}`);
+      receiverTimeoutNs = parseDurationNs(value) ?? throwInvalidFlowControl(text, `receiver timeout: ${value}`);
     } else if (option.startsWith('rrwm:')) {
-      receiverWindowMultiple = naturalNumber(text, 'retransmit receiver window multiple', value, 1);
+      receiverWindowMultiple = parseWholeNumber(text, 'retransmit receiver window multiple', value, 1);
     } else if (option.startsWith('g:')) {
       const [tag, minSize] = splitGroup(value);
       groupTag = tag === '' || strategy !== 'tagged' ? undefined : parseTag(text, tag);
-      groupMinSize = minSize === undefined ? undefined : naturalNumber(text, 'group min size', minSize, 0);
+      groupMinSize = minSize === undefined ? undefined : parseWholeNumber(text, 'group min size', minSize, 0);
     } else {
-      refuse(text, `unknown option: ${option}`);
+      throwInvalidFlowControl(text, `unknown option: ${option}`);
     }
   }
   return { strategy, groupTag, groupMinSize, receiverTimeoutNs, receiverWindowMultiple };
@@ -138,20 +138,20 @@ function splitGroup(value: string): [string, string | undefined] {
 
 function parseTag(text: string, tag: string): bigint {
   if (!/^-?\d+$/.test(tag) || BigInt.asIntN(INT64_BITS, BigInt(tag)) !== BigInt(tag)) {
-    refuse(text, `group tag: ${tag}`);
+    throwInvalidFlowControl(text, `group tag: ${tag}`);
   }
   return BigInt(tag);
 }
 
-function naturalNumber(text: string, what: string, value: string, minimum: number): number {
+function parseWholeNumber(text: string, what: string, value: string, minimum: number): number {
   const number = /^\d+$/.test(value) ? Number(value) : -1;
   if (number < minimum || number > 0x7fffffff) {
-    refuse(text, `${what}: ${value}`);
+    throwInvalidFlowControl(text, `${what}: ${value}`);
   }
   return number;
 }
 
-function refuse(text: string, why: string): never {
+function throwInvalidFlowControl(text: string, why: string): never {
   throw new AeronError('INVALID_ARGUMENT', withFields`invalid flow control: fc=${text} ${why}`);
 }
 

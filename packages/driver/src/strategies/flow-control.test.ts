@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { receiverReport as report, REPORTED_WINDOW_LENGTH as WINDOW } from '../testing/receiver-peer.ts';
 import { parseFlowControl, WindowFlowControl } from './create-flow-control.ts';
-import { bothWords, highWord, lowWord } from './flow-control.ts';
+import { highWord, joinWords, lowWord } from './flow-control.ts';
 import { MinFlowControl } from './min-flow-control.ts';
 
 const SECOND_NS = 1_000_000_000;
@@ -45,7 +45,7 @@ describe('64-bit values as two words', () => {
   it.each([0n, 1n, -1n, 0x7fff_ffff_ffff_ffffn, -(2n ** 63n), 0x1234_5678_9abc_def0n, -5_000_000_000n])(
     'are %s',
     (value) => {
-      expect(bothWords(lowWord(value), highWord(value))).toBe(value);
+      expect(joinWords(lowWord(value), highWord(value))).toBe(value);
     },
   );
 });

@@ -31,7 +31,7 @@ export function highWord(value: bigint): number {
 }
 
 /** Joins two words to a 64-bit value. */
-export function bothWords(low: number, high: number): bigint {
+export function joinWords(low: number, high: number): bigint {
   return (BigInt(high) << 32n) | BigInt(low >>> 0);
 }
 

@@ -10,7 +10,7 @@ export interface RebuildState {
    * True if `hwmPosition` was lowered to the reserved position, up to which the receiver may write the log. That
    * position can be inside a frame.
    */
-  readonly isCutShort?: boolean;
+  readonly isScanTruncated?: boolean;
   readonly initialTermId: number;
 }
 

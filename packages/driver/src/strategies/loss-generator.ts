@@ -75,8 +75,8 @@ export class FixedLossGenerator implements LossGenerator {
   /** `termOffset` and `length` give the range to drop, in bytes within the term. */
   constructor(termId: number, termOffset: number, length: number) {
     checkArgument('termId', termId, Expect.int32);
-    checkArgument('termOffset', termOffset, Expect.natural);
-    checkArgument('length', length, Expect.natural);
+    checkArgument('termOffset', termOffset, Expect.nonNegativeInteger);
+    checkArgument('length', length, Expect.nonNegativeInteger);
     this.#termId = termId;
     this.#startOffset = termOffset;
     this.#endOffset = termOffset + length;
@@ -116,9 +116,9 @@ export class MultiGapLossGenerator implements LossGenerator {
    */
   constructor(termId: number, gapRadix: number, gapLength: number, totalGaps: number) {
     checkArgument('termId', termId, Expect.int32);
-    checkArgument('gapRadix', gapRadix, Expect.natural);
-    checkArgument('gapLength', gapLength, Expect.natural);
-    checkArgument('totalGaps', totalGaps, Expect.natural);
+    checkArgument('gapRadix', gapRadix, Expect.nonNegativeInteger);
+    checkArgument('gapLength', gapLength, Expect.nonNegativeInteger);
+    checkArgument('totalGaps', totalGaps, Expect.nonNegativeInteger);
     const radix = 2 ** Math.ceil(Math.log2(Math.max(1, gapRadix)));
     if (!(gapLength < radix)) {
       throw new AeronError(
@@ -139,13 +139,13 @@ export class MultiGapLossGenerator implements LossGenerator {
     }
     const termOffset = header.termOffset;
     const endOffset = termOffset + length;
-    if (termOffset > this.#lastGapLimit || !this.#meetsGap(termOffset, endOffset)) {
+    if (termOffset > this.#lastGapLimit || !this.#overlapsGap(termOffset, endOffset)) {
       return false;
     }
     return this.#dropped.isFirstSent(header.streamId, header.sessionId, termOffset, endOffset);
   }
 
-  #meetsGap(termOffset: number, endOffset: number): boolean {
+  #overlapsGap(termOffset: number, endOffset: number): boolean {
     const gapOffset = termOffset - (termOffset % this.#gapRadix);
     const startsInGap = gapOffset > 0 && termOffset < gapOffset + Math.max(1, this.#gapLength);
     return startsInGap || endOffset > gapOffset + this.#gapRadix;

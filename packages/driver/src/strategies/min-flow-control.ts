@@ -14,10 +14,10 @@
  * @hot
  */
 import {
-  bothWords,
   type FlowControl,
   type FlowControlListener,
   highWord,
+  joinWords,
   lowWord,
   type ReceiverReport,
   retransmissionLength,
@@ -110,8 +110,8 @@ export class MinFlowControl implements FlowControl {
 
   /** @cold */
   onError(receiverId: bigint, groupTag: bigint | undefined): void {
-    const isOfGroup = this.name === 'min' || groupTag === this.#options.groupTag;
-    const receiver = isOfGroup ? this.#find(lowWord(receiverId), highWord(receiverId)) : undefined;
+    const isInGroup = this.name === 'min' || groupTag === this.#options.groupTag;
+    const receiver = isInGroup ? this.#find(lowWord(receiverId), highWord(receiverId)) : undefined;
     if (receiver !== undefined) {
       receiver.isLeaving = true;
     }
@@ -162,7 +162,7 @@ export class MinFlowControl implements FlowControl {
   #add({ receiverIdLow: idLow, receiverIdHigh: idHigh }: ReceiverReport, windowEnd: number, nowNs: number): void {
     this.#receivers.push({ idLow, idHigh, windowEnd, lastReportNs: nowNs, isLeaving: false });
     this.#heldLimit = NO_HELD_LIMIT;
-    this.#options.listener.onReceiverAdded(bothWords(idLow, idHigh), this.#receivers.length);
+    this.#options.listener.onReceiverAdded(joinWords(idLow, idHigh), this.#receivers.length);
   }
 
   /** @cold */
@@ -170,7 +170,7 @@ export class MinFlowControl implements FlowControl {
     const receivers = this.#receivers;
     receivers[index] = receivers[receivers.length - 1] as Receiver;
     receivers.pop();
-    this.#options.listener.onReceiverRemoved(bothWords(idLow, idHigh), receivers.length);
+    this.#options.listener.onReceiverRemoved(joinWords(idLow, idHigh), receivers.length);
   }
 
   /**

@@ -16,7 +16,7 @@ export const MAX_OPEN_GAPS = 64;
  * A gap is normally requested again as soon as its retransmission is known to be lost. After this many NAKs, it is
  * requested again only after its timeout, because the sender may be unable to resend it.
  */
-export const MAX_QUICK_NAKS = 16;
+export const MAX_FAST_NAKS = 16;
 
 /** The gaps as one array per field, so that a pass allocates nothing. */
 export class GapTable {
@@ -32,14 +32,14 @@ export class GapTable {
   /** 1 if data for a later NAK has arrived, which proves that this gap's retransmission was lost. Otherwise 0. */
   readonly knownLost = new Uint8Array(MAX_OPEN_GAPS);
   /** Number of NAKs that were repeated after a timeout. */
-  readonly timeOuts = new Int32Array(MAX_OPEN_GAPS);
+  readonly timeoutCounts = new Int32Array(MAX_OPEN_GAPS);
   readonly firstNakNs = new Float64Array(MAX_OPEN_GAPS);
   readonly lastNakNs = new Float64Array(MAX_OPEN_GAPS);
   /** When the next NAK is due. */
   readonly dueNs = new Float64Array(MAX_OPEN_GAPS);
   /** When to repeat the same NAK, and the interval to the following repetition. */
-  readonly repeatNs = new Float64Array(MAX_OPEN_GAPS);
-  readonly repeatDelayNs = new Float64Array(MAX_OPEN_GAPS);
+  readonly retryAtNs = new Float64Array(MAX_OPEN_GAPS);
+  readonly retryDelaysNs = new Float64Array(MAX_OPEN_GAPS);
 
   append(start: number, end: number): number {
     const index = this.count++;
@@ -55,12 +55,12 @@ export class GapTable {
     this.measured[at] = whole.measured[index] as number;
     this.nakNumbers[at] = whole.nakNumbers[index] as number;
     this.knownLost[at] = whole.knownLost[index] as number;
-    this.timeOuts[at] = whole.timeOuts[index] as number;
+    this.timeoutCounts[at] = whole.timeoutCounts[index] as number;
     this.firstNakNs[at] = whole.firstNakNs[index] as number;
     this.lastNakNs[at] = whole.lastNakNs[index] as number;
     this.dueNs[at] = whole.dueNs[index] as number;
-    this.repeatNs[at] = whole.repeatNs[index] as number;
-    this.repeatDelayNs[at] = whole.repeatDelayNs[index] as number;
+    this.retryAtNs[at] = whole.retryAtNs[index] as number;
+    this.retryDelaysNs[at] = whole.retryDelaysNs[index] as number;
     return at;
   }
 }
@@ -73,7 +73,7 @@ export class OpenGaps {
   private readonly scanner = new FrameGapScanner();
   /** The sequence numbers of the last NAK sent, and of the last NAK that the sender is known to have answered. */
   private nakNumber = 0;
-  private answeredNumber = 0;
+  private completedNumber = 0;
 
   constructor(repairTime: RepairTime) {
     this.repairTime = repairTime;
@@ -100,7 +100,7 @@ export class OpenGaps {
     table.nakCounts[index] = 0;
     table.measured[index] = 0;
     table.knownLost[index] = 0;
-    table.timeOuts[index] = 0;
+    table.timeoutCounts[index] = 0;
     table.dueNs[index] = dueNs;
     return true;
   }
@@ -129,7 +129,7 @@ export class OpenGaps {
     if (table === undefined || spare === undefined || table.count === 0) {
       return;
     }
-    const answeredBefore = this.answeredNumber;
+    const completedBefore = this.completedNumber;
     spare.count = 0;
     let hasChanged = false;
     for (let i = 0; i < table.count; i++) {
@@ -148,7 +148,7 @@ export class OpenGaps {
       this.table = spare;
       this.spare = table;
     }
-    if (this.answeredNumber !== answeredBefore) {
+    if (this.completedNumber !== completedBefore) {
       this.findLostResends(now);
     }
   }
@@ -157,13 +157,13 @@ export class OpenGaps {
   onNak(index: number, now: CycleTime): void {
     const table = this.table as GapTable;
     const nakCount = table.nakCounts[index] as number;
-    const isTimeOut = nakCount > 0 && table.knownLost[index] === 0;
+    const isTimeout = nakCount > 0 && table.knownLost[index] === 0;
     this.nakNumber = (this.nakNumber + 2) | 0;
     if (nakCount === 0) {
       table.firstNakNs[index] = now.ns;
     }
     table.nakCounts[index] = nakCount + 1;
-    table.timeOuts[index] = (table.timeOuts[index] as number) + (isTimeOut ? 1 : 0);
+    table.timeoutCounts[index] = (table.timeoutCounts[index] as number) + (isTimeout ? 1 : 0);
     table.nakNumbers[index] = this.nakNumber;
     table.knownLost[index] = 0;
     table.lastNakNs[index] = now.ns;
@@ -178,8 +178,8 @@ export class OpenGaps {
     const dueNs = now.ns + this.repairTime.reorderingNs;
     for (let i = 0; i < table.count; i++) {
       const nakCount = table.nakCounts[i] as number;
-      const isBefore = (((table.nakNumbers[i] as number) - this.answeredNumber) | 0) < 0;
-      if (nakCount > 0 && nakCount < MAX_QUICK_NAKS && isBefore) {
+      const isBefore = (((table.nakNumbers[i] as number) - this.completedNumber) | 0) < 0;
+      if (nakCount > 0 && nakCount < MAX_FAST_NAKS && isBefore) {
         table.knownLost[i] = 1;
         table.dueNs[i] = Math.min(table.dueNs[i] as number, dueNs);
       }
@@ -197,8 +197,8 @@ export class OpenGaps {
     for (let offset = firstOffset; offset < end; offset = scanner.scan(term, termId, offset, end)) {
       // If the table has room for only one more part, that part covers the whole rest of the gap, including repaired
       // ranges.
-      const isLastPlace = spare.count + laterCount + 1 >= MAX_OPEN_GAPS;
-      const partEnd = isLastPlace ? end : offset + scanner.gapLength;
+      const isLastSlot = spare.count + laterCount + 1 >= MAX_OPEN_GAPS;
+      const partEnd = isLastSlot ? end : offset + scanner.gapLength;
       const at = spare.appendPart(offset, partEnd, table, index);
       if (partEnd < end) {
         // The data after this part has arrived for the same NAK, so this part's retransmission is lost. The lower
@@ -217,17 +217,17 @@ export class OpenGaps {
     const { repairTime } = this;
     const nakCount = table.nakCounts[index] as number;
     if (nakCount === 0) {
-      repairTime.onOvertaken();
+      repairTime.onReordered();
       return;
     }
     const nakNumber = table.nakNumbers[index] as number;
-    const isAnswer = now.ns - (table.lastNakNs[index] as number) >= repairTime.shortestNs;
-    if (isAnswer && ((nakNumber - this.answeredNumber) | 0) > 0) {
-      this.answeredNumber = nakNumber;
+    const isResponse = now.ns - (table.lastNakNs[index] as number) >= repairTime.shortestNs;
+    if (isResponse && ((nakNumber - this.completedNumber) | 0) > 0) {
+      this.completedNumber = nakNumber;
     }
     if (table.measured[index] === 0) {
       table.measured[index] = 1;
-      if ((table.timeOuts[index] as number) > 0) {
+      if ((table.timeoutCounts[index] as number) > 0) {
         repairTime.onLateRepair(now.ns - (table.firstNakNs[index] as number));
       } else {
         repairTime.onRepair(now.ns - (table.lastNakNs[index] as number));

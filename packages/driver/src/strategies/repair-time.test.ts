@@ -79,7 +79,7 @@ describe('estimated repair time', () => {
         repairTime.onRepair(i * 100 * US);
       }
       if (i === 5) {
-        repairTimes[1].onOvertaken();
+        repairTimes[1].onReordered();
       }
     }
     expect(repairTimes[0].estimateNs).toBe(3 * 800 * US);
@@ -96,7 +96,7 @@ describe('estimated repair time', () => {
     };
     expect(repair(63)).toBe(repairTime.estimateNs / 4);
     expect(repair(1)).toBe(0);
-    repairTime.onOvertaken();
+    repairTime.onReordered();
     expect(repair(63)).toBeGreaterThan(0);
     expect(repair(1)).toBe(0);
     repairTime.onRepair(100 * US); // so soon that it can hardly have been sent again

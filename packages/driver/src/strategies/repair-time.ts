@@ -18,7 +18,7 @@ export const MAX_REPAIR_NS = 1_000_000_000;
 /** Number of repairs before the mean is used. Until then the longest one serves as the mean. */
 const FIRST_REPAIRS = 8;
 /** After this many consecutive repairs without reordering, frames are assumed to arrive in order. */
-const REORDERING_MEMORY = 64;
+const REORDERING_WINDOW = 64;
 
 const MEAN_GAIN = 1 / 8;
 const EARLY_GAIN = 1 / 32;
@@ -32,13 +32,13 @@ const DEVIATIONS = 4;
 const ESTIMATE = 0;
 const MEAN = 1;
 const DEVIATION = 2;
-const LONGEST = 3;
+const MAXIMUM = 3;
 
 export class RepairTime {
   readonly #minNs: number;
   readonly #times = new Float64Array(4);
   #earlyCount = 0;
-  #overtakenCountdown = REORDERING_MEMORY;
+  #reorderingCountdown = REORDERING_WINDOW;
 
   /** @param minNs lower bound of the estimate. */
   constructor(minNs: number) {
@@ -65,12 +65,12 @@ export class RepairTime {
    * same fraction of the round trip as in TCP (RFC 8985). It is zero while frames arrive in order.
    */
   get reorderingNs(): number {
-    return this.#overtakenCountdown > 0 ? Math.min(this.estimateNs / 4, UNMEASURED_REPAIR_NS) : 0;
+    return this.#reorderingCountdown > 0 ? Math.min(this.estimateNs / 4, UNMEASURED_REPAIR_NS) : 0;
   }
 
   /** Called when a gap was filled without a retransmission. */
-  onOvertaken(): void {
-    this.#overtakenCountdown = REORDERING_MEMORY;
+  onReordered(): void {
+    this.#reorderingCountdown = REORDERING_WINDOW;
     // Stop collecting early repairs. This path reorders frames, so what looks like an early repair may be the original
     // frame.
     this.#earlyCount = FIRST_REPAIRS;
@@ -82,9 +82,9 @@ export class RepairTime {
     const meanNs = times[MEAN] as number;
     const deviationNs = times[DEVIATION] as number;
     if (elapsedNs < meanNs / 8 && this.#earlyCount === FIRST_REPAIRS) {
-      this.onOvertaken();
-    } else if (this.#overtakenCountdown > 0) {
-      this.#overtakenCountdown--;
+      this.onReordered();
+    } else if (this.#reorderingCountdown > 0) {
+      this.#reorderingCountdown--;
     }
     if (elapsedNs >= meanNs / 2) {
       this.#earlyCount = FIRST_REPAIRS;
@@ -116,11 +116,11 @@ export class RepairTime {
    */
   #onFirstRepair(elapsedNs: number): void {
     const times = this.#times;
-    times[LONGEST] = Math.max(times[LONGEST] as number, elapsedNs);
+    times[MAXIMUM] = Math.max(times[MAXIMUM] as number, elapsedNs);
     this.#earlyCount++;
     if (this.#earlyCount === FIRST_REPAIRS) {
-      times[MEAN] = times[LONGEST];
-      times[DEVIATION] = times[LONGEST] / 2;
+      times[MEAN] = times[MAXIMUM];
+      times[DEVIATION] = times[MAXIMUM] / 2;
     }
   }
 

@@ -3,7 +3,7 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { beginFrame, putFrame } from '../testing/term-frame.ts';
 import { StaticDelayGenerator } from './feedback-delay.ts';
-import { MAX_OPEN_GAPS, MAX_QUICK_NAKS } from './open-gaps.ts';
+import { MAX_FAST_NAKS, MAX_OPEN_GAPS } from './open-gaps.ts';
 import { UNMEASURED_REPAIR_NS } from './repair-time.ts';
 import { retryDelayNs, WindowLossDetector } from './window-loss-detector.ts';
 
@@ -26,7 +26,7 @@ class Fixture {
   room = Number.POSITIVE_INFINITY;
   hwmPosition = 0;
   rebuildPosition = 0;
-  bookedPosition = Number.POSITIVE_INFINITY;
+  reservedPosition = Number.POSITIVE_INFINITY;
   readonly detector = new WindowLossDetector(new StaticDelayGenerator(DELAY_NS, RETRY_NS), {
     request: (...gap) => this.#ask('!', ...gap),
     requestAgain: (...gap) => this.#ask('', ...gap),
@@ -56,12 +56,12 @@ class Fixture {
   pass(nowNs: number): string[] {
     this.asked.length = 0;
     const { rebuildPosition } = this;
-    const hwmPosition = Math.min(this.hwmPosition, this.bookedPosition);
-    const isCutShort = hwmPosition < this.hwmPosition;
+    const hwmPosition = Math.min(this.hwmPosition, this.reservedPosition);
+    const isScanTruncated = hwmPosition < this.hwmPosition;
     if (rebuildPosition >= hwmPosition) {
       this.detector.onComplete({ ns: nowNs });
     } else {
-      const state = { rebuildPosition, hwmPosition, isCutShort, initialTermId: INITIAL_TERM_ID };
+      const state = { rebuildPosition, hwmPosition, isScanTruncated, initialTermId: INITIAL_TERM_ID };
       const complete = this.detector.scan(this.term, state, { ns: nowNs });
       this.rebuildPosition = Math.max(rebuildPosition, rebuildPosition - (rebuildPosition % TERM_LENGTH) + complete);
     }
@@ -249,7 +249,7 @@ describe('window loss detector', () => {
       fixture.receive(never + 2 * i);
       count += fixture.pass(nowNs + DELAY_NS + 1).includes(`@${never}+2`) ? 1 : 0;
     }
-    expect(count).toBe(MAX_QUICK_NAKS - 1);
+    expect(count).toBe(MAX_FAST_NAKS - 1);
   });
 
   it('waits for the rest of a gap while the retransmission continues', () => {
@@ -281,11 +281,11 @@ describe('window loss detector', () => {
     const fixture = new Fixture();
     fixture.receive(0);
     fixture.hwmPosition = 6 * FRAME;
-    fixture.bookedPosition = 3.5 * FRAME;
+    fixture.reservedPosition = 3.5 * FRAME;
     fixture.pass(0);
     expect(fixture.pass(DELAY_NS)).toEqual(['!@1+2.5']);
     fixture.receive(1, 2);
-    fixture.bookedPosition = 100 * FRAME;
+    fixture.reservedPosition = 100 * FRAME;
     fixture.pass(2 * DELAY_NS);
     expect(fixture.pass(2 * LONG_NS)).toEqual(['!@3+3']);
   });

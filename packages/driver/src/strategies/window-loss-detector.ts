@@ -32,7 +32,7 @@ import { type GapTable, OpenGaps } from './open-gaps.ts';
 import { RepairTime, UNMEASURED_REPAIR_NS } from './repair-time.ts';
 
 /** Length of the shortest frame. */
-const FORGET_LENGTH = 32;
+const RESET_NAK_BYTES = 32;
 const NONE = -1;
 
 /** Sends NAKs. Each method returns whether the NAK was accepted; if not, the next pass tries again. */
@@ -56,7 +56,7 @@ export class WindowLossDetector implements ImageLossDetector {
   /** All gaps before this offset are known. */
   private scannedOffset = 0;
   /** The offset at which the last scan stopped because it reached the reserved position, or `NONE`. */
-  private cutOffset = NONE;
+  private scanStopOffset = NONE;
   /** The range of the last NAK, which the sender remembers. */
   private lastTermId = 0;
   private lastStart = NONE;
@@ -99,21 +99,21 @@ export class WindowLossDetector implements ImageLossDetector {
     const limitOffset = isLastTerm ? hwmPosition & (termLength - 1) : termLength;
     this.completeOffset = completeOffset(termBuffer, Math.max(this.completeOffset, rebuildOffset), limitOffset);
     this.gaps.update(termBuffer, this.termId, this.completeOffset, now);
-    if (this.scannedOffset === this.cutOffset && limitOffset > this.cutOffset) {
+    if (this.scannedOffset === this.scanStopOffset && limitOffset > this.scanStopOffset) {
       // The last scan stopped at the reserved position, so the last gap may end inside a frame. A sender resends only
       // whole frames, so a NAK for either part of that frame would never bring it. Therefore the gaps are searched
       // again.
       this.gaps.clear();
       this.scannedOffset = this.completeOffset;
     }
-    this.cutOffset = state.isCutShort === true ? limitOffset : NONE;
-    this.look(termBuffer, Math.max(this.scannedOffset, this.completeOffset), limitOffset, now);
+    this.scanStopOffset = state.isScanTruncated === true ? limitOffset : NONE;
+    this.scanNewData(termBuffer, Math.max(this.scannedOffset, this.completeOffset), limitOffset, now);
     this.completeOffset = completeOffset(termBuffer, this.completeOffset, limitOffset);
     if (this.completeOffset < this.firstMissingOffset) {
       // What seemed to be the frame after a gap was payload that looks like a frame header (see FrameGapScanner). So
       // the gaps are searched again.
       this.gaps.clear();
-      this.look(termBuffer, this.completeOffset, limitOffset, now);
+      this.scanNewData(termBuffer, this.completeOffset, limitOffset, now);
     }
     this.ask(termBuffer, now);
     return this.completeOffset;
@@ -125,7 +125,7 @@ export class WindowLossDetector implements ImageLossDetector {
   }
 
   /** Searches the data that has arrived since the last pass for gaps. */
-  private look(termBuffer: AtomicBuffer, fromOffset: number, limitOffset: number, now: CycleTime): void {
+  private scanNewData(termBuffer: AtomicBuffer, fromOffset: number, limitOffset: number, now: CycleTime): void {
     const { scanner, gaps } = this;
     let offset = fromOffset;
     while (offset < limitOffset) {
@@ -150,17 +150,17 @@ export class WindowLossDetector implements ImageLossDetector {
     let hasRoom = true;
     for (let i = 0; i < table.count && hasRoom; i++) {
       const isNew = table.nakCounts[i] === 0;
-      const isRemembered = !isNew && this.isRemembered(table.starts[i] as number);
+      const isLingering = !isNew && this.isLingering(table.starts[i] as number);
       const waitNs = isNew && i > 0 ? this.repairTime.reorderingNs : 0;
       if ((table.dueNs[i] as number) + waitNs <= now.ns) {
-        hasRoom = (!isRemembered || this.makeForget(termBuffer)) && this.request(table, i, now);
-      } else if (isRemembered && table.count === 1 && (table.repeatNs[i] as number) <= now.ns) {
+        hasRoom = (!isLingering || this.resetSenderLinger(termBuffer)) && this.request(table, i, now);
+      } else if (isLingering && table.count === 1 && (table.retryAtNs[i] as number) <= now.ns) {
         hasRoom = this.repeat(table, i, now);
       }
     }
   }
 
-  private isRemembered(termOffset: number): boolean {
+  private isLingering(termOffset: number): boolean {
     return this.termId === this.lastTermId && termOffset >= this.lastStart && termOffset < this.lastEnd;
   }
 
@@ -176,18 +176,18 @@ export class WindowLossDetector implements ImageLossDetector {
     }
     this.remember(start, start + length);
     this.gaps.onNak(index, now);
-    table.dueNs[index] = now.ns + retryDelayNs(table.timeOuts[index] as number, this.repairTime.estimateNs);
-    const repeatDelayNs = this.delays.retryDelayNs();
-    table.repeatNs[index] = now.ns + repeatDelayNs;
-    table.repeatDelayNs[index] = 2 * repeatDelayNs;
+    table.dueNs[index] = now.ns + retryDelayNs(table.timeoutCounts[index] as number, this.repairTime.estimateNs);
+    const retryDelaysNs = this.delays.retryDelayNs();
+    table.retryAtNs[index] = now.ns + retryDelaysNs;
+    table.retryDelaysNs[index] = 2 * retryDelaysNs;
     return true;
   }
 
   private repeat(table: GapTable, index: number, now: CycleTime): boolean {
     const start = table.starts[index] as number;
-    const repeatDelayNs = table.repeatDelayNs[index] as number;
-    table.repeatNs[index] = now.ns + repeatDelayNs;
-    table.repeatDelayNs[index] = 2 * repeatDelayNs;
+    const retryDelaysNs = table.retryDelaysNs[index] as number;
+    table.retryAtNs[index] = now.ns + retryDelaysNs;
+    table.retryDelaysNs[index] = 2 * retryDelaysNs;
     return this.requests.requestAgain(this.termId, start, (table.ends[index] as number) - start);
   }
 
@@ -198,16 +198,16 @@ export class WindowLossDetector implements ImageLossDetector {
    *
    * @returns whether the NAK was accepted.
    */
-  private makeForget(termBuffer: AtomicBuffer): boolean {
+  private resetSenderLinger(termBuffer: AtomicBuffer): boolean {
     const { lastEnd } = this;
     const isUseful = this.repairTime.estimateNs < UNMEASURED_REPAIR_NS;
     if (!isUseful || lastEnd >= this.scannedOffset || termBuffer.getInt32(lastEnd) <= 0) {
       return true; // skip the extra NAK, as Java Aeron always does
     }
-    if (!this.requests.requestAgain(this.termId, lastEnd, FORGET_LENGTH)) {
+    if (!this.requests.requestAgain(this.termId, lastEnd, RESET_NAK_BYTES)) {
       return false;
     }
-    this.remember(lastEnd, lastEnd + FORGET_LENGTH);
+    this.remember(lastEnd, lastEnd + RESET_NAK_BYTES);
     return true;
   }
 
@@ -221,9 +221,9 @@ export class WindowLossDetector implements ImageLossDetector {
 /**
  * Returns the delay until the next NAK for a gap. The delay doubles with each timeout, up to a limit.
  *
- * @param timeOuts the number of timeouts of the gap, including the one that caused this NAK.
+ * @param timeoutCounts the number of timeouts of the gap, including the one that caused this NAK.
  * @returns the delay in nanoseconds.
  */
-export function retryDelayNs(timeOuts: number, repairNs: number): number {
-  return Math.min(repairNs * 2 ** timeOuts, Math.max(UNMEASURED_REPAIR_NS, repairNs));
+export function retryDelayNs(timeoutCounts: number, repairNs: number): number {
+  return Math.min(repairNs * 2 ** timeoutCounts, Math.max(UNMEASURED_REPAIR_NS, repairNs));
 }

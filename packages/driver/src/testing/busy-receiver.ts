@@ -41,7 +41,7 @@ class LoopSocket implements DatagramSocket {
   readonly isReconnecting = false;
   readonly reconnectError = undefined;
   readonly droppedCount = 0;
-  readonly runLimit = 1;
+  readonly maxBatchSize = 1;
   readonly burstLength = UNBOUNDED_BURST;
   readonly bytes = new Uint8Array(START + PACKET_COUNT * PACKET_LENGTH);
   isBusy = false;
@@ -63,7 +63,7 @@ class LoopSocket implements DatagramSocket {
     return length;
   }
 
-  sendRun(_source: Uint8Array, _offset: number, _lengths: Int32Array, count: number): number {
+  sendBatch(_source: Uint8Array, _offset: number, _lengths: Int32Array, count: number): number {
     return count;
   }
 
@@ -125,7 +125,7 @@ export function busyReceiver() {
       }
       pass();
     },
-    answer: (): void => {
+    response: (): void => {
       socket.isBusy = false;
       image.state.scheduleStatusMessage(FIRST_POSITION, 4096);
       image.state.scheduleLoss(INITIAL_TERM_ID, 0, 64);

@@ -13,7 +13,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, AtomicCounter, type DatagramSocket, UNBOUNDED_BURST } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
-import { REST_CHECK_INTERVAL_NS } from '../sender/sender-publication.ts';
+import { IDLE_CHECK_INTERVAL_NS } from '../sender/sender-publication.ts';
 import { TERM_LENGTH } from './ipc-log.ts';
 import { INITIAL_TERM_ID, ipv4, RECEIVER_ADDRESS, SESSION_ID, STREAM_ID } from './receiver-peer.ts';
 import { RECEIVER_PORT, SenderHarness } from './sender-harness.ts';
@@ -41,9 +41,9 @@ function feedbackSocket(frames: AtomicBuffer, isAsked: () => boolean): DatagramS
     isReconnecting: false,
     reconnectError: undefined,
     droppedCount: 0,
-    runLimit: 1,
+    maxBatchSize: 1,
     burstLength: UNBOUNDED_BURST,
-    sendRun: (_source, _offset, _lengths, count) => count,
+    sendBatch: (_source, _offset, _lengths, count) => count,
     poll: (handler, context) => {
       if (!isAsked()) {
         return 0;
@@ -105,7 +105,7 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
   return {
     /** Does only the test's own work of each pass, without running the sender. */
     prepare: () => {
-      nowNs += REST_CHECK_INTERVAL_NS;
+      nowNs += IDLE_CHECK_INTERVAL_NS;
       clock.nanoTime();
       position.set(start);
     },
@@ -114,7 +114,7 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
      * notices that only at its next periodic check, so the clock is advanced to that check.
      */
     passes: () => {
-      nowNs += REST_CHECK_INTERVAL_NS;
+      nowNs += IDLE_CHECK_INTERVAL_NS;
       position.set(start);
       harness.sender.doWork();
       harness.sender.doWork();

@@ -41,7 +41,7 @@ import { createStateMemory } from '../shared/state-table.ts';
 import { findDriverEvents } from '../status/driver-events.ts';
 import { createLossReportFile, LossReport } from '../status/loss-report.ts';
 import { SystemCounters } from '../status/system-counters.ts';
-import { HandDrivenAgents } from './hand-driven-agents.ts';
+import { ManualAgents } from './manual-agents.ts';
 
 const RING_RECORDS_LENGTH = 64 * 1024;
 const BROADCAST_RECORDS_LENGTH = 1024 * 1024;
@@ -81,7 +81,7 @@ export class ConductorHarness {
   readonly conductor: DriverConductor;
   readonly nativeResourceAgent: NativeResourceAgent;
   /** Replaces sender and receiver. */
-  readonly agents: HandDrivenAgents;
+  readonly agents: ManualAgents;
   /** Errors that the conductor has reported. */
   readonly errors: Error[] = [];
   terminationRequests = 0;
@@ -131,7 +131,7 @@ export class ConductorHarness {
       },
     };
     const queues = new ThreadLocalQueues<QueueContents>();
-    this.agents = new HandDrivenAgents(queues, resources.stateMemory);
+    this.agents = new ManualAgents(queues, resources.stateMemory);
     this.nativeResourceAgent = createNativeResourceAgent(resources, queues);
     this.conductor = new DriverConductor(resources, queues);
     this.nativeResourceAgent.onStart();

@@ -39,7 +39,7 @@ export class FuzzSocket implements DatagramSocket {
   readonly isReconnecting = false;
   readonly reconnectError = undefined;
   readonly droppedCount = 0;
-  readonly runLimit = 1;
+  readonly maxBatchSize = 1;
   readonly burstLength = UNBOUNDED_BURST;
   readonly bytes = new Uint8Array(MAX_LENGTH * BATCH_COUNT);
   readonly lengths: number[] = [];
@@ -72,7 +72,7 @@ export class FuzzSocket implements DatagramSocket {
     return length;
   }
 
-  sendRun(_source: Uint8Array, _offset: number, _lengths: Int32Array, count: number): number {
+  sendBatch(_source: Uint8Array, _offset: number, _lengths: Int32Array, count: number): number {
     this.sentCount += count;
     return count;
   }

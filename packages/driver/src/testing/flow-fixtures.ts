@@ -4,7 +4,7 @@ import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { ImageFlow } from '../conductor/image-flow.ts';
 import { IpcFlow } from '../conductor/ipc-flow.ts';
-import type { LogBooking } from '../conductor/log-booking.ts';
+import type { LogReservation } from '../conductor/log-reservation.ts';
 import { PeerBudgets } from '../conductor/peer-budgets.ts';
 import { PublicationFlow } from '../conductor/publication-flow.ts';
 import { resolveDriverConfig } from '../config/driver-config.ts';
@@ -22,7 +22,7 @@ export const FRAME = 1024;
 export const TERM_ID = 9;
 
 /** The booking of a log that is not sparse, which limits nothing. */
-export function wholeLogBooking(): LogBooking {
+export function wholeLogReservation(): LogReservation {
   const platform = new SimulatedWorld(1).platform('host');
   const counter = new AtomicCounter(AtomicBuffer.allocate(128), 0);
   const config = resolveDriverConfig({}, platform);
@@ -31,7 +31,7 @@ export function wholeLogBooking(): LogBooking {
   return new PeerBudgets(resources, platform.clock).admitLocal(wish);
 }
 
-export function ipcFlowFixture(start?: IpcLog['start'], booking?: LogBooking) {
+export function ipcFlowFixture(start?: IpcLog['start'], reservation?: LogReservation) {
   const log = new IpcLog(start);
   const publisherPosition = log.newCounter();
   const publisherLimit = log.newCounter();
@@ -41,7 +41,7 @@ export function ipcFlowFixture(start?: IpcLog['start'], booking?: LogBooking) {
     windowLength: WINDOW,
     publisherPosition,
     publisherLimit,
-    booking,
+    reservation,
   });
   const subscribe = () => {
     const position = log.newCounter();

@@ -54,7 +54,7 @@ export class GossipNode {
     this.counterIds = allocateResolverCounters(this.counters, config);
     this.resolver = createNameResolver(config, this.counterIds, {
       clock: this.platform.clock,
-      names: this.platform.names,
+      dns: this.platform.dns,
       datagrams: this.platform.datagrams,
       events: NO_DRIVER_EVENTS,
       counters: this.counters,

@@ -38,7 +38,7 @@ const COUNTER_LENGTH = 128;
 const STATE_COUNT = 128;
 /** Counter ids of the first image. Each additional image uses the next three. */
 const FIRST_COUNTER_ID = 60;
-const COUNTERS_OF_IMAGE = 3;
+const COUNTERS_PER_IMAGE = 3;
 const PAGE_SIZE = 4096;
 
 const RECEIVER_CONFIG: ReceiverConfig = {
@@ -56,7 +56,7 @@ const RECEIVER_CONFIG: ReceiverConfig = {
 };
 
 /** An image that the stand-in for the conductor has created in answer to `create-image`. */
-export interface MadeImage {
+export interface CreatedImage {
   readonly spec: ReceiverImageSpec;
   readonly log: LogBuffers;
   readonly state: SharedImageState;
@@ -83,8 +83,8 @@ export class ReceiverHarness {
   readonly peer: SenderPeer;
   readonly peers: SenderPeer[] = [];
   /** Commands from the receiver to the conductor that no test has taken yet. */
-  readonly told: ConductorCommand[] = [];
-  readonly images: MadeImage[] = [];
+  readonly conductorCommands: ConductorCommand[] = [];
+  readonly images: CreatedImage[] = [];
   /** The options with which the conductor's stand-in creates images. If undefined, it creates no images. */
   imageOptions: Partial<ReceiverImageSpec> | undefined = {};
   #imageCount = 0;
@@ -138,7 +138,7 @@ export class ReceiverHarness {
     this.peer.take();
   }
 
-  get image(): MadeImage {
+  get image(): CreatedImage {
     const image = this.images.at(-1);
     if (image === undefined) {
       throw new Error('no image was created');
@@ -183,7 +183,7 @@ export class ReceiverHarness {
   work(): number {
     const workCount = this.receiver.doWork();
     this.conductor.drain((command) => {
-      this.told.push(command);
+      this.conductorCommands.push(command);
       if (command.kind === 'create-image' && this.imageOptions !== undefined) {
         this.makeImage(command, this.imageOptions);
       }
@@ -198,8 +198,12 @@ export class ReceiverHarness {
   take<K extends ConductorCommand['kind']>(kind: K): Extract<ConductorCommand, { kind: K }>[] {
     const isWanted = (command: ConductorCommand): command is Extract<ConductorCommand, { kind: K }> =>
       command.kind === kind;
-    const taken = this.told.filter(isWanted);
-    this.told.splice(0, this.told.length, ...this.told.filter((command) => !isWanted(command)));
+    const taken = this.conductorCommands.filter(isWanted);
+    this.conductorCommands.splice(
+      0,
+      this.conductorCommands.length,
+      ...this.conductorCommands.filter((command) => !isWanted(command)),
+    );
     return taken;
   }
 
@@ -214,7 +218,7 @@ export class ReceiverHarness {
   makeImage(
     created: Extract<ConductorCommand, { kind: 'create-image' }>,
     options: Partial<ReceiverImageSpec> = {},
-  ): MadeImage {
+  ): CreatedImage {
     const index = this.#imageCount++;
     const correlationId = 1000 + index;
     const { streamId, sessionId, initialTermId, activeTermId, termOffset, termLength, mtuLength } = created;
@@ -234,7 +238,7 @@ export class ReceiverHarness {
       type: LogBufferType.PUBLICATION_IMAGE,
     });
     const [hwmCounterId, rebuildPositionCounterId, naksSentCounterId] = [0, 1, 2].map(
-      (i) => FIRST_COUNTER_ID + index * COUNTERS_OF_IMAGE + i,
+      (i) => FIRST_COUNTER_ID + index * COUNTERS_PER_IMAGE + i,
     ) as [number, number, number];
     const spec: ReceiverImageSpec = {
       ...created,
@@ -251,7 +255,7 @@ export class ReceiverHarness {
     };
     const counter = (id: number): AtomicCounter => new AtomicCounter(this.values, id);
     const position = computePosition(activeTermId, termOffset, termLength, initialTermId);
-    const image: MadeImage = {
+    const image: CreatedImage = {
       spec,
       log,
       state: new SharedImageState(stateSlot(this.stateMemory, index)),

@@ -7,7 +7,7 @@ import { type Agent, AgentInvoker, CompositeAgent, createRingQueueMemory } from 
 import { DriverConductor } from '../conductor/driver-conductor.ts';
 import { probeSocketBuffers } from '../config/socket-buffer-limits.ts';
 import { AssembledDriver, createAgent } from '../launch/assembled-driver.ts';
-import { hooksOf, type MediaDriverOptions, planLaunch } from '../launch/media-driver-options.ts';
+import { createHooks, type MediaDriverOptions, resolveLaunchConfig } from '../launch/media-driver-options.ts';
 import { QUEUE_NAMES, type QueueContents, threadQueues } from '../shared/driver-queues.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 import { prepareDirectory } from '../shared/prepare-directory.ts';
@@ -22,10 +22,10 @@ export interface SteppedDriver {
 
 /** @throws AeronError as `MediaDriver.launch`. */
 export async function launchWithRingQueues(options: MediaDriverOptions): Promise<SteppedDriver> {
-  const plan = planLaunch({ ...options, threadingMode: 'INVOKER' });
+  const plan = resolveLaunchConfig({ ...options, threadingMode: 'INVOKER' });
   const { platform, config } = plan;
   const diagnostics = new DriverDiagnostics(platform.diagnostics, platform.host.pid, config);
-  const hooks = hooksOf(plan, diagnostics, () => undefined);
+  const hooks = createHooks(plan, diagnostics, () => undefined);
   const { logger } = hooks;
   const socketBufferLimits = await probeSocketBuffers(config, { ...platform, logger });
   const directory = await prepareDirectory(platform, config, { logger });

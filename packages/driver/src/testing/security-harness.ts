@@ -4,7 +4,7 @@ import type { KeyRole } from '@aeron/codecs/internal';
 import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '@aeron/codecs/internal';
 import { type Cryptography, NS_PER_MS, type Platform, type SocketAddress } from '@aeron/core/internal';
 import { type SeededRandom, SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
-import { eachCounter } from '../resources/driver-security.ts';
+import { mapCounters } from '../resources/driver-security.ts';
 import { putMac } from '../security/handshake-macs.ts';
 import type { Audience, OwnKey } from '../security/keyring.ts';
 import { initiate } from '../security/noise.ts';
@@ -13,11 +13,11 @@ import { prologueOf } from '../security/secure-socket-dependencies.ts';
 import { SharedKeys } from '../security/shared-keys.ts';
 import { TransportSecurity } from '../security/transport-security.ts';
 import {
-  bytesOf,
+  concatBytes,
+  encodeString,
   header,
   INITIATION_LENGTH,
   INITIATION_MAC1_OFFSET,
-  joined,
   Kind,
   RESPONSE_LENGTH,
   RESPONSE_MAC1_OFFSET,
@@ -34,7 +34,7 @@ export function testKey(
   role: KeyRole = 'member',
   addresses: string[] = [],
 ): TestKey {
-  const privateKey = crypto.sha256(bytesOf(name));
+  const privateKey = crypto.sha256(encodeString(name));
   return { privateKey, key: encodeKey(crypto.keyPair(privateKey).publicKey), name, role, cluster: 'test', addresses };
 }
 
@@ -52,8 +52,8 @@ export function writeKeys(world: SimulatedWorld, host: string, own: TestKey, pee
   const platform = world.platform(host);
   const { files } = platform;
   files.createDirectories('/keys');
-  files.write(KEY_OPTIONS.securityKeyFile, bytesOf(formatPrivateKey(own.privateKey, own.cluster)));
-  files.write(KEY_OPTIONS.securityPeersFile, bytesOf(peers.map(formatPeer).join('\n')));
+  files.write(KEY_OPTIONS.securityKeyFile, encodeString(formatPrivateKey(own.privateKey, own.cluster)));
+  files.write(KEY_OPTIONS.securityPeersFile, encodeString(peers.map(formatPeer).join('\n')));
   for (const path of Object.values(KEY_OPTIONS)) {
     const file = files.open(path, 'read-write');
     file.sync();
@@ -64,7 +64,7 @@ export function writeKeys(world: SimulatedWorld, host: string, own: TestKey, pee
   platform.exit();
 }
 
-export interface EndOptions {
+export interface SecureEndpointOptions {
   readonly port?: number;
   readonly audience?: Audience;
   readonly keyName?: string | undefined;
@@ -74,8 +74,8 @@ export interface EndOptions {
 }
 
 /** One secure socket with its own agent. */
-export class SecureEnd {
-  readonly counts = eachCounter(() => 0);
+export class SecureEndpoint {
+  readonly counts = mapCounters(() => 0);
   readonly errors: string[] = [];
   readonly notices: string[] = [];
   readonly received: string[] = [];
@@ -85,10 +85,15 @@ export class SecureEnd {
   readonly socket: SecureSocket;
   readonly #sharedKeys = new SharedKeys();
 
-  constructor(platform: Platform, address: string, keys: readonly [TestKey, ...PeerEntry[]], options: EndOptions) {
+  constructor(
+    platform: Platform,
+    address: string,
+    keys: readonly [TestKey, ...PeerEntry[]],
+    options: SecureEndpointOptions,
+  ) {
     const { port = 4000, audience = 'members', isPublisher = false, publishedPorts = [] } = options;
     this.setKeys(...keys);
-    const counters = eachCounter((name) => ({ increment: () => this.counts[name]++, set: () => undefined }));
+    const counters = mapCounters((name) => ({ increment: () => this.counts[name]++, set: () => undefined }));
     const onError = (error: Error): void => void this.errors.push(error.message);
     this.security = new TransportSecurity({
       platform,
@@ -118,7 +123,7 @@ export class SecureEnd {
   }
 
   send(text: string, target: SocketAddress): void {
-    this.socket.send(bytesOf(text), 0, text.length, target);
+    this.socket.send(encodeString(text), 0, text.length, target);
   }
 
   /**
@@ -136,13 +141,13 @@ export class SecureEnd {
   }
 
   /** An authentic initiation with a random payload. */
-  initiationWith(receiver: SecureEnd, random: SeededRandom): Uint8Array {
+  initiationWith(receiver: SecureEndpoint, random: SeededRandom): Uint8Array {
     const { crypto, keyring } = this.security.socketDependencies;
     const { publicKey } = (receiver.security.socketDependencies.keyring.own as OwnKey).peer;
     const start = header(Kind.INITIATION, random.nextInt32());
     const { pair, cluster } = keyring.own as OwnKey;
     const noise = initiate(crypto, pair, publicKey, prologueOf(start, cluster), crypto.randomBytes(32));
-    return receiver.withMac(joined(start, noise?.message ?? start, new Uint8Array(32)));
+    return receiver.withMac(concatBytes(start, noise?.message ?? start, new Uint8Array(32)));
   }
 
   pass(): void {
@@ -196,12 +201,12 @@ export class Wiretap {
   }
 }
 
-export class SecureScene {
+export class SecureFixture {
   readonly world: SimulatedWorld;
   readonly tap: Wiretap;
-  readonly ends = new Set<SecureEnd>();
+  readonly ends = new Set<SecureEndpoint>();
   readonly #crypto: Cryptography;
-  readonly #platforms = new Map<SecureEnd, { crash(): void }>();
+  readonly #platforms = new Map<SecureEndpoint, { crash(): void }>();
 
   constructor(seed = 1) {
     this.world = new SimulatedWorld(seed);
@@ -214,16 +219,16 @@ export class SecureScene {
   }
 
   /** Opens a secure socket on a host. @param keys the socket's own key, followed by the entries of its peers file. */
-  open(host: string, keys: readonly [TestKey, ...PeerEntry[]], options: EndOptions = {}): SecureEnd {
+  open(host: string, keys: readonly [TestKey, ...PeerEntry[]], options: SecureEndpointOptions = {}): SecureEndpoint {
     const platform = this.world.platform(host);
-    const end = new SecureEnd(platform, this.world.host(host).addresses[0] ?? '', keys, options);
+    const end = new SecureEndpoint(platform, this.world.host(host).addresses[0] ?? '', keys, options);
     this.ends.add(end);
     this.#platforms.set(end, platform);
     this.elapse(1);
     return end;
   }
 
-  kill(end: SecureEnd): void {
+  kill(end: SecureEndpoint): void {
     this.ends.delete(end);
     this.#platforms.get(end)?.crash();
   }

@@ -45,7 +45,7 @@ const COUNTER_LENGTH = 128;
 const STATE_COUNT = 16;
 /** Counter ids of the first publication. Each additional publication uses the next ten. */
 const FIRST_COUNTER_ID = 60;
-const COUNTERS_OF_PUBLICATION = 10;
+const COUNTERS_PER_PUBLICATION = 10;
 export const DESTINATIONS_COUNTER_ID = 50;
 
 const SENDER_CONFIG: SenderConfig = {
@@ -117,7 +117,7 @@ export function multiDestinationChannel(mode: 'manual' | 'dynamic' | 'response',
 }
 
 /** A publication from the perspective of its publisher and the conductor. */
-export class HandPublication {
+export class ManualPublication {
   readonly spec: SenderPublicationSpec;
   readonly log: LogBuffers;
   readonly state: SharedPublicationState;
@@ -176,13 +176,13 @@ export class SenderHarness {
   readonly platform: SimulatedPlatform;
   readonly receiverPlatform: SimulatedPlatform;
   readonly commands = new ThreadLocalQueue<SenderCommand>();
-  readonly answers: ThreadLocalQueue<ConductorCommand>;
+  readonly responses: ThreadLocalQueue<ConductorCommand>;
   readonly values = new AtomicBuffer(new SharedArrayBuffer(COUNTER_COUNT * COUNTER_LENGTH));
   readonly stateMemory = createStateMemory(STATE_COUNT);
   readonly sender: Sender;
   readonly peers: ReceiverPeer[] = [];
   /** Commands from the sender to the conductor that no test has taken yet. */
-  readonly told: ConductorCommand[] = [];
+  readonly conductorCommands: ConductorCommand[] = [];
   /** Whether the conductor accepts commands. */
   isConductorAwake = true;
   #publicationCount = 0;
@@ -193,7 +193,7 @@ export class SenderHarness {
     this.world.host('receiver', { addresses: [RECEIVER_ADDRESS, '10.0.0.3', '10.0.0.4'] });
     this.platform = this.world.platform('sender');
     this.receiverPlatform = this.world.platform('receiver');
-    this.answers = new ThreadLocalQueue<ConductorCommand>(conductorCapacity);
+    this.responses = new ThreadLocalQueue<ConductorCommand>(conductorCapacity);
     this.platform.files.createDirectories('/dev/shm/aeron/publications');
     this.sender = new Sender({
       clock: this.platform.clock,
@@ -201,7 +201,7 @@ export class SenderHarness {
       mapper: this.platform.mapper,
       randomInt32: () => this.platform.host.randomInt32(),
       inbox: this.commands,
-      conductor: this.answers,
+      conductor: this.responses,
       config: { ...SENDER_CONFIG, ...config },
       counterValues: this.values,
       stateMemory: this.stateMemory,
@@ -227,7 +227,7 @@ export class SenderHarness {
       peer.poll();
     }
     if (this.isConductorAwake) {
-      this.answers.drain((command) => this.told.push(command), 100);
+      this.responses.drain((command) => this.conductorCommands.push(command), 100);
     }
     return work;
   }
@@ -250,7 +250,7 @@ export class SenderHarness {
     this.run(MS, MS / 4);
     const opened = this.take('endpoint-opened')[0];
     if (opened === undefined) {
-      throw new Error(`endpoint did not open: ${JSON.stringify(this.told)}`);
+      throw new Error(`endpoint did not open: ${JSON.stringify(this.conductorCommands)}`);
     }
     return opened.localAddress;
   }
@@ -265,9 +265,9 @@ export class SenderHarness {
   }
 
   /** Creates a publication with its log, like the conductor. The sender does not know it yet. */
-  create(overrides: Partial<SenderPublicationSpec> = {}, start = { termCount: 0, termOffset: 0 }): HandPublication {
+  create(overrides: Partial<SenderPublicationSpec> = {}, start = { termCount: 0, termOffset: 0 }): ManualPublication {
     const index = this.#publicationCount++;
-    const counterId = FIRST_COUNTER_ID + index * COUNTERS_OF_PUBLICATION;
+    const counterId = FIRST_COUNTER_ID + index * COUNTERS_PER_PUBLICATION;
     const registrationId = overrides.registrationId ?? 500 + index;
     const termId = (INITIAL_TERM_ID + start.termCount) | 0;
     const spec: SenderPublicationSpec = {
@@ -298,11 +298,11 @@ export class SenderHarness {
     new AtomicCounter(this.values, spec.senderPositionCounterId).set(startPosition);
     new AtomicCounter(this.values, spec.senderLimitCounterId).set(startPosition);
     const state = new SharedPublicationState(stateSlot(this.stateMemory, spec.stateIndex));
-    return new HandPublication(spec, log, state, this.values);
+    return new ManualPublication(spec, log, state, this.values);
   }
 
   /** Creates a publication and adds it to the sender. */
-  add(overrides: Partial<SenderPublicationSpec> = {}, start = { termCount: 0, termOffset: 0 }): HandPublication {
+  add(overrides: Partial<SenderPublicationSpec> = {}, start = { termCount: 0, termOffset: 0 }): ManualPublication {
     const publication = this.create(overrides, start);
     this.command({ kind: 'add-publication', publication: publication.spec });
     return publication;
@@ -320,8 +320,12 @@ export class SenderHarness {
   take<Kind extends ConductorCommand['kind']>(kind: Kind): Extract<ConductorCommand, { kind: Kind }>[] {
     const isOfKind = (command: ConductorCommand): command is Extract<ConductorCommand, { kind: Kind }> =>
       command.kind === kind;
-    const taken = this.told.filter(isOfKind);
-    this.told.splice(0, this.told.length, ...this.told.filter((command) => !isOfKind(command)));
+    const taken = this.conductorCommands.filter(isOfKind);
+    this.conductorCommands.splice(
+      0,
+      this.conductorCommands.length,
+      ...this.conductorCommands.filter((command) => !isOfKind(command)),
+    );
     return taken;
   }
 }

@@ -18,14 +18,14 @@ import { type DriverConfig, resolveDriverConfig } from '../config/driver-config.
 import { createCncFile, signalReady } from '../shared/create-cnc-file.ts';
 import { createLossReportFile, LossReport } from '../status/loss-report.ts';
 import { SystemCounters } from '../status/system-counters.ts';
-import type { ToolCall } from '../tools/tool-call.ts';
+import type { ToolContext } from '../tools/tool-context.ts';
 
 const HOST = 'machine';
 const STEP_NS = 10_000_000;
 export const TOOL_DIRECTORY = '/dev/shm/aeron-tools';
 
 /** The fields that identify a stream in its counters. */
-export interface StreamOfTest {
+export interface ToolTestStream {
   readonly registrationId: number;
   readonly sessionId: number;
   readonly streamId: number;
@@ -33,7 +33,7 @@ export interface StreamOfTest {
 }
 
 /** The files of a driver that has just started, without the driver's agents. */
-export class DriverOfTest {
+export class TestDriverFiles {
   readonly cnc: CncFile;
   readonly counters: CountersManager;
   readonly errors: DistinctErrorLog;
@@ -68,7 +68,7 @@ export class DriverOfTest {
     return id;
   }
 
-  addStream(row: DriverCounterRow, stream: StreamOfTest, value: number, joinPosition?: number): number {
+  addStream(row: DriverCounterRow, stream: ToolTestStream, value: number, joinPosition?: number): number {
     return this.add(streamCounter(row, stream, joinPosition), value, stream.registrationId);
   }
 
@@ -87,27 +87,27 @@ export class ToolHarness {
   /** The platform of the tool's process. */
   readonly platform = this.world.platform(HOST);
   readonly aborting = new AbortController();
-  readonly remarks: string[] = [];
+  readonly warnings: string[] = [];
 
-  startDriver(directory = TOOL_DIRECTORY): DriverOfTest {
+  startDriver(directory = TOOL_DIRECTORY): TestDriverFiles {
     const platform = this.world.platform(HOST);
     const options = {
       aeronDirectoryName: directory,
       counterValuesBufferLength: '1m',
       conductorBufferLength: 1024 * 1024 + 768,
     };
-    return new DriverOfTest(platform, resolveDriverConfig({ options }, platform));
+    return new TestDriverFiles(platform, resolveDriverConfig({ options }, platform));
   }
 
-  call(changes: Partial<ToolCall> = {}): ToolCall {
+  call(changes: Partial<ToolContext> = {}): ToolContext {
     return {
       platform: this.platform,
       directory: TOOL_DIRECTORY,
       timeoutMs: 0,
       json: false,
       signal: this.aborting.signal,
-      remark: (text) => {
-        this.remarks.push(text);
+      printWarning: (text) => {
+        this.warnings.push(text);
       },
       ...changes,
     };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import { type DriverOfTest, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
+import { type TestDriverFiles, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { aeronStat, type StatOptions } from './aeron-stat.ts';
 import type { ScreenLine, ScrollKey } from './live-stat.ts';
 import { liveStat, type StatTerminal } from './live-stat.ts';
@@ -11,7 +11,7 @@ const ONCE: StatOptions = { updateIntervalMs: 1000, watch: false, filter: { type
 const WATCH: StatOptions = { ...ONCE, watch: true };
 
 let harness: ToolHarness;
-let driver: DriverOfTest;
+let driver: TestDriverFiles;
 let limitId: number;
 beforeEach(() => {
   harness = new ToolHarness();

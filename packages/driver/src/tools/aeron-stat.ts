@@ -14,13 +14,13 @@ import {
   printable,
   withFields,
 } from '@aeron/core/internal';
-import { type Finding, LASTING_MS } from '../observe/driver-state.ts';
+import { type Finding, MIN_DURATION_MS } from '../observe/driver-state.ts';
 import { explain } from '../observe/explain.ts';
-import { flowsOf, unseenEndsText } from '../observe/flows.ts';
+import { buildFlows, describeUnobservedEnds } from '../observe/flows.ts';
+import { formatCount } from '../observe/format.ts';
 import { MachineObserver } from '../observe/machine-observer.ts';
-import { countText } from '../observe/wording.ts';
-import { openCncFile, pause } from './driver-files.ts';
-import { type DriverSnapshot, DriverView, remarkIfGone } from './driver-snapshot.ts';
+import { openCncFile, sleep } from './driver-files.ts';
+import { type DriverSnapshot, DriverSnapshotReader, warnIfDriverStopped } from './driver-snapshot.ts';
 import {
   type CounterFilter,
   FILTER_NAMES,
@@ -30,7 +30,7 @@ import {
   statLines,
 } from './stat-text.ts';
 import { jsonLine } from './text.ts';
-import { type ToolCall, textOf } from './tool-call.ts';
+import { joinLines, type ToolContext } from './tool-context.ts';
 
 /** Options of aeron-stat. */
 export interface StatOptions {
@@ -41,15 +41,15 @@ export interface StatOptions {
 }
 
 /** @throws AeronError as `openCncFile`. */
-export async function* aeronStat(call: ToolCall, options: StatOptions): AsyncGenerator<string> {
-  const view = await DriverView.open(call);
+export async function* aeronStat(call: ToolContext, options: StatOptions): AsyncGenerator<string> {
+  const view = await DriverSnapshotReader.open(call);
   try {
-    remarkIfGone(call, view.snapshot());
+    warnIfDriverStopped(call, view.snapshot());
     do {
       const snapshot = filtered(view.snapshot(), options.filter);
-      yield call.json ? jsonLine(statDocument(snapshot)) : textOf(statLines(snapshot));
+      yield call.json ? jsonLine(statDocument(snapshot)) : joinLines(statLines(snapshot));
       if (options.watch) {
-        await pause(call.platform, options.updateIntervalMs, call.signal);
+        await sleep(call.platform, options.updateIntervalMs, call.signal);
       }
     } while (options.watch && !call.signal.aborted);
   } finally {
@@ -66,40 +66,42 @@ export function filtered(snapshot: DriverSnapshot, filter: CounterFilter): Drive
 
 const SAMPLE_INTERVAL_MS = 500;
 const SHOWN_SYMPTOM_COUNT = 5;
-const WATCH_MS = LASTING_MS + 2 * SAMPLE_INTERVAL_MS;
+const WATCH_MS = MIN_DURATION_MS + 2 * SAMPLE_INTERVAL_MS;
 
 /** @throws AeronError as `openCncFile`. */
-export async function* explainStat(call: ToolCall): AsyncGenerator<string> {
+export async function* explainStat(call: ToolContext): AsyncGenerator<string> {
   (await openCncFile(call)).close(); // waits for a driver that is starting, and fails like the other tools
   const observer = new MachineObserver(call.platform, [call.directory]);
   let drivers = observer.sample();
   for (let watchedMs = 0; watchedMs < WATCH_MS; watchedMs += SAMPLE_INTERVAL_MS) {
-    await pause(call.platform, SAMPLE_INTERVAL_MS, call.signal);
+    await sleep(call.platform, SAMPLE_INTERVAL_MS, call.signal);
     if (call.signal.aborted) {
       return;
     }
     drivers = observer.sample();
   }
-  const flows = flowsOf(drivers);
+  const flows = buildFlows(drivers);
   const findings = explain(drivers, flows);
-  const unseen = unseenEndsText(flows);
+  const unseen = describeUnobservedEnds(flows);
   if (call.json) {
     yield jsonLine({
-      findings: findings.map(jsonOf),
+      findings: findings.map(findingToJson),
       ...(unseen !== undefined && { unseen }),
     });
     return;
   }
-  const result = findings.length === 0 ? 'no problems found' : countText(findings.length, 'finding');
-  const summary = `Watched ${countText(flows.length, 'stream')} for ${WATCH_MS / 1000} s: ${result}.`;
-  yield textOf([summary, ...(unseen === undefined ? [] : [unseen]), ...findings.flatMap(linesOf)].map(printable));
+  const result = findings.length === 0 ? 'no problems found' : formatCount(findings.length, 'finding');
+  const summary = `Watched ${formatCount(flows.length, 'stream')} for ${WATCH_MS / 1000} s: ${result}.`;
+  yield joinLines(
+    [summary, ...(unseen === undefined ? [] : [unseen]), ...findings.flatMap(formatFinding)].map(printable),
+  );
 }
 
-function jsonOf({ code, severity, text, advice, symptoms }: Finding): object {
-  return { code, severity, text, advice, ...(symptoms && { symptoms: symptoms.map(jsonOf) }) };
+function findingToJson({ code, severity, text, advice, symptoms }: Finding): object {
+  return { code, severity, text, advice, ...(symptoms && { symptoms: symptoms.map(findingToJson) }) };
 }
 
-export function linesOf({ severity, text, advice, symptoms = [] }: Finding): string[] {
+export function formatFinding({ severity, text, advice, symptoms = [] }: Finding): string[] {
   // Symptoms of different streams can have the same text.
   const texts = [...new Set(symptoms.map((symptom) => symptom.text))];
   const hiddenCount = texts.length - SHOWN_SYMPTOM_COUNT;
@@ -108,7 +110,7 @@ export function linesOf({ severity, text, advice, symptoms = [] }: Finding): str
     `${severity}: ${text}`,
     `  ${advice}`,
     ...texts.slice(0, SHOWN_SYMPTOM_COUNT).map((symptom) => `  symptom: ${symptom}`),
-    ...(hiddenCount > 0 ? [`  ${countText(hiddenCount, 'more symptom')}, which --json lists`] : []),
+    ...(hiddenCount > 0 ? [`  ${formatCount(hiddenCount, 'more symptom')}, which --json lists`] : []),
   ];
 }
 

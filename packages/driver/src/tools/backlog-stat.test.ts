@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import { type DriverOfTest, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
+import { type TestDriverFiles, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { backlogStat } from './backlog-stat.ts';
 
 const COUNTER = DRIVER_COUNTERS;
@@ -9,7 +9,7 @@ const TITLE = `Command \`n Control file ${TOOL_DIRECTORY}/cnc.dat`;
 type Row = readonly [row: keyof typeof DRIVER_COUNTERS, registrationId: number, value: number, referenceId?: number];
 type Rows = readonly Row[];
 
-function addAll(driver: DriverOfTest, channel: string, rows: Rows): void {
+function addAll(driver: TestDriverFiles, channel: string, rows: Rows): void {
   for (const [name, registrationId, value, referenceId = 0] of rows) {
     const stream = { registrationId, sessionId: 3, streamId: 1001, channel };
     const id = driver.addStream(COUNTER[name], stream, value);

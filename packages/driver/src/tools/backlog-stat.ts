@@ -5,9 +5,9 @@ import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import { printable } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { groupByStream, type StreamCounter, type StreamGroup } from './counter-info.ts';
-import { remarkIfGone, takeSnapshot } from './driver-snapshot.ts';
+import { takeSnapshot, warnIfDriverStopped } from './driver-snapshot.ts';
 import { jsonLine } from './text.ts';
-import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
+import { cncFileLine, joinLines, type ToolContext } from './tool-context.ts';
 
 export interface BacklogOptions {
   /** Whether to include the subscribers that read the publication's own log, which are IPC subscribers and spies. */
@@ -15,13 +15,13 @@ export interface BacklogOptions {
 }
 
 /** @throws AeronError as `openCncFile`. */
-export async function* backlogStat(call: ToolCall, options: BacklogOptions): AsyncGenerator<string> {
+export async function* backlogStat(call: ToolContext, options: BacklogOptions): AsyncGenerator<string> {
   const snapshot = await takeSnapshot(call);
-  remarkIfGone(call, snapshot);
+  warnIfDriverStopped(call, snapshot);
   const streams = streamBacklogs(snapshot.counters);
   yield call.json
     ? jsonLine({ timestampMs: snapshot.timestampMs, path: snapshot.path, streams })
-    : textOf([cncFileLine(snapshot.path), ...streams.flatMap((stream) => backlogLines(stream, options))]);
+    : joinLines([cncFileLine(snapshot.path), ...streams.flatMap((stream) => backlogLines(stream, options))]);
 }
 
 /** Formats a stream as a small tree. */
@@ -126,18 +126,18 @@ const STREAM_TYPE_IDS: ReadonlySet<number> = new Set(Object.values(TYPE));
 function streamBacklogs(counters: readonly CopiedCounter[]): StreamBacklog[] {
   const groups = groupByStream(counters, STREAM_TYPE_IDS);
   const publishers = groups.flatMap(
-    (group) => pairOf(group.counters, TYPE.PUBLISHER_POSITION, TYPE.PUBLISHER_LIMIT) ?? [],
+    (group) => findBoundedPosition(group.counters, TYPE.PUBLISHER_POSITION, TYPE.PUBLISHER_LIMIT) ?? [],
   );
-  return groups.map((group) => backlogOf(group, publishers));
+  return groups.map((group) => computeStreamBacklog(group, publishers));
 }
 
-function backlogOf(
+function computeStreamBacklog(
   { sessionId, streamId, channel, counters }: StreamGroup,
-  publishers: readonly Pair[],
+  publishers: readonly BoundedPosition[],
 ): StreamBacklog {
-  const publisher = pairOf(counters, TYPE.PUBLISHER_POSITION, TYPE.PUBLISHER_LIMIT);
-  const sender = pairOf(counters, TYPE.SENDER_POSITION, TYPE.SENDER_LIMIT);
-  const receiver = pairOf(counters, TYPE.RECEIVER_POSITION, TYPE.RECEIVER_HWM);
+  const publisher = findBoundedPosition(counters, TYPE.PUBLISHER_POSITION, TYPE.PUBLISHER_LIMIT);
+  const sender = findBoundedPosition(counters, TYPE.SENDER_POSITION, TYPE.SENDER_LIMIT);
+  const receiver = findBoundedPosition(counters, TYPE.RECEIVER_POSITION, TYPE.RECEIVER_HWM);
   return {
     sessionId,
     streamId,
@@ -160,7 +160,7 @@ function backlogOf(
     },
     subscribers: counters
       .filter(({ typeId }) => typeId === TYPE.SUBSCRIBER_POSITION)
-      .map((counter) => subscriberOf(counter, receiver, publishers))
+      .map((counter) => computeSubscriberBacklog(counter, receiver, publishers))
       .sort((a, b) => a.registrationId - b.registrationId),
   };
 }
@@ -170,10 +170,10 @@ function backlogOf(
  * publication that it reads. The publication is looked up by that id rather than by channel, because the two URIs can
  * differ.
  */
-function subscriberOf(
+function computeSubscriberBacklog(
   { stream, value, referenceId }: StreamCounter,
-  receiver: Pair | undefined,
-  publishers: readonly Pair[],
+  receiver: BoundedPosition | undefined,
+  publishers: readonly BoundedPosition[],
 ): SubscriberBacklog {
   const publication =
     receiver === undefined
@@ -188,7 +188,7 @@ function subscriberOf(
   };
 }
 
-interface Pair {
+interface BoundedPosition {
   readonly registrationId: number;
   readonly position: bigint;
   /** The limit or high-water mark. */
@@ -199,7 +199,11 @@ interface Pair {
  * Finds a position counter and the counter of its bound. A missing counter counts as 0. If there are several counters
  * of a type, the last one is used.
  */
-function pairOf(counters: readonly StreamCounter[], positionType: number, boundType: number): Pair | undefined {
+function findBoundedPosition(
+  counters: readonly StreamCounter[],
+  positionType: number,
+  boundType: number,
+): BoundedPosition | undefined {
   const position = counters.findLast(({ typeId }) => typeId === positionType);
   const bound = counters.findLast(({ typeId }) => typeId === boundType);
   const registrationId = (position ?? bound)?.stream.registrationId;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SystemCounterId } from '@aeron/codecs/internal';
-import { type DriverOfTest, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
+import { type TestDriverFiles, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { parseIdleStatus, setControllableIdle } from './controllable-idle.ts';
 
 const ID = SystemCounterId.CONTROLLABLE_IDLE_STRATEGY;
 let harness: ToolHarness;
-let driver: DriverOfTest;
+let driver: TestDriverFiles;
 beforeEach(() => {
   harness = new ToolHarness();
   driver = harness.startDriver();
@@ -18,13 +18,13 @@ describe('set-controllable-idle-strategy', () => {
       'Set ControllableIdleStrategy status to 2\n',
     );
     expect(driver.counters.getCounterValue(ID)).toBe(2);
-    expect(harness.remarks).toEqual([]);
+    expect(harness.warnings).toEqual([]);
   });
 
   it('warns if the status was 0, because probably no agent uses it', async () => {
     const text = await harness.textOf(setControllableIdle(harness.call({ json: true }), 3));
     expect(JSON.parse(text)).toEqual({ path: `${TOOL_DIRECTORY}/cnc.dat`, counterId: ID, previous: 0, status: 3 });
-    expect(harness.remarks).toEqual([expect.stringContaining('probably no agent of this driver uses')]);
+    expect(harness.warnings).toEqual([expect.stringContaining('probably no agent of this driver uses')]);
   });
 
   it('does not write to the file of a driver that is not running', async () => {

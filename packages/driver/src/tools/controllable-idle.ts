@@ -12,9 +12,9 @@ import {
   NULL_COUNTER_ID,
   withFields,
 } from '@aeron/core/internal';
-import { checkDriverLives, openCncFile } from './driver-files.ts';
+import { checkDriverAlive, openCncFile } from './driver-files.ts';
 import { jsonLine } from './text.ts';
-import { type ToolCall, textOf } from './tool-call.ts';
+import { joinLines, type ToolContext } from './tool-context.ts';
 
 /** Names for the status values, for example `busy-spin`. */
 export const IDLE_STATUS_NAMES: ReadonlyMap<string, number> = new Map(
@@ -32,10 +32,10 @@ export function parseIdleStatus(text: string): number {
 }
 
 /** @throws AeronError as `openCncFile`; DRIVER_TIMEOUT if no driver is running; AERON if it has no such counter. */
-export async function* setControllableIdle(call: ToolCall, status: number): AsyncGenerator<string> {
+export async function* setControllableIdle(call: ToolContext, status: number): AsyncGenerator<string> {
   const cnc = await openCncFile(call, 'read-write');
   try {
-    checkDriverLives(call.platform, cnc);
+    checkDriverAlive(call.platform, cnc);
     const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     const counterId = findStatusCounter(counters);
     if (counterId === NULL_COUNTER_ID) {
@@ -44,11 +44,11 @@ export async function* setControllableIdle(call: ToolCall, status: number): Asyn
     const previous = counters.getCounterValue(counterId);
     counters.valuesBuffer.putInt64Release(counterOffset(counterId), status);
     if (previous === ControllableIdle.NOT_CONTROLLED) {
-      call.remark('The status was 0: probably no agent of this driver uses the idle strategy `controllable`.');
+      call.printWarning('The status was 0: probably no agent of this driver uses the idle strategy `controllable`.');
     }
     yield call.json
       ? jsonLine({ path: cnc.path, counterId, previous, status })
-      : textOf([`Set ControllableIdleStrategy status to ${status}`]);
+      : joinLines([`Set ControllableIdleStrategy status to ${status}`]);
   } finally {
     cnc.close();
   }

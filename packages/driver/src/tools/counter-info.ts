@@ -85,7 +85,7 @@ export function groupByStream(counters: readonly CopiedCounter[], typeIds: Reado
       addTo(groups, name, { typeId, label, referenceId, value: exactValue, stream });
     }
   }
-  return [...groups.values()].map(groupOf).sort(inOrder);
+  return [...groups.values()].map(groupOf).sort(compareStreams);
 }
 
 function groupOf(counters: readonly StreamCounter[]): StreamGroup {
@@ -93,7 +93,7 @@ function groupOf(counters: readonly StreamCounter[]): StreamGroup {
   return { sessionId, streamId, channel, counters };
 }
 
-function inOrder(a: StreamGroup, b: StreamGroup): number {
+function compareStreams(a: StreamGroup, b: StreamGroup): number {
   return a.sessionId - b.sessionId || a.streamId - b.streamId || compareText(a.channel, b.channel);
 }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DRIVER_COUNTERS, localSocketAddressCounter } from '@aeron/codecs/internal';
-import { type DriverOfTest, ToolHarness } from '../testing/tool-harness.ts';
+import { type TestDriverFiles, ToolHarness } from '../testing/tool-harness.ts';
 import { counterInfo, groupByStream } from './counter-info.ts';
-import { DriverView, heartbeatAgeMs, isDriverGone, takeSnapshot } from './driver-snapshot.ts';
+import { DriverSnapshotReader, heartbeatAgeMs, isDriverGone, takeSnapshot } from './driver-snapshot.ts';
 
 const STREAM = { registrationId: 5, sessionId: -7, streamId: 1001, channel: 'aeron:ipc' };
 
 describe('a snapshot of a driver', () => {
   const harness = new ToolHarness();
-  let driver: DriverOfTest;
+  let driver: TestDriverFiles;
   beforeAll(() => {
     driver = harness.startDriver();
   });
@@ -61,7 +61,7 @@ describe('a snapshot of a driver', () => {
 
   it('shows whether the driver is running, by the age of its heartbeat', async () => {
     driver.heartbeat();
-    const view = await harness.run(DriverView.open(harness.call()));
+    const view = await harness.run(DriverSnapshotReader.open(harness.call()));
     expect([heartbeatAgeMs(view.snapshot()), isDriverGone(view.snapshot())]).toEqual([0, false]);
     harness.world.step(10_001e6);
     expect([heartbeatAgeMs(view.snapshot()), isDriverGone(view.snapshot())]).toEqual([10_001, true]);
@@ -97,7 +97,7 @@ describe('a view of a driver', () => {
   it('follows a new driver in the same directory', async () => {
     const harness = new ToolHarness();
     const first = harness.startDriver();
-    const view = await harness.run(DriverView.open(harness.call()));
+    const view = await harness.run(DriverSnapshotReader.open(harness.call()));
     const { pid } = view.snapshot();
     harness.platform.files.deleteTree('/dev/shm/aeron-tools');
     first.toDriver.putConsumerHeartbeatTimeMs(-1);
@@ -112,7 +112,7 @@ describe('a view of a driver', () => {
   it('keeps a driver that is only slow', async () => {
     const harness = new ToolHarness();
     harness.startDriver();
-    const view = await harness.run(DriverView.open(harness.call()));
+    const view = await harness.run(DriverSnapshotReader.open(harness.call()));
     const { pid } = view.snapshot();
     harness.world.step(60_000e6);
     expect(view.snapshot()).toMatchObject({ pid });

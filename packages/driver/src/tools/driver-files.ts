@@ -5,11 +5,11 @@
  */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
 import { AeronError, isAeronError, type MessageText, withFields } from '@aeron/core/internal';
-import type { ToolCall, ToolPlatform } from './tool-call.ts';
+import type { ToolContext, ToolPlatform } from './tool-context.ts';
 
 const POLL_INTERVAL_MS = 10;
 
-export type DriverFileCall = Pick<ToolCall, 'platform' | 'directory' | 'timeoutMs' | 'signal'>;
+export type DriverFileContext = Pick<ToolContext, 'platform' | 'directory' | 'timeoutMs' | 'signal'>;
 
 /**
  * Maps the command-and-control file, and waits until the driver has finished creating it. The caller must close the
@@ -19,7 +19,7 @@ export type DriverFileCall = Pick<ToolCall, 'platform' | 'directory' | 'timeoutM
  * or MAPPING.
  */
 export async function openCncFile(
-  { platform, directory, timeoutMs, signal }: DriverFileCall,
+  { platform, directory, timeoutMs, signal }: DriverFileContext,
   access: 'read-only' | 'read-write' = 'read-only',
 ): Promise<CncFile> {
   const path = cncFilePath(directory);
@@ -32,24 +32,24 @@ export async function openCncFile(
         throw error;
       }
     }
-    await pause(platform, POLL_INTERVAL_MS, signal);
+    await sleep(platform, POLL_INTERVAL_MS, signal);
   }
 }
 
 /** @throws AeronError DRIVER_TIMEOUT if the file's driver is not running. */
-export function checkDriverLives(platform: ToolPlatform, cnc: CncFile): void {
+export function checkDriverAlive(platform: ToolPlatform, cnc: CncFile): void {
   if (!isDriverRunning(platform, cnc, DRIVER_TIMEOUT_MS)) {
-    throw new AeronError('DRIVER_TIMEOUT', goneText(cnc));
+    throw new AeronError('DRIVER_TIMEOUT', driverStoppedMessage(cnc));
   }
 }
 
 /** Error message for a file whose driver is not running. */
-export function goneText({ pid, path }: Pick<CncFile, 'pid' | 'path'>): MessageText {
+export function driverStoppedMessage({ pid, path }: Pick<CncFile, 'pid' | 'path'>): MessageText {
   return withFields`the media driver is not running: pid=${pid} path=${path}`;
 }
 
 /** Resolves after `durationMs`, or once `signal` is aborted. */
-export function pause(
+export function sleep(
   platform: Pick<ToolPlatform, 'scheduler'>,
   durationMs: number,
   signal: AbortSignal,

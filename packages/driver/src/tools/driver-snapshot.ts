@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Takes repeated snapshots of a driver, without writing to its files. If the driver restarts in the same directory, the
- * snapshots follow the new driver. Each tool has one `DriverView`.
+ * snapshots follow the new driver. Each tool has one `DriverSnapshotReader`.
  */
 import { type CncFile, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError, ManyToOneRingBuffer, plainText } from '@aeron/core/internal';
 import { type CopiedCounter, CounterTable } from '../observe/counter-table.ts';
-import { type DriverFileCall, goneText, openCncFile } from './driver-files.ts';
-import type { ToolCall, ToolPlatform } from './tool-call.ts';
+import { type DriverFileContext, driverStoppedMessage, openCncFile } from './driver-files.ts';
+import type { ToolContext, ToolPlatform } from './tool-context.ts';
 
 /** The values in a driver's file at one moment. Times are epoch ms. */
-export interface DriverInfo {
+export interface DriverFileInfo {
   readonly timestampMs: number;
   /** Path of the command-and-control file. */
   readonly path: string;
@@ -22,15 +22,15 @@ export interface DriverInfo {
   readonly heartbeatMs: number;
 }
 
-export interface DriverSnapshot extends DriverInfo {
+export interface DriverSnapshot extends DriverFileInfo {
   readonly maxCounterId: number;
   readonly counters: readonly CopiedCounter[];
 }
 
 /** If the heartbeat is older than this, check whether another driver uses the directory. */
-const SUSPICIOUS_HEARTBEAT_AGE_MS = 2_000;
+const STALE_HEARTBEAT_AGE_MS = 2_000;
 
-export class DriverView {
+export class DriverSnapshotReader {
   readonly #platform: ToolPlatform;
   #cnc: CncFile;
 
@@ -40,13 +40,13 @@ export class DriverView {
   }
 
   /** @throws AeronError as `openCncFile`. */
-  static async open(call: DriverFileCall): Promise<DriverView> {
-    return new DriverView(call.platform, await openCncFile(call));
+  static async open(call: DriverFileContext): Promise<DriverSnapshotReader> {
+    return new DriverSnapshotReader(call.platform, await openCncFile(call));
   }
 
   /** Takes a snapshot. */
   snapshot(): DriverSnapshot {
-    if (this.#platform.clock.epochMs() - heartbeatOf(this.#cnc) > SUSPICIOUS_HEARTBEAT_AGE_MS) {
+    if (this.#platform.clock.epochMs() - heartbeatOf(this.#cnc) > STALE_HEARTBEAT_AGE_MS) {
       this.#followRestart();
     }
     const cnc = this.#cnc;
@@ -84,8 +84,8 @@ export class DriverView {
 }
 
 /** Takes one snapshot of the driver of a directory. @throws AeronError as `openCncFile`. */
-export async function takeSnapshot(call: DriverFileCall): Promise<DriverSnapshot> {
-  const view = await DriverView.open(call);
+export async function takeSnapshot(call: DriverFileContext): Promise<DriverSnapshot> {
+  const view = await DriverSnapshotReader.open(call);
   try {
     return view.snapshot();
   } finally {
@@ -104,13 +104,16 @@ export function isDriverGone(snapshot: DriverSnapshot): boolean {
 }
 
 /** Warns the user, on standard error, if the driver of the snapshot is not running. */
-export function remarkIfGone({ remark }: Pick<ToolCall, 'remark'>, snapshot: DriverSnapshot): void {
+export function warnIfDriverStopped(
+  { printWarning: remark }: Pick<ToolContext, 'printWarning'>,
+  snapshot: DriverSnapshot,
+): void {
   if (isDriverGone(snapshot)) {
-    remark(plainText(goneText(snapshot)));
+    remark(plainText(driverStoppedMessage(snapshot)));
   }
 }
 
-export function driverInfo(cnc: CncFile, { clock }: ToolPlatform): DriverInfo {
+export function driverInfo(cnc: CncFile, { clock }: ToolPlatform): DriverFileInfo {
   const { path, version: cncVersion, pid, startTimestampMs } = cnc;
   return { timestampMs: clock.epochMs(), path, cncVersion, pid, startTimestampMs, heartbeatMs: heartbeatOf(cnc) };
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { CommandId } from '@aeron/codecs/internal';
-import { type DriverOfTest, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
+import { type TestDriverFiles, TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { driverTool } from './driver-tool.ts';
 import { formatDateTime, formatTime } from './text.ts';
 
 let harness: ToolHarness;
-let driver: DriverOfTest;
+let driver: TestDriverFiles;
 beforeEach(() => {
   harness = new ToolHarness();
   driver = harness.startDriver();
@@ -66,11 +66,11 @@ describe('driver-tool', () => {
 
   it('prints JSON', async () => {
     const { pid, startTimestampMs } = driver.cnc;
-    const answers = [];
+    const responses = [];
     for (const task of ['pid', 'terminate', 'describe'] as const) {
-      answers.push(JSON.parse(await harness.textOf(driverTool(harness.call({ json: true }), task))));
+      responses.push(JSON.parse(await harness.textOf(driverTool(harness.call({ json: true }), task))));
     }
     const info = { path: `${TOOL_DIRECTORY}/cnc.dat`, cncVersion: '0.2.0', pid, startTimestampMs };
-    expect(answers).toEqual([{ pid }, { pid, terminationRequested: true }, expect.objectContaining(info)]);
+    expect(responses).toEqual([{ pid }, { pid, terminationRequested: true }, expect.objectContaining(info)]);
   });
 });

@@ -8,10 +8,10 @@
 
 import { formatVersion, requestDriverTermination } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
-import { checkDriverLives, openCncFile } from './driver-files.ts';
-import { type DriverInfo, driverInfo } from './driver-snapshot.ts';
+import { checkDriverAlive, openCncFile } from './driver-files.ts';
+import { type DriverFileInfo, driverInfo } from './driver-snapshot.ts';
 import { formatDateTime, formatTime, jsonLine } from './text.ts';
-import { type ToolCall, textOf } from './tool-call.ts';
+import { joinLines, type ToolContext } from './tool-context.ts';
 
 /** The tasks of the tool. */
 export type DriverToolTask = 'describe' | 'alive' | 'pid' | 'terminate';
@@ -20,11 +20,11 @@ export type DriverToolTask = 'describe' | 'alive' | 'pid' | 'terminate';
  * @throws AeronError as `openCncFile`; DRIVER_TIMEOUT if the driver must be running for the task but is not;
  * INSUFFICIENT_CAPACITY if the buffer for commands is full.
  */
-export async function* driverTool(call: ToolCall, task: DriverToolTask): AsyncGenerator<string> {
+export async function* driverTool(call: ToolContext, task: DriverToolTask): AsyncGenerator<string> {
   const info = await readInfo(call, task);
   switch (task) {
     case 'pid':
-      yield call.json ? jsonLine({ pid: info.pid }) : textOf([String(info.pid)]);
+      yield call.json ? jsonLine({ pid: info.pid }) : joinLines([String(info.pid)]);
       break;
     case 'terminate':
       if (!requestDriverTermination(call.platform, call.directory)) {
@@ -36,12 +36,14 @@ export async function* driverTool(call: ToolCall, task: DriverToolTask): AsyncGe
       yield call.json ? jsonLine({ pid: info.pid, terminationRequested: true }) : '';
       break;
     default:
-      yield call.json ? jsonLine({ ...info, cncVersion: formatVersion(info.cncVersion) }) : textOf(driverLines(info));
+      yield call.json
+        ? jsonLine({ ...info, cncVersion: formatVersion(info.cncVersion) })
+        : joinLines(driverLines(info));
   }
 }
 
 /** Path, process id and times. */
-function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, heartbeatMs }: DriverInfo): string[] {
+function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, heartbeatMs }: DriverFileInfo): string[] {
   const times = `start: ${formatDateTime(startTimestampMs)}, activity: ${formatDateTime(heartbeatMs)}`;
   return [
     `Command \`n Control file: ${path}`,
@@ -50,11 +52,11 @@ function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, hea
   ];
 }
 
-async function readInfo(call: ToolCall, task: DriverToolTask): Promise<DriverInfo> {
+async function readInfo(call: ToolContext, task: DriverToolTask): Promise<DriverFileInfo> {
   const cnc = await openCncFile(call);
   try {
     if (task === 'terminate' || task === 'alive') {
-      checkDriverLives(call.platform, cnc);
+      checkDriverAlive(call.platform, cnc);
     }
     return driverInfo(cnc, call.platform);
   } finally {

@@ -15,9 +15,9 @@ import {
   printableError,
   withFields,
 } from '@aeron/core/internal';
-import { goneText, openCncFile } from './driver-files.ts';
+import { driverStoppedMessage, openCncFile } from './driver-files.ts';
 import { formatTimestamp, jsonLine } from './text.ts';
-import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
+import { cncFileLine, joinLines, type ToolContext } from './tool-context.ts';
 
 const LOG_ALIGNMENT = 8;
 
@@ -32,12 +32,12 @@ export interface ErrorStatOptions {
  * @throws AeronError as `openCncFile`; FILE_ACCESS, MAPPING or INVALID_ARGUMENT if `options.file` has no error log at
  * the offset.
  */
-export async function* errorStat(call: ToolCall, options: ErrorStatOptions): AsyncGenerator<string> {
+export async function* errorStat(call: ToolContext, options: ErrorStatOptions): AsyncGenerator<string> {
   const { path, title, errors } =
     options.file === undefined ? await errorsOfDriver(call) : errorsOfFile(call, options.file, options.fileOffset);
   yield call.json
     ? jsonLine({ path, distinctErrorCount: errors.length, errors })
-    : textOf([title, ...errorLines(errors)]);
+    : joinLines([title, ...errorLines(errors)]);
 }
 
 /** Each error, and the number of errors. */
@@ -57,11 +57,11 @@ interface FoundErrors {
   readonly errors: readonly DistinctError[];
 }
 
-async function errorsOfDriver(call: ToolCall): Promise<FoundErrors> {
+async function errorsOfDriver(call: ToolContext): Promise<FoundErrors> {
   const cnc = await openCncFile(call);
   try {
     if (!isDriverRunning(call.platform, cnc, DRIVER_TIMEOUT_MS)) {
-      call.remark(plainText(goneText(cnc)));
+      call.printWarning(plainText(driverStoppedMessage(cnc)));
     }
     return { path: cnc.path, title: cncFileLine(cnc.path), errors: distinctErrors(cnc.errorLog) };
   } finally {
@@ -69,7 +69,7 @@ async function errorsOfDriver(call: ToolCall): Promise<FoundErrors> {
   }
 }
 
-function errorsOfFile({ platform }: ToolCall, path: string, offset: number): FoundErrors {
+function errorsOfFile({ platform }: ToolContext, path: string, offset: number): FoundErrors {
   const mapped = platform.mapper.map(path, { access: 'read-only' });
   try {
     if (offset % LOG_ALIGNMENT !== 0 || offset >= mapped.length) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Finding } from '../observe/driver-state.ts';
-import { linesOf } from './aeron-stat.ts';
+import { formatFinding } from './aeron-stat.ts';
 
 it('lists a symptom once, even if several streams have it', () => {
   const finding = (text: string, flowKey: string): Finding => ({
@@ -12,5 +12,5 @@ it('lists a symptom once, even if several streams have it', () => {
     advice: 'advice',
   });
   const symptoms = [...'aaaaaab'].map((text, index) => finding(text, String(index)));
-  expect(linesOf({ ...finding('cause', ''), symptoms }).slice(3)).toEqual(['  symptom: a', '  symptom: b']);
+  expect(formatFinding({ ...finding('cause', ''), symptoms }).slice(3)).toEqual(['  symptom: a', '  symptom: b']);
 });

@@ -16,7 +16,7 @@ const SCALAR_LENGTH = 32;
  */
 const NONCE_PREFIX = numberToBytesLE(2n ** 256n - 2n, SCALAR_LENGTH);
 
-const partOf = (fields: object): string => Buffer.from(JSON.stringify(fields)).toString('base64url');
+const encodeTokenPart = (fields: object): string => Buffer.from(JSON.stringify(fields)).toString('base64url');
 
 function hashToScalar(...parts: Uint8Array[]): bigint {
   return scalars.create(bytesToNumberLE(createHash('sha512').update(Buffer.concat(parts)).digest()));
@@ -40,7 +40,7 @@ export function issueToken(privateKey: Uint8Array, { cluster, issuedMs, expiresM
     exp: Math.ceil(expiresMs / 1000),
     jti: id,
   };
-  const message = `${partOf({ alg: 'EdDSA', typ: KEY_TOKEN_TYPE, kid })}.${partOf(claims)}`;
+  const message = `${encodeTokenPart({ alg: 'EdDSA', typ: KEY_TOKEN_TYPE, kid })}.${encodeTokenPart(claims)}`;
   return `${message}.${signXEdDsa(privateKey, Buffer.from(message), randomBytes(64)).toString('base64url')}`;
 }
 

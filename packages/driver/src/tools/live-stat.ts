@@ -5,11 +5,11 @@ import { SystemCounterId } from '@aeron/codecs/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { filtered, type StatOptions } from './aeron-stat.ts';
 import { isErroredChannel } from './counter-info.ts';
-import { pause } from './driver-files.ts';
-import { type DriverSnapshot, DriverView, isDriverGone } from './driver-snapshot.ts';
+import { sleep } from './driver-files.ts';
+import { type DriverSnapshot, DriverSnapshotReader, isDriverGone } from './driver-snapshot.ts';
 import { type CounterFilter, counterIdWidth, counterLine, filterText, RULE_LENGTH, statHeader } from './stat-text.ts';
 import { groupDigits } from './text.ts';
-import type { ToolCall } from './tool-call.ts';
+import type { ToolContext } from './tool-context.ts';
 
 /** The parts of a terminal that this tool uses. */
 export interface StatTerminal {
@@ -28,8 +28,12 @@ export interface StatTerminal {
  *
  * @throws AeronError as `openCncFile`.
  */
-export async function liveStat(call: ToolCall, options: StatOptions, openTerminal: () => StatTerminal): Promise<void> {
-  const view = await DriverView.open(call);
+export async function liveStat(
+  call: ToolContext,
+  options: StatOptions,
+  openTerminal: () => StatTerminal,
+): Promise<void> {
+  const view = await DriverSnapshotReader.open(call);
   try {
     const terminal = openTerminal();
     try {
@@ -37,7 +41,7 @@ export async function liveStat(call: ToolCall, options: StatOptions, openTermina
       terminal.onChange((key) => screen.scroll(key));
       while (!call.signal.aborted) {
         screen.look();
-        await pause(call.platform, options.updateIntervalMs, call.signal);
+        await sleep(call.platform, options.updateIntervalMs, call.signal);
       }
     } finally {
       terminal.close();
@@ -48,14 +52,14 @@ export async function liveStat(call: ToolCall, options: StatOptions, openTermina
 }
 
 class LiveScreen {
-  readonly #view: DriverView;
+  readonly #view: DriverSnapshotReader;
   readonly #options: StatOptions;
   readonly #terminal: StatTerminal;
   #top = 0;
   #snapshot: DriverSnapshot | undefined;
   #previous: DriverSnapshot | undefined;
 
-  constructor(view: DriverView, options: StatOptions, terminal: StatTerminal) {
+  constructor(view: DriverSnapshotReader, options: StatOptions, terminal: StatTerminal) {
     this.#view = view;
     this.#options = options;
     this.#terminal = terminal;
@@ -73,7 +77,7 @@ class LiveScreen {
       return;
     }
     const { rows, columns } = this.#terminal;
-    this.#top = scrolled(this.#top, key, pageLength(rows), snapshot.counters.length);
+    this.#top = scrollOffsetAfter(this.#top, key, pageLength(rows), snapshot.counters.length);
     const { filter } = this.#options;
     this.#terminal.draw(screenLines({ snapshot, previous: this.#previous, filter, rows, columns, top: this.#top }));
   }
@@ -201,7 +205,7 @@ function footer({ snapshot, filter, top }: ScreenView, shown: number): string {
 export type ScrollKey = 'up' | 'down' | 'pageup' | 'pagedown' | 'home' | 'end';
 
 /** Returns the index of the first visible counter after a key press. */
-export function scrolled(top: number, key: ScrollKey | undefined, page: number, total: number): number {
+export function scrollOffsetAfter(top: number, key: ScrollKey | undefined, page: number, total: number): number {
   const last = Math.max(total - page, 0);
   const wanted = {
     up: top - 1,

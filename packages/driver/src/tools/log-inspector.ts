@@ -22,7 +22,7 @@ import {
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { printableLines } from '@aeron/core/internal';
 import { formatLongDate, jsonLine } from './text.ts';
-import { type ToolCall, textOf } from './tool-call.ts';
+import { joinLines, type ToolContext } from './tool-context.ts';
 
 const RULE = '='.repeat(70);
 const FLAG_BITS = 8;
@@ -40,19 +40,21 @@ export interface InspectOptions {
 }
 
 /** @throws AeronError LOG_BUFFER_CORRUPT if the file is not a log; FILE_ACCESS or MAPPING if it can't be read. */
-export function* inspectLog({ platform, json, signal }: ToolCall, options: InspectOptions): Generator<string> {
+export function* inspectLog({ platform, json, signal }: ToolContext, options: InspectOptions): Generator<string> {
   const log = LogBuffers.map(platform.mapper, options.path, 'read-only');
   try {
     const info = logInfo(log);
-    yield json ? jsonLine(logDocument(options.path, info)) : textOf(titleLines(options.path, platform.clock.epochMs()));
-    yield json ? '' : textOf(infoLines(info, options.skipDefaultHeader));
+    yield json
+      ? jsonLine(logDocument(options.path, info))
+      : joinLines(titleLines(options.path, platform.clock.epochMs()));
+    yield json ? '' : joinLines(infoLines(info, options.skipDefaultHeader));
     for (const [index, term] of log.terms.entries()) {
-      yield json ? '' : textOf(['', RULE, `Index ${index} Term Data`, '']);
+      yield json ? '' : joinLines(['', RULE, `Index ${index} Term Data`, '']);
       for (const place of framesOf(term, options.scanOverZeroes)) {
         if (signal.aborted) {
           return;
         }
-        yield* json ? frameDocument(index, place, options) : frameText(place, options);
+        yield* json ? frameDocument(index, place, options) : formatFrame(place, options);
       }
     }
   } finally {
@@ -99,7 +101,7 @@ function flagBits({ flags }: DataHeaderFlyweight): string {
   return flags.toString(2).padStart(FLAG_BITS, '0');
 }
 
-function* frameText(place: FramePlace, options: InspectOptions): Generator<string> {
+function* formatFrame(place: FrameSlot, options: InspectOptions): Generator<string> {
   yield `${place.offset}: ${headerText(place.header)}\n`;
   if (place.kind !== 'zeros') {
     yield* bodyOf(place, options);
@@ -107,7 +109,7 @@ function* frameText(place: FramePlace, options: InspectOptions): Generator<strin
   }
 }
 
-function bodyOf({ header, bodyOffset, bodyLength }: FramePlace, options: InspectOptions): Generator<string> {
+function bodyOf({ header, bodyOffset, bodyLength }: FrameSlot, options: InspectOptions): Generator<string> {
   const length = Math.min(bodyLength, options.dumpLimit);
   return bodyText(header.buffer, bodyOffset, length, options.format, options.visible);
 }
@@ -117,7 +119,7 @@ function logDocument(path: string, { defaultHeader, ...info }: LogInfo): object 
 }
 
 /** Formats a frame, complete or not, as a line of JSON. Yields nothing for a gap. */
-function* frameDocument(partition: number, place: FramePlace, options: InspectOptions): Generator<string> {
+function* frameDocument(partition: number, place: FrameSlot, options: InspectOptions): Generator<string> {
   if (place.kind === 'frame' || place.header.frameLength < 0) {
     const isComplete = place.kind === 'frame';
     const body = isComplete ? [...bodyOf(place, { ...options, visible: false })].join('') : undefined;
@@ -237,11 +239,11 @@ function tailInfo({ metadata, termLength, initialTermId }: LogBuffers, index: nu
  * - `zeros`: no frame; the iteration continues behind it.
  * - `rest`: no frame, or an incomplete one; the iteration ends.
  */
-export type PlaceKind = 'frame' | 'zeros' | 'rest';
+export type FrameSlotKind = 'frame' | 'zeros' | 'rest';
 
 /** A position in a term where a header can be. */
-export interface FramePlace {
-  readonly kind: PlaceKind;
+export interface FrameSlot {
+  readonly kind: FrameSlotKind;
   /** Offset in the term, bytes. */
   readonly offset: number;
   /** Valid until the next step of the iteration. */
@@ -252,7 +254,7 @@ export interface FramePlace {
 }
 
 /** @param scanOverZeroes whether to continue after gaps, which a late join or a loss leaves. */
-export function* framesOf(term: AtomicBuffer, scanOverZeroes: boolean): Generator<FramePlace> {
+export function* framesOf(term: AtomicBuffer, scanOverZeroes: boolean): Generator<FrameSlot> {
   const header = new DataHeaderFlyweight();
   for (let offset = 0; offset + HEADER_LENGTH <= term.capacity; ) {
     header.wrap(term, offset);

@@ -4,7 +4,7 @@ import { cncFilePath, lossReportPath, readLossReport, type StreamLoss } from '@a
 import { AeronError, AtomicBuffer, printable } from '@aeron/core/internal';
 import { openCncFile } from './driver-files.ts';
 import { formatTimestamp, jsonLine } from './text.ts';
-import { type ToolCall, textOf } from './tool-call.ts';
+import { joinLines, type ToolContext } from './tool-context.ts';
 
 const HEADER =
   '#OBSERVATION_COUNT,TOTAL_BYTES_LOST,FIRST_OBSERVATION,LAST_OBSERVATION,SESSION_ID,STREAM_ID,CHANNEL,SOURCE';
@@ -13,7 +13,7 @@ const HEADER =
  * @throws AeronError FILE_ACCESS if the report does not exist or can't be read; CNC_NOT_READY if there is no driver;
  * MAPPING.
  */
-export async function* lossStat(call: ToolCall): AsyncGenerator<string> {
+export async function* lossStat(call: ToolContext): AsyncGenerator<string> {
   const { platform, directory, json } = call;
   const path = lossReportPath(directory);
   if (platform.files.kind(path) === 'none') {
@@ -28,7 +28,7 @@ export async function* lossStat(call: ToolCall): AsyncGenerator<string> {
   const mapped = platform.mapper.map(path, { access: 'read-only' });
   try {
     const losses = readLossReport(new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length));
-    yield json ? jsonLine({ path, losses }) : textOf(lossLines(losses));
+    yield json ? jsonLine({ path, losses }) : joinLines(lossLines(losses));
   } finally {
     mapped.unmap();
   }

@@ -13,7 +13,7 @@ import {
 import fc from 'fast-check';
 import { CopiedCounter } from '../observe/counter-table.ts';
 import type { DriverSnapshot } from './driver-snapshot.ts';
-import { pageLength, type ScreenView, screenLines, scrolled } from './live-stat.ts';
+import { pageLength, type ScreenView, screenLines, scrollOffsetAfter } from './live-stat.ts';
 
 const NOW_MS = 1_700_000_000_000;
 
@@ -145,11 +145,11 @@ describe('scrolling', () => {
     [17, undefined, 17],
     [60, undefined, 40],
   ] as const)('from %d by %s goes to %d', (top, key, expected) => {
-    expect(scrolled(top, key, 10, 50)).toBe(expected);
+    expect(scrollOffsetAfter(top, key, 10, 50)).toBe(expected);
   });
 
   it('does not scroll if everything fits', () => {
-    expect((['down', 'pagedown', 'end'] as const).map((key) => scrolled(0, key, 10, 10))).toEqual([0, 0, 0]);
+    expect((['down', 'pagedown', 'end'] as const).map((key) => scrollOffsetAfter(0, key, 10, 10))).toEqual([0, 0, 0]);
     expect(pageLength(2)).toBe(1);
   });
 });

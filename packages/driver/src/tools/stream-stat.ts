@@ -5,18 +5,18 @@ import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import { printable } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { groupByStream, type StreamCounter } from './counter-info.ts';
-import { remarkIfGone, takeSnapshot } from './driver-snapshot.ts';
+import { takeSnapshot, warnIfDriverStopped } from './driver-snapshot.ts';
 import { jsonLine } from './text.ts';
-import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
+import { cncFileLine, joinLines, type ToolContext } from './tool-context.ts';
 
 /** @throws AeronError as `openCncFile`. */
-export async function* streamStat(call: ToolCall): AsyncGenerator<string> {
+export async function* streamStat(call: ToolContext): AsyncGenerator<string> {
   const snapshot = await takeSnapshot(call);
-  remarkIfGone(call, snapshot);
+  warnIfDriverStopped(call, snapshot);
   const streams = streamPositions(snapshot.counters);
   yield call.json
     ? jsonLine({ timestampMs: snapshot.timestampMs, path: snapshot.path, streams })
-    : textOf([cncFileLine(snapshot.path), ...streams.map(streamLine)]);
+    : joinLines([cncFileLine(snapshot.path), ...streams.map(streamLine)]);
 }
 
 /** `sessionId=1 streamId=2 channel=aeron:ipc : pub-pos:5:128 …` */
@@ -27,7 +27,7 @@ function streamLine({ sessionId, streamId, channel, positions }: StreamPositions
 
 // Groups the position counters by stream. Pure. @source aeron-samples/StreamStat
 
-export interface StreamPosition {
+export interface PositionCounter {
   /** Start of the counter's label, such as `pub-lmt`. */
   readonly name: string;
   readonly registrationId: number;
@@ -39,7 +39,7 @@ export interface StreamPositions {
   readonly streamId: number;
   /** The channel URI. Counters may truncate it, so this is the longest version in their keys and labels. */
   readonly channel: string;
-  readonly positions: readonly StreamPosition[];
+  readonly positions: readonly PositionCounter[];
 }
 
 const STREAM_TYPE_IDS: ReadonlySet<number> = new Set([

@@ -13,20 +13,20 @@ const ZONE_NAME = new Intl.DateTimeFormat('en-US', { timeZoneName: 'short' });
 
 /** `HH:mm:ss` */
 export function formatTime(epochMs: number): string {
-  const date = dateOf(epochMs);
+  const date = toClampedDate(epochMs);
   return [date.getHours(), date.getMinutes(), date.getSeconds()].map((part) => digits(part, 2)).join(':');
 }
 
 /** `yyyy-MM-dd HH:mm:ss` */
 export function formatDateTime(epochMs: number): string {
-  const date = dateOf(epochMs);
+  const date = toClampedDate(epochMs);
   const day = [digits(date.getFullYear(), 4), digits(date.getMonth() + 1, 2), digits(date.getDate(), 2)].join('-');
   return `${day} ${formatTime(epochMs)}`;
 }
 
 /** `yyyy-MM-dd HH:mm:ss.SSS+hhmm` */
 export function formatTimestamp(epochMs: number): string {
-  const date = dateOf(epochMs);
+  const date = toClampedDate(epochMs);
   const offsetMinutes = -date.getTimezoneOffset();
   const absolute = Math.abs(offsetMinutes);
   const zone = `${offsetMinutes < 0 ? '-' : '+'}${digits(Math.floor(absolute / 60), 2)}${digits(absolute % 60, 2)}`;
@@ -35,14 +35,14 @@ export function formatTimestamp(epochMs: number): string {
 
 /** `Mon Jan 02 15:04:05 UTC 2006`, as `date` prints it. */
 export function formatLongDate(epochMs: number): string {
-  const date = dateOf(epochMs);
+  const date = toClampedDate(epochMs);
   const zone = ZONE_NAME.formatToParts(date).find(({ type }) => type === 'timeZoneName')?.value;
   const day = `${DAYS[date.getDay()]} ${MONTHS[date.getMonth()]} ${digits(date.getDate(), 2)}`;
   return `${day} ${formatTime(epochMs)} ${zone ?? 'GMT'} ${date.getFullYear()}`;
 }
 
 /** Limits a time to the range of `Date`. */
-function dateOf(epochMs: number): Date {
+function toClampedDate(epochMs: number): Date {
   return new Date(Math.min(Math.max(epochMs, -CALENDAR_LIMIT_MS), CALENDAR_LIMIT_MS));
 }
 

@@ -2,7 +2,7 @@
 import { AeronError } from '@aeron/core/internal';
 import { TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { openCncFile } from './driver-files.ts';
-import { adviceFor } from './tool-call.ts';
+import { adviceFor } from './tool-context.ts';
 
 async function failureOf(harness: ToolHarness, directory = TOOL_DIRECTORY): Promise<string> {
   try {

@@ -4,7 +4,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { boolean, choice, EXIT_FAILURE, settingsTable } from '@aeron/core/internal';
-import { type Program, printRemark, runProgram } from '@aeron/core/internal-program';
+import { type Program, printDiagnostic, runProgram } from '@aeron/core/internal-program';
 import { GENERATED_MARK, generateSbe } from '../commands/generate.ts';
 import { printProgram } from './print.ts';
 import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
@@ -40,27 +40,27 @@ const generateProgram: Program<typeof settings> = {
   ],
   advise,
   run: async (call) => {
-    const [schema = '', folder = ''] = call.arguments;
+    const [schema = '', directory = ''] = call.arguments;
     const { int64, importExtension, check } = call.resolve();
     const options = { int64, importExtension: importExtension === NO_EXTENSION ? '' : importExtension };
-    const onWarning = (warning: string): void => printRemark(`aeron-sbe: warning: ${warning}`, 'warn');
+    const onWarning = (warning: string): void => printDiagnostic(`aeron-sbe: warning: ${warning}`, 'warn');
     const files = generateSbe(readSchemaFile(schema), { ...options, onWarning }, readIncludedFile);
-    const stale = generatedIn(folder).filter((name) => !files.some((file) => file.name === name));
-    const changed = files.filter(({ name, text }) => readText(join(folder, name)) !== text);
+    const stale = findGeneratedFiles(directory).filter((name) => !files.some((file) => file.name === name));
+    const changed = files.filter(({ name, text }) => readText(join(directory, name)) !== text);
     if (check) {
       const outdatedNames = [...changed.map(({ name }) => name), ...stale];
-      call.print('', { folder, outdatedNames });
-      return reportChanges(outdatedNames, schema, folder);
+      call.print('', { directory, outdatedNames });
+      return reportChanges(outdatedNames, schema, directory);
     }
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     for (const { name, text } of changed) {
-      writeFileSync(join(folder, name), text);
+      writeFileSync(join(directory, name), text);
     }
     for (const name of stale) {
-      rmSync(join(folder, name));
+      rmSync(join(directory, name));
     }
-    call.print(`${folder}: files=${files.length} changed=${changed.length} removed=${stale.length}`, {
-      folder,
+    call.print(`${directory}: files=${files.length} changed=${changed.length} removed=${stale.length}`, {
+      directory,
       files: files.length,
       changed: changed.length,
       removed: stale.length,
@@ -76,25 +76,25 @@ if (process.argv[2] === 'print') {
 }
 
 /** Files that an earlier run wrote, perhaps for messages that are no longer in the schema. */
-function generatedIn(folder: string): string[] {
-  const names = ifThere(() => readdirSync(folder)) ?? [];
-  return names.filter((name) => name.endsWith('.ts') && readText(join(folder, name))?.includes(GENERATED_MARK));
+function findGeneratedFiles(directory: string): string[] {
+  const names = readIfExists(() => readdirSync(directory)) ?? [];
+  return names.filter((name) => name.endsWith('.ts') && readText(join(directory, name))?.includes(GENERATED_MARK));
 }
 
-function reportChanges(names: readonly string[], schema: string, folder: string): number | undefined {
+function reportChanges(names: readonly string[], schema: string, directory: string): number | undefined {
   if (names.length === 0) {
     return undefined;
   }
-  printRemark(`aeron-sbe: ${folder} does not match ${schema}: ${names.join(', ')}`);
-  printRemark('Run aeron-sbe without --check, and commit the result.');
+  printDiagnostic(`aeron-sbe: ${directory} does not match ${schema}: ${names.join(', ')}`);
+  printDiagnostic('Run aeron-sbe without --check, and commit the result.');
   return EXIT_FAILURE;
 }
 
 function readText(path: string): string | undefined {
-  return ifThere(() => readFileSync(path, 'utf8'));
+  return readIfExists(() => readFileSync(path, 'utf8'));
 }
 
-function ifThere<T>(read: () => T): T | undefined {
+function readIfExists<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {

@@ -32,7 +32,7 @@ export interface GenerateOptions {
 export function generateSbe(
   file: SchemaFile,
   options: GenerateOptions = {},
-  readInclude: ReadInclude = refuseInclude,
+  readInclude: ReadInclude = throwUnsupportedInclude,
 ): EmittedFile[] {
   const { int64 = 'bigint', importExtension = '.js' } = options;
   const warnings = new Set<string>();
@@ -57,6 +57,6 @@ export function generateSbe(
   return [...files, emitIndex(files, heading('Everything'), importExtension)];
 }
 
-function refuseInclude(href: string): SchemaFile {
+function throwUnsupportedInclude(href: string): SchemaFile {
   throw new Error(`Pass a function that reads ${href}.`);
 }

@@ -5,7 +5,7 @@
  */
 import type { Block, Data, Field, Group, Schema } from '../model/model.ts';
 import { absentCheck, clearGaps, receivedChecks, setterGuard } from './checks.ts';
-import { canBeLeftOut, constantAccessor, fieldAccessors, plainField } from './fields.ts';
+import { constantAccessor, fieldAccessors, isOmittable, plainField } from './fields.ts';
 import { writeNull } from './nulls.ts';
 import {
   dataLength,
@@ -18,7 +18,7 @@ import {
   returnStart,
   type Scope,
 } from './parts.ts';
-import { body, documented, getter, setter } from './source-text.ts';
+import { body, getter, setter, withDocComment } from './source-text.ts';
 import { blockLengthIn, byVersion, statementsByVersion } from './versions.ts';
 
 const GET_DATA = { ascii: 'getAscii', latin1: 'getAscii', utf8: 'getUtf8', bytes: 'subarray' } as const;
@@ -37,8 +37,8 @@ export function fieldsInterface(block: Block, scope: Scope): string[] {
 export function plainInterface(name: string, fields: readonly string[]): string[] {
   const doc = `The fields of ${name} as a plain object.`;
   return fields.length === 0
-    ? documented(doc, [`export type ${name}Fields = Readonly<Record<string, never>>;`])
-    : documented(doc, [`export interface ${name}Fields {`, ...fields, '}']);
+    ? withDocComment(doc, [`export type ${name}Fields = Readonly<Record<string, never>>;`])
+    : withDocComment(doc, [`export interface ${name}Fields {`, ...fields, '}']);
 }
 
 /** Emits the accessors of all fields, constants, groups and data of a block. Each accessor is one array of lines. */
@@ -81,7 +81,7 @@ function dataAccessors(block: Block, scope: Scope, data: Data, index: number): s
   const { schema } = scope;
   const prefix = prefixLength(data);
   const length = dataLength(data, schema, `this.${name}Offset`);
-  const unlessOlder = (absent: string): string[] =>
+  const versionGuard = (absent: string): string[] =>
     sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
   const age = sinceVersion === 0 ? '' : `Since version ${sinceVersion}; empty from an older sender.`;
   const put = putData(data, scope);
@@ -100,11 +100,11 @@ function dataAccessors(block: Block, scope: Scope, data: Data, index: number): s
       returnStart(scope, block, index, ` + ${prefix}`),
       `Where the bytes of \`${name}\` start in the buffer.`,
     ),
-    body(`get ${name}Length(): number`, [...unlessOlder('0'), `return ${length};`]),
+    body(`get ${name}Length(): number`, [...versionGuard('0'), `return ${length};`]),
     body(
       `get ${name}(): ${dataType(data)}`,
       [
-        ...unlessOlder(encoding === 'bytes' ? 'new Uint8Array(0)' : "''"),
+        ...versionGuard(encoding === 'bytes' ? 'new Uint8Array(0)' : "''"),
         `return this.buffer.${GET_DATA[encoding]}(this.${name}Offset, this.${name}Length);`,
       ],
       `${doc} ${age}`.trim(),
@@ -157,7 +157,7 @@ export function objectMethods(block: Block, scope: Scope, ownChecks: readonly st
     ...block.fields.map((field) => fromPlain(field, scope.schema, owner)),
     ...block.groups.map((group) => {
       const add = `this.${group.name}.addAll(${elements(group)});`;
-      return scope.schema.isForUsers ? unlessAbsent(group, owner, add) : add;
+      return scope.schema.isForUsers ? guardIfPresent(group, owner, add) : add;
     }),
     ...block.data.map(({ name }) => `this.${name} = values.${name};`),
   ];
@@ -236,15 +236,15 @@ export function fromPlain(field: Field, schema: Schema, owner: string): string {
   const { name, type, absent, sinceVersion } = field;
   const value = `values.${name}`;
   if (type.kind !== 'composite') {
-    return `this.${name} = ${value}${canBeLeftOut(field, schema) && absent !== 'undefined' ? ` ?? ${absent}` : ''};`;
+    return `this.${name} = ${value}${isOmittable(field, schema) && absent !== 'undefined' ? ` ?? ${absent}` : ''};`;
   }
   const set = `this.${name}${sinceVersion > 0 ? '?' : ''}.set(checkObject(${owner}, '${name}', ${value}));`;
   const setOrNull = `if (${value} === undefined || ${value} === null) {\n${writeNull(field, schema)}\n} else {\n${set}\n}`;
-  return absent === '' ? set : unlessAbsent(field, owner, setOrNull);
+  return absent === '' ? set : guardIfPresent(field, owner, setOrNull);
 }
 
 /** Guards the statement with which `set` writes a composite or a group, as `setterGuard` does for other members. */
-function unlessAbsent(member: Field | Group, owner: string, statement: string): string {
+function guardIfPresent(member: Field | Group, owner: string, statement: string): string {
   const check = absentCheck(member, owner, `values.${member.name}`);
   return member.sinceVersion === 0
     ? statement

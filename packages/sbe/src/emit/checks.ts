@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the code that prevents invalid messages: it checks values and versions, and clears unused bytes. */
 import type { Field } from '../model/model.ts';
-import { is64Bit, plus } from '../model/numbers.ts';
+import { emitOffset, is64Bit } from '../model/numbers.ts';
 
 const FLOAT_CHECKS: Readonly<Record<string, string>> = { f32: 'checkFloat', f64: 'checkDouble' };
 
@@ -106,8 +106,8 @@ export function absentCheck(
   owner: string,
   value: string,
 ): string {
-  const said = flags === undefined ? value : `Number(${value}) === 0 ? undefined : ${value}`;
-  return `checkAbsent(${owner}, '${name}', ${said}, this.actingVersion, ${sinceVersion});`;
+  const hasValue = flags === undefined ? value : `Number(${value}) === 0 ? undefined : ${value}`;
+  return `checkAbsent(${owner}, '${name}', ${hasValue}, this.actingVersion, ${sinceVersion});`;
 }
 
 /**
@@ -139,7 +139,7 @@ export function clearGaps(
   let end = 0;
   for (const next of [...used, { offset: length, length: 0 }].sort((a, b) => a.offset - b.offset)) {
     if (next.offset > end) {
-      statements.push(`${receiver}buffer.setMemory(${plus(`${receiver}offset`, end)}, ${next.offset - end}, 0);`);
+      statements.push(`${receiver}buffer.setMemory(${emitOffset(`${receiver}offset`, end)}, ${next.offset - end}, 0);`);
     }
     end = Math.max(end, next.offset + next.length);
   }

@@ -19,7 +19,7 @@ function canBeUndefined(field: Field): boolean {
 }
 
 /** Whether `set` takes an object without the field. */
-export function canBeLeftOut({ absent }: Field, { isForUsers }: Schema): boolean {
+export function isOmittable({ absent }: Field, { isForUsers }: Schema): boolean {
   return isForUsers && absent !== '';
 }
 
@@ -45,7 +45,7 @@ function plainType(field: Field, schema: Schema): string {
 /** Emits the field's line in the interface that describes the plain object. */
 export function plainField(field: Field, schema: Schema): string {
   const type = plainType(field, schema);
-  return canBeLeftOut(field, schema)
+  return isOmittable(field, schema)
     ? `readonly ${field.name}?: ${type} | undefined;`
     : `readonly ${field.name}: ${type};`;
 }
@@ -93,7 +93,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
     case 'array':
       return arrayAccessors(field, type, schema, at, owner);
     case 'composite': {
-      const orNothing = field.sinceVersion > 0 ? ' | undefined' : '';
+      const orNull = field.sinceVersion > 0 ? ' | undefined' : '';
       const path = owner.startsWith("'") ? `${owner.slice(0, -1)}.${name}'` : `\`\${${owner}}.${name}\``;
       const older =
         field.sinceVersion > 0 ? [`if (this.actingVersion < ${field.sinceVersion}) {`, 'return undefined;', '}'] : [];
@@ -102,7 +102,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
       return [
         [`#${name}Window: ${type.name}Flyweight | undefined;`],
         body(
-          `get ${name}(): ${type.name}Flyweight${orNothing}`,
+          `get ${name}(): ${type.name}Flyweight${orNull}`,
           [...older, create, `return this.#${name}Window.wrap(this.buffer, ${at}, this.actingVersion);`],
           docOf(field),
         ),
@@ -112,7 +112,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
 }
 
 function singleAccessors(field: Field, value: Value, schema: Schema, at: string, owner: string): string[][] {
-  const other = otherValue(field, schema, at);
+  const other = alternateGetter(field, schema, at);
   const takesBoth = other !== undefined || (schema.isForUsers && value.type === 'bigint');
   const accepted = takesBoth ? 'number | bigint' : value.type;
   const blocks = [readValue(field, value)];
@@ -127,7 +127,7 @@ function singleAccessors(field: Field, value: Value, schema: Schema, at: string,
   if (!canBeUndefined(field)) {
     return [...blocks, setter(field.name, accepted, [...guard, value.write(encoded)])];
   }
-  const wire = `value === undefined || value === null ? ${value.nothing.written} : ${encoded}`;
+  const wire = `value === undefined || value === null ? ${value.nullLiteral.written} : ${encoded}`;
   return [...blocks, setter(field.name, `${accepted} | undefined`, [...guard, value.write(wire)])];
 }
 
@@ -138,7 +138,7 @@ function readValue(field: Field, value: Value): string[] {
     return versioned(field, type, withoutNewerFlags(field, value.decode(value.wire)));
   }
   const older = sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
-  const result = `return ${isNothing(value, 'value')} ? ${absent} : ${operand(value.decode('value'))};`;
+  const result = `return ${emitIsNull(value, 'value')} ? ${absent} : ${operand(value.decode('value'))};`;
   return body(`get ${name}(): ${type}`, [...older, `const value = ${value.wire};`, result], docOf(field));
 }
 
@@ -229,12 +229,12 @@ export interface Value {
   /** Builds the statement that writes the encoded value. */
   readonly write: (wire: string) => string;
   /** The null value as source text, in one form to compare with after reading and in another form to write. */
-  readonly nothing: { readonly read: string; readonly written: string };
+  readonly nullLiteral: { readonly read: string; readonly written: string };
 }
 
 type SingleType = Exclude<FieldType, { readonly kind: 'text' | 'bytes' | 'array' | 'composite' }>;
 
-const itself = (value: string): string => value;
+const identity = (value: string): string => value;
 
 /** Whether a field has a single value: it is neither text, nor an array, nor a composite. */
 function isSingle(type: FieldType): type is SingleType {
@@ -248,22 +248,22 @@ function isSingle(type: FieldType): type is SingleType {
  */
 function singleValue(type: SingleType, nullValue: string | undefined, schema: Schema, at: string): Value {
   const { isLittleEndian } = schema;
-  const nothing = nothingOf(type, nullValue ?? '');
+  const nullLiteral = nullLiteralsOf(type, nullValue ?? '');
   if (type.kind === 'bigint') {
     return {
       type: 'bigint',
       wire: readBigint(type.encoding, isLittleEndian, at),
-      decode: itself,
-      encode: itself,
+      decode: identity,
+      encode: identity,
       write: (wire) =>
         schema.isForUsers ? writeInt64(isLittleEndian, at, wire) : `this.buffer.putBigInt64(${at}, ${wire});`,
-      nothing,
+      nullLiteral,
     };
   }
   if (type.kind === 'number' && type.isWide === true) {
     const wire = `getExactInt64(this.buffer, ${at})`;
     const write = (value: string): string => writeInt64(true, at, value);
-    return { type: 'number | bigint', wire, decode: itself, encode: itself, write, nothing };
+    return { type: 'number | bigint', wire, decode: identity, encode: identity, write, nullLiteral };
   }
   const isChar = type.kind === 'char' || type.encoding === 'char';
   const encoding = type.kind === 'char' || type.encoding === 'char' ? 'u8' : type.encoding;
@@ -286,7 +286,7 @@ function singleValue(type: SingleType, nullValue: string | undefined, schema: Sc
     encode,
     write: (wire) =>
       takesBigint ? writeInt64(isLittleEndian, at, wire) : writeNumber(encoding, isLittleEndian, at, wire),
-    nothing,
+    nullLiteral,
   };
 }
 
@@ -301,17 +301,17 @@ function typeName(type: Exclude<SingleType, { readonly kind: 'bigint' }>): strin
  * Returns the source text of the null value, for reading and for writing. A 64-bit null value is always written as a
  * bigint, but is compared as a number if the field is read as a number.
  */
-function nothingOf(type: SingleType, nullValue: string): Value['nothing'] {
+function nullLiteralsOf(type: SingleType, nullValue: string): Value['nullLiteral'] {
   const is64 = type.kind !== 'char' && is64Bit(type.encoding);
   const written = is64 ? `${nullValue}n` : nullValue;
-  return { read: type.kind !== 'number' || !is64 ? written : numberText(nullValue), written };
+  return { read: type.kind !== 'number' || !is64 ? written : numberLiteral(nullValue), written };
 }
 
 /**
  * Formats a number as source text that people can verify and that linters accept. A number beyond the safe integers is
  * written as a power of two, or else converted from a bigint.
  */
-function numberText(value: string): string {
+function numberLiteral(value: string): string {
   const number = Number(value);
   if (Number.isSafeInteger(number) || Number.isNaN(number)) {
     return value;
@@ -325,15 +325,15 @@ function numberText(value: string): string {
 }
 
 /** Emits the condition that is true if the variable `name` holds the null value. */
-function isNothing(value: Value, name: string): string {
-  return value.nothing.read === 'NaN' ? `Number.isNaN(${name})` : `${name} === ${value.nothing.read}`;
+function emitIsNull(value: Value, name: string): string {
+  return value.nullLiteral.read === 'NaN' ? `Number.isNaN(${name})` : `${name} === ${value.nullLiteral.read}`;
 }
 
 /**
  * A 64-bit field can have a second getter: a bigint for a number field, or a number for a bigint field. Returns the
  * name and the expressions of that getter, or undefined if the field has none.
  */
-function otherValue(field: Field, schema: Schema, at: string): { name: string; value: Value } | undefined {
+function alternateGetter(field: Field, schema: Schema, at: string): { name: string; value: Value } | undefined {
   const { name, type, nullValue } = field;
   if (type.kind === 'number' && type.withExact && is64Bit(type.encoding)) {
     const exact = { kind: 'bigint', encoding: type.encoding, withNumber: false } as const;

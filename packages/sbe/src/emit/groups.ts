@@ -2,7 +2,7 @@
 /** Emits the class of a repeating group. It is one flyweight that moves from element to element. */
 import { type Block, ENCODING_LENGTH, type Encoding, type Group } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
-import { plus, readHeader, readNumber, writeNumber } from '../model/numbers.ts';
+import { emitOffset, readHeader, readNumber, writeNumber } from '../model/numbers.ts';
 import { blockAccessors, fieldsInterface, inputType, objectMethods } from './blocks.ts';
 import { versionCheck } from './checks.ts';
 import { blockJson } from './json.ts';
@@ -17,7 +17,7 @@ import {
   returnStart,
   type Scope,
 } from './parts.ts';
-import { body, documented, getter, joined } from './source-text.ts';
+import { body, getter, joinMembers, withDocComment } from './source-text.ts';
 
 /** Largest number of elements that this implementation writes. */
 const MAX_COUNT = 2 ** 31 - 1;
@@ -38,7 +38,7 @@ export function emitGroup(around: Scope, block: Block, group: Group, index: numb
     ...group.groups.flatMap((inner, place) => emitGroup(scope, group, inner, place)),
     ...(hasTail ? [emptyTailConstants(group, scope, `an element of ${name}`)] : []),
     fieldsInterface(group, scope),
-    documented(doc, emitClass(group, scope, hasTail, around.name)),
+    withDocComment(doc, emitClass(group, scope, hasTail, around.name)),
   ];
 }
 
@@ -53,7 +53,7 @@ function emitClass(group: Group, scope: Scope, hasTail: boolean, owner: string):
     ...blockJson(group, scope, scope.name),
     endFunction(group, scope),
   ];
-  return [`export class ${scope.name} {`, ...joined(members), '}'];
+  return [`export class ${scope.name} {`, ...joinMembers(members), '}'];
 }
 
 /** Emits the fields of the group's flyweight, and the methods that point it at a group in a buffer. */
@@ -121,7 +121,7 @@ function iterationMembers(): string[][] {
 
 function addMembers(group: Group, scope: Scope, hasTail: boolean, owner: string): string[][] {
   const { header, counts } = group;
-  const countAt = plus('this.#start', header.count.offset);
+  const countAt = emitOffset('this.#start', header.count.offset);
   return [
     body(
       'add(): this',

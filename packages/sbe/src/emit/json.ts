@@ -4,7 +4,7 @@
 import type { Block, Composite } from '../model/model.ts';
 import { blockLayout, compositeLayout, type LayoutTypes } from './layouts.ts';
 import { groupName, type Scope } from './parts.ts';
-import { body, documented } from './source-text.ts';
+import { body, withDocComment } from './source-text.ts';
 
 const DOC = 'For `JSON.stringify`: enumerations by name, 64-bit integers and decimals as exact strings.';
 /**
@@ -58,7 +58,7 @@ export function compositeJson(composite: Composite): string[][] {
 }
 
 function layoutMember(layout: object): string[] {
-  return documented('The fields as data.', [`static readonly LAYOUT: SbeLayout = ${literal(layout)};`]);
+  return withDocComment('The fields as data.', [`static readonly LAYOUT: SbeLayout = ${literal(layout)};`]);
 }
 
 /** Emits data as source text. */

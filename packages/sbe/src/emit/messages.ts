@@ -2,7 +2,7 @@
 /** Emits the class of one SBE message, with its groups and with its fields as an interface. */
 import { ENCODING_LENGTH, type HeaderNumber, type Message, type Schema } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
-import { plus, readHeader, writeNumber } from '../model/numbers.ts';
+import { emitOffset, readHeader, writeNumber } from '../model/numbers.ts';
 import { blockAccessors, fieldsInterface, inputType, objectMethods } from './blocks.ts';
 import { clearGaps } from './checks.ts';
 import { emitGroup } from './groups.ts';
@@ -19,7 +19,7 @@ import {
   returnStart,
   type Scope,
 } from './parts.ts';
-import { body, joined } from './source-text.ts';
+import { body, joinMembers } from './source-text.ts';
 import { blockLengthIn, byVersion, existenceCheck, layoutVersions, writableCheck } from './versions.ts';
 
 const INSPECT = "[Symbol.for('nodejs.util.inspect.custom')](): string";
@@ -79,7 +79,7 @@ function emitClass(message: Message, scope: Scope): string[] {
     ],
     applyHeaderMethod(message, scope),
     body('wrap(buffer: AtomicBuffer, offset: number): this', [
-      `this.wrapWithoutHeader(buffer, ${plus('offset', header.length)}, ${read(header.blockLength)}, ${read(header.version)});`,
+      `this.wrapWithoutHeader(buffer, ${emitOffset('offset', header.length)}, ${read(header.blockLength)}, ${read(header.version)});`,
       'this.messageStart = offset;',
       'return this;',
     ]),
@@ -106,7 +106,7 @@ function emitClass(message: Message, scope: Scope): string[] {
     ]),
     ...(schema.isForUsers ? [body(INSPECT, ['return this.toString();'], 'For `console.log`.')] : []),
   ];
-  return [`export class ${name}Flyweight implements SbeFlyweight {`, ...joined(blocks), '}'];
+  return [`export class ${name}Flyweight implements SbeFlyweight {`, ...joinMembers(blocks), '}'];
 }
 
 function applyHeaderMethod(message: Message, scope: Scope): string[] {
@@ -114,7 +114,7 @@ function applyHeaderMethod(message: Message, scope: Scope): string[] {
   const { header, isForUsers } = schema;
   const write = ({ encoding, offset, constant }: HeaderNumber, value: string): string[] =>
     constant === undefined
-      ? [writeNumber(encoding, schema.isLittleEndian, plus('offset', offset), value, 'buffer')]
+      ? [writeNumber(encoding, schema.isLittleEndian, emitOffset('offset', offset), value, 'buffer')]
       : [];
   const lengthIn = (version: number): string =>
     blockLengthIn(message, version) === message.blockLength ? 'BLOCK_LENGTH' : `${blockLengthIn(message, version)}`;
@@ -185,14 +185,14 @@ function validateMethod(message: Message, scope: Scope): string[] {
     `const required = ${requiredBlockLength(message)};`,
     `${partsOf(message).length > 0 ? 'let' : 'const'} end = this.offset + this.actingBlockLength;`,
     'if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {',
-    'return tooShort(length);',
+    'return tooShortError(length);',
     '}',
   ];
   for (const part of partsOf(message)) {
     const end = isGroup(part)
       ? `${groupName(message.name, part)}.end(this.buffer, end, this.actingVersion, limit)`
       : `dataEnd(this.buffer, end, limit${lengthArgument(part, scope.schema)})`;
-    const check = [`end = ${end};`, 'if (end < 0) {', `return tooShortFor('${part.name}', length);`, '}'];
+    const check = [`end = ${end};`, 'if (end < 0) {', `return fieldTooShortError('${part.name}', length);`, '}'];
     lines.push(
       ...(part.sinceVersion === 0 ? check : [`if (this.actingVersion >= ${part.sinceVersion}) {`, ...check, '}']),
     );

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the null value of whole fields, for arrays and composites that are left out. */
 import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model/model.ts';
-import { is64Bit, plus, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
+import { emitOffset, is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 
 /**
  * Describes a field as a sequence of numbers. `at` is an expression for the offset of the element whose number is in
@@ -15,7 +15,7 @@ function elementsOf({ type, offset, length, range }: Field): {
 } {
   const encoding = 'encoding' in type && type.kind !== 'text' && type.encoding !== 'char' ? type.encoding : 'u8';
   const count = length / ENCODING_LENGTH[encoding];
-  const at = plus('this.offset', offset) + (count === 1 ? '' : ` + index * ${ENCODING_LENGTH[encoding]}`);
+  const at = emitOffset('this.offset', offset) + (count === 1 ? '' : ` + index * ${ENCODING_LENGTH[encoding]}`);
   return { encoding, count, at, value: `${range?.nullValue}${is64Bit(encoding) ? 'n' : ''}` };
 }
 

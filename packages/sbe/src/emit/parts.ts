@@ -5,8 +5,8 @@
  */
 import { type Block, type Data, ENCODING_LENGTH, type Group, type Schema } from '../model/model.ts';
 import { capitalized } from '../model/names.ts';
-import { bytesOf, readNumber } from '../model/numbers.ts';
-import { documented } from './source-text.ts';
+import { numberToBytes, readNumber } from '../model/numbers.ts';
+import { withDocComment } from './source-text.ts';
 import { blockLengthIn, variantsOf } from './versions.ts';
 
 /** Describes the message or group for which the emitter is currently generating code. */
@@ -130,7 +130,7 @@ function emptyTails(block: Block, { schema, outerTail, versions }: Scope): Retur
 /** Emits the constants that hold the encoding of empty groups and data, one for each version in which it differs. */
 export function emptyTailConstants(block: Block, scope: Scope, of: string): string[] {
   const { earlier, current } = emptyTails(block, scope);
-  return documented(`The empty groups and data behind the fixed fields of ${of}.`, [
+  return withDocComment(`The empty groups and data behind the fixed fields of ${of}.`, [
     `const ${scope.emptyTail} = ${current};`,
     ...earlier.map(({ beforeVersion, text }) => `const ${scope.emptyTail}_BEFORE_${beforeVersion} = ${text};`),
   ]);
@@ -148,6 +148,6 @@ function emptyGroup({ header }: Group, blockLength: number, { isLittleEndian }: 
   const { offset, encoding, constant } = header.blockLength;
   const bytes = new Array<number>(header.length).fill(0);
   const length = constant === undefined ? ENCODING_LENGTH[encoding] : 0;
-  bytes.splice(offset, length, ...bytesOf(blockLength, length, isLittleEndian));
+  bytes.splice(offset, length, ...numberToBytes(blockLength, length, isLittleEndian));
   return bytes;
 }

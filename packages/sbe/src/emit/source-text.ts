@@ -2,13 +2,13 @@
 /** Snippets of TypeScript source, as lines. The formatter indents them. */
 
 /** The lines with a one-line docstring above them; without one if `doc` is empty. */
-export function documented(doc: string, lines: readonly string[]): string[] {
+export function withDocComment(doc: string, lines: readonly string[]): string[] {
   return doc === '' ? [...lines] : [`/** ${doc} */`, ...lines];
 }
 
 /** A property that returns `expression`. */
 export function getter(name: string, type: string, expression: string, doc = ''): string[] {
-  return documented(doc, [`get ${name}(): ${type} {`, `return ${expression};`, '}']);
+  return withDocComment(doc, [`get ${name}(): ${type} {`, `return ${expression};`, '}']);
 }
 
 /** A setter of a property. */
@@ -18,11 +18,11 @@ export function setter(name: string, type: string, statements: readonly string[]
 
 /** A function or method with this signature. */
 export function body(signature: string, statements: readonly string[], doc = ''): string[] {
-  return documented(doc, [`${signature} {`, ...statements, '}']);
+  return withDocComment(doc, [`${signature} {`, ...statements, '}']);
 }
 
 /** The lines of the members, with an empty line between them. */
-export function joined(blocks: readonly (readonly string[])[]): string[] {
+export function joinMembers(blocks: readonly (readonly string[])[]): string[] {
   return blocks.flatMap((block, index) => (index === 0 ? block : ['', ...block]));
 }
 

@@ -8,15 +8,17 @@ import { clearGaps, receivedChecks } from './checks.ts';
 import { constantAccessor, fieldAccessors, plainField } from './fields.ts';
 import { compositeJson } from './json.ts';
 import { isAbsentOrNull, writeNull } from './nulls.ts';
-import { body, documented, getter, joined } from './source-text.ts';
+import { body, getter, joinMembers, withDocComment } from './source-text.ts';
 
 /** An enumeration: its values as an object, and their type. */
 export function emitEnumeration({ name, doc, values }: Enumeration): string[][] {
-  const rows = values.flatMap((row) => documented(row.doc, [`${row.name}: ${row.value},`]));
+  const rows = values.flatMap((row) => withDocComment(row.doc, [`${row.name}: ${row.value},`]));
   return [
     [
-      ...documented(doc, [`export const ${name} = {`, ...rows, '} as const;']),
-      ...documented(`A value of {@link ${name}}.`, [`export type ${name} = (typeof ${name})[keyof typeof ${name}];`]),
+      ...withDocComment(doc, [`export const ${name} = {`, ...rows, '} as const;']),
+      ...withDocComment(`A value of {@link ${name}}.`, [
+        `export type ${name} = (typeof ${name})[keyof typeof ${name}];`,
+      ]),
     ],
   ];
 }
@@ -24,9 +26,9 @@ export function emitEnumeration({ name, doc, values }: Enumeration): string[][] 
 /** A set: the bit of each flag, to combine with `|` and to test with `&`. */
 export function emitFlagSet({ name, doc, encoding, bits }: FlagSet): string[][] {
   const suffix = is64Bit(encoding) ? 'n' : '';
-  const rows = bits.flatMap((row) => documented(row.doc, [`${row.name}: ${2n ** BigInt(row.bit)}${suffix},`]));
+  const rows = bits.flatMap((row) => withDocComment(row.doc, [`${row.name}: ${2n ** BigInt(row.bit)}${suffix},`]));
   const about = `${doc} Combine flags with \`|\` and test them with \`&\`.`.trim();
-  return [documented(about, [`export const ${name} = {`, ...rows, '} as const;'])];
+  return [withDocComment(about, [`export const ${name} = {`, ...rows, '} as const;'])];
 }
 
 /** Emits the flyweight class of a composite. Unlike a message, a composite has no header. */
@@ -74,7 +76,7 @@ export function emitComposite(composite: Composite): string[][] {
       name,
       fields.map((field) => plainField(field, schema)),
     ),
-    documented(doc, [`export class ${name}Flyweight {`, ...joined(blocks), '}']),
+    withDocComment(doc, [`export class ${name}Flyweight {`, ...joinMembers(blocks), '}']),
   ];
 }
 
@@ -90,7 +92,7 @@ export function emitSchema(schema: Schema, messages: readonly Message[]): string
     return `${name}: (${parameters}) => ${readHeader(number, schema, 'offset')},`;
   };
   return [
-    documented(schema.doc, [
+    withDocComment(schema.doc, [
       `export const ${upperSnake(schema.name)}_SCHEMA = {`,
       `id: ${schema.id},`,
       `version: ${schema.version},`,

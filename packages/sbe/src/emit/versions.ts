@@ -66,8 +66,8 @@ export function statementsByVersion(
 /** Emits the statement that refuses a `version` in which the message can't be written. */
 export function writableCheck(message: Message): string {
   const { name, schema, sinceVersion } = message;
-  const inside = (block: Block): BlockHistory['obstacles'] => [
-    ...(block.history?.obstacles ?? []),
+  const inside = (block: Block): BlockHistory['breakingChanges'] => [
+    ...(block.history?.breakingChanges ?? []),
     ...block.groups.flatMap((group) => inside(group).filter(({ beforeVersion }) => beforeVersion > group.sinceVersion)),
   ];
   const isFixed = schema.header.version.constant !== undefined;

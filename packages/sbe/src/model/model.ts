@@ -135,7 +135,7 @@ export interface BlockHistory {
   /** The length in bytes for the versions below `beforeVersion`, in rising order of the versions. */
   readonly earlierLengths: readonly { readonly beforeVersion: number; readonly blockLength: number }[];
   /** Changes because of which the versions below `beforeVersion` can't be written. */
-  readonly obstacles: readonly { readonly beforeVersion: number; readonly reason: string }[];
+  readonly breakingChanges: readonly { readonly beforeVersion: number; readonly reason: string }[];
 }
 
 /** Fixed fields, groups and data: a message without its header, or one element of a group. */

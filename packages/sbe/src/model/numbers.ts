@@ -80,13 +80,13 @@ export function writeInt64(isLittleEndian: boolean, at: string, value: string, b
 }
 
 /** The bytes of a small number. */
-export function bytesOf(value: number, length: number, isLittleEndian: boolean): number[] {
+export function numberToBytes(value: number, length: number, isLittleEndian: boolean): number[] {
   const bytes = Array.from({ length }, (_, index) => Math.floor(value / 256 ** index) % 256);
   return isLittleEndian ? bytes : bytes.reverse();
 }
 
 /** Emits the expression `at` plus `offset` bytes. */
-export function plus(at: string, offset: number): string {
+export function emitOffset(at: string, offset: number): string {
   return offset === 0 ? at : `${at} + ${offset}`;
 }
 
@@ -97,5 +97,5 @@ export function readHeader({ encoding, offset, constant }: HeaderNumber, schema:
   // The DataView is used directly, which saves a call of the buffer's method. That matters because each message's
   // header is read several times.
   const read = is64Bit(encoding) ? readNumber : readByView;
-  return constant?.toString() ?? read(encoding, schema.isLittleEndian, plus(start, offset), 'buffer');
+  return constant?.toString() ?? read(encoding, schema.isLittleEndian, emitOffset(start, offset), 'buffer');
 }

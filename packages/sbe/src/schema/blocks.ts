@@ -4,12 +4,12 @@
 import type { Block, Constant, Data, Field, Group, HeaderNumber } from '../model/model.ts';
 import { capitalized } from '../model/names.ts';
 import type { Element } from './element.ts';
-import { fieldOf, placeOf, suffixesOf } from './fields.ts';
+import { fieldOf, fieldOffsetOf, suffixesOf } from './fields.ts';
 import { headerNumber, requireFit } from './headers.ts';
 import { MemberNames } from './member-names.ts';
 import type { Types } from './types.ts';
 import { textEncodingOf } from './values.ts';
-import { historyOf, type PlacedField, type VersionedPart, warnAboutNewParts } from './versions.ts';
+import { historyOf, type PositionedField, type VersionedPart, warnAboutNewParts } from './versions.ts';
 
 /** Fields come first, then groups, then data. */
 const ORDER = ['field', 'group', 'data'];
@@ -33,7 +33,7 @@ export function readBlock(
   const constants: Constant[] = [];
   const groups: Group[] = [];
   const data: Data[] = [];
-  const placed: PlacedField[] = [];
+  const placed: PositionedField[] = [];
   const parts: VersionedPart[] = [];
   let last = 0;
   let end = 0;
@@ -58,7 +58,7 @@ export function readBlock(
     } else {
       // Apply the `offset` attribute even for a constant. A constant takes no room, but the following fields start at
       // its offset.
-      end = placeOf(child, end);
+      end = fieldOffsetOf(child, end);
       const found = readField(child, types, names, newer, end);
       const length = found !== undefined && 'length' in found ? found.length : 0;
       const { extendedInVersion: extended = 0 } = length > 0 ? types.named(child.require('type'), child) : {};

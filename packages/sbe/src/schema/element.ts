@@ -19,9 +19,9 @@ export type ReadInclude = (href: string, from: string) => SchemaFile;
 export class SchemaError extends Error {
   override readonly name = 'SchemaError';
 
-  /** @param place file and line. */
-  constructor(place: string, problem: string, advice: string) {
-    super(`${place}: ${problem}\n${advice}`);
+  /** @param location file and line. */
+  constructor(location: string, problem: string, advice: string) {
+    super(`${location}: ${problem}\n${advice}`);
   }
 }
 
@@ -36,7 +36,7 @@ export class Element {
   /** Text directly inside the element, with its blanks. */
   readonly text: string;
   /** File and line. */
-  readonly place: string;
+  readonly location: string;
   readonly #attributes: Readonly<Record<string, string>>;
 
   constructor(
@@ -44,20 +44,20 @@ export class Element {
     attributes: Readonly<Record<string, string>>,
     children: readonly Element[],
     text: string,
-    place: string,
+    location: string,
   ) {
     this.tag = tag;
     this.#attributes = attributes;
     this.children = children;
     this.text = text;
-    this.place = place;
+    this.location = location;
   }
 
   /** The error for something that is wrong with this element. */
   error(problem: string, advice: string): SchemaError {
     const name = this.get('name');
     const label = name === undefined ? `<${this.tag}>` : `<${this.tag} name="${name}">`;
-    return new SchemaError(this.place, `${label} ${problem}`, advice);
+    return new SchemaError(this.location, `${label} ${problem}`, advice);
   }
 
   /** An attribute, or undefined if it is missing. */
@@ -163,13 +163,13 @@ class FileReader {
   }
 
   read(node: XmlElement): Element {
-    const place = `${this.#file.path}:${this.#lineAt(node.start)}`;
+    const location = `${this.#file.path}:${this.#lineAt(node.start)}`;
     const tag = node.name.replace(/^.*:/, '');
     if (tag === 'include') {
-      return this.#include(new Element(tag, node.attributes, [], '', place));
+      return this.#include(new Element(tag, node.attributes, [], '', location));
     }
     const children = node.children.filter((child) => child instanceof XmlElement).map((child) => this.read(child));
-    return new Element(tag, node.attributes, children, ownText(node), place);
+    return new Element(tag, node.attributes, children, ownText(node), location);
   }
 
   #lineAt(position: number): number {

@@ -68,7 +68,7 @@ export function suffixesOf(type: FieldType): string[] {
  * Returns the offset of a field. If its `offset` attribute is missing or 0, the field starts at `end`, where the
  * previous field ends.
  */
-export function placeOf(element: Element, end: number): number {
+export function fieldOffsetOf(element: Element, end: number): number {
   const offset = element.integer('offset', 0) || end;
   if (offset < end) {
     throw element.error(`overlaps the field before it: offset=${offset}`, `Use an offset of at least ${end}.`);

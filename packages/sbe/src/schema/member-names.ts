@@ -3,7 +3,7 @@
 import type { Element } from './element.ts';
 
 /** The names of members that the generated classes already have, and that fields therefore can't use. */
-const OWN_MEMBERS = [
+const RESERVED_MEMBERS = [
   ...Object.getOwnPropertyNames(Object.prototype),
   'actingBlockLength',
   'actingVersion',
@@ -31,7 +31,7 @@ const OWN_MEMBERS = [
 
 /** Gives each field a name that nothing else in its class has. */
 export class MemberNames {
-  readonly #taken = new Set(OWN_MEMBERS);
+  readonly #taken = new Set(RESERVED_MEMBERS);
   readonly #fields = new Set<string>();
 
   /**

@@ -7,20 +7,20 @@ import type { Constant, Definition, Encoding, Field, FieldType, Named, NewerValu
 import { capitalized, kebab, upperSnake } from '../model/names.ts';
 import { is64Bit } from '../model/numbers.ts';
 import type { Element, Warn } from './element.ts';
-import { fieldOf, placeOf, type ResolvedType, suffixesOf } from './fields.ts';
+import { fieldOf, fieldOffsetOf, type ResolvedType, suffixesOf } from './fields.ts';
 import { MemberNames } from './member-names.ts';
 import { PRIMITIVE_NAMES, type Primitive, primitiveOf } from './primitives.ts';
 import {
   type ConstantValue,
   constantOf,
+  declaredLimits,
+  declaredNull,
+  encodingByteLength,
   enumValueOf,
   flagOf,
   isBoolean,
   lastOfEachName,
-  lengthOf,
   limitsOf,
-  statedLimits,
-  statedNull,
   textEncodingOf,
 } from './values.ts';
 
@@ -127,7 +127,7 @@ export class Types {
       .map((child): [Element, ResolvedType, number] => {
         const target = this.targetOf(child);
         const resolved = this.resolve(target, this.nameOf(composite).name);
-        const offset = placeOf(child.get('offset') === undefined ? target : child, length);
+        const offset = fieldOffsetOf(child.get('offset') === undefined ? target : child, length);
         length = offset + resolved.length;
         return [child, resolved, offset];
       });
@@ -197,15 +197,15 @@ export class Types {
           : this.valueRef(reference, element);
       return { ...single, length: 0, doc: element.doc, constant };
     }
-    const range = { ...statedLimits(element, primitive), nullValue: primitive.nullValue };
+    const range = { ...declaredLimits(element, primitive), nullValue: primitive.nullValue };
     const hasRange = (element.get('minValue') ?? element.get('maxValue')) !== undefined;
     const doc = hasRange ? `${element.doc} Range: ${range.min} to ${range.max}.`.trim() : element.doc;
     const count = element.integer('length', 1);
-    const type = count === 1 ? single.type : this.#several(element, primitive, count);
+    const type = count === 1 ? single.type : this.#resolveArray(element, primitive, count);
     const length = count * single.length;
     return type.kind === 'text'
       ? { type, length, doc, range: { ...range, nullValue: '0' } }
-      : { type, length, doc, range, optionalNull: statedNull(element, primitive, this.warn) };
+      : { type, length, doc, range, optionalNull: declaredNull(element, primitive, this.warn) };
   }
 
   #isBigint(encoding: Encoding | 'char'): encoding is 'i64' | 'u64' {
@@ -213,16 +213,16 @@ export class Types {
   }
 
   #single({ encoding, nullValue }: Primitive): ResolvedType {
-    const info = { length: lengthOf(encoding), doc: '', range: { ...limitsOf(encoding), nullValue } };
+    const info = { length: encodingByteLength(encoding), doc: '', range: { ...limitsOf(encoding), nullValue } };
     if (this.#isBigint(encoding)) {
       return { ...info, type: { kind: 'bigint', encoding, withNumber: true } };
     }
     return { ...info, type: encoding === 'char' ? { kind: 'char' } : { kind: 'number', encoding, withExact: false } };
   }
 
-  #several(element: Element, primitive: Primitive, count: number): FieldType {
+  #resolveArray(element: Element, primitive: Primitive, count: number): FieldType {
     const { encoding } = primitive;
-    const text = lengthOf(encoding) === 1 ? textEncodingOf(element, primitive, this.warn) : 'bytes';
+    const text = encodingByteLength(encoding) === 1 ? textEncodingOf(element, primitive, this.warn) : 'bytes';
     if (text !== 'bytes') {
       return { kind: 'text', encoding: text };
     }
@@ -248,11 +248,11 @@ export class Types {
     const { encoding } = primitive;
     const { doc } = element;
     const nullValue =
-      statedNull(element, primitive, this.warn) ??
-      statedNull(encodingType, primitive, this.warn) ??
+      declaredNull(element, primitive, this.warn) ??
+      declaredNull(encodingType, primitive, this.warn) ??
       primitive.nullValue;
     const isOptional = (element.get('presence') ?? encodingType.get('presence')) === 'optional';
-    const info = { length: lengthOf(encoding), doc, isOptional, range: { ...limitsOf(encoding), nullValue } };
+    const info = { length: encodingByteLength(encoding), doc, isOptional, range: { ...limitsOf(encoding), nullValue } };
     const children = element.childrenOf(['validValue'], this.warn);
     const rows = lastOfEachName(children.map((child) => enumValueOf(child, encoding)));
     const newer = (textOf: (value: string) => string): NewerValue[] =>
@@ -278,7 +278,7 @@ export class Types {
   }
 
   #flagSet(element: Element, named: Named): ResolvedType {
-    const length = lengthOf(this.#encodingOf(element)[0].encoding);
+    const length = encodingByteLength(this.#encodingOf(element)[0].encoding);
     const encoding = `u${length * 8}` as Encoding;
     const children = element.childrenOf(['choice'], this.warn);
     const bits = lastOfEachName(children.map((child) => flagOf(child, length * 8)));

@@ -39,7 +39,7 @@ export function textEncodingOf(element: Element, { encoding }: Primitive, warn: 
 }
 
 /** Bytes of one value. */
-export function lengthOf(encoding: Encoding | 'char'): number {
+export function encodingByteLength(encoding: Encoding | 'char'): number {
   return encoding === 'char' ? 1 : ENCODING_LENGTH[encoding];
 }
 
@@ -48,7 +48,7 @@ export function limitsOf(encoding: Encoding | 'char'): Pick<Range, 'min' | 'max'
   if (encoding.startsWith('f')) {
     return { min: '-Infinity', max: 'Infinity' };
   }
-  const count = 256n ** BigInt(lengthOf(encoding));
+  const count = 256n ** BigInt(encodingByteLength(encoding));
   const min = encoding.startsWith('i') ? -count / 2n : 0n;
   return { min: `${min}`, max: `${min + count - 1n}` };
 }
@@ -82,7 +82,7 @@ function fits(value: string, encoding: Encoding | 'char'): boolean {
  * Returns the `minValue` and `maxValue` of a type. If one is missing or does not fit the encoding, the encoding's own
  * limit is used.
  */
-export function statedLimits(element: Element, { encoding }: Primitive): Pick<Range, 'min' | 'max'> {
+export function declaredLimits(element: Element, { encoding }: Primitive): Pick<Range, 'min' | 'max'> {
   const limit = (name: 'min' | 'max'): string => {
     const text = element.get(`${name}Value`);
     const value = text === undefined ? undefined : parse(element, `${name}Value`, text, encoding);
@@ -92,7 +92,7 @@ export function statedLimits(element: Element, { encoding }: Primitive): Pick<Ra
 }
 
 /** The `nullValue` of a type as it is on the wire, or undefined if it states none. */
-export function statedNull(element: Element, { encoding }: Primitive, warn: Warn): string | undefined {
+export function declaredNull(element: Element, { encoding }: Primitive, warn: Warn): string | undefined {
   const text = element.get('nullValue');
   if (text === undefined) {
     return undefined;
@@ -110,7 +110,7 @@ export function statedNull(element: Element, { encoding }: Primitive, warn: Warn
   }
   const value = parse(element, 'nullValue', text, encoding);
   const wrap = encoding.startsWith('i') ? BigInt.asIntN : BigInt.asUintN;
-  return fits(value, encoding) ? value : `${wrap(8 * lengthOf(encoding), BigInt(value))}`;
+  return fits(value, encoding) ? value : `${wrap(8 * encodingByteLength(encoding), BigInt(value))}`;
 }
 
 /** The value of a constant type. */

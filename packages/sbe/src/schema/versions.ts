@@ -9,7 +9,7 @@ import type { Element, Warn } from './element.ts';
 const ADD_AT_END = 'Add a new <field> after the existing fields, or add a new message.';
 
 /** A `<field>`, which may be a constant, with its place in the current version. */
-export interface PlacedField {
+export interface PositionedField {
   readonly element: Element;
   readonly sinceVersion: number;
   readonly offset: number;
@@ -27,13 +27,13 @@ export interface PlacedField {
  */
 export function historyOf(
   block: Element,
-  fields: readonly PlacedField[],
+  fields: readonly PositionedField[],
   inHeader: HeaderNumber,
   warn: Warn,
 ): BlockHistory {
   const stated = block.integer('blockLength', 0);
   const earlierLengths: { beforeVersion: number; blockLength: number }[] = [];
-  const obstacles = fields
+  const breakingChanges = fields
     .filter(({ extendedInVersion, sinceVersion }) => extendedInVersion > sinceVersion)
     .map(({ element, extendedInVersion }) => ({
       beforeVersion: extendedInVersion,
@@ -45,17 +45,17 @@ export function historyOf(
     for (const { element, offset, length } of fields.filter(({ sinceVersion }) => sinceVersion < beforeVersion)) {
       end = element.integer('offset', 0) || end;
       if (end !== offset && length > 0) {
-        obstacles.push({ beforeVersion, reason: `a newer field has moved the field ${element.name}` });
+        breakingChanges.push({ beforeVersion, reason: `a newer field has moved the field ${element.name}` });
       }
       end += length;
     }
     const blockLength = stated || end;
     earlierLengths.push({ beforeVersion, blockLength });
     if (inHeader.constant !== undefined && inHeader.constant !== blockLength) {
-      obstacles.push({ beforeVersion, reason: `the header of ${block.name} has a constant blockLength` });
+      breakingChanges.push({ beforeVersion, reason: `the header of ${block.name} has a constant blockLength` });
     }
   }
-  for (const { beforeVersion, reason } of obstacles) {
+  for (const { beforeVersion, reason } of breakingChanges) {
     warn(block.error(`is incompatible with the versions before ${beforeVersion}: ${reason}`, ADD_AT_END));
   }
   const last = fields.at(-1);
@@ -67,7 +67,7 @@ export function historyOf(
       ),
     );
   }
-  return { earlierLengths, obstacles };
+  return { earlierLengths, breakingChanges };
 }
 
 /** A `<group>` or a `<data>` element. `sinceVersion` is 0 if it is as old as the message or group around it. */

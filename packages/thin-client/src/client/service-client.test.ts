@@ -50,7 +50,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   'events.consumers': [],
   'events.resetConsumer': ['mailer', 'start'],
   'events.dropConsumer': ['mailer'],
-  'events.redeliver': ['mailer'],
+  'events.redrive': ['mailer'],
   'events.configure': [{}],
   'events.delete': [],
 };
@@ -71,11 +71,11 @@ async function connect(isStandby = false) {
     maxRequestBytes: () => undefined,
     incarnationId: () => 'only',
     useEnvelope: nothing,
-    async request<Answer>(message: Uint8Array) {
+    async request<CallResponse>(message: Uint8Array) {
       if (isConnected) {
         sent.push(message);
       }
-      return (isConnected ? { code: 'FORBIDDEN', message: '' } : { code: null, result: 1 }) as Answer;
+      return (isConnected ? { code: 'FORBIDDEN', message: '' } : { code: null, result: 1 }) as CallResponse;
     },
     hasItem: () => false,
     onSessionLost: nothing,
@@ -102,7 +102,7 @@ function callsOf(owner: object, prefix: string): [string, Call][] {
     .map((name) => [prefix + name, methods[name].bind(owner)]);
 }
 
-function refusal(text: string) {
+function rejection(text: string) {
   return { code: 'INVALID_INPUT', outcome: 'not-applied', message: expect.stringContaining(text) };
 }
 
@@ -115,11 +115,11 @@ it.each([
   ...Object.keys(ARGUMENTS).map((name) => [name, 'the leader']),
   ['balance', 'a standby'],
   ['status', 'a standby'],
-])('%s at %s refuses options that it would ignore, and sends nothing', async (name, place) => {
-  const { call, sent } = await connect(place === 'a standby');
-  await expect(call(name, { idempotencykey: 'k' })).rejects.toMatchObject(refusal('option=idempotencykey'));
-  await expect(call(name, 'order-17')).rejects.toMatchObject(refusal('options="order-17"'));
-  await expect(call(name, null)).rejects.toMatchObject(refusal('options=null'));
+])('%s at %s refuses options that it would ignore, and sends nothing', async (name, cursor) => {
+  const { call, sent } = await connect(cursor === 'a standby');
+  await expect(call(name, { idempotencykey: 'k' })).rejects.toMatchObject(rejection('option=idempotencykey'));
+  await expect(call(name, 'order-17')).rejects.toMatchObject(rejection('options="order-17"'));
+  await expect(call(name, null)).rejects.toMatchObject(rejection('options=null'));
   expect(sent).toEqual([]);
 });
 
@@ -130,6 +130,6 @@ it.each([
   ['admin.acceptLoss', { force: 'false' }, 'force=false'],
 ])('%s refuses %j', async (name, options, text) => {
   const { call, sent } = await connect();
-  await expect(call(name, options)).rejects.toMatchObject(refusal(text));
+  await expect(call(name, options)).rejects.toMatchObject(rejection(text));
   expect(sent).toEqual([]);
 });

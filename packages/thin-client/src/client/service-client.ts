@@ -8,24 +8,24 @@ import type { Definition } from '../definition/service-definition.ts';
 import type { DiskLimits, InputOf, MemoryLimits, OutputOf, Shape } from '../definition/shape.ts';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import {
-  type AskOptions,
   CALL_NAMES,
   type CallOptions,
   Calls,
   COMMAND_NAMES,
   type CommandOptions,
-  durationOf,
+  durationOptionMs,
   invalid,
-  refuseUnknown,
+  rejectUnknown,
   resultOf,
+  type SendRequestOptions,
 } from '../session/calls.ts';
 import { type AdminCalls, adminCalls } from '../topics/admin.ts';
 import type { Stored } from '../topics/messages.ts';
-import { topicMembers } from '../topics/topic.ts';
+import { topicProperties } from '../topics/topic.ts';
 import { TopicLink } from '../topics/topic-link.ts';
 import type { ConsumableTopic, ReadableTopic, StandbyTopicCalls, TopicCalls } from '../topics/topic-types.ts';
 import { CallError } from '../wire/call-error.ts';
-import { ACTIVATE, decodeAgedOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
+import { ACTIVATE, decodeStandbyOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 
 const INCARNATION_ID = Symbol('incarnationId');
 
@@ -109,13 +109,13 @@ export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof
     /**
      * The status, as far as the standby has applied the log.
      *
-     * @throws CallError TOO_OLD, NOT_STANDBY, or a code that any call can have, such as TIMEOUT or CLOSED.
+     * @throws CallError TOO_STALE, NOT_STANDBY, or a code that any call can have, such as TIMEOUT or CLOSED.
      */
-    status(options?: StandbyOptions): Promise<Aged<ServiceStatus>>;
+    status(options?: StandbyOptions): Promise<StandbyResult<ServiceStatus>>;
   } & CallFunctions<
     {
       [Name in keyof S['queries']]: S['queries'][Name] extends [infer Input, infer Result]
-        ? [Input, Aged<Result>]
+        ? [Input, StandbyResult<Result>]
         : never;
     },
     StandbyOptions
@@ -133,7 +133,7 @@ export type EventOf<Service extends Definition> = Stored<ServiceEvent<NonNullabl
 export async function createClient<S extends Shape>(
   rules: Rules,
   transport: CallTransport,
-  options: AskOptions,
+  options: SendRequestOptions,
 ): Promise<ServiceCalls<S>> {
   const { host, isStandby } = transport;
   const calls = new Calls(transport);
@@ -150,11 +150,11 @@ export async function createClient<S extends Shape>(
     Array.from(rules[kind], ([name, { schema }]) => {
       const send = (input: unknown, options?: CommandOptions) => {
         try {
-          refuseUnknown(name, options, optionNames);
+          rejectUnknown(name, options, optionNames);
         } catch (error) {
-          return host.turns.pass(Promise.reject(error));
+          return host.turns.settleFairly(Promise.reject(error));
         }
-        return host.turns.pass(call.call(calls, name, schema, input, options));
+        return host.turns.settleFairly(call.call(calls, name, schema, input, options));
       };
       if (kind === 'commands') {
         link.commands.set(send, { name, schema });
@@ -164,19 +164,19 @@ export async function createClient<S extends Shape>(
   return {
     ...Object.fromEntries(functions('commands', calls.command, COMMAND_NAMES)),
     ...Object.fromEntries(functions('queries', calls.query, CALL_NAMES)),
-    ...topicMembers(link, rules.events),
+    ...topicProperties(link, rules.events),
     admin: adminCalls(link),
     async status(options?: CallOptions) {
-      refuseUnknown('status', options, CALL_NAMES);
-      return calls.ask((id) => ({ type: STATUS, id }), 'status', options);
+      rejectUnknown('status', options, CALL_NAMES);
+      return calls.sendRequest((id) => ({ type: STATUS, id }), 'status', options);
     },
     async activate(version: number, options?: CallOptions) {
-      refuseUnknown('activate', options, CALL_NAMES);
-      return calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options);
+      rejectUnknown('activate', options, CALL_NAMES);
+      return calls.sendRequest((id) => ({ type: ACTIVATE, id, version }), 'activate', options);
     },
     setLimit: (name: string, limitBytes: Size | null, options?: CallOptions) =>
       setLimit(calls, name, limitBytes, options),
-    ...(isStandby && standbyMembers(rules, calls, host)),
+    ...(isStandby && standbyProperties(rules, calls, host)),
     [INCARNATION_ID]: () => transport.incarnationId(),
     close,
     [Symbol.asyncDispose]: close,
@@ -187,20 +187,20 @@ export async function createClient<S extends Shape>(
  * Returns the id of the cluster incarnation to which a client is connected. If two clients have the same id, they are
  * connected to the same cluster.
  */
-export function incarnationIdOf(client: object): string | undefined {
+export function getIncarnationId(client: object): string | undefined {
   return (client as { [INCARNATION_ID]?(): string | undefined })[INCARNATION_ID]?.();
 }
 
 /** @throws CallError. */
 export async function setLimit(calls: Calls, name: string, given: Size | null, options?: CallOptions) {
-  refuseUnknown('setLimit', options, CALL_NAMES);
+  rejectUnknown('setLimit', options, CALL_NAMES);
   const limitBytes = typeof given === 'string' ? parseSize(given) : given;
   const problem =
     limitBytes === undefined ? `expected ${SIZE_FORMS}: ${name}=${given}` : limitProblem(name, limitBytes);
   if (problem !== undefined) {
     throw invalid(problem);
   }
-  const status = await calls.ask(
+  const status = await calls.sendRequest(
     (id) => ({ type: SET_LIMIT, id, name, limitBytes: limitBytes ?? null }),
     'setLimit',
     options,
@@ -213,12 +213,12 @@ export async function setLimit(calls: Calls, name: string, given: Size | null, o
 
 /** The options of a query at a standby. */
 export interface StandbyOptions extends CallOptions {
-  /** The call fails with TOO_OLD if its answer has a higher `ageMs`. Default: no limit. */
+  /** The call fails with TOO_STALE if its answer has a higher `ageMs`. Default: no limit. */
   readonly maxAgeMs?: Duration | undefined;
 }
 
 /** The answer of a standby. */
-export interface Aged<Value> {
+export interface StandbyResult<Value> {
   readonly value: Value;
   /**
    * An upper bound for the age of the answer. The answer reflects every command that was committed at least this long
@@ -228,33 +228,33 @@ export interface Aged<Value> {
 }
 
 /** Creates the properties in which the client of a standby differs from an ordinary client. */
-function standbyMembers(rules: Rules, calls: Calls, host: ClientHost): object {
-  const aged = async (what: string, ask: () => Promise<unknown>, options: StandbyOptions = {}) => {
-    refuseUnknown(what, options, ['maxAgeMs', ...CALL_NAMES]);
-    const maxAgeMs = durationOf('maxAgeMs', options.maxAgeMs ?? Infinity);
+function standbyProperties(rules: Rules, calls: Calls, host: ClientHost): object {
+  const withAge = async (what: string, sendQuery: () => Promise<unknown>, options: StandbyOptions = {}) => {
+    rejectUnknown(what, options, ['maxAgeMs', ...CALL_NAMES]);
+    const maxAgeMs = durationOptionMs('maxAgeMs', options.maxAgeMs ?? Infinity);
     if (!(maxAgeMs >= 0)) {
       throw invalid(`${what}: expected an age of 0 or more: maxAgeMs=${maxAgeMs}`);
     }
     const startMs = calls.nowMs();
-    const answer = decodeAgedOutcome(await ask());
+    const response = decodeStandbyOutcome(await sendQuery());
     // The standby reports its age at the moment when the query arrived. That moment was somewhere within this call, so
     // the call's whole duration is added.
-    const ageMs = Math.ceil(answer.ageMs + calls.nowMs() - startMs);
+    const ageMs = Math.ceil(response.ageMs + calls.nowMs() - startMs);
     if (ageMs > maxAgeMs) {
       const text = `${what}: the state of the standby may be too old: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;
-      throw new CallError('TOO_OLD', text, { outcome: 'not-applied', data: { ageMs } });
+      throw new CallError('TOO_STALE', text, { outcome: 'not-applied', data: { ageMs } });
     }
-    return { value: resultOf(what, answer.outcome, 'not-applied'), ageMs };
+    return { value: resultOf(what, response.outcome, 'not-applied'), ageMs };
   };
   const queries = Array.from(rules.queries, ([name, { schema }]) => [
     name,
     (input: unknown, options?: StandbyOptions) =>
-      host.turns.pass(aged(name, () => calls.query(name, schema, input, options), options)),
+      host.turns.settleFairly(withAge(name, () => calls.query(name, schema, input, options), options)),
   ]);
-  const refuse = (name: string) => async () => resultOf(name, { code: 'READ_ONLY', message: '' }, 'not-applied');
+  const reject = (name: string) => async () => resultOf(name, { code: 'READ_ONLY', message: '' }, 'not-applied');
   return {
-    ...Object.fromEntries([...queries, ...Array.from(rules.commands.keys(), (name) => [name, refuse(name)])]),
+    ...Object.fromEntries([...queries, ...Array.from(rules.commands.keys(), (name) => [name, reject(name)])]),
     status: (options?: StandbyOptions) =>
-      aged('status', () => calls.ask((id) => ({ type: STATUS, id }), 'status', options), options),
+      withAge('status', () => calls.sendRequest((id) => ({ type: STATUS, id }), 'status', options), options),
   };
 }

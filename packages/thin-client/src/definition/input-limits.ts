@@ -23,7 +23,7 @@ const MAX_INLINE_LENGTH = 64;
 
 /** The part of the platform that interrupts a schema. */
 export interface Interrupter {
-  runWithin<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined;
+  runWithTimeout<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined;
 }
 
 /** Takes the place of an input that has too many values to be decoded. */
@@ -36,8 +36,8 @@ export function inputSizeProblem(input: unknown, maxInputValues: number): string
     : undefined;
 }
 
-/** Whether `withinTimeLimit` limits the time for this input. */
-export function hasTimeLimit(input: unknown): boolean {
+/** Whether `runWithTimeout` limits the time for this input. */
+export function hasValidationTimeout(input: unknown): boolean {
   return !isSmall(input, MAX_DEPTH);
 }
 
@@ -49,13 +49,13 @@ export function hasTimeLimit(input: unknown): boolean {
  * @param run may be interrupted, and may run more than once.
  * @throws AeronError INVALID_ARGUMENT at the limit.
  */
-export function withinTimeLimit<Result>(host: Interrupter, input: unknown, run: () => Result): Result {
-  if (!hasTimeLimit(input)) {
+export function runWithTimeout<Result>(host: Interrupter, input: unknown, run: () => Result): Result {
+  if (!hasValidationTimeout(input)) {
     return run();
   }
   const size = valueCountOf(input, Number.POSITIVE_INFINITY, MAX_DEPTH, VALUES_PER_MS / BYTES_PER_MS);
   const limitMs = Math.ceil(BASE_LIMIT_MS + size / VALUES_PER_MS);
-  const ended = host.runWithin(limitMs, run);
+  const ended = host.runWithTimeout(limitMs, run);
   if (ended === undefined) {
     throw new AeronError(
       'INVALID_ARGUMENT',
@@ -148,7 +148,7 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
     );
   }
   if (value instanceof Uint8Array) {
-    return nextByteCounter().standInFor(value, onReads);
+    return nextByteCounter().proxyFor(value, onReads);
   }
   if (!isRecord(value)) {
     return value instanceof Date ? new Date(value) : value;
@@ -176,7 +176,7 @@ class ByteCounter implements ProxyHandler<object> {
     Object.setPrototypeOf(prototype, new Proxy(Object.create(Uint8Array.prototype), this));
   }
 
-  standInFor(bytes: Uint8Array, onReads: OnReads): Uint8Array {
+  proxyFor(bytes: Uint8Array, onReads: OnReads): Uint8Array {
     this.#length = bytes.length;
     this.#onReads = onReads;
     const { length } = bytes;

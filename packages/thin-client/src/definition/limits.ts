@@ -20,7 +20,7 @@ import type { DiskLimits, MemoryLimits } from './shape.ts';
 const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
   tableMemoryBytes: 1 / 4,
   keyMemoryBytes: 1 / 8,
-  answerMemoryBytes: 1 / 32,
+  responseMemoryBytes: 1 / 32,
 };
 /** If the memory limits add up to more than this fraction of a member's heap, the member can run out of memory. */
 const SAFE_HEAP_FRACTION = 3 / 4;
@@ -49,7 +49,7 @@ export interface LimitInfo {
   readonly operatorLimits: Readonly<Partial<MemoryLimits & DiskLimits>>;
 }
 
-export interface RulesInForce extends Rules {
+export interface EffectiveRules extends Rules {
   /**
    * Replaces `topicDiskBytes` in a cluster whose callers have no names. They all count as one caller, so no other
    * caller needs to be protected from them. The value is therefore unlimited, unless `topicDiskBytes` was set or
@@ -58,7 +58,7 @@ export interface RulesInForce extends Rules {
   readonly anonymousDiskBytes: number;
 }
 
-export function withLimitsInForce(rules: Rules, info: LimitInfo): RulesInForce {
+export function withEffectiveLimits(rules: Rules, info: LimitInfo): EffectiveRules {
   const chosen = (name: (typeof LIMIT_NAMES)[number]): number | undefined =>
     info.operatorLimits[name] ?? (rules.declaredLimits.has(name) ? rules.limits[name] : undefined);
   const limits = { ...rules.limits };
@@ -85,8 +85,8 @@ export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'dis
   return {
     tableMemoryBytes: Number.POSITIVE_INFINITY,
     keyMemoryBytes: ofDisk,
-    answerMemoryBytes: ofBoth,
-    heldMemoryBytes: ofBoth,
+    responseMemoryBytes: ofBoth,
+    inFlightMemoryBytes: ofBoth,
   };
 }
 
@@ -96,8 +96,8 @@ export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'dis
  * reserve. The reserve counts as at most three quarters of the disk.
  */
 function defaultDiskLimits({ diskBytes, reserveBytes }: LimitInfo): Omit<DiskLimits, 'eventDiskBytes'> {
-  const keptLength = Math.min(reserveBytes, (3 / 4) * diskBytes);
-  return { topicDiskBytes: (diskBytes - keptLength) / 3, deadLetterDiskBytes: keptLength / 4 };
+  const retainedLength = Math.min(reserveBytes, (3 / 4) * diskBytes);
+  return { topicDiskBytes: (diskBytes - retainedLength) / 3, deadLetterDiskBytes: retainedLength / 4 };
 }
 
 export function diskLimitsOf({ limits: { eventDiskBytes, topicDiskBytes, deadLetterDiskBytes } }: Rules): DiskLimits {
@@ -105,8 +105,8 @@ export function diskLimitsOf({ limits: { eventDiskBytes, topicDiskBytes, deadLet
 }
 
 export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
-  const { tableMemoryBytes, keyMemoryBytes, answerMemoryBytes } = limits;
-  return { tableMemoryBytes, keyMemoryBytes, answerMemoryBytes };
+  const { tableMemoryBytes, keyMemoryBytes, responseMemoryBytes } = limits;
+  return { tableMemoryBytes, keyMemoryBytes, responseMemoryBytes };
 }
 
 /**
@@ -124,7 +124,7 @@ export function limitProblem(name: string, length: number | null): string | unde
 }
 
 /** Returns the smallest heap that is safe for these limits, in bytes and as a command-line option of Node. */
-export function neededHeap(limits: MemoryLimits): { readonly length: number; readonly option: string } {
+export function requiredHeap(limits: MemoryLimits): { readonly length: number; readonly option: string } {
   const length = MEMORY_LIMIT_NAMES.reduce((sum, name) => sum + limits[name], 0) / SAFE_HEAP_FRACTION;
   return { length, option: `--max-old-space-size=${Math.ceil(length / 1024 ** 2)}` };
 }
@@ -132,7 +132,7 @@ export function neededHeap(limits: MemoryLimits): { readonly length: number; rea
 /** @returns the warning for a member whose heap is too small for these limits. */
 export function heapProblem(rules: Rules, heapBytes: number): MessageText | undefined {
   const limits = memoryLimitsOf(rules);
-  const { length, option } = neededHeap(limits);
+  const { length, option } = requiredHeap(limits);
   if (length <= heapBytes) {
     return undefined;
   }

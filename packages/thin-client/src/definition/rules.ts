@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One version of a service as data, and its schema hash. */
 import {
-  bytesOf,
   ConfigurationError,
   type Duration,
-  isName,
+  isValidName,
   type MessageText,
-  millisecondsOf,
-  mixText,
+  mixHashString,
   type Size,
+  toByteCount,
+  toMilliseconds,
   withFields,
 } from '@aeron/base/internal';
 import { CALL_ERRORS } from '../wire/call-error.ts';
@@ -53,7 +53,7 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   readonly errors: ReadonlyMap<string, Schema>;
   /**
    * The declared limits, and the defaults of all others. For a limit that an operator can set, the default is only an
-   * upper bound. See `withLimitsInForce`.
+   * upper bound. See `withEffectiveLimits`.
    */
   readonly limits: ServiceLimits;
   readonly declaredLimits: ReadonlySet<string>;
@@ -84,7 +84,7 @@ export const NO_RULES: Rules = {
     keyMaxTtlMs: 3_600_000,
     tableMemoryBytes: Number.MAX_SAFE_INTEGER,
     keyMemoryBytes: 256 * MIB,
-    answerMemoryBytes: 64 * MIB,
+    responseMemoryBytes: 64 * MIB,
     topicDiskBytes: Number.MAX_SAFE_INTEGER,
     deadLetterDiskBytes: Number.MAX_SAFE_INTEGER,
     eventDiskBytes: 1024 * MIB,
@@ -136,7 +136,7 @@ export function nextRules(
     tables: new Map([...previous.tables, ...Object.entries(state).map(indexesOf)]),
     events: new Map([...previous.events, ...Object.entries(events)]),
     errors: new Map([...previous.errors, ...Object.entries(errors)]),
-    limits: limitsOf(previous.limits, options.limits ?? {}),
+    limits: resolveLimits(previous.limits, options.limits ?? {}),
     declaredLimits: new Set([...previous.declaredLimits, ...Object.keys(options.limits ?? {})]),
     hasTopics,
     publishes,
@@ -146,13 +146,13 @@ export function nextRules(
   };
 }
 
-function amountOf(name: string, limit: Duration | Size): unknown {
-  return name.endsWith('Ms') ? millisecondsOf(name, limit) : name.endsWith('Bytes') ? bytesOf(name, limit) : limit;
+function parseLimit(name: string, limit: Duration | Size): unknown {
+  return name.endsWith('Ms') ? toMilliseconds(name, limit) : name.endsWith('Bytes') ? toByteCount(name, limit) : limit;
 }
 
-function limitsOf(previous: ServiceLimits, written: object): ServiceLimits {
+function resolveLimits(previous: ServiceLimits, written: object): ServiceLimits {
   const given: Partial<ServiceLimits> = Object.fromEntries(
-    Object.entries(written).map(([name, limit]) => [name, amountOf(name, limit)]),
+    Object.entries(written).map(([name, limit]) => [name, parseLimit(name, limit)]),
   );
   const limits = { ...previous, keyMaxTtlMs: given.keyTtlMs ?? previous.keyMaxTtlMs, ...given };
   const { whenEventsFull, ...amounts } = limits;
@@ -164,7 +164,7 @@ function limitsOf(previous: ServiceLimits, written: object): ServiceLimits {
     check(Number.isSafeInteger(limit) && limit > 0, `a limit must be a whole number above 0: ${name}=${limit}`);
   }
   check(
-    ['drop', 'refuse'].includes(whenEventsFull),
+    ['drop', 'reject'].includes(whenEventsFull),
     withFields`expected drop or refuse: whenEventsFull=${whenEventsFull}`,
   );
   const { eventMaxAgeMs, keyTtlMs, keyMaxTtlMs } = limits;
@@ -176,15 +176,18 @@ function limitsOf(previous: ServiceLimits, written: object): ServiceLimits {
 
 function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, Map<string, IndexSpec>] {
   check(
-    isName(tableName) && Array.isArray(declared?.indexes),
+    isValidName(tableName) && Array.isArray(declared?.indexes),
     withFields`expected a name and the result of table(): name=${tableName}`,
   );
   const indexes = new Map<string, IndexSpec>();
   for (const [name, spec] of declared.indexes) {
     const details = withFields`table=${tableName} index=${name} fields=${spec.fields}`;
-    check(isName(name) && !indexes.has(name), withFields`each index of a table needs a name of its own: ${details}`);
     check(
-      Array.isArray(spec.fields) && spec.fields.every(isName),
+      isValidName(name) && !indexes.has(name),
+      withFields`each index of a table needs a name of its own: ${details}`,
+    );
+    check(
+      Array.isArray(spec.fields) && spec.fields.every(isValidName),
       withFields`expected a list of names of fields: ${details}`,
     );
     const count = new Set(spec.fields.map((field) => field.replace(/^-/, ''))).size;
@@ -207,7 +210,7 @@ export function withPermission(
   name: string,
   permission: Permission,
 ): Rules {
-  const count = namesOf(rules).filter((each) => each === name).length;
+  const count = declaredNames(rules).filter((each) => each === name).length;
   const isCall = rules.commands.has(name) || rules.queries.has(name);
   check(
     typeof permission === 'function',
@@ -225,7 +228,7 @@ export function withPermission(
   return { ...rules, [kind]: new Map(rules[kind]).set(name, permission) };
 }
 
-function namesOf({ commands, queries, events }: Rules): string[] {
+function declaredNames({ commands, queries, events }: Rules): string[] {
   return [...commands.keys(), ...queries.keys(), ...events.keys(), ...PERMISSION_NAMES];
 }
 
@@ -288,7 +291,7 @@ const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<stri
  * are removed from the code.
  */
 export function schemaHashOf(rules: Rules): string {
-  const hashOf = (lines: Iterable<string>): number => mixText(0, [...lines].sort().join('\n')) >>> 0;
+  const hashOf = (lines: Iterable<string>): number => mixHashString(0, [...lines].sort().join('\n')) >>> 0;
   return Object.values(SCHEMA_HASH_PARTS)
     .map((linesOf) => hashOf(linesOf(rules)).toString(16).padStart(8, '0'))
     .join('-');
@@ -306,7 +309,7 @@ export function schemaHashDifferences(rules: Rules, schemaHash: string): string[
 }
 
 function checkSchema(name: string, schema: unknown): void {
-  check(isName(name), withFields`a name must have ${NAME_RULE}: name=${name}`);
+  check(isValidName(name), withFields`a name must have ${NAME_RULE}: name=${name}`);
   check(
     !name.startsWith(RESERVED_PREFIX),
     withFields`names that begin with ${RESERVED_PREFIX} are reserved: name=${name}`,

@@ -5,7 +5,7 @@
  */
 
 import type { CallError } from '../wire/call-error.ts';
-import type { TopicRight } from '../wire/topic-values.ts';
+import type { TopicPermission } from '../wire/topic-values.ts';
 import {
   type Handler,
   type HandlerKind,
@@ -23,7 +23,7 @@ import {
   type OutputOf,
   type QueryContext,
   type ReadonlyTables,
-  refuseUnknownDeclaration,
+  rejectUnknownDeclaration,
   type Schema,
   type Schemas,
   type Shape,
@@ -69,7 +69,7 @@ export type Permitted<S extends Shape> = Record<Exclude<keyof CallInputs<S>, key
   [Name in keyof S['events']]: OutputOf<S['events'][Name]>;
 } & {
   consumers: string;
-  topics: { readonly action: TopicRight; readonly topic: string };
+  topics: { readonly action: TopicPermission; readonly topic: string };
   admin: undefined;
   '*': undefined;
 };
@@ -184,7 +184,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
         Context<NoInfer<Upgraded<S, State, Events, Errors, Topics>>> & { readonly previous: ReadonlyTables<S['state']> }
       >,
   ): ServiceDefinition<Upgraded<S, State, Events, Errors, Topics>> {
-    refuseUnknownDeclaration('upgrade', options, [...VERSION_NAMES, 'migrate', 'activation']);
+    rejectUnknownDeclaration('upgrade', options, [...VERSION_NAMES, 'migrate', 'activation']);
     return new ServiceDefinition(nextRules(this.rules, options));
   }
 
@@ -218,6 +218,6 @@ export function defineService<
 >(
   options: VersionOptions<State, Events, Errors, Topics>,
 ): ServiceDefinition<Shape<State, Events, Errors, None, None, None, Topics>> {
-  refuseUnknownDeclaration('defineService', options, VERSION_NAMES);
+  rejectUnknownDeclaration('defineService', options, VERSION_NAMES);
   return new ServiceDefinition(nextRules(NO_RULES, options));
 }

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The types that follow from a definition: what handlers get, and what clients can call. */
-import { AeronError, ConfigurationError, type Duration, type Size, showValue, withFields } from '@aeron/base/internal';
+import {
+  AeronError,
+  ConfigurationError,
+  type Duration,
+  describeValue,
+  type Size,
+  withFields,
+} from '@aeron/base/internal';
 import { optionsProblem } from '../wire/fields.ts';
 import type { MessageHeaders } from '../wire/records.ts';
 import { valueCountOf } from '../wire/value-counts.ts';
@@ -129,10 +136,12 @@ function tableWith<Row, Key extends TableKey, Indexes>(
   return {
     indexes,
     index(name, fields, options) {
-      refuseUnknownDeclaration('index', options, ['unique']);
+      rejectUnknownDeclaration('index', options, ['unique']);
       const { unique: isUnique = false } = options ?? {};
       if (typeof isUnique !== 'boolean') {
-        throw new ConfigurationError(withFields`expected true or false: index=${name} unique=${showValue(isUnique)}`);
+        throw new ConfigurationError(
+          withFields`expected true or false: index=${name} unique=${describeValue(isUnique)}`,
+        );
       }
       return tableWith([...indexes, [name, { fields, isUnique }]]);
     },
@@ -140,7 +149,7 @@ function tableWith<Row, Key extends TableKey, Indexes>(
 }
 
 /** @throws ConfigurationError unless the options are absent, or an object that has only known names. */
-export function refuseUnknownDeclaration(call: string, options: unknown, known: readonly string[]): void {
+export function rejectUnknownDeclaration(call: string, options: unknown, known: readonly string[]): void {
   const problem = optionsProblem(call, options, known);
   if (problem !== undefined) {
     throw new ConfigurationError(problem);
@@ -281,7 +290,7 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
    * deleted. With `refuse`, events stay until every named consumer has handled them, and commands that emit are refused
    * at `eventDiskBytes`.
    */
-  readonly whenEventsFull: 'drop' | 'refuse';
+  readonly whenEventsFull: 'drop' | 'reject';
 }
 
 /**
@@ -303,7 +312,7 @@ export interface MemoryLimits {
    * Bytes for stored answers that clients may not have received yet; default 64 MiB. Beyond that, the service forgets
    * the caller's client that has been silent for the longest time.
    */
-  readonly answerMemoryBytes: number;
+  readonly responseMemoryBytes: number;
 }
 
 /**
@@ -371,9 +380,9 @@ export interface UpgradeOptions<MigrationContext> {
 
 // The interface that Valibot, Zod, ArkType and others share: version 1 of Standard Schema.
 
-const SHOWN_ISSUES = 3;
+const MAX_REPORTED_ISSUES = 3;
 /** An issue can quote a text of the input, which may be long. */
-const SHOWN_ISSUE_LENGTH = 300;
+const MAX_ISSUE_LENGTH = 300;
 /**
  * Each level multiplies the issues of a recursive union by its options. A record can find one for each byte, and a
  * schema that parses a text can find one for each character.
@@ -426,7 +435,7 @@ interface VendorSchema {
  * Runs a schema, and asks it to stop at the first issue. An issue takes about 700 bytes, and an empty object causes one
  * for each missing field. Standard Schema has no option for this, so other libraries still collect all issues.
  */
-function runUntilIssue(schema: VendorSchema, value: unknown): ReturnType<Schema['~standard']['validate']> {
+function validateUntilFirstIssue(schema: VendorSchema, value: unknown): ReturnType<Schema['~standard']['validate']> {
   const standard = schema['~standard'];
   if (standard.vendor === 'valibot' && schema['~run'] !== undefined) {
     return schema['~run']({ value }, { abortEarly: true });
@@ -444,7 +453,7 @@ function runUntilIssue(schema: VendorSchema, value: unknown): ReturnType<Schema[
  * @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`.
  */
 export function validate(schema: Schema, value: unknown, what: string, hasFewValues = isSmall(value)): unknown {
-  const result = hasFewValues ? schema['~standard'].validate(value) : runUntilIssue(schema, value);
+  const result = hasFewValues ? schema['~standard'].validate(value) : validateUntilFirstIssue(schema, value);
   if ('then' in result) {
     result.catch(() => undefined); // avoids an unhandled rejection; the error below is more useful
     throw new AeronError('INVALID_ARGUMENT', `the schema of the ${what} is asynchronous, so members could differ`);
@@ -452,9 +461,9 @@ export function validate(schema: Schema, value: unknown, what: string, hasFewVal
   if (result.issues === undefined) {
     return result.value;
   }
-  const issues = result.issues.slice(0, SHOWN_ISSUES).map(({ message, path = [] }) => {
+  const issues = result.issues.slice(0, MAX_REPORTED_ISSUES).map(({ message, path = [] }) => {
     const keys = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
-    return (keys.length === 0 ? `${message}` : `${keys.join('.')}: ${message}`).slice(0, SHOWN_ISSUE_LENGTH);
+    return (keys.length === 0 ? `${message}` : `${keys.join('.')}: ${message}`).slice(0, MAX_ISSUE_LENGTH);
   });
   throw new AeronError('INVALID_ARGUMENT', `invalid ${what}: ${issues.join('; ')}`, { cause: result.issues });
 }

@@ -117,17 +117,17 @@ function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
       return Array.isArray(value) ? value.map(watched) : value;
     }
     const names = new Set<string | symbol>(Object.keys(value));
-    const noting =
-      <Result>(look: (target: object, name: string | symbol) => Result) =>
+    const tracking =
+      <Result>(track: (target: object, name: string | symbol) => Result) =>
       (target: object, name: string | symbol): Result => {
         names.delete(name);
-        return look(target, name);
+        return track(target, name);
       };
     ignored.set(value, names);
     return new Proxy(Object.fromEntries(Object.entries(value).map(([name, item]) => [name, watched(item)])), {
-      get: noting(Reflect.get),
-      has: noting(Reflect.has),
-      getOwnPropertyDescriptor: noting(Reflect.getOwnPropertyDescriptor),
+      get: tracking(Reflect.get),
+      has: tracking(Reflect.has),
+      getOwnPropertyDescriptor: tracking(Reflect.getOwnPropertyDescriptor),
       ownKeys(target) {
         names.clear();
         return Reflect.ownKeys(target);

@@ -30,7 +30,7 @@ export interface CallTransport {
    * @throws the reason of the signal, or AeronError TIMEOUT, CLOSED, CLUSTER_SESSION_LOST, CLUSTER_INCARNATION_CHANGED,
    * CLUSTER_NOT_STANDBY, AUTHENTICATION_REJECTED, or INVALID_ARGUMENT if the message is too long.
    */
-  request<Answer>(message: Uint8Array, id: number, limits: RequestLimits): Promise<Answer>;
+  request<CallResponse>(message: Uint8Array, id: number, limits: RequestLimits): Promise<CallResponse>;
   /**
    * Whether the request with this id is an item that still waits for its answer. An item is a request that can be
    * packed into a list with others, such as a command.
@@ -59,9 +59,9 @@ export interface ClientHost {
      * @returns a promise for the next turn of the event loop if the current turn has used up its time, or else
      * undefined.
      */
-    due(): Promise<void> | undefined;
+    yieldIfDue(): Promise<void> | undefined;
     /** @returns a promise that settles like `result`, but in the next turn if the current turn has used up its time. */
-    pass<Result>(result: Promise<Result>): Promise<Result>;
+    settleFairly<Result>(result: Promise<Result>): Promise<Result>;
   };
   /** Receives the errors and warnings that belong to no pending call. */
   report(error: Error): void;

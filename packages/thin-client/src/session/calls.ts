@@ -8,7 +8,7 @@ import {
   type Envelope,
   fail,
   isAeronError,
-  isName,
+  isValidName,
   parseDurationMs,
   type RequestLimits,
   withFields,
@@ -17,13 +17,13 @@ import { type Schema, validate } from '../definition/shape.ts';
 import { storedInputOf } from '../definition/stored-values.ts';
 import { recyclableCopyOf, recycleBytes } from '../wire/byte-pool.ts';
 import { BYTES } from '../wire/bytes.ts';
-import { CALL_ERRORS, CallError, failureText, messageOf } from '../wire/call-error.ts';
-import { decode, encode, encodeWithTail, PackedWriter } from '../wire/encoding.ts';
+import { CALL_ERRORS, CallError, errorMessageOf, failureMessage } from '../wire/call-error.ts';
+import { decode, encode, encodeWithTrailingBytes, PackedWriter } from '../wire/encoding.ts';
 import {
   ACTIVATE,
   COMMAND,
-  decodeAnswer,
   decodeRequest,
+  decodeResponse,
   HELLO,
   isList,
   MAX_LIST_LENGTH,
@@ -61,7 +61,7 @@ const MIN_ITEM_LENGTH = 64;
  * many earlier commands are pending when a command is created, its `oldestPendingId` is recent enough. Otherwise
  * `#pack` updates the value when the command is sent.
  */
-const FRESH_COUNT = 32;
+const PENDING_ID_REFRESH_COUNT = 32;
 /** The header of a list with fewer than 16 items. */
 const SHORT_LIST_HEADER_LENGTH = 1;
 const copier = new FrozenCopier('request');
@@ -70,16 +70,16 @@ const writer = new PackedWriter();
 /** Commands that are called together share one message, because a log entry costs more than most handlers do. */
 const ENVELOPE: Omit<Envelope, 'pack'> = {
   maxListLength: MAX_LIST_LENGTH,
-  unpack(data, onAnswer) {
+  unpack(data, onResponse) {
     const message = decode(data);
     for (const fields of isList(message) ? message : [message]) {
-      const answer = decodeAnswer(fields);
-      if (answer === undefined) {
+      const response = decodeResponse(fields);
+      if (response === undefined) {
         // This is not an answer of a typed service. Pass it to the first request (id 0), which then fails because the
         // service is not typed.
-        onAnswer(0, data);
+        onResponse(0, data);
       } else {
-        onAnswer(answer.id, answer.outcome);
+        onResponse(response.id, response.outcome);
       }
     }
   },
@@ -113,13 +113,13 @@ export const COMMAND_NAMES = ['idempotencyKey', ...CALL_NAMES];
 interface OwnCommandOptions extends CommandOptions {
   readonly step?: SinkStep;
   /** The contents of the empty byte array with which the input ends. They must not change until the call has ended. */
-  readonly tail?: readonly Uint8Array[];
+  readonly trailingBytes?: readonly Uint8Array[];
 }
 
 /** The options of a request that does no harm if it is handled twice. */
-export interface AskOptions
+export interface SendRequestOptions
   extends CallOptions,
-    Pick<RequestLimits, 'outlivesIncarnation' | 'isLongPoll' | 'givenTimeout'> {}
+    Pick<RequestLimits, 'survivesIncarnation' | 'isLongPoll' | 'timeoutOptionText'> {}
 
 /**
  * A client's registration with the service. The service assigns the id, and the secret keeps other clients from using
@@ -136,7 +136,10 @@ export class Calls {
   #nextId = 0;
   /** All commands with a lower id are no longer waiting for their answers. */
   #oldestPendingId = 0;
-  /** The id of the last command that was created while more than `FRESH_COUNT` commands were pending before it. */
+  /**
+   * The id of the last command that was created while more than `PENDING_ID_REFRESH_COUNT` commands were pending before
+   * it.
+   */
   #behindUntilId = -1;
   #registration: Registration | undefined;
   /** The incarnation that has given the client its id. */
@@ -164,7 +167,7 @@ export class Calls {
    * Registers with the service, which assigns a client id that outlives sessions. Calls that wait for the registration
    * continue in the order in which they were made.
    */
-  register(wait: () => AskOptions): Promise<Registration> {
+  register(wait: () => SendRequestOptions): Promise<Registration> {
     return new Promise((resolve, reject) => {
       this.#unregistered.add(resolve);
       this.#registerFor(resolve, wait).catch((error) => {
@@ -174,11 +177,11 @@ export class Calls {
     });
   }
 
-  async #registerFor(waiter: (registration: Registration) => void, wait: () => AskOptions): Promise<void> {
+  async #registerFor(waiter: (registration: Registration) => void, wait: () => SendRequestOptions): Promise<void> {
     // Only one call registers at a time, because each client id costs memory in the service. The other calls wait by
     // sending status queries, so that each call's own timeout and signal apply.
     while (this.#isRegistering && this.#unregistered.has(waiter)) {
-      await this.ask((id) => ({ type: STATUS, id }), 'registration', wait());
+      await this.sendRequest((id) => ({ type: STATUS, id }), 'registration', wait());
     }
     if (!this.#unregistered.has(waiter)) {
       return;
@@ -201,11 +204,11 @@ export class Calls {
     }
   }
 
-  async #hello(options: AskOptions): Promise<Registration> {
+  async #hello(options: SendRequestOptions): Promise<Registration> {
     const { host } = this.#transport;
     const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
     const hello = (id: number): Request => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret });
-    return { id: (await this.ask(hello, 'registration', options)) as number, secret };
+    return { id: (await this.sendRequest(hello, 'registration', options)) as number, secret };
   }
 
   /**
@@ -222,16 +225,16 @@ export class Calls {
     options: OwnCommandOptions = {},
     pinned?: Registration,
   ): Promise<unknown> {
-    const { idempotencyKey = null, step, tail, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
-    const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
+    const { idempotencyKey = null, step, trailingBytes, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
+    const timeoutMs = typeof given === 'string' ? durationOptionMs('timeoutMs', given) : given;
     let plain = schema === undefined ? input : checkedInput(name, schema, input, idempotencyKey);
-    if (idempotencyKey !== null && !isName(idempotencyKey)) {
+    if (idempotencyKey !== null && !isValidName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
     const traceparent = activeTraceparent();
-    const isPatient = options.timeoutMs === undefined;
-    const deadlineMs = isPatient ? undefined : this.nowMs() + timeoutMs;
-    let forgottenCount = 0;
+    const extendsTimeoutOnProgress = options.timeoutMs === undefined;
+    const deadlineMs = extendsTimeoutOnProgress ? undefined : this.nowMs() + timeoutMs;
+    let expiredCount = 0;
     let command: Bytes | undefined;
     for (let attempt = 1; ; attempt++) {
       const known = pinned ?? this.registration;
@@ -241,10 +244,11 @@ export class Calls {
         plain = command === undefined ? detached(plain) : inputOf(command);
       }
       const givenTimeout = isFirst ? undefined : withFields`timeoutMs=${Math.ceil(timeoutMs)}`;
-      const registration = known ?? (await this.#registerUntil(deadlineMs, { signal, givenTimeout }));
+      const registration =
+        known ?? (await this.#registerUntil(deadlineMs, { signal, timeoutOptionText: givenTimeout }));
       const id = this.#nextId++;
       this.#advanceOldest(id);
-      this.#behindUntilId = id - this.#oldestPendingId > FRESH_COUNT ? id : this.#behindUntilId;
+      this.#behindUntilId = id - this.#oldestPendingId > PENDING_ID_REFRESH_COUNT ? id : this.#behindUntilId;
       const fields = requestFields({
         type: COMMAND,
         id,
@@ -259,42 +263,42 @@ export class Calls {
       });
       // The input of a later attempt comes from the last command, so it has its tail already.
       command =
-        tail === undefined || command !== undefined
+        trailingBytes === undefined || command !== undefined
           ? recyclableCopyOf(encode([fields]))
-          : encodeWithTail([fields], tail);
+          : encodeWithTrailingBytes([fields], trailingBytes);
       let sendCount = 0;
-      let answer: Outcome;
+      let response: Outcome;
       try {
-        answer = await this.#transport.request<Outcome>(command, id, {
+        response = await this.#transport.request<Outcome>(command, id, {
           signal,
           timeoutMs: isFirst ? timeoutMs : (this.#remainingMs(deadlineMs) ?? timeoutMs),
-          givenTimeout,
-          isPatient,
-          isRepeatable: true,
+          timeoutOptionText: givenTimeout,
+          extendsTimeoutOnProgress,
+          idempotent: true,
           isQuery: false,
           onSent: () => sendCount++,
           itemLength: Math.max(command.length - SHORT_LIST_HEADER_LENGTH, MIN_ITEM_LENGTH),
         });
       } catch (error) {
-        throw unanswered(name, error, signal, sendCount > 0);
+        throw transportFailure(name, error, signal, sendCount > 0);
       }
-      if (answer.code === 'NOT_STARTED') {
+      if (response.code === 'NOT_STARTED') {
         continue; // Retry with a new id. The service has stored this refusal, so a copy with the old id can't run too.
       }
-      if (answer.code !== null && answer.data === NOT_LOGGED && answer.code in CALL_ERRORS) {
+      if (response.code !== null && response.data === NOT_LOGGED && response.code in CALL_ERRORS) {
         // If the command was sent more than once, this refusal may come from an earlier leader, while the new leader
         // runs another copy. The outcome is then unknown.
-        return resultOf(name, { ...answer, data: undefined }, sendCount > 1 ? 'unknown' : 'not-applied');
+        return resultOf(name, { ...response, data: undefined }, sendCount > 1 ? 'unknown' : 'not-applied');
       }
-      if (answer.code !== 'CLIENT_FORGOTTEN') {
+      if (response.code !== 'CLIENT_EXPIRED') {
         recycleBytes(command);
-        return resultOf(name, answer, 'not-applied');
+        return resultOf(name, response, 'not-applied');
       }
       this.#registration = this.#registration === registration ? undefined : this.#registration;
       // A command that was sent more than once is not retried, because an earlier copy may have been applied before the
       // service forgot this client.
-      if (sendCount > 1 || pinned !== undefined || ++forgottenCount === MAX_REGISTRATIONS) {
-        return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
+      if (sendCount > 1 || pinned !== undefined || ++expiredCount === MAX_REGISTRATIONS) {
+        return resultOf(name, response, sendCount > 1 ? 'unknown' : 'not-applied');
       }
     }
   }
@@ -332,7 +336,7 @@ export class Calls {
     return writer.message(start, writer.length, lists.length);
   }
 
-  #registerUntil(deadlineMs: number | undefined, options: AskOptions): Promise<Registration> {
+  #registerUntil(deadlineMs: number | undefined, options: SendRequestOptions): Promise<Registration> {
     return this.register(() => ({ ...options, timeoutMs: this.#remainingMs(deadlineMs) }));
   }
 
@@ -342,13 +346,17 @@ export class Calls {
 
   async query(name: string, schema: Schema, input: unknown, options?: CallOptions): Promise<unknown> {
     const plain = checkedInput(name, schema, input);
-    return this.ask((id) => ({ type: QUERY, id, name, traceparent: activeTraceparent(), input: plain }), name, options);
+    return this.sendRequest(
+      (id) => ({ type: QUERY, id, name, traceparent: activeTraceparent(), input: plain }),
+      name,
+      options,
+    );
   }
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */
-  async ask(build: (id: number) => Request, what: string, options: AskOptions = {}): Promise<unknown> {
-    const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, outlivesIncarnation = false, isLongPoll = false } = options;
-    const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
+  async sendRequest(build: (id: number) => Request, what: string, options: SendRequestOptions = {}): Promise<unknown> {
+    const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, survivesIncarnation = false, isLongPoll = false } = options;
+    const timeoutMs = typeof given === 'string' ? durationOptionMs('timeoutMs', given) : given;
     const id = this.#nextId++;
     const request = build(id);
     const bytes = BYTES.from(encode(requestFields(request)));
@@ -357,25 +365,25 @@ export class Calls {
     const limits = {
       signal,
       timeoutMs,
-      givenTimeout: options.givenTimeout,
-      isPatient: options.timeoutMs === undefined,
-      isRepeatable: true,
+      timeoutOptionText: options.timeoutOptionText,
+      extendsTimeoutOnProgress: options.timeoutMs === undefined,
+      idempotent: true,
       isQuery,
       onSent: undefined,
       itemLength: 0,
-      outlivesIncarnation,
+      survivesIncarnation,
       isLongPoll,
     };
-    const answered = this.#transport.request<Outcome | Bytes>(bytes, id, limits);
-    const answer = await this.#transport.host.turns
-      .pass(answered)
-      .catch((error) => Promise.reject(unanswered(what, error, signal, mayApply)));
-    if (answer instanceof Uint8Array) {
-      const details = `length=${answer.length} firstBytes=${answer.toString('hex', 0, 16)}`;
-      const text = `the answer is not that of a typed service: ${details}. Check that peers names the right cluster`;
+    const completed = this.#transport.request<Outcome | Bytes>(bytes, id, limits);
+    const response = await this.#transport.host.turns
+      .settleFairly(completed)
+      .catch((error) => Promise.reject(transportFailure(what, error, signal, mayApply)));
+    if (response instanceof Uint8Array) {
+      const details = `length=${response.length} firstBytes=${response.toString('hex', 0, 16)}`;
+      const text = `the answer is not that of a typed service: ${details}. Check that the option members names the right cluster`;
       throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
     }
-    return resultOf(what, answer, 'not-applied');
+    return resultOf(what, response, 'not-applied');
   }
 }
 
@@ -384,7 +392,7 @@ export function invalid(message: string, issues?: unknown): CallError {
 }
 
 /** @throws CallError INVALID_INPUT unless the options are absent, or an object that has only known names. */
-export function refuseUnknown(call: string, options: unknown, known: readonly string[]): void {
+export function rejectUnknown(call: string, options: unknown, known: readonly string[]): void {
   const problem = optionsProblem(call, options, known);
   if (problem !== undefined) {
     throw invalid(problem);
@@ -423,18 +431,18 @@ function checkedInput(name: string, schema: Schema, input: unknown, idempotencyK
     validate(schema, input, 'input');
     return copier.copy(input, 'input', MAX_VALUE_LENGTH);
   } catch (error) {
-    throw invalid(`${name}: ${messageOf(error)}`, (error as Error | undefined)?.cause);
+    throw invalid(`${name}: ${errorMessageOf(error)}`, (error as Error | undefined)?.cause);
   }
 }
 
-export function resultOf(what: string, answer: Outcome, outcome: CallError['outcome']): unknown {
-  if (answer.code !== null) {
-    throw new CallError(answer.code, `${what}: ${failureText(answer)}`, { outcome, data: answer.data });
+export function resultOf(what: string, response: Outcome, outcome: CallError['outcome']): unknown {
+  if (response.code !== null) {
+    throw new CallError(response.code, `${what}: ${failureMessage(response)}`, { outcome, data: response.data });
   }
-  return answer.result;
+  return response.result;
 }
 
-function unanswered(what: string, cause: unknown, signal: AbortSignal | undefined, mayApply: boolean): CallError {
+function transportFailure(what: string, cause: unknown, signal: AbortSignal | undefined, mayApply: boolean): CallError {
   const known: Record<string, string> = {
     TIMEOUT: 'TIMEOUT',
     CLOSED: 'CLOSED',
@@ -445,11 +453,11 @@ function unanswered(what: string, cause: unknown, signal: AbortSignal | undefine
   };
   const code = signal?.aborted && cause === signal.reason ? 'ABORTED' : isAeronError(cause) && known[cause.code];
   const outcome = mayApply ? 'unknown' : 'not-applied';
-  return new CallError(code || 'INVALID_INPUT', `${what}: ${messageOf(cause)}`, { outcome, cause });
+  return new CallError(code || 'INVALID_INPUT', `${what}: ${errorMessageOf(cause)}`, { outcome, cause });
 }
 
 /** Converts a duration option to ms. A malformed text throws a CallError, like every other mistake in a typed call. */
-export function durationOf(name: string, given: Duration): number {
+export function durationOptionMs(name: string, given: Duration): number {
   const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
   if (durationMs === undefined) {
     throw invalid(`expected ${DURATION_FORMS}: ${name}=${given}`);

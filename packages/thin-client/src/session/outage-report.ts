@@ -29,7 +29,9 @@ export interface OutageOptions {
   readonly onConnectionChange?: ((change: ConnectionChange) => void) | undefined;
 }
 
-/** Reports each outage once. A transport may call `onLost` and `onBack` repeatedly, without causing further reports. */
+/**
+ * Reports each outage once. A transport may call `onLost` and `onRecovered` repeatedly, without causing further reports.
+ */
 export class OutageReport {
   isLost = false;
   readonly #host: ClientHost;
@@ -38,7 +40,7 @@ export class OutageReport {
 
   constructor(host: ClientHost, { onConnectionChange }: OutageOptions) {
     this.#host = host;
-    this.#listener = onConnectionChange ?? ((change) => host.report(warningOf(change)));
+    this.#listener = onConnectionChange ?? ((change) => host.report(outageWarning(change)));
   }
 
   /**
@@ -62,15 +64,15 @@ export class OutageReport {
   reportNow(): void {
     if (this.#outage?.isReported === false) {
       this.#outage.isReported = true;
-      this.#tell({ isConnected: false, cause: this.#outage.cause });
+      this.#notify({ isConnected: false, cause: this.#outage.cause });
     }
   }
 
-  onBack(): void {
+  onRecovered(): void {
     const outage = this.#outage;
     this.clear();
     if (outage?.isReported) {
-      this.#tell({ isConnected: true, outageMs: Math.round(this.#host.nowMs() - outage.sinceMs) });
+      this.#notify({ isConnected: true, outageMs: Math.round(this.#host.nowMs() - outage.sinceMs) });
     }
   }
 
@@ -81,7 +83,7 @@ export class OutageReport {
     this.#outage = undefined;
   }
 
-  #tell(change: ConnectionChange): void {
+  #notify(change: ConnectionChange): void {
     try {
       this.#listener(change);
     } catch (error) {
@@ -90,7 +92,7 @@ export class OutageReport {
   }
 }
 
-function warningOf(change: ConnectionChange): AeronError {
+function outageWarning(change: ConnectionChange): AeronError {
   if (change.isConnected) {
     return new AeronError('CLUSTER_REACHABLE', withFields`the cluster is back: outageMs=${change.outageMs}`);
   }

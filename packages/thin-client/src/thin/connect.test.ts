@@ -12,7 +12,7 @@ it.each([
   [{ url: [url, 'http://10.0.0.1'], token: 't' }, 'without TLS: host=10.0.0.1'],
   [{ url: 'ws://127.0.0.1.example.com', token: () => 't' }, 'without TLS'],
   [{ url, allowInsecureToken: 'false' }, 'option=allowInsecureToken type=string'],
-  [{ url, peers: ['a:9000'] }, 'option=peers'],
+  [{ url, members: ['a:9000'] }, 'option=members'],
   [{ url, token: '' }, 'length=0'],
   [{ url, token: Promise.resolve('t') }, 'type=object'],
   [{ url, onConnectionChange: true }, 'option=onConnectionChange type=boolean'],

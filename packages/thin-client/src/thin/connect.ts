@@ -4,11 +4,11 @@ import {
   ConfigurationError,
   consoleLogger,
   type Duration,
-  errorRecord,
+  dispatchLogMessage,
+  errorLogMessage,
   type Logger,
-  millisecondsOf,
-  passRecord,
   realTime,
+  toMilliseconds,
   withFields,
 } from '@aeron/base/internal';
 import { type ClientBase, createClient, type ServiceCalls } from '../client/service-client.ts';
@@ -17,7 +17,7 @@ import type { Definition } from '../definition/service-definition.ts';
 import type { Shape } from '../definition/shape.ts';
 import { DEFAULT_TIMEOUT_MS } from '../session/calls.ts';
 import { type OutageOptions, OutageReport } from '../session/outage-report.ts';
-import { isPlainLoopback } from '../wire/plain-loopback.ts';
+import { allowsPlaintext } from '../wire/plaintext-hosts.ts';
 import { type TokenSource, tokenProblem } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 import { portableHost } from './portable-host.ts';
@@ -95,9 +95,9 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
     connectTimeoutMs = DEFAULT_TIMEOUT_MS,
     errorHandler = loggingTo(options.logger),
   } = options;
-  const timeoutMs = millisecondsOf('connectTimeoutMs', connectTimeoutMs);
+  const timeoutMs = toMilliseconds('connectTimeoutMs', connectTimeoutMs);
   const urls = [url].flat().map(socketUrlOf);
-  const insecure = urls.find((each) => each.protocol === 'ws:' && !isPlainLoopback(each.hostname));
+  const insecure = urls.find((each) => each.protocol === 'ws:' && !allowsPlaintext(each.hostname));
   if (token !== undefined && insecure !== undefined && !options.allowInsecureToken) {
     const advice = 'Use https://. On a network that you trust, set allowInsecureToken (--allow-insecure-token)';
     throw new ConfigurationError(
@@ -120,7 +120,11 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   try {
     const leftMs = Math.max(deadlineMs - host.nowMs(), MIN_REGISTRATION_MS);
     const givenTimeout = withFields`connectTimeoutMs=${timeoutMs}`;
-    return await createClient(rules ?? NO_RULES, transport, { signal, timeoutMs: leftMs, givenTimeout });
+    return await createClient(rules ?? NO_RULES, transport, {
+      signal,
+      timeoutMs: leftMs,
+      timeoutOptionText: givenTimeout,
+    });
   } catch (error) {
     await transport.close();
     throw error;
@@ -129,7 +133,7 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
 
 function checkOptions(options: UrlConnectOptions | undefined): void {
   if (options === undefined || [options?.url ?? []].flat().length === 0) {
-    const advice = 'A client with peers comes from @aeron/topics or @aeron/typed';
+    const advice = 'A client with members comes from @aeron/topics or @aeron/typed';
     throw new ConfigurationError(
       withFields`connect needs the URL of a gateway in its options: url=${options?.url}. ${advice}`,
     );
@@ -152,6 +156,7 @@ function checkOptions(options: UrlConnectOptions | undefined): void {
 }
 
 function loggingTo(logger = consoleLogger()): (error: Error) => void {
-  const log = async (error: Error) => passRecord(logger, errorRecord(error, 'cluster-client', realTime.epochMs()));
+  const log = async (error: Error) =>
+    dispatchLogMessage(logger, errorLogMessage(error, 'cluster-client', realTime.epochMs()));
   return (error) => void log(error).catch(() => undefined); // a logger that fails costs only the record
 }

@@ -3,15 +3,15 @@
 import { AeronError, realTime, toError, withFields } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 import { BYTES } from '../wire/bytes.ts';
-import { messageOf } from '../wire/call-error.ts';
+import { errorMessageOf } from '../wire/call-error.ts';
 import {
-  ANSWER_FRAME,
   type ControlFrame,
   decodeControlFrame,
   encodeControlFrame,
   MAX_TOKEN_LENGTH,
   PART_FRAME,
-  type PassingReason,
+  RESPONSE_FRAME,
+  type TransientReason,
 } from '../wire/gateway-frames.ts';
 
 /**
@@ -22,17 +22,17 @@ export const TICK_MS = 900;
 /** The link pings even while answers arrive, because the gateway needs signs of life too. */
 const PING_EVERY_TICKS = 2;
 /** The link leaves a silent gateway after 3.6 to 4.5 s. */
-const SILENT_TICKS = 5;
+const IDLE_TIMEOUT_TICKS = 5;
 /** The limit for the token function, and for those attempts to connect that allow for a slow network. */
-const PATIENT_TICKS = 17;
+const SLOW_TIMEOUT_TICKS = 17;
 /** While no attempt to connect gets an answer in time, each third pass through the URLs has the longer limit. */
-const PATIENT_PASS = 3;
-const FIRST_BACK_OFF_MS = 50;
-const LONGEST_BACK_OFF_MS = 3000;
+const SLOW_PASS_INTERVAL = 3;
+const MIN_BACKOFF_MS = 50;
+const MAX_BACKOFF_MS = 3000;
 /** How long refusals must last before they count as final. A new key needs some time to reach all gateways. */
-const REFUSAL_PATIENCE_MS = 10_000;
+const TOKEN_RETRY_TIMEOUT_MS = 10_000;
 const RENEW_AHEAD_MS = 60_000;
-const MIN_RENEW_PAUSE_MS = 250;
+const MIN_RENEW_DELAY_MS = 250;
 
 /** A connection that carries whole frames in order. */
 interface FrameSocket {
@@ -68,7 +68,7 @@ export type OpenFrameSocket = (listener: {
  */
 export type TokenSource = string | (() => string | Promise<string>);
 
-export interface LinkPlan {
+export interface LinkConfig {
   readonly open: OpenFrameSocket;
   /** How many URLs `open` takes in turn; default 1. */
   readonly urlCount?: number;
@@ -79,9 +79,9 @@ export interface LinkPlan {
 export type Ready = Extract<ControlFrame, { type: 'ready' }>;
 
 interface LinkListener {
-  onAnswer(frame: Uint8Array): void;
+  onResponse(frame: Uint8Array): void;
   onReady(ready: Ready): void;
-  onAway(cause: Error): void;
+  onUnavailable(cause: Error): void;
   /**
    * Called when a connection, or an attempt to connect, has ended.
    *
@@ -98,7 +98,7 @@ interface Attempt {
   isOpen: boolean;
   wasReady: boolean;
   tickCount: number;
-  silentTickCount: number;
+  idleTickCount: number;
   /** The parts of the next answer. */
   readonly parts: Uint8Array[];
 }
@@ -107,22 +107,22 @@ export class GatewayLink {
   /** The URL of the latest attempt, also after its end. Undefined until that attempt has its token. */
   url: string | undefined;
   /** When a gateway last sent a frame, by the monotonic clock. */
-  heardMs = 0;
-  readonly #plan: LinkPlan;
+  lastReceivedMs = 0;
+  readonly #config: LinkConfig;
   readonly #listener: LinkListener;
   #attempt: Attempt | undefined;
   /** Cancels the next attempt, or the renewal of the token. */
   #cancelTimer: (() => void) | undefined;
-  #backOffMs = FIRST_BACK_OFF_MS;
+  #backoffMs = MIN_BACKOFF_MS;
   /** How many attempts to connect have timed out since a gateway has last answered. */
   #timeoutCount = 0;
   /** The time of the first refusal that may be final, since a gateway was last ready. */
-  #refusedSinceMs: number | undefined;
+  #rejectedSinceMs: number | undefined;
   #hasBeenReady = false;
   #caller = '';
 
-  constructor(plan: LinkPlan, listener: LinkListener) {
-    this.#plan = plan;
+  constructor(config: LinkConfig, listener: LinkListener) {
+    this.#config = config;
     this.#listener = listener;
   }
 
@@ -136,7 +136,7 @@ export class GatewayLink {
   }
 
   connect(): void {
-    const attempt: Attempt = { isOpen: false, wasReady: false, tickCount: 0, silentTickCount: 0, parts: [] };
+    const attempt: Attempt = { isOpen: false, wasReady: false, tickCount: 0, idleTickCount: 0, parts: [] };
     this.#attempt = attempt;
     this.url = undefined;
     const ifCurrent =
@@ -147,24 +147,24 @@ export class GatewayLink {
     const open = (token: string | null): void => {
       const onOpen = ifCurrent(() => {
         attempt.isOpen = true;
-        attempt.silentTickCount = 0;
+        attempt.idleTickCount = 0;
         this.send({ type: 'open', token });
         if (this.socket?.needsParts) {
           this.send({ type: 'split' });
         }
       });
-      attempt.silentTickCount = 0;
-      attempt.socket = this.#plan.open({
+      attempt.idleTickCount = 0;
+      attempt.socket = this.#config.open({
         onOpen: () => (attempt.socket === undefined ? realTime.queueMicrotask(onOpen) : onOpen()),
         onFrame: ifCurrent((frame: Uint8Array) => this.#onFrame(attempt, frame)),
         onProgress: () => {
-          attempt.silentTickCount = 0;
+          attempt.idleTickCount = 0;
         },
         onClose,
       });
       this.url = attempt.socket.url;
     };
-    tokenOf(this.#plan.token).then(ifCurrent(open)).catch(onClose);
+    tokenOf(this.#config.token).then(ifCurrent(open)).catch(onClose);
   }
 
   send(frame: ControlFrame): void {
@@ -179,16 +179,16 @@ export class GatewayLink {
     }
     // The back-off is reset only when a connection has lasted, because a gateway may drop each connection right after
     // accepting it.
-    if (++attempt.tickCount > SILENT_TICKS && attempt.wasReady) {
-      this.#backOffMs = FIRST_BACK_OFF_MS;
+    if (++attempt.tickCount > IDLE_TIMEOUT_TICKS && attempt.wasReady) {
+      this.#backoffMs = MIN_BACKOFF_MS;
     }
-    const pass = 1 + Math.floor(this.#timeoutCount / (this.#plan.urlCount ?? 1));
-    const isPatient = attempt.socket === undefined || pass % PATIENT_PASS === 0;
-    const silentCount = ++attempt.silentTickCount;
-    if (silentCount >= (isPatient ? PATIENT_TICKS : SILENT_TICKS)) {
+    const pass = 1 + Math.floor(this.#timeoutCount / (this.#config.urlCount ?? 1));
+    const extendsTimeoutOnProgress = attempt.socket === undefined || pass % SLOW_PASS_INTERVAL === 0;
+    const idleCount = ++attempt.idleTickCount;
+    if (idleCount >= (extendsTimeoutOnProgress ? SLOW_TIMEOUT_TICKS : IDLE_TIMEOUT_TICKS)) {
       this.#timeoutCount += attempt.wasReady || attempt.socket === undefined ? 0 : 1;
-      this.#backOffMs = FIRST_BACK_OFF_MS; // the silence has been pause enough
-      const text = withFields`${this.awaitedName} does not answer: waitedMs=${(silentCount - 1) * TICK_MS}`;
+      this.#backoffMs = MIN_BACKOFF_MS; // the silence has been pause enough
+      const text = withFields`${this.awaitedName} does not answer: waitedMs=${(idleCount - 1) * TICK_MS}`;
       this.#onLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
     } else if (attempt.isOpen && attempt.tickCount % PING_EVERY_TICKS === 0) {
       this.send({ type: 'ping' });
@@ -207,16 +207,16 @@ export class GatewayLink {
   }
 
   #onFrame(attempt: Attempt, bytes: Uint8Array): void {
-    attempt.silentTickCount = 0;
-    this.heardMs = this.#plan.host.nowMs();
+    attempt.idleTickCount = 0;
+    this.lastReceivedMs = this.#config.host.nowMs();
     this.#timeoutCount = 0;
     const { parts } = attempt;
     if (bytes[0] === PART_FRAME) {
       parts.push(bytes.subarray(1));
       return;
     }
-    if (bytes[0] === ANSWER_FRAME) {
-      this.#listener.onAnswer(
+    if (bytes[0] === RESPONSE_FRAME) {
+      this.#listener.onResponse(
         parts.length === 0 ? bytes : BYTES.concat([bytes.subarray(0, 1), ...parts.splice(0), bytes.subarray(1)]),
       );
       return;
@@ -229,14 +229,14 @@ export class GatewayLink {
       case 'ready':
         attempt.wasReady = true;
         this.#hasBeenReady = true;
-        this.#refusedSinceMs = undefined;
+        this.#rejectedSinceMs = undefined;
         this.#listener.onReady(frame);
         break;
-      case 'away':
-        this.#listener.onAway(new AeronError('CLUSTER', `${this.#name} reaches no leader: ${frame.cause}`));
+      case 'unavailable':
+        this.#listener.onUnavailable(new AeronError('CLUSTER', `${this.#name} reaches no leader: ${frame.cause}`));
         break;
-      case 'refused':
-        this.#onRefused(frame.code, frame.reason, `${this.#name} does not serve this client: ${frame.message}`);
+      case 'rejected':
+        this.#onRejected(frame.code, frame.reason, `${this.#name} does not serve this client: ${frame.message}`);
         break;
     }
   }
@@ -248,13 +248,13 @@ export class GatewayLink {
       return;
     }
     this.#caller = caller;
-    if (expiresInMs !== null && typeof this.#plan.token === 'function') {
-      this.#renewBefore(this.#plan.host.nowMs() + expiresInMs);
+    if (expiresInMs !== null && typeof this.#config.token === 'function') {
+      this.#renewBefore(this.#config.host.nowMs() + expiresInMs);
     }
   }
 
   #renewBefore(expiryMs: number): void {
-    const { host, token: source } = this.#plan;
+    const { host, token: source } = this.#config;
     const attempt = this.#attempt;
     const renew = async (): Promise<void> => {
       const token = await tokenOf(source).catch(toError);
@@ -270,24 +270,24 @@ export class GatewayLink {
     };
     const leftMs = expiryMs - host.nowMs();
     this.#cancelTimer?.();
-    this.#cancelTimer = host.after(Math.max(leftMs - RENEW_AHEAD_MS, leftMs / 2, MIN_RENEW_PAUSE_MS), renew);
+    this.#cancelTimer = host.after(Math.max(leftMs - RENEW_AHEAD_MS, leftMs / 2, MIN_RENEW_DELAY_MS), renew);
   }
 
   /** Decides whether a refused token ends the client. */
-  #isFinal(reason: PassingReason | undefined): boolean {
-    const hasOtherTokens = typeof this.#plan.token === 'function';
+  #isFinal(reason: TransientReason | undefined): boolean {
+    const hasOtherTokens = typeof this.#config.token === 'function';
     if (hasOtherTokens && reason !== undefined) {
       // The function may return its last token for as long as the identity provider is away.
-      this.#refusedSinceMs = undefined;
+      this.#rejectedSinceMs = undefined;
       return false;
     }
-    const nowMs = this.#plan.host.nowMs();
-    this.#refusedSinceMs ??= nowMs;
-    const mayPass = hasOtherTokens ? this.#hasBeenReady : reason === 'unknown-key';
-    return !mayPass || nowMs >= this.#refusedSinceMs + REFUSAL_PATIENCE_MS;
+    const nowMs = this.#config.host.nowMs();
+    this.#rejectedSinceMs ??= nowMs;
+    const mayBeTransient = hasOtherTokens ? this.#hasBeenReady : reason === 'unknown-key';
+    return !mayBeTransient || nowMs >= this.#rejectedSinceMs + TOKEN_RETRY_TIMEOUT_MS;
   }
 
-  #onRefused(code: string, reason: PassingReason | undefined, problem: string): void {
+  #onRejected(code: string, reason: TransientReason | undefined, problem: string): void {
     if (code === 'UNAUTHENTICATED' && this.#isFinal(reason)) {
       this.#reject(problem);
     } else {
@@ -301,12 +301,12 @@ export class GatewayLink {
   }
 
   #onLost(cause: Error, code?: string): void {
-    const { host } = this.#plan;
+    const { host } = this.#config;
     this.close();
     // The delay is random, from half the back-off to the full back-off, so that a gateway's clients do not all
     // reconnect at once.
-    const delayMs = Math.ceil(this.#backOffMs * (0.75 + host.randomInt32() / 2 ** 33));
-    this.#backOffMs = Math.min(2 * this.#backOffMs, LONGEST_BACK_OFF_MS);
+    const delayMs = Math.ceil(this.#backoffMs * (0.75 + host.randomInt32() / 2 ** 33));
+    this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS);
     this.#cancelTimer = host.after(delayMs, () => this.connect());
     this.#listener.onLost(cause, code);
   }
@@ -341,6 +341,6 @@ async function tokenOf(source: TokenSource | undefined): Promise<string | null> 
     }
     return token.trim();
   } catch (cause) {
-    throw new AeronError('AERON', `the function for the token has failed: ${messageOf(cause)}`, { cause });
+    throw new AeronError('AERON', `the function for the token has failed: ${errorMessageOf(cause)}`, { cause });
   }
 }

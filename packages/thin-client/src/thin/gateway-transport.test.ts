@@ -5,16 +5,16 @@ import { Calls, type CommandOptions } from '../session/calls.ts';
 import { OutageReport } from '../session/outage-report.ts';
 import { decode, encode } from '../wire/encoding.ts';
 import {
-  ANSWER_FRAME,
   type ControlFrame,
   decodeControlFrame,
   encodeControlFrame,
-  frameOf,
+  encodeFrame,
+  RESPONSE_FRAME,
 } from '../wire/gateway-frames.ts';
 import type { OpenFrameSocket, Ready, TokenSource } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 
-const REVOKED = { type: 'refused', code: 'UNAUTHENTICATED', message: 'refused' } as const;
+const REVOKED = { type: 'rejected', code: 'UNAUTHENTICATED', message: 'rejected' } as const;
 const EXPIRED: ControlFrame = { ...REVOKED, reason: 'expired' };
 const UNKNOWN_KEY: ControlFrame = { ...REVOKED, reason: 'unknown-key' };
 const READY: Ready = { type: 'ready', round: 1, isNewSession: true, incarnationId: 'h', maxRequestBytes: 20_000 };
@@ -42,7 +42,7 @@ class TransportScene {
       this.timers.add(timer);
       return () => this.timers.delete(timer);
     },
-    turns: { due: () => undefined, pass: (result) => result },
+    turns: { yieldIfDue: () => undefined, settleFairly: (result) => result },
     report: ({ message }) => this.reports.push(message),
   };
 
@@ -69,8 +69,8 @@ class TransportScene {
     this.listener?.onFrame(encodeControlFrame(frame));
   }
 
-  answer(id: number): void {
-    this.listener?.onFrame(frameOf(ANSWER_FRAME, encode([id, null, 'done'])));
+  respond(id: number): void {
+    this.listener?.onFrame(encodeFrame(RESPONSE_FRAME, encode([id, null, 'done'])));
   }
 
   drop(listener = this.listener): void {
@@ -103,59 +103,59 @@ class TransportScene {
   }
 }
 
-let scene: TransportScene;
+let fixture: TransportScene;
 
 beforeEach(() => {
-  scene = new TransportScene();
+  fixture = new TransportScene();
 });
 
 it('each round gets what has no answer, in the order of the calls', async () => {
-  const { command, transport } = await scene.connect();
+  const { command, transport } = await fixture.connect();
   const onSessionLost = jest.fn();
   transport.onSessionLost(onSessionLost);
   ['a', 'b', 'c'].forEach((name) => void command(name));
-  await scene.pass();
-  scene.answer(1);
-  scene.say({ type: 'away', cause: 'election' });
+  await fixture.pass();
+  fixture.respond(1);
+  fixture.say({ type: 'unavailable', cause: 'election' });
   void command('d');
-  await scene.pass(1000);
-  scene.say({ ...READY, round: 2, isNewSession: false });
+  await fixture.pass(1000);
+  fixture.say({ ...READY, round: 2, isNewSession: false });
   expect(onSessionLost).toHaveBeenCalledTimes(0);
-  scene.say({ ...READY, round: 3 });
-  scene.drop();
-  await scene.pass(5000);
-  expect(scene.got.join()).toBe('a,b,c,begin 2,a,c,d,begin 3,a,c,d,open,begin 1,a,c,d');
+  fixture.say({ ...READY, round: 3 });
+  fixture.drop();
+  await fixture.pass(5000);
+  expect(fixture.got.join()).toBe('a,b,c,begin 2,a,c,d,begin 3,a,c,d,open,begin 1,a,c,d');
   expect(onSessionLost).toHaveBeenCalledTimes(2);
-  expect(scene.reports).toEqual([]);
+  expect(fixture.reports).toEqual([]);
 });
 
 it('a long outage has growing and uneven pauses, and is reported once', async () => {
-  await scene.connect();
-  scene.isDown = true;
-  scene.drop();
-  await scene.pass(45_000);
-  const pausesMs = scene.attemptsMs.slice(1).map((atMs, index) => atMs - (scene.attemptsMs[index] ?? 0));
+  await fixture.connect();
+  fixture.isDown = true;
+  fixture.drop();
+  await fixture.pass(45_000);
+  const pausesMs = fixture.attemptsMs.slice(1).map((atMs, index) => atMs - (fixture.attemptsMs[index] ?? 0));
   expect(pausesMs[0]).toBeLessThanOrEqual(50);
   expect(pausesMs.slice(6).filter((pauseMs) => pauseMs < 1500 || pauseMs > 3000)).toEqual([]);
   expect(new Set(pausesMs.slice(6)).size).toBeGreaterThan(10);
-  scene.isDown = false;
-  await scene.pass(10_000);
-  expect(scene.reports).toEqual([
+  fixture.isDown = false;
+  await fixture.pass(10_000);
+  expect(fixture.reports).toEqual([
     'the client has lost the cluster: ECONNREFUSED',
     expect.stringMatching(/^the cluster is back: outageMs=4\d{4}$/),
   ]);
 });
 
 it.each([true, false])('an outage lasts from the last frame of a silent gateway: hasCall=%s', async (hasCall) => {
-  const { command } = await scene.connect();
-  await scene.pass(9000);
-  Object.assign(scene.replies, { open: [], ping: [] });
+  const { command } = await fixture.connect();
+  await fixture.pass(9000);
+  Object.assign(fixture.replies, { open: [], ping: [] });
   if (hasCall) {
     command('a', { timeoutMs: 60_000 });
   }
-  await scene.pass(12_000);
-  scene.say(READY);
-  expect(scene.reports.at(-1)).toMatch(/^the cluster is back: outageMs=1[23]\d{3}$/);
+  await fixture.pass(12_000);
+  fixture.say(READY);
+  expect(fixture.reports.at(-1)).toMatch(/^the cluster is back: outageMs=1[23]\d{3}$/);
 });
 
 it('the timeout of a connect names what has happened at each gateway', async () => {
@@ -165,111 +165,111 @@ it('the timeout of a connect names what has happened at each gateway', async () 
     if (url !== 'ws://c') {
       queueMicrotask(() => listener.onClose(new Error(`${url} is down`)));
     }
-    return { ...scene.socket, url };
+    return { ...fixture.socket, url };
   };
-  const failure = openGatewayTransport({ open, urlCount: 3, host: scene.host, timeoutMs: 2000 }).catch(String);
-  await scene.pass(2000);
+  const failure = openGatewayTransport({ open, urlCount: 3, host: fixture.host, timeoutMs: 2000 }).catch(String);
+  await fixture.pass(2000);
   expect(await failure).toMatch(
     /=2000; ws:..a is down; ws:..b is down; no answer has come from the gateway at ws:..c$/,
   );
 });
 
 it('a gateway is left only if it answers no ping, and then within 5 s each time', async () => {
-  await scene.connect();
-  await scene.pass(60_000);
-  expect(scene.attemptsMs).toHaveLength(1);
-  scene.replies.ping = [];
+  await fixture.connect();
+  await fixture.pass(60_000);
+  expect(fixture.attemptsMs).toHaveLength(1);
+  fixture.replies.ping = [];
   for (let count = 1; count <= 6; count++) {
-    await scene.pass(4550);
-    expect(scene.attemptsMs).toHaveLength(1 + count);
-    expect(scene.socket.close).toHaveBeenCalledTimes(count);
+    await fixture.pass(4550);
+    expect(fixture.attemptsMs).toHaveLength(1 + count);
+    expect(fixture.socket.close).toHaveBeenCalledTimes(count);
   }
 });
 
 it('a frame that arrives slowly is no silence, and each third attempt to connect allows for a slow network', async () => {
-  await scene.connect();
-  Object.assign(scene.replies, { open: [], ping: [] });
+  await fixture.connect();
+  Object.assign(fixture.replies, { open: [], ping: [] });
   for (let count = 0; count < 20; count++) {
-    await scene.pass(3000);
-    scene.listener?.onProgress?.();
+    await fixture.pass(3000);
+    fixture.listener?.onProgress?.();
   }
-  expect(scene.attemptsMs).toHaveLength(1);
-  await scene.pass(35_000);
-  const pausesMs = scene.attemptsMs.slice(2).map((atMs, index) => atMs - (scene.attemptsMs[index + 1] ?? 0));
+  expect(fixture.attemptsMs).toHaveLength(1);
+  await fixture.pass(35_000);
+  const pausesMs = fixture.attemptsMs.slice(2).map((atMs, index) => atMs - (fixture.attemptsMs[index + 1] ?? 0));
   expect(pausesMs.map((pauseMs) => pauseMs > 5000)).toEqual([false, false, true, false]);
 });
 
 it('a blocked event loop ends neither the connection nor a call whose answer has arrived', async () => {
-  const { command } = await scene.connect();
-  scene.replies.ping = [];
+  const { command } = await fixture.connect();
+  fixture.replies.ping = [];
   const results = Promise.all([command('answered'), command('lost', { timeoutMs: 9000 })]);
-  await scene.pass(2000);
-  scene.nowMs += 100_000;
-  await scene.pass(); // timers run before sockets are read
-  scene.answer(0);
-  await scene.pass(1000);
+  await fixture.pass(2000);
+  fixture.nowMs += 100_000;
+  await fixture.pass(); // timers run before sockets are read
+  fixture.respond(0);
+  await fixture.pass(1000);
   expect(await results).toEqual(['done', 'TIMEOUT unknown']);
-  expect(scene.attemptsMs).toHaveLength(1);
+  expect(fixture.attemptsMs).toHaveLength(1);
 });
 
 it('another incarnation gets no call that was made for the old one', async () => {
-  const { command } = await scene.connect();
+  const { command } = await fixture.connect();
   const sent = command('a');
-  await scene.pass();
-  scene.drop();
+  await fixture.pass();
+  fixture.drop();
   const unsent = command('b');
-  scene.replies.open = [{ ...READY, incarnationId: 'restored' }];
-  await scene.pass(100);
+  fixture.replies.open = [{ ...READY, incarnationId: 'restored' }];
+  await fixture.pass(100);
   expect([await sent, await unsent]).toEqual(['INCARNATION_CHANGED unknown', 'INCARNATION_CHANGED not-applied']);
-  expect(scene.got).toEqual(['a', 'open', 'begin 1']);
-  expect(scene.reports).toEqual([expect.stringContaining('incarnationId=restored lastIncarnationId=h')]);
+  expect(fixture.got).toEqual(['a', 'open', 'begin 1']);
+  expect(fixture.reports).toEqual([expect.stringContaining('incarnationId=restored lastIncarnationId=h')]);
 });
 
 it('requests wait while the socket is full, and one that is too long is never sent', async () => {
-  const { command } = await scene.connect();
-  scene.socket.bufferedLength = 2 ** 20;
+  const { command } = await fixture.connect();
+  fixture.socket.bufferedLength = 2 ** 20;
   const results = Promise.all([command('hasty', { timeoutMs: 50 }), command('long', {}, new Uint8Array(20_000))]);
   void command('short');
-  await scene.pass(100);
-  scene.socket.bufferedLength = 0;
-  await scene.pass(10);
-  expect(scene.got).toEqual(['short']);
+  await fixture.pass(100);
+  fixture.socket.bufferedLength = 0;
+  await fixture.pass(10);
+  expect(fixture.got).toEqual(['short']);
   expect(await results).toEqual(['TIMEOUT not-applied', 'INVALID_INPUT not-applied']);
 });
 
 it('a request for which the service closes three sessions fails', async () => {
-  const { command } = await scene.connect();
+  const { command } = await fixture.connect();
   const result = command('a');
   for (let i = 0; i < 3; i++) {
-    await scene.pass(1000);
-    scene.say({ type: 'refused', code: 'SESSION_LOST', message: 'closed' });
+    await fixture.pass(1000);
+    fixture.say({ type: 'rejected', code: 'SESSION_LOST', message: 'closed' });
   }
   expect(await result).toBe('SESSION_LOST unknown');
 });
 
 it('only a waiting call keeps the process alive, and closing leaves no timer', async () => {
-  const { command, transport } = await scene.connect();
-  const isAlive = () => [...scene.timers].some(({ keepsAlive }) => keepsAlive);
+  const { command, transport } = await fixture.connect();
+  const isAlive = () => [...fixture.timers].some(({ keepsAlive }) => keepsAlive);
   expect(isAlive()).toBe(false);
   void command('a');
-  await scene.pass(5000);
+  await fixture.pass(5000);
   expect(isAlive()).toBe(true);
-  scene.answer(0);
+  fixture.respond(0);
   expect(isAlive()).toBe(false);
-  scene.drop();
+  fixture.drop();
   await transport.close();
-  expect([await command('b'), scene.timers.size]).toEqual(['CLOSED not-applied', 0]);
+  expect([await command('b'), fixture.timers.size]).toEqual(['CLOSED not-applied', 0]);
 });
 
 it('connecting ends with its timeout and the cause, or with its signal', async () => {
-  scene.isDown = true;
+  fixture.isDown = true;
   const stop = new AbortController();
-  const results = Promise.all([scene.connect(), scene.connect('t', stop.signal)].map((each) => each.catch(String)));
-  await scene.pass(100);
+  const results = Promise.all([fixture.connect(), fixture.connect('t', stop.signal)].map((each) => each.catch(String)));
+  await fixture.pass(100);
   stop.abort('enough');
-  await scene.pass(5000);
+  await fixture.pass(5000);
   expect(await results).toEqual([expect.stringContaining('timeoutMs=5000; ECONNREFUSED'), 'enough']);
-  expect([scene.timers.size, scene.reports]).toEqual([0, []]);
+  expect([fixture.timers.size, fixture.reports]).toEqual([0, []]);
 });
 
 describe('a token', () => {
@@ -277,11 +277,11 @@ describe('a token', () => {
 
   it('is renewed before it expires, also if its function fails once', async () => {
     let count = 0;
-    await scene.connect(async () => (++count === 2 ? Promise.reject(new Error('busy')) : `t${count}\n`));
-    scene.replies.open = [accepted('shop')];
-    scene.say(accepted('shop'));
-    await scene.pass(599_000);
-    expect([scene.got, scene.reports]).toEqual([['open t3'], ['the function for the token has failed: busy']]);
+    await fixture.connect(async () => (++count === 2 ? Promise.reject(new Error('busy')) : `t${count}\n`));
+    fixture.replies.open = [accepted('shop')];
+    fixture.say(accepted('shop'));
+    await fixture.pass(599_000);
+    expect([fixture.got, fixture.reports]).toEqual([['open t3'], ['the function for the token has failed: busy']]);
   });
 
   it.each<[string, TokenSource, ControlFrame, number]>([
@@ -289,15 +289,15 @@ describe('a token', () => {
     ['a function whose tokens are all revoked', () => 't', REVOKED, expect.any(Number)],
     ['that of another caller', () => 't', accepted('bank'), 2],
   ])('ends all calls if it is %s', async (_, token, reply, attemptCount) => {
-    const { command } = await scene.connect(token);
-    scene.say(accepted('shop'));
+    const { command } = await fixture.connect(token);
+    fixture.say(accepted('shop'));
     const sent = command('a');
-    await scene.pass();
-    scene.replies.open = [reply, READY];
-    scene.say(EXPIRED);
-    await scene.pass(14_000);
+    await fixture.pass();
+    fixture.replies.open = [reply, READY];
+    fixture.say(EXPIRED);
+    await fixture.pass(14_000);
     expect([await sent, await command('b')]).toEqual(['UNAUTHENTICATED unknown', 'UNAUTHENTICATED not-applied']);
-    expect([scene.attemptsMs.length, scene.reports.length, scene.timers.size]).toEqual([attemptCount, 1, 0]);
+    expect([fixture.attemptsMs.length, fixture.reports.length, fixture.timers.size]).toEqual([attemptCount, 1, 0]);
   });
 
   it.each<[string, TokenSource, ControlFrame, number]>([
@@ -306,37 +306,37 @@ describe('a token', () => {
     ['the peers file is being replaced', () => 't', REVOKED, 8000],
     ['the key of a string is published late', 't', UNKNOWN_KEY, 8000],
   ])('ends nothing while %s', async (_, token, reply, durationMs) => {
-    const { command } = await scene.connect(token);
+    const { command } = await fixture.connect(token);
     for (const id of [0, 1]) {
-      scene.replies.open = [reply];
-      scene.drop();
-      await scene.pass(durationMs);
-      scene.replies.open = [READY];
+      fixture.replies.open = [reply];
+      fixture.drop();
+      await fixture.pass(durationMs);
+      fixture.replies.open = [READY];
       const result = command('a');
-      await scene.pass(3000);
-      scene.answer(id);
+      await fixture.pass(3000);
+      fixture.respond(id);
       expect(await result).toBe('done');
     }
   });
 
   it('that stays expired makes connecting fail as UNAUTHENTICATED', async () => {
-    scene.replies.open = [EXPIRED];
-    const code = scene.connect(() => 't').catch((error) => error.code);
-    await scene.pass(5000);
+    fixture.replies.open = [EXPIRED];
+    const code = fixture.connect(() => 't').catch((error) => error.code);
+    await fixture.pass(5000);
     expect(await code).toBe('UNAUTHENTICATED');
   });
 
   it('that is refused at first makes connecting fail at once', async () => {
-    scene.replies.open = [EXPIRED];
-    await expect(scene.connect('t')).rejects.toMatchObject({ code: 'UNAUTHENTICATED', outcome: 'not-applied' });
+    fixture.replies.open = [EXPIRED];
+    await expect(fixture.connect('t')).rejects.toMatchObject({ code: 'UNAUTHENTICATED', outcome: 'not-applied' });
   });
 });
 
 it('a command that has registered first reports the timeout that its caller gave', async () => {
-  const { transport } = await scene.connect();
+  const { transport } = await fixture.connect();
   const result = new Calls(transport).command('a', undefined, 1, { timeoutMs: 1000 }).catch(String);
-  await scene.pass(300);
-  scene.listener?.onFrame(frameOf(ANSWER_FRAME, encode([0, null, 1])));
-  await scene.pass(2000);
+  await fixture.pass(300);
+  fixture.listener?.onFrame(encodeFrame(RESPONSE_FRAME, encode([0, null, 1])));
+  await fixture.pass(2000);
   expect(await result).toContain('a: timed out waiting for the answer of the cluster: timeoutMs=1000');
 });

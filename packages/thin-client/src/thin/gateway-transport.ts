@@ -12,8 +12,8 @@ import {
   incarnationChangedError,
   NS_PER_MS,
   onAbort,
-  PendingRequests,
   type RequestLimits,
+  RequestQueue,
   withFields,
 } from '@aeron/base/internal';
 import { BATCH_LENGTH, type CallTransport, type ClientHost } from '../session/call-transport.ts';
@@ -21,8 +21,8 @@ import type { OutageReport } from '../session/outage-report.ts';
 import { BYTES } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
-import { frameOf, MESSAGE_FRAME, QUERY_FRAME } from '../wire/gateway-frames.ts';
-import { GatewayLink, type LinkPlan, type Ready, TICK_MS } from './gateway-link.ts';
+import { encodeFrame, MESSAGE_FRAME, QUERY_FRAME } from '../wire/gateway-frames.ts';
+import { GatewayLink, type LinkConfig, type Ready, TICK_MS } from './gateway-link.ts';
 
 /**
  * The socket buffers at most about this many bytes. Further requests wait outside the socket. If such a request fails,
@@ -37,7 +37,7 @@ const DRAIN_POLL_MS = 4;
  */
 const CATCH_UP_MS = 50;
 
-interface TransportPlan extends LinkPlan {
+interface TransportConfig extends LinkConfig {
   /** How long to keep trying until a gateway first reaches the leader. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
@@ -50,11 +50,11 @@ interface TransportPlan extends LinkPlan {
  * @throws CallError UNAUTHENTICATED or FORBIDDEN; AeronError TIMEOUT with the last obstacle at each gateway; the reason
  * of the signal.
  */
-export async function openGatewayTransport(plan: TransportPlan): Promise<CallTransport> {
-  plan.signal?.throwIfAborted();
-  const transport = new GatewayTransport(plan);
+export async function openGatewayTransport(config: TransportConfig): Promise<CallTransport> {
+  config.signal?.throwIfAborted();
+  const transport = new GatewayTransport(config);
   try {
-    await transport.open(plan);
+    await transport.open(config);
     return transport;
   } catch (error) {
     await transport.close();
@@ -67,7 +67,7 @@ class GatewayTransport implements CallTransport {
   readonly isStandby = false;
   readonly batchLength = BATCH_LENGTH;
   readonly #link: GatewayLink;
-  readonly #requests: PendingRequests<Uint8Array, { readonly data: Bytes }>;
+  readonly #requests: RequestQueue<Uint8Array, { readonly data: Bytes }>;
   /** Only this timer keeps the process alive, and only while something waits. */
   readonly #timer: DeadlineTimer;
   readonly #outages: OutageReport | undefined;
@@ -78,61 +78,61 @@ class GatewayTransport implements CallTransport {
   #isInRound = false;
   #hasSession = false;
   #leaderSeenNs = Number.NEGATIVE_INFINITY;
-  #obstacle: Error | undefined;
+  #unavailableReason: Error | undefined;
   /** The last obstacle at each URL, until the first connection. That of the token function has no URL. */
-  readonly #connectObstacles = new Map<string | undefined, string>();
+  readonly #connectFailures = new Map<string | undefined, string>();
   /** Whether the obstacle is a refused token. */
-  #isTokenRefused = false;
+  #isTokenRejected = false;
   /** Why the transport has ended. Once this is set, all requests fail with this error. */
-  #endReason: Error | undefined;
+  #closeReason: Error | undefined;
   #nextTickMs: number;
   #isCatchingUp = false;
 
-  constructor(plan: TransportPlan) {
-    const { host } = plan;
+  constructor(config: TransportConfig) {
+    const { host } = config;
     const clock = { nanoTime: () => host.nowMs() * NS_PER_MS };
     const scheduler = { after: host.after.bind(host), cancel: (cancel?: () => void) => cancel?.() };
     this.host = host;
-    this.#outages = plan.outages;
+    this.#outages = config.outages;
     this.#nextTickMs = host.nowMs() + TICK_MS;
     this.#timer = new DeadlineTimer({ clock, scheduler }, () => this.#onTimer());
-    this.#requests = new PendingRequests({
+    this.#requests = new RequestQueue({
       clock,
-      keyOf: undefined,
+      correlationIdOf: undefined,
       onError: (error) => host.report(error),
       offer: (message, isQuery) => this.#offer(message, isQuery),
       leaderSeenNs: () => this.#leaderSeenNs,
-      obstacle: () => (this.#obstacle === undefined ? '' : `; ${this.#obstacle.message}`),
+      describeStall: () => (this.#unavailableReason === undefined ? '' : `; ${this.#unavailableReason.message}`),
       maxLength: () => this.maxRequestBytes(),
       onIdle: () => this.#setTimer(),
     });
-    this.#link = new GatewayLink(plan, {
-      onAnswer: ({ buffer, byteOffset, length }) =>
+    this.#link = new GatewayLink(config, {
+      onResponse: ({ buffer, byteOffset, length }) =>
         this.#requests.onMessage({ data: BYTES.from(buffer, byteOffset + 1, length - 1) }),
       onReady: (ready) => this.#onReady(ready),
-      onAway: (cause) => {
+      onUnavailable: (cause) => {
         this.#endRound();
-        this.#onObstacle(cause);
+        this.#onUnreachable(cause);
       },
       onLost: (cause, code) => this.#onLost(cause, code),
       onRejected: (problem) => this.#onRejected(problem),
     });
   }
 
-  async open({ timeoutMs, signal }: TransportPlan): Promise<void> {
+  async open({ timeoutMs, signal }: TransportConfig): Promise<void> {
     const opened = new Promise<void>((resolve, reject) => {
       this.#opening = { resolve, reject };
     });
     const onTimeout = (): void => {
-      const cause = this.#obstacle;
-      const obstacles = this.#connectObstacles;
-      if (!obstacles.has(this.#link.url)) {
-        obstacles.set(this.#link.url, `no answer has come from ${this.#link.awaitedName}`);
+      const cause = this.#unavailableReason;
+      const reasons = this.#connectFailures;
+      if (!reasons.has(this.#link.url)) {
+        reasons.set(this.#link.url, `no answer has come from ${this.#link.awaitedName}`);
       }
-      const reason = [...obstacles.values()].join('; ');
+      const reason = [...reasons.values()].join('; ');
       const text = withFields`timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
       this.#opening?.reject(
-        this.#isTokenRefused
+        this.#isTokenRejected
           ? new CallError('UNAUTHENTICATED', reason, { outcome: 'not-applied' })
           : new AeronError('TIMEOUT', text, { cause }),
       );
@@ -156,13 +156,13 @@ class GatewayTransport implements CallTransport {
     this.#requests.envelope = envelope;
   }
 
-  request<Answer>(message: Uint8Array, id: number, limits: RequestLimits): Promise<Answer> {
-    if (this.#endReason !== undefined) {
-      return Promise.reject(this.#endReason);
+  request<CallResponse>(message: Uint8Array, id: number, limits: RequestLimits): Promise<CallResponse> {
+    if (this.#closeReason !== undefined) {
+      return Promise.reject(this.#closeReason);
     }
-    const answer = this.#requests.add<Answer>(message, id, limits);
+    const response = this.#requests.add<CallResponse>(message, id, limits);
     this.#setTimer();
-    return answer;
+    return response;
   }
 
   hasItem(id: number): boolean {
@@ -181,7 +181,7 @@ class GatewayTransport implements CallTransport {
   }
 
   #end(reason: Error): void {
-    this.#endReason = reason;
+    this.#closeReason = reason;
     this.#timer.clear();
     this.#requests.failAll(reason);
   }
@@ -192,17 +192,17 @@ class GatewayTransport implements CallTransport {
       return -1;
     }
     if (socket.bufferedLength >= MAX_BUFFERED_LENGTH) {
-      this.#timer.cover((this.host.nowMs() + DRAIN_POLL_MS) * NS_PER_MS, true);
+      this.#timer.fireBy((this.host.nowMs() + DRAIN_POLL_MS) * NS_PER_MS, true);
       return -1;
     }
-    socket.send(frameOf(isQuery ? QUERY_FRAME : MESSAGE_FRAME, message));
+    socket.send(encodeFrame(isQuery ? QUERY_FRAME : MESSAGE_FRAME, message));
     return message.length;
   }
 
   #setTimer(): void {
-    if (this.#endReason === undefined && !this.#isCatchingUp) {
+    if (this.#closeReason === undefined && !this.#isCatchingUp) {
       const isAwaited = this.#requests.size > 0 || this.#opening !== undefined;
-      this.#timer.cover(Math.min(this.#nextTickMs * NS_PER_MS, this.#requests.nextDeadlineNs), isAwaited);
+      this.#timer.fireBy(Math.min(this.#nextTickMs * NS_PER_MS, this.#requests.nextDeadlineNs), isAwaited);
     }
   }
 
@@ -210,7 +210,7 @@ class GatewayTransport implements CallTransport {
     const nowMs = this.host.nowMs();
     this.#isCatchingUp = !this.#isCatchingUp && nowMs - this.#requests.nextDeadlineNs / NS_PER_MS > CATCH_UP_MS;
     if (this.#isCatchingUp) {
-      this.#timer.cover((nowMs + CATCH_UP_MS) * NS_PER_MS, true);
+      this.#timer.fireBy((nowMs + CATCH_UP_MS) * NS_PER_MS, true);
       return;
     }
     if (nowMs >= this.#nextTickMs) {
@@ -225,9 +225,12 @@ class GatewayTransport implements CallTransport {
     const lastIncarnationId = this.incarnationId();
     this.#endRound();
     if (ready.isNewSession) {
-      this.#endSession(this.#obstacle ?? new AeronError('CLUSTER', 'the gateway has opened another session'), false);
+      this.#endSession(
+        this.#unavailableReason ?? new AeronError('CLUSTER', 'the gateway has opened another session'),
+        false,
+      );
     }
-    this.#requests.repeat();
+    this.#requests.requeueIdempotent();
     this.#lastReady = ready;
     const isRestored = lastIncarnationId !== undefined && lastIncarnationId !== this.incarnationId();
     const restoreError = isRestored ? incarnationChangedError(this.incarnationId(), lastIncarnationId) : undefined;
@@ -237,13 +240,13 @@ class GatewayTransport implements CallTransport {
     this.#link.send({ type: 'begin', round: ready.round });
     this.#isInRound = true;
     this.#hasSession = true;
-    this.#obstacle = undefined;
+    this.#unavailableReason = undefined;
     this.#opening?.resolve();
     this.#opening = undefined;
     this.#requests.send();
     this.#setTimer();
     // The user's callbacks run last, because they may call or close the client.
-    this.#outages?.onBack();
+    this.#outages?.onRecovered();
     if (restoreError !== undefined) {
       this.host.report(restoreError);
     }
@@ -273,7 +276,7 @@ class GatewayTransport implements CallTransport {
   #onLost(cause: Error, code: string | undefined): void {
     this.#endRound(code === 'TIMEOUT');
     this.#endSession(cause, code === 'SESSION_LOST' || code === 'INVALID_MESSAGE');
-    this.#onObstacle(cause, code);
+    this.#onUnreachable(cause, code);
     if (code === 'FORBIDDEN') {
       this.#opening?.reject(new CallError(code, cause.message, { outcome: 'not-applied' }));
     }
@@ -287,14 +290,14 @@ class GatewayTransport implements CallTransport {
     this.#outages?.reportNow();
   }
 
-  #onObstacle(cause: Error, code?: string): void {
-    this.#isTokenRefused = code === 'UNAUTHENTICATED';
-    this.#obstacle = cause;
+  #onUnreachable(cause: Error, code?: string): void {
+    this.#isTokenRejected = code === 'UNAUTHENTICATED';
+    this.#unavailableReason = cause;
     if (this.#opening === undefined) {
-      const silentMs = code === 'TIMEOUT' ? this.host.nowMs() - this.#link.heardMs : 0;
-      this.#outages?.onLost(cause, Math.max(silentMs, this.#requests.stalledMs));
+      const lastContactAgeMs = code === 'TIMEOUT' ? this.host.nowMs() - this.#link.lastReceivedMs : 0;
+      this.#outages?.onLost(cause, Math.max(lastContactAgeMs, this.#requests.stalledMs));
     } else {
-      this.#connectObstacles.set(this.#link.url, cause.message);
+      this.#connectFailures.set(this.#link.url, cause.message);
     }
   }
 }

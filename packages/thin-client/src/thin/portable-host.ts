@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Implements `ClientHost` (time, randomness and the event loop) with APIs that Node, Bun and browsers all have. */
-import { NS_PER_MS, nodeModule, realTime, Turns } from '@aeron/base/internal';
+import { EventLoopYielder, NS_PER_MS, nodeModule, realTime } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 
 /** Timers overflow beyond this. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** All clients of a thread share this object, because they share the thread's event loop. */
 let shared: Omit<ClientHost, 'report'> | undefined;
@@ -18,20 +18,23 @@ export function portableHost(report: (error: Error) => void): ClientHost {
     hostName: nodeModule<{ hostname(): string }>('node:os')?.hostname() ?? 'browser',
     pid: globalThis.process?.pid ?? 0,
     after,
-    turns: new Turns({ clock: { nanoTime: () => realTime.nowMs() * NS_PER_MS }, scheduler: { soon } }),
+    turns: new EventLoopYielder({
+      clock: { nanoTime: () => realTime.nowMs() * NS_PER_MS },
+      scheduler: { soon: nextIteration },
+    }),
   };
   return { ...shared, report };
 }
 
 function after(delayMs: number, run: () => void, keepsProcessAlive = false): () => void {
-  const timer = realTime.setTimeout(run, Math.min(delayMs, LONGEST_TIMER_MS));
+  const timer = realTime.setTimeout(run, Math.min(delayMs, MAX_TIMER_MS));
   if (!keepsProcessAlive) {
     timer.unref?.(); // in a browser, a timer is a number and has no `unref`
   }
   return () => realTime.clearTimeout(timer);
 }
 
-function soon(run: () => void): void {
+function nextIteration(run: () => void): void {
   if (realTime.setImmediate !== undefined) {
     realTime.setImmediate(run);
     return;

@@ -7,7 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import { AeronError, ConfigurationError, fail, nodeModule, realTime, withFields } from '@aeron/base/internal';
 import type { ClientOptions, WebSocket as NodeWebSocket } from 'ws';
 import { DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '../wire/gateway-frames.ts';
-import { isPlainLoopback } from '../wire/plain-loopback.ts';
+import { allowsPlaintext } from '../wire/plaintext-hosts.ts';
 import type { OpenFrameSocket } from './gateway-link.ts';
 
 /**
@@ -115,7 +115,7 @@ function standardSockets(): CreateSocket {
  * Whether the platform has a WebSocket other than Node's, or lacks the sockets that `ws` needs. `process.versions`
  * can't tell, because many runtimes imitate it.
  */
-function prefersOwnWebSocket(): boolean {
+function prefersNativeWebSocket(): boolean {
   const { WebSocket, navigator } = globalThis as { WebSocket?: unknown; navigator?: { userAgent?: string } };
   const isForeign = navigator?.userAgent?.startsWith('Node.js') === false;
   return WebSocket !== undefined && (isForeign || nodeModule('node:net') === undefined);
@@ -128,7 +128,7 @@ function prefersOwnWebSocket(): boolean {
  * @returns undefined if the platform's own WebSocket must be used.
  */
 async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefined> {
-  const libraries = prefersOwnWebSocket() ? undefined : (await import('./load-ws.cjs')).default;
+  const libraries = prefersNativeWebSocket() ? undefined : (await import('./load-ws.cjs')).default;
   // Bundlers for browsers and edge runtimes take the browser build of `ws`, which can't open a socket.
   if (libraries?.WebSocket?.prototype?.terminate === undefined) {
     return undefined;
@@ -170,7 +170,7 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
 
 /** @returns the forward proxy that HTTPS_PROXY and its relatives name. @throws ConfigurationError. */
 function proxyFor(url: URL, libraries: Libraries): URL | undefined {
-  const found = isPlainLoopback(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
+  const found = allowsPlaintext(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
   if (found === '') {
     return undefined;
   }

@@ -3,11 +3,11 @@
  * The calls of an operator: for rights (docs/internals/typed-services.md#rights-and-quotas), damage
  * (docs/internals/typed-services.md#topics), and consumers that are stuck (docs/internals/typed-services.md#consumers).
  */
-import { CALL_NAMES, type CallOptions, invalid, refuseUnknown } from '../session/calls.ts';
+import { CALL_NAMES, type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
-import { type Damage, type DamagedMessages, joinedLosses } from '../wire/damage.ts';
+import { type CorruptionReport, type CorruptMessages, mergeLosses } from '../wire/corruption.ts';
 import type { Inspection } from '../wire/inspection.ts';
-import { type CallerInfo, type Grant, grantKeyOf, type Removed, type TopicRight } from '../wire/topic-values.ts';
+import { type CallerInfo, type Grant, grantKeyOf, type Removed, type TopicPermission } from '../wire/topic-values.ts';
 import type { TopicLink } from './topic-link.ts';
 
 /** The options of `removeCaller`. */
@@ -16,7 +16,7 @@ export interface RemoveOptions extends CallOptions {
    * The caller that inherits the removed caller's topics, consumers and dead letters. With an heir, none of them is
    * deleted.
    */
-  readonly heir?: string | undefined;
+  readonly newOwner?: string | undefined;
   /**
    * If true, topics are deleted even if other callers have used them, or may read them through a grant or an ACL. This
    * option applies only if there is no heir.
@@ -25,7 +25,7 @@ export interface RemoveOptions extends CallOptions {
 }
 
 /** A damaged part of a topic's files. Its range of offsets is empty if it holds no message that is still retained. */
-export interface DamagedPart extends DamagedMessages {
+export interface CorruptRange extends CorruptMessages {
   /** Its length in the file. */
   readonly bytes: number;
   /**
@@ -49,13 +49,13 @@ export interface AdminCalls {
    * @param topics a topic name, a name prefix followed by `*`, or `*` alone. The topics need not exist.
    * @throws CallError FORBIDDEN, INVALID_INPUT, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
-  grant(caller: string, rights: readonly TopicRight[], topics: string, options?: CallOptions): Promise<void>;
+  grant(caller: string, permissions: readonly TopicPermission[], topics: string, options?: CallOptions): Promise<void>;
   /**
    * Takes rights out of the grant with this caller and this pattern. Other grants, ACLs and ownership stay.
    *
    * @throws CallError INVALID_INPUT if that grant has none of the rights.
    */
-  revoke(caller: string, rights: readonly TopicRight[], topics: string, options?: CallOptions): Promise<void>;
+  revoke(caller: string, permissions: readonly TopicPermission[], topics: string, options?: CallOptions): Promise<void>;
   /**
    * All grants, in the order of their callers.
    *
@@ -73,7 +73,7 @@ export interface AdminCalls {
    * grants, its entries in ACLs, its idempotency keys and its stored answers. Revoke the caller's security key first.
    * It is safe to repeat this call.
    *
-   * @throws CallError INVALID_INPUT if other callers use one of its topics, unless `heir` or `force` is given.
+   * @throws CallError INVALID_INPUT if other callers use one of its topics, unless `newOwner` or `force` is given.
    */
   removeCaller(caller: string, options?: RemoveOptions): Promise<Removed>;
   /**
@@ -83,7 +83,7 @@ export interface AdminCalls {
    * @returns the parts that are still damaged.
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
-  verify(topic: string, options?: CallOptions): Promise<DamagedPart[]>;
+  verify(topic: string, options?: CallOptions): Promise<CorruptRange[]>;
   /**
    * Verifies a topic, and permanently gives up the messages that are still damaged. Readers and consumers then skip
    * those messages.
@@ -91,7 +91,7 @@ export interface AdminCalls {
    * @returns the parts that were given up.
    * @throws CallError NOT_READY while a member that was not reached may have a copy, unless `force` is given.
    */
-  acceptLoss(topic: string, options?: CallOptions & { readonly force?: boolean | undefined }): Promise<DamagedPart[]>;
+  acceptLoss(topic: string, options?: CallOptions & { readonly force?: boolean | undefined }): Promise<CorruptRange[]>;
   /**
    * Shows the instances of a consumer and its oldest messages. The right `manage` on the topic is enough for this call,
    * and also for `retryNow`, `skip` and `evict`.
@@ -110,7 +110,7 @@ export interface AdminCalls {
   retryNow(
     topic: string,
     consumer: string,
-    options?: CallOptions & { readonly offset?: number | undefined; readonly isSentBack?: boolean | undefined },
+    options?: CallOptions & { readonly offset?: number | undefined; readonly isRedriven?: boolean | undefined },
   ): Promise<number>;
   /**
    * Makes a consumer skip a message, which does not become a dead letter. A single consumer (one that uses `consume`)
@@ -122,7 +122,7 @@ export interface AdminCalls {
     topic: string,
     consumer: string,
     offset: number,
-    options?: CallOptions & { readonly isSentBack?: boolean | undefined },
+    options?: CallOptions & { readonly isRedriven?: boolean | undefined },
   ): Promise<void>;
   /**
    * Gives the messages of one instance of a consumer to other instances. The evicted instance's loop fails with FENCED.
@@ -141,16 +141,16 @@ export interface AdminCalls {
   holdFeatureLevel(isHeld: boolean, options?: CallOptions): Promise<number>;
 }
 
-async function findDamage(link: TopicLink, topic: string, options: CallOptions | undefined) {
-  const found: Damage[] = [];
+async function findCorruption(link: TopicLink, topic: string, options: CallOptions | undefined) {
+  const found: CorruptionReport[] = [];
   let step = await link.query('aeron.verify', { topic, offset: null }, options);
   // The verification stops at the topic's current end, so that it finishes even if the topic keeps growing.
   const { endOffset } = step;
   while (step.nextOffset < Math.min(endOffset, step.endOffset)) {
     step = await link.query('aeron.verify', { topic, offset: step.nextOffset }, options);
-    found.push(...step.damage);
+    found.push(...step.corruption);
   }
-  return joinedLosses(found).map(({ problem, mayHaveCopy: _, ...loss }) => {
+  return mergeLosses(found).map(({ problem, mayHaveCopy: _, ...loss }) => {
     const { nextOffset } = loss;
     const mayHaveCopy = found.some((each) => each.segmentOffset === loss.segmentOffset && each.mayHaveCopy);
     const firstOffset = Math.min(nextOffset, Math.max(loss.firstOffset, step.firstOffset));
@@ -160,38 +160,38 @@ async function findDamage(link: TopicLink, topic: string, options: CallOptions |
 
 export function adminCalls(link: TopicLink): AdminCalls {
   return {
-    async grant(caller, rights, topics, options) {
-      refuseUnknown('grant', options, CALL_NAMES);
-      return link.command('aeron.grant', { caller, topics, rights }, options);
+    async grant(caller, permissions, topics, options) {
+      rejectUnknown('grant', options, CALL_NAMES);
+      return link.command('aeron.grant', { caller, topics, permissions }, options);
     },
-    async revoke(caller, rights, topics, options) {
-      refuseUnknown('revoke', options, CALL_NAMES);
-      return link.command('aeron.revoke', { caller, topics, rights }, options);
+    async revoke(caller, permissions, topics, options) {
+      rejectUnknown('revoke', options, CALL_NAMES);
+      return link.command('aeron.revoke', { caller, topics, permissions }, options);
     },
     async grants(options) {
-      refuseUnknown('grants', options, CALL_NAMES);
-      return link.pages((place) => link.query('aeron.grants', place, options), grantKeyOf);
+      rejectUnknown('grants', options, CALL_NAMES);
+      return link.pages((cursor) => link.query('aeron.grants', cursor, options), grantKeyOf);
     },
     async callers(options) {
-      refuseUnknown('callers', options, CALL_NAMES);
+      rejectUnknown('callers', options, CALL_NAMES);
       return link.pages(
-        (place) => link.query('aeron.callers', place, options),
+        (cursor) => link.query('aeron.callers', cursor, options),
         ({ name }) => name,
       );
     },
     async verify(topic, options) {
-      refuseUnknown('verify', options, CALL_NAMES);
-      return (await findDamage(link, topic, options)).map(({ part }) => part);
+      rejectUnknown('verify', options, CALL_NAMES);
+      return (await findCorruption(link, topic, options)).map(({ part }) => part);
     },
     async inspect(topic, consumer, options) {
-      refuseUnknown('inspect', options, CALL_NAMES);
+      rejectUnknown('inspect', options, CALL_NAMES);
       return link.query('aeron.inspect', { topic, consumer }, options);
     },
     async retryNow(topic, consumer, given = {}) {
-      refuseUnknown('retryNow', given, ['offset', 'isSentBack', ...CALL_NAMES]);
-      const { offset = null, isSentBack = false, ...options } = given;
+      rejectUnknown('retryNow', given, ['offset', 'isRedriven', ...CALL_NAMES]);
+      const { offset = null, isRedriven = false, ...options } = given;
       for (let count = 0, fromId = 0; ; ) {
-        const step = await link.command('aeron.retryNow', { topic, consumer, offset, isSentBack, fromId }, options);
+        const step = await link.command('aeron.retryNow', { topic, consumer, offset, isRedriven, fromId }, options);
         count += step.count;
         if (step.nextId === null) {
           return count;
@@ -200,29 +200,29 @@ export function adminCalls(link: TopicLink): AdminCalls {
       }
     },
     async skip(topic, consumer, offset, given = {}) {
-      refuseUnknown('skip', given, ['isSentBack', ...CALL_NAMES]);
-      const { isSentBack = false, ...options } = given;
-      await link.command('aeron.skip', { topic, consumer, offset, isSentBack }, options);
+      rejectUnknown('skip', given, ['isRedriven', ...CALL_NAMES]);
+      const { isRedriven = false, ...options } = given;
+      await link.command('aeron.skip', { topic, consumer, offset, isRedriven }, options);
     },
     async evict(topic, consumer, instance, options) {
-      refuseUnknown('evict', options, CALL_NAMES);
+      rejectUnknown('evict', options, CALL_NAMES);
       return link.command('aeron.evict', { topic, consumer, instance }, options);
     },
     async holdFeatureLevel(isHeld, options) {
-      refuseUnknown('holdFeatureLevel', options, CALL_NAMES);
+      rejectUnknown('holdFeatureLevel', options, CALL_NAMES);
       return link.command('aeron.holdFeatureLevel', { isHeld }, options);
     },
     async acceptLoss(topic, given = {}) {
-      refuseUnknown('acceptLoss', given, ['force', ...CALL_NAMES]);
+      rejectUnknown('acceptLoss', given, ['force', ...CALL_NAMES]);
       const { force = false, ...options } = given;
       if (typeof force !== 'boolean') {
         throw invalid(`expected true or false: force=${force}`);
       }
-      const found = await findDamage(link, topic, options);
-      const unsure = found.find(({ part }) => part.mayHaveCopy)?.part;
-      if (unsure !== undefined && !force) {
+      const found = await findCorruption(link, topic, options);
+      const uncertain = found.find(({ part }) => part.mayHaveCopy)?.part;
+      if (uncertain !== undefined && !force) {
         const advice = 'Start the members that are down, and try again. If they are gone for good, add --force';
-        const text = `nothing was given up, because a member may still have a copy: topic=${topic}; ${unsure.problem}`;
+        const text = `nothing was given up, because a member may still have a copy: topic=${topic}; ${uncertain.problem}`;
         throw new CallError('NOT_READY', `${text}. ${advice}`, { outcome: 'not-applied' });
       }
       for (const { loss } of found) {
@@ -231,14 +231,14 @@ export function adminCalls(link: TopicLink): AdminCalls {
       return found.map(({ part }) => part);
     },
     async removeCaller(caller, options = {}) {
-      refuseUnknown('removeCaller', options, ['heir', 'force', ...CALL_NAMES]);
-      const { heir = null, force: isForced = false, ...wait } = options;
-      if (heir !== null && isForced) {
-        throw invalid(`force deletes topics, and an heir keeps them. Give only one of the two: heir=${heir}`);
+      rejectUnknown('removeCaller', options, ['newOwner', 'force', ...CALL_NAMES]);
+      const { newOwner = null, force: isForced = false, ...wait } = options;
+      if (newOwner !== null && isForced) {
+        throw invalid(`force deletes topics, and an heir keeps them. Give only one of the two: heir=${newOwner}`);
       }
       const removed = { topicCount: 0, consumerCount: 0, grantCount: 0 };
       for (;;) {
-        const step = await link.command('aeron.removeCaller', { caller, heir, isForced }, wait);
+        const step = await link.command('aeron.removeCaller', { caller, newOwner, isForced }, wait);
         removed.topicCount += step.topicCount;
         removed.consumerCount += step.consumerCount;
         removed.grantCount += step.grantCount;

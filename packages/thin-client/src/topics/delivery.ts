@@ -3,17 +3,17 @@
 
 import type { Bytes, Duration } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
-import { CallError, messageOf } from '../wire/call-error.ts';
+import { CallError, errorMessageOf } from '../wire/call-error.ts';
 import { MAX_RECORD_LENGTH } from '../wire/records.ts';
 import {
   type FailedMessage,
   MAX_ERROR_LENGTH,
   MAX_OUTPUT_COUNT,
-  type Repeat,
-  type RepeatReason,
+  type Redelivery,
+  type RedeliveryReason,
 } from '../wire/work-values.ts';
 import type { MessageOptions } from './messages.ts';
-import { boundedMs, timeMsOf } from './topic-link.ts';
+import { boundedMs, parseTimeMs } from './topic-link.ts';
 
 /** Each error message in a chain of causes is cut to this length, so that a long one leaves room for the others. */
 const MAX_CAUSE_LENGTH = 300;
@@ -30,7 +30,7 @@ export interface Delivered {
   /** 1 for the first delivery. */
   readonly deliveryCount: number;
   /** Why the message is delivered again. Undefined for its first delivery. */
-  readonly repeatReason: RepeatReason | undefined;
+  readonly redeliveryReason: RedeliveryReason | undefined;
   /**
    * Fires when the deadline passes, or when the worker can no longer be sure that its lease is valid. From then on,
    * another worker may get this message and later messages with the same key.
@@ -68,7 +68,7 @@ export interface FailedDelivery {
   readonly offset: number;
   readonly key: string | undefined;
   readonly deliveryCount: number;
-  readonly reason: RepeatReason;
+  readonly reason: RedeliveryReason;
   /** Whether it becomes a dead letter. */
   readonly isLast: boolean;
 }
@@ -85,13 +85,13 @@ export interface Batch {
 
 /** What a delivery needs from its worker. */
 export interface DeliveryHost {
-  extend(holding: Holding, duration: Duration | undefined): Promise<void>;
+  extend(inFlight: InFlightMessage, duration: Duration | undefined): Promise<void>;
   outputOf(topic: object, value: unknown, options: OutputOptions): { readonly topic: string; readonly record: Bytes };
   epochMs(): number;
 }
 
 /** A message that a worker holds. */
-export class Holding {
+export class InFlightMessage {
   readonly batch: Batch;
   readonly id: number;
   readonly offset: number;
@@ -100,14 +100,14 @@ export class Holding {
   readonly start: number;
   /** The handler of an `overdue` message still runs, but the worker has given the message up. */
   state: 'queued' | 'running' | 'overdue' | 'ended' = 'queued';
-  repeat: Repeat | undefined;
+  redelivery: Redelivery | undefined;
   /** The next message with the same key. It is queued when this message is done. */
-  follower: Holding | undefined;
+  follower: InFlightMessage | undefined;
   /**
    * True if the previous message with the same key was done without publishing anything. That earlier result is
    * reported in the worker's periodic `take` command, which must be sent before this message's own result.
    */
-  followsPlainDone = false;
+  followsSimpleAck = false;
   deadlineMs = 0;
   /**
    * The time until which the message's lease is known to last. A later `take` command may have renewed the lease beyond
@@ -137,11 +137,11 @@ export class Holding {
   }
 
   get deliveryCount(): number {
-    return this.repeat?.deliveryCount ?? 1;
+    return this.redelivery?.deliveryCount ?? 1;
   }
 
   get isLast(): boolean {
-    return this.repeat?.isLast ?? this.batch.maxDeliveries === 1;
+    return this.redelivery?.isLast ?? this.batch.maxDeliveries === 1;
   }
 }
 
@@ -151,28 +151,28 @@ export class Holding {
  */
 export class Delivery implements Delivered {
   readonly deliveryCount: number;
-  readonly repeatReason: RepeatReason | undefined;
-  readonly #holding: Holding;
+  readonly redeliveryReason: RedeliveryReason | undefined;
+  readonly #inFlight: InFlightMessage;
   readonly #host: DeliveryHost;
 
-  constructor(holding: Holding, host: DeliveryHost) {
-    this.deliveryCount = holding.deliveryCount;
-    this.repeatReason = holding.repeat?.reason;
-    this.#holding = holding;
+  constructor(inFlight: InFlightMessage, host: DeliveryHost) {
+    this.deliveryCount = inFlight.deliveryCount;
+    this.redeliveryReason = inFlight.redelivery?.reason;
+    this.#inFlight = inFlight;
     this.#host = host;
   }
 
   get signal(): AbortSignal {
-    return this.#holding.abort.signal;
+    return this.#inFlight.abort.signal;
   }
 
   get extend(): Delivered['extend'] {
-    return (duration) => this.#host.extend(this.#holding, duration);
+    return (duration) => this.#host.extend(this.#inFlight, duration);
   }
 
   get retry(): Delivered['retry'] {
     return (when, error = new Error('the handler has asked for another attempt')) => {
-      const wait = typeof when === 'object' ? Math.max(0, timeMsOf('when', when) - this.#host.epochMs()) : when;
+      const wait = typeof when === 'object' ? Math.max(0, parseTimeMs('when', when) - this.#host.epochMs()) : when;
       this.#open('retry').choice = { next: wait === undefined ? null : boundedMs('when', wait, 0), error };
     };
   }
@@ -185,26 +185,26 @@ export class Delivery implements Delivered {
 
   get publish(): Delivered['publish'] {
     return (target, value, options = {}) => {
-      const holding = this.#open('publish');
+      const inFlight = this.#open('publish');
       const { topic, record } = this.#host.outputOf(target, value, options);
-      const outputs = holding.outputs ?? new Map<string, Bytes[]>();
+      const outputs = inFlight.outputs ?? new Map<string, Bytes[]>();
       const records = outputs.get(topic) ?? [];
-      const length = holding.outputLength + record.length;
+      const length = inFlight.outputLength + record.length;
       if (length > MAX_RECORD_LENGTH || (records.length === 0 && outputs.size === MAX_OUTPUT_COUNT)) {
         const limits = `maxLength=${MAX_RECORD_LENGTH} maxTopicCount=${MAX_OUTPUT_COUNT}`;
         throw invalid(`one handler publishes too much: length=${length} ${limits}`);
       }
       records.push(record);
-      holding.outputs = outputs.set(topic, records);
-      holding.outputLength = length;
+      inFlight.outputs = outputs.set(topic, records);
+      inFlight.outputLength = length;
     };
   }
 
-  #open(call: string): Holding {
-    if (this.#holding.state === 'ended') {
-      throw invalid(`${call} was called after the handler had ended: offset=${this.#holding.offset}`);
+  #open(call: string): InFlightMessage {
+    if (this.#inFlight.state === 'ended') {
+      throw invalid(`${call} was called after the handler had ended: offset=${this.#inFlight.offset}`);
     }
-    return this.#holding;
+    return this.#inFlight;
   }
 }
 
@@ -212,7 +212,7 @@ export class Delivery implements Delivered {
  * Joins the messages of an error and of its causes. The causes matter because an error of `fetch`, for example, says
  * only "fetch failed".
  */
-export function errorTextOf(thrown: unknown, maxLength = MAX_ERROR_LENGTH): string {
+export function formatHandlerError(thrown: unknown, maxLength = MAX_ERROR_LENGTH): string {
   const texts: string[] = [];
   // The message of an INVALID_VALUE error is replaced, because its advice is for `read` and `consume` loops, not for
   // workers.
@@ -221,13 +221,13 @@ export function errorTextOf(thrown: unknown, maxLength = MAX_ERROR_LENGTH): stri
   try {
     do {
       const { code, cause, errors } = Object(error) as { code?: unknown; cause?: unknown; errors?: unknown[] };
-      const isBare = typeof error === 'object' && error !== null && !('message' in error);
-      const message = (isBare ? JSON.stringify(error) : messageOf(error)).slice(0, MAX_CAUSE_LENGTH);
+      const hasNoMessage = typeof error === 'object' && error !== null && !('message' in error);
+      const message = (hasNoMessage ? JSON.stringify(error) : errorMessageOf(error)).slice(0, MAX_CAUSE_LENGTH);
       texts.push(typeof code === 'string' && !message.includes(code) ? `${message} code=${code}`.trim() : message);
       error = cause ?? errors?.[0];
     } while (error !== undefined && texts.length < MAX_CAUSE_COUNT);
   } catch {
-    texts.push(messageOf(error)); // the error has a cycle, or a getter that throws
+    texts.push(errorMessageOf(error)); // the error has a cycle, or a getter that throws
   }
   return texts
     .join('; caused by: ')

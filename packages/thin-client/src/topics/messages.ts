@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages as applications see them, and how their values become records and back. */
 
-import { type Bytes, type Duration, isName } from '@aeron/base/internal';
+import { type Bytes, type Duration, isValidName } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedValueOf } from '../definition/stored-values.ts';
 import { invalid } from '../session/calls.ts';
 import { recyclableCopyOf } from '../wire/byte-pool.ts';
 import { BYTES } from '../wire/bytes.ts';
-import { CallError, messageOf } from '../wire/call-error.ts';
+import { CallError, errorMessageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
 import {
   type DecodedRecord,
@@ -19,10 +19,10 @@ import {
   MAX_RECORD_LENGTH,
   type MessageHeaders,
   NO_HEADERS,
-  OWN_HEADER_PREFIX,
+  RESERVED_HEADER_PREFIX,
 } from '../wire/records.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
-import { boundedMs, timeMsOf } from './topic-link.ts';
+import { boundedMs, parseTimeMs } from './topic-link.ts';
 
 const LONE_SURROGATE = /\p{Cs}/u;
 const RAW_VALUE = 'value, which was published as bytes';
@@ -110,7 +110,7 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
         value = isPacked ? validate(schema, unpackedValue(bytes), 'value') : validate(schema, bytes, RAW_VALUE);
       } catch (cause) {
         const advice = `To pass over it, read from { offset: ${offset + 1} }, or for a named consumer run aeron-topics skip ${topic} CONSUMER ${offset}`;
-        const text = `a message does not fit the schema: topic=${topic} offset=${offset}: ${messageOf(cause)}. ${advice}`;
+        const text = `a message does not fit the schema: topic=${topic} offset=${offset}: ${errorMessageOf(cause)}. ${advice}`;
         throw new CallError('INVALID_VALUE', text, { outcome: 'not-applied', data: { offset }, cause });
       }
     }
@@ -129,7 +129,7 @@ const LOST_ERROR = 'its worker has crashed, or was blocked or cut off, while it 
  * Wraps a decoder for reading dead letters. A message may be a dead letter just because it does not fit the schema, and
  * that must not end the loop. So such a message gets the property `invalid` instead of throwing.
  */
-export function letterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
+export function deadLetterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
   return (stored, offset, timeMs, checkpoint) => {
     const isUnexplained = stored.headers['aeron-reason'] === 'lost' && stored.headers['aeron-error'] === '';
     const record = isUnexplained ? { ...stored, headers: { ...stored.headers, 'aeron-error': LOST_ERROR } } : stored;
@@ -139,7 +139,7 @@ export function letterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
       const { key, id, headers, value, isPacked } = record;
       const unpacked = isPacked ? decode(value) : undefined;
       const invalid = {
-        problem: messageOf((error as Error).cause ?? error),
+        problem: errorMessageOf((error as Error).cause ?? error),
         value: unpacked === undefined ? value : unpacked,
       };
       return { offset, timeMs, key, id, headers, value: undefined, checkpoint, invalid };
@@ -168,7 +168,7 @@ function unpackedValue(bytes: Uint8Array): unknown {
  * spans but all must produce the same record.
  * @throws CallError INVALID_INPUT.
  */
-export function recordOf(
+export function encodeMessage(
   schema: Schema | undefined,
   given: unknown,
   { key, id, headers, delay, at }: MessageOptions,
@@ -179,13 +179,13 @@ export function recordOf(
   }
   const traceparent = isTraced ? activeTraceparent() : undefined;
   const record = encodeRecord({
-    key: key === undefined ? key : shortText('key', key),
-    id: id === undefined ? id : shortText('id', id),
+    key: key === undefined ? key : checkedShortString('key', key),
+    id: id === undefined ? id : checkedShortString('id', id),
     headers: checkedHeaders(traceparent === undefined ? headers : { traceparent, ...headers }),
     value: schema === undefined ? plainBytes(given) : packedBytes(schema, given),
     isPacked: schema !== undefined,
     delayMs: delay === undefined ? delay : boundedMs('delay', delay, 0),
-    atMs: at === undefined ? at : timeMsOf('at', at),
+    atMs: at === undefined ? at : parseTimeMs('at', at),
   });
   if (delay !== undefined && at !== undefined) {
     throw invalid(`a message can have a delay or a time, but not both: delay=${delay} at=${at.toISOString()}`);
@@ -219,12 +219,12 @@ function packedBytes(schema: Schema, given: unknown): Uint8Array {
     }
     return encode(value);
   } catch (error) {
-    throw invalid(messageOf(error), (error as Error | undefined)?.cause);
+    throw invalid(errorMessageOf(error), (error as Error | undefined)?.cause);
   }
 }
 
-function shortText(name: string, text: string): string {
-  if (!isName(text) || (3 * text.length > MAX_KEY_LENGTH && BYTES.byteLength(text) > MAX_KEY_LENGTH)) {
+function checkedShortString(name: string, text: string): string {
+  if (!isValidName(text) || (3 * text.length > MAX_KEY_LENGTH && BYTES.byteLength(text) > MAX_KEY_LENGTH)) {
     throw invalid(
       `expected a string of 1 to ${MAX_KEY_LENGTH} bytes: ${name}=${String(text).slice(0, 40)} type=${typeof text}`,
     );
@@ -241,8 +241,8 @@ function checkedHeaders(headers: MessageHeaders | undefined): MessageHeaders {
   }
   for (const name in headers) {
     const text = headers[name];
-    if (shortText('header', name).startsWith(OWN_HEADER_PREFIX)) {
-      throw invalid(`the names of headers that begin with ${OWN_HEADER_PREFIX} are reserved: header=${name}`);
+    if (checkedShortString('header', name).startsWith(RESERVED_HEADER_PREFIX)) {
+      throw invalid(`the names of headers that begin with ${RESERVED_HEADER_PREFIX} are reserved: header=${name}`);
     }
     if (typeof text !== 'string' || LONE_SURROGATE.test(text)) {
       throw invalid(`a header must be a well-formed string: header=${name} type=${typeof text}`);

@@ -8,12 +8,12 @@ import { CallError } from '../wire/call-error.ts';
 import { decode } from '../wire/encoding.ts';
 import { COMMAND, decodeRequest, isList, type Outcome } from '../wire/envelope.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
-import { recordOf } from './messages.ts';
+import { encodeMessage } from './messages.ts';
 import { Producer } from './producer.ts';
 import { TopicLink } from './topic-link.ts';
 
 /** A service that reads each request as late as a failover can make it: just before it answers. */
-function lateService(refusalOf: (commandCount: number) => string | undefined) {
+function lateService(rejectionOf: (commandCount: number) => string | undefined) {
   const stored: Uint8Array[] = [];
   let envelope: Envelope;
   let commandCount = 0;
@@ -22,7 +22,7 @@ function lateService(refusalOf: (commandCount: number) => string | undefined) {
     if (request.type !== COMMAND) {
       return { code: null, result: 1 };
     }
-    const code = refusalOf(++commandCount);
+    const code = rejectionOf(++commandCount);
     if (code !== undefined) {
       return { code, message: '' };
     }
@@ -42,9 +42,9 @@ function lateService(refusalOf: (commandCount: number) => string | undefined) {
     useEnvelope: (given) => {
       envelope = given;
     },
-    async request<Answer>(message: Uint8Array, _id: number, { itemLength }: RequestLimits) {
+    async request<CallResponse>(message: Uint8Array, _id: number, { itemLength }: RequestLimits) {
       await new Promise(setImmediate);
-      return outcomeOf(decode(itemLength > 0 ? envelope.pack([message]) : message)) as Answer;
+      return outcomeOf(decode(itemLength > 0 ? envelope.pack([message]) : message)) as CallResponse;
     },
     hasItem: () => false,
     onSessionLost: () => undefined,
@@ -53,7 +53,7 @@ function lateService(refusalOf: (commandCount: number) => string | undefined) {
   return { stored, producer: new Producer(new TopicLink(transport, new Calls(transport)), 'orders') };
 }
 
-it.each([undefined, 'NOT_STARTED', 'CLIENT_FORGOTTEN'])(
+it.each([undefined, 'NOT_STARTED', 'CLIENT_EXPIRED'])(
   'long messages arrive intact while their memory is reused, also after the refusal %s',
   async (code) => {
     const { stored, producer } = lateService((commandCount) => (commandCount % 7 === 0 ? code : undefined));
@@ -63,13 +63,13 @@ it.each([undefined, 'NOT_STARTED', 'CLIENT_FORGOTTEN'])(
     const publishSome = async (): Promise<void> => {
       while (count < 100) {
         const index = count++;
-        offsets[index] = (await producer.publish(recordOf(undefined, value.fill(index), {}), {})).offset;
+        offsets[index] = (await producer.publish(encodeMessage(undefined, value.fill(index), {}), {})).offset;
       }
     };
     await Promise.all(Array.from({ length: 10 }, publishSome));
     expect(stored).toHaveLength(100);
-    const damaged = offsets.filter((offset, index) => Buffer.compare(stored[offset] ?? value, value.fill(index)) !== 0);
-    expect(damaged).toEqual([]);
+    const corrupt = offsets.filter((offset, index) => Buffer.compare(stored[offset] ?? value, value.fill(index)) !== 0);
+    expect(corrupt).toEqual([]);
   },
 );
 
@@ -82,7 +82,7 @@ function producerWith(...errors: CallError[]) {
   return new Producer(link as never, 'orders');
 }
 
-const longRecord = (byte: number) => recordOf(undefined, new Uint8Array(6000).fill(byte), {});
+const longRecord = (byte: number) => encodeMessage(undefined, new Uint8Array(6000).fill(byte), {});
 const errorOf = (code: string, outcome: CallError['outcome'] = 'not-applied') => new CallError(code, '', { outcome });
 const codeOf = (published: Promise<unknown>) =>
   published.then(
@@ -91,14 +91,14 @@ const codeOf = (published: Promise<unknown>) =>
   );
 
 it('two messages never share their memory, also after a batch was sent twice', async () => {
-  await producerWith(errorOf('CLIENT_FORGOTTEN')).publish(longRecord(1), {});
+  await producerWith(errorOf('CLIENT_EXPIRED')).publish(longRecord(1), {});
   expect([longRecord(2), longRecord(3)].map((record) => record.at(-1))).toEqual([2, 3]);
 });
 
 it.each([
-  ['was not applied', [errorOf('CLIENT_FORGOTTEN')], 'ok'],
-  ['may have been applied', [errorOf('CLIENT_FORGOTTEN', 'unknown')], 'CLIENT_FORGOTTEN'],
-  ['is rejected each time', Array(10).fill(errorOf('CLIENT_FORGOTTEN')), 'CLIENT_FORGOTTEN'],
+  ['was not applied', [errorOf('CLIENT_EXPIRED')], 'ok'],
+  ['may have been applied', [errorOf('CLIENT_EXPIRED', 'unknown')], 'CLIENT_EXPIRED'],
+  ['is rejected each time', Array(10).fill(errorOf('CLIENT_EXPIRED')), 'CLIENT_EXPIRED'],
   ['has another error', [errorOf('FORBIDDEN')], 'FORBIDDEN'],
 ])('a batch of a forgotten client is retried only if that is safe: it %s', async (_, errors, code) => {
   expect(await codeOf(producerWith(...errors).publish(longRecord(1), {}))).toBe(code);

@@ -8,12 +8,12 @@ import { type Bytes, fail, realTime } from '@aeron/base/internal';
 import {
   type CallOptions,
   DEFAULT_TIMEOUT_MS,
-  durationOf,
+  durationOptionMs,
   MAX_REGISTRATIONS,
   type Registration,
 } from '../session/calls.ts';
 import { recycleBytes } from '../wire/byte-pool.ts';
-import { CallError, messageOf } from '../wire/call-error.ts';
+import { CallError, errorMessageOf } from '../wire/call-error.ts';
 import { isPackedAt } from '../wire/records.ts';
 import { PUBLISH_RESULT } from '../wire/results.ts';
 import type { PublishResult } from '../wire/topic-values.ts';
@@ -62,7 +62,7 @@ export class Producer {
   /** The batches that have not been sent, oldest first. */
   #queue: Batch[] = [];
   /** The batches that the service has refused, and that must be sent again under a new client id. */
-  #refused: Batch[] = [];
+  #rejected: Batch[] = [];
   #sentCount = 0;
   /**
    * The registration under which all unanswered batches were sent. They must share one client id. Otherwise the service
@@ -83,18 +83,18 @@ export class Producer {
   }
 
   /**
-   * @param record a result of `recordOf`. It is recycled when the cluster has confirmed it.
+   * @param record a result of `entryRecord`. It is recycled when the cluster has confirmed it.
    * @throws CallError ABORTED at once if the signal is aborted already.
    */
   publish(record: Bytes, options: CallOptions): Promise<Published> {
     if (options.signal?.aborted) {
       const cause = options.signal.reason;
-      throw new CallError('ABORTED', `publish: ${messageOf(cause)}`, { outcome: 'not-applied', cause });
+      throw new CallError('ABORTED', `publish: ${errorMessageOf(cause)}`, { outcome: 'not-applied', cause });
     }
     return new Promise((resolve, reject) => {
       const entry = { record, resolve, reject };
       const hasLimits = options.signal !== undefined || options.timeoutMs !== undefined;
-      const timeoutMs = options.timeoutMs === undefined ? undefined : durationOf('timeoutMs', options.timeoutMs);
+      const timeoutMs = options.timeoutMs === undefined ? undefined : durationOptionMs('timeoutMs', options.timeoutMs);
       const deadlineMs = timeoutMs !== undefined && timeoutMs > DEFAULT_TIMEOUT_MS ? this.#link.nowMs() + timeoutMs : 0;
       this.#add(hasLimits ? this.#limited(entry, options.signal, timeoutMs) : entry, deadlineMs);
     });
@@ -136,10 +136,10 @@ export class Producer {
         signal?.removeEventListener('abort', onAbort);
         settle(value);
       };
-    const giveUp = (code: string, text: string, cause: unknown): void =>
+    const abandon = (code: string, text: string, cause: unknown): void =>
       ending(reject)(new CallError(code, `publish: ${text}: topic=${this.#topic}`, { outcome: 'unknown', cause }));
-    const onAbort = (): void => giveUp('ABORTED', messageOf(signal?.reason), signal?.reason);
-    const onTimeout = (): void => giveUp('TIMEOUT', `the cluster has not answered within ${timeoutMs} ms`, undefined);
+    const onAbort = (): void => abandon('ABORTED', errorMessageOf(signal?.reason), signal?.reason);
+    const onTimeout = (): void => abandon('TIMEOUT', `the cluster has not answered within ${timeoutMs} ms`, undefined);
     const cancel = timeoutMs === undefined ? undefined : this.#link.after(timeoutMs, onTimeout);
     signal?.addEventListener('abort', onAbort);
     return { record, resolve: ending(resolve), reject: ending(reject) };
@@ -151,11 +151,11 @@ export class Producer {
   };
 
   #sendMore(): void {
-    if (this.#isWaiting || (this.#refused.length > 0 && this.#sentCount > 0)) {
+    if (this.#isWaiting || (this.#rejected.length > 0 && this.#sentCount > 0)) {
       return;
     }
     if (this.#sentCount === 0) {
-      this.#queue = this.#refused.length === 0 ? this.#queue : [...this.#refused.splice(0), ...this.#queue];
+      this.#queue = this.#rejected.length === 0 ? this.#queue : [...this.#rejected.splice(0), ...this.#queue];
       this.#registration = this.#link.calls.registration;
     }
     if (this.#queue.length === 0 && this.#sentCount === 0) {
@@ -182,12 +182,12 @@ export class Producer {
     this.#sentCount++;
     batch.attemptCount++;
     const timeoutMs = deadlineMs === 0 ? undefined : Math.max(DEFAULT_TIMEOUT_MS, deadlineMs - this.#link.nowMs());
-    const options = { timeoutMs, tail: entries.map(recordOf) };
+    const options = { timeoutMs, trailingBytes: entries.map(entryRecord) };
     this.#link.calls
       .command('aeron.publish', undefined, { topic: this.#topic, records: NO_RECORDS }, options, this.#registration)
       .then(
-        (result) => this.#onAnswered(() => confirm(entries, PUBLISH_RESULT.unpack(result))),
-        (error) => this.#onAnswered(() => this.#onError(batch, error)),
+        (result) => this.#onCompleted(() => acknowledge(entries, PUBLISH_RESULT.unpack(result))),
+        (error) => this.#onCompleted(() => this.#onError(batch, error)),
       );
   }
 
@@ -196,27 +196,23 @@ export class Producer {
    * all later ones wait for the next turn. This is decided per batch and not per call, or else a later message could be
    * confirmed before an earlier one.
    */
-  #onAnswered(settle: () => void): void {
-    const goOn = (): void => {
+  #onCompleted(settle: () => void): void {
+    const proceed = (): void => {
       settle();
       this.#sentCount--;
       this.#sendMore();
     };
     const nextTurn = this.#link.turn();
     if (nextTurn === undefined) {
-      goOn();
+      proceed();
     } else {
-      void nextTurn.then(goOn);
+      void nextTurn.then(proceed);
     }
   }
 
   #onError(batch: Batch, error: CallError): void {
-    if (
-      hasCode(error, 'CLIENT_FORGOTTEN') &&
-      error.outcome === 'not-applied' &&
-      batch.attemptCount < MAX_REGISTRATIONS
-    ) {
-      this.#refused.push(batch);
+    if (hasCode(error, 'CLIENT_EXPIRED') && error.outcome === 'not-applied' && batch.attemptCount < MAX_REGISTRATIONS) {
+      this.#rejected.push(batch);
       return;
     }
     for (const { reject } of batch.entries) {
@@ -243,11 +239,11 @@ export class Producer {
   }
 }
 
-function recordOf({ record }: Entry): Bytes {
+function entryRecord({ record }: Entry): Bytes {
   return record;
 }
 
-function confirm(entries: readonly Entry[], { offset, duplicates }: PublishResult): void {
+function acknowledge(entries: readonly Entry[], { offset, duplicates }: PublishResult): void {
   let index = 0;
   let duplicateCount = 0;
   for (const { record, resolve } of entries) {

@@ -7,21 +7,21 @@ import { fail, isAeronError, withFields } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
 import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
-import { MAX_ENDING_LENGTH } from '../wire/inspection.ts';
+import { MAX_ERROR_SUFFIX_LENGTH } from '../wire/inspection.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import {
   type Acquired,
-  type Place,
   parseCheckpoint,
   type ReadResult,
   type Start,
   type StartOrAge,
+  type TopicCursor,
 } from '../wire/topic-values.ts';
-import { errorTextOf } from './delivery.ts';
+import { formatHandlerError } from './delivery.ts';
 import type { MessageDecoder, MessageInfo } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
-const WITHOUT_END = Number.POSITIVE_INFINITY;
+const NO_TIMEOUT = Number.POSITIVE_INFINITY;
 /** How many reads one loop keeps in flight, so that the leader need not wait for the loop's next request. */
 const READS_AHEAD = 3;
 /** A consumer stores its position at most this often, because each stored position is an entry in the log. */
@@ -42,14 +42,14 @@ export interface Source {
   readonly skipped?: Acquired['skipped'];
 }
 
-export interface ReadPlan {
+export interface ReadParams {
   readonly from: StartOrAge;
   readonly end: StartOrAge | undefined;
   readonly only: readonly string[] | null;
   readonly signal: AbortSignal | undefined;
 }
 
-export interface ConsumePlan extends Omit<ReadPlan, 'end'> {
+export interface ConsumeParams extends Omit<ReadParams, 'end'> {
   readonly checkpoint: ((acquired: { readonly epoch: number }) => unknown) | undefined;
 }
 
@@ -63,16 +63,16 @@ interface Fetched {
  * Splits the messages of one answer into the items that a loop yields: one item per message, or one item with all of
  * them.
  */
-export type Portions<Item> = (messages: MessageInfo[]) => readonly Item[];
+export type ItemSplitter<Item> = (messages: MessageInfo[]) => readonly Item[];
 
 /** Reads consecutive messages of a topic, from a start up to an optional end. */
-export class Cursor {
+export class Fetcher {
   readonly #source: Source;
-  readonly #plan: Omit<ReadPlan, 'end'>;
+  readonly #params: Omit<ReadParams, 'end'>;
   readonly #holder: { readonly consumer: string | null; readonly epoch: number };
-  #endOffset = WITHOUT_END;
+  #endOffset = NO_TIMEOUT;
   /** The place after the messages read so far. Undefined until the first answer. */
-  #place: Place | undefined;
+  #cursor: TopicCursor | undefined;
   #reader: number | undefined;
   #abort = new AbortController();
   #ahead: { readonly offset: number; readonly result: Promise<ReadResult> }[] = [];
@@ -83,75 +83,75 @@ export class Cursor {
   #failure: unknown;
   readonly #onAbort = (): void => this.#abort.abort();
 
-  constructor(source: Source, plan: Omit<ReadPlan, 'end'>, consumer: string | null = null, epoch = 0) {
+  constructor(source: Source, params: Omit<ReadParams, 'end'>, consumer: string | null = null, epoch = 0) {
     this.#source = source;
-    this.#plan = plan;
+    this.#params = params;
     this.#holder = { consumer, epoch };
     source.link.loopCount++;
-    plan.signal?.addEventListener('abort', this.#onAbort);
+    params.signal?.addEventListener('abort', this.#onAbort);
   }
 
   async endAt(end: StartOrAge): Promise<void> {
-    this.#plan.signal?.throwIfAborted();
+    this.#params.signal?.throwIfAborted();
     this.#endOffset = (await this.#locate(end)).offset;
   }
 
   /** @returns undefined at the end. */
   async next(): Promise<Fetched | undefined> {
-    this.#plan.signal?.throwIfAborted();
+    this.#params.signal?.throwIfAborted();
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
-    if ((this.#place?.offset ?? -1) >= this.#endOffset) {
+    if ((this.#cursor?.offset ?? -1) >= this.#endOffset) {
       return undefined;
     }
     // The first read never waits for new messages. If it waited during a failover, it would be sent again to the next
     // leader. The start `now` would then mean a later place, and the loop would miss messages.
-    const result = await (this.#place === undefined ? this.#firstResult() : this.#nextResult(this.#place));
+    const result = await (this.#cursor === undefined ? this.#firstResult() : this.#nextResult(this.#cursor));
     const messages: MessageInfo[] = [];
     try {
-      decodeRuns(this.#source, result, this.#endOffset, messages);
+      decodeBatches(this.#source, result, this.#endOffset, messages);
     } catch (error) {
       this.#failure = error;
       const failed = (error as CallError).data as { readonly offset?: number } | undefined;
       return { messages, nextOffset: failed?.offset ?? (messages.at(-1)?.offset ?? result.start.offset - 1) + 1 };
     }
-    this.#place = result.next;
+    this.#cursor = result.next;
     return { messages, nextOffset: result.next.offset };
   }
 
   close(): void {
-    this.#forgetReads();
+    this.#discardReads();
     this.#source.link.loopCount--;
-    this.#plan.signal?.removeEventListener('abort', this.#onAbort);
+    this.#params.signal?.removeEventListener('abort', this.#onAbort);
   }
 
-  #locate(from: StartOrAge): Promise<Place> {
+  #locate(from: StartOrAge): Promise<TopicCursor> {
     const { link, topic } = this.#source;
-    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END, isLongPoll: true };
+    const wait = { signal: this.#abort.signal, timeoutMs: NO_TIMEOUT, isLongPoll: true };
     return link.query('aeron.locate', { topic, from }, wait);
   }
 
   #firstResult(): Promise<ReadResult> {
-    const { from } = this.#plan;
+    const { from } = this.#params;
     return typeof from === 'object' && 'ageMs' in from
-      ? this.#locate(from).then((place) => this.#read(place, null))
+      ? this.#locate(from).then((cursor) => this.#read(cursor, null))
       : this.#read(from, null);
   }
 
   /**
-   * Returns the result that continues at `place`. A read that was sent ahead names the place that the loop had at that
+   * Returns the result that continues at `cursor`. A read that was sent ahead names the place that the loop had at that
    * time, which may be out of date. If a new leader has answered from that old place, the loop discards its reads and
    * asks again.
    */
-  async #nextResult(place: Place): Promise<ReadResult> {
+  async #nextResult(cursor: TopicCursor): Promise<ReadResult> {
     const { link } = this.#source;
     for (;;) {
       this.#reader ??= link.nextReader();
       while (this.#ahead.length < (link.isStandby ? 1 : READS_AHEAD)) {
-        const result = this.#read(place, this.#reader);
+        const result = this.#read(cursor, this.#reader);
         result.catch(() => undefined); // the loop may end before it awaits this one
-        this.#ahead.push({ offset: place.offset, result });
+        this.#ahead.push({ offset: cursor.offset, result });
       }
       const oldest = this.#ahead.shift() ?? fail('no read of the loop is on its way');
       try {
@@ -159,7 +159,7 @@ export class Cursor {
         // Use the result only if it starts exactly where the loop has read up to. A new leader starts at the place that
         // the oldest pending read names, which may be earlier. After a restore, the same offset may also have a
         // different fingerprint.
-        if (result.start.offset === place.offset && result.start.fingerprint === place.fingerprint) {
+        if (result.start.offset === cursor.offset && result.start.fingerprint === cursor.fingerprint) {
           return result;
         }
       } catch (error) {
@@ -167,33 +167,33 @@ export class Cursor {
         // still has all messages that this loop has seen.
         const isRestored =
           this.#holder.consumer === null && isAeronError((error as Error).cause, 'CLUSTER_INCARNATION_CHANGED');
-        if (!(isRestored || (hasCode(error, 'MESSAGES_GONE') && oldest.offset < place.offset))) {
+        if (!(isRestored || (hasCode(error, 'MESSAGES_DELETED') && oldest.offset < cursor.offset))) {
           throw error;
         }
       }
-      this.#forgetReads();
-      this.#plan.signal?.throwIfAborted();
+      this.#discardReads();
+      this.#params.signal?.throwIfAborted();
     }
   }
 
   #read(from: Start, reader: number | null): Promise<ReadResult> {
     const { link, topic } = this.#source;
-    const input = { topic, from, maxBytes: link.readLength, only: this.#plan.only, reader, ...this.#holder };
+    const input = { topic, from, maxBytes: link.readLength, only: this.#params.only, reader, ...this.#holder };
     // A read may continue in a new incarnation of the cluster only if that incarnation can verify the read's start. An
     // offset without a fingerprint would be accepted unchecked.
     const isPortable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
-      timeoutMs: WITHOUT_END,
+      timeoutMs: NO_TIMEOUT,
       // A query that may have blocked the last leader is not sent to the next one, unless it is a long poll. A read
       // does too little work to block a leader, so every read is marked as a long poll, even the first, which never
       // waits.
       isLongPoll: true,
-      outlivesIncarnation: reader === null && isPortable,
+      survivesIncarnation: reader === null && isPortable,
     });
   }
 
-  #forgetReads(): void {
+  #discardReads(): void {
     this.#abort.abort();
     this.#abort = new AbortController();
     this.#ahead = [];
@@ -205,16 +205,16 @@ export class Cursor {
 }
 
 /** Adds the messages before `endOffset` to the list. */
-export function decodeRuns(
+export function decodeBatches(
   { decode, skipped = [] }: Source,
-  { runs }: ReadResult,
+  { batches }: ReadResult,
   endOffset: number,
   messages: MessageInfo[],
 ): void {
-  for (const { offset: runOffset, timeMs, fingerprint, records: bytes } of runs) {
+  for (const { offset: batchOffset, timeMs, fingerprint, records: bytes } of batches) {
     const records = bufferOf(bytes);
-    const suffix = `-${fingerprint.toString(16)}`; // as in `checkpointText`, but once for each run
-    for (let start = 0, offset = runOffset; start < records.length && offset < endOffset; offset++) {
+    const suffix = `-${fingerprint.toString(16)}`; // as in `formatCheckpoint`, but once for each run
+    for (let start = 0, offset = batchOffset; start < records.length && offset < endOffset; offset++) {
       if (skipped.length === 0 || !isWithin(skipped, offset)) {
         messages.push(decode(decodeRecord(records, start), offset, timeMs, `${offset + 1}${suffix}`));
       }
@@ -240,18 +240,18 @@ function rethrowUnlessClosed(error: unknown, signal: AbortSignal | undefined): v
 
 export async function* read<Item>(
   source: Source,
-  plan: ReadPlan,
-  portions: Portions<Item>,
+  params: ReadParams,
+  readItems: ItemSplitter<Item>,
 ): AsyncGenerator<Item, void> {
   const { link } = source;
-  const { end, signal } = plan;
-  const cursor = new Cursor(source, plan);
+  const { end, signal } = params;
+  const fetcher = new Fetcher(source, params);
   try {
     if (end !== undefined) {
-      await cursor.endAt(end);
+      await fetcher.endAt(end);
     }
-    for (let fetched = await cursor.next(); fetched !== undefined; fetched = await cursor.next()) {
-      for (const item of portions(fetched.messages)) {
+    for (let fetched = await fetcher.next(); fetched !== undefined; fetched = await fetcher.next()) {
+      for (const item of readItems(fetched.messages)) {
         const turn = link.turn();
         if (turn !== undefined) {
           await turn;
@@ -266,7 +266,7 @@ export async function* read<Item>(
   } catch (error) {
     rethrowUnlessClosed(error, signal);
   } finally {
-    cursor.close();
+    fetcher.close();
   }
 }
 
@@ -274,7 +274,7 @@ export async function* read<Item>(
  * Represents the period in which one instance holds the name of a consumer. During that period, this object stores the
  * consumer's position in the background.
  */
-class Tenure {
+class ConsumerOwnership {
   readonly epoch: number;
   /**
    * An earlier instance has handled the messages before this offset, but reported that only after it had lost the name.
@@ -404,14 +404,14 @@ class Tenure {
       const input = { topic, consumer: this.#consumer, epoch: this.epoch, offset };
       const isWanted = (): boolean => this.#ending === undefined;
       try {
-        this.lateOffset = await link.tell(
+        this.lateOffset = await link.sendResult(
           'aeron.commit',
           { ...input, isLast: isLast && !this.isHandling, error: this.error },
           isWanted,
         );
       } catch (error) {
         if (isLast && hasCode(error, 'FENCED') && offset > this.#storedOffset) {
-          await link.tell('aeron.commitLate', input, isWanted);
+          await link.sendResult('aeron.commitLate', input, isWanted);
         }
         throw error;
       }
@@ -427,7 +427,7 @@ class Tenure {
 async function acquire(
   source: Source,
   consumer: string,
-  { checkpoint, from, signal, instance }: ConsumePlan & { readonly instance: number },
+  { checkpoint, from, signal, instance }: ConsumeParams & { readonly instance: number },
   checkIncarnation: () => void,
 ) {
   const { link, topic } = source;
@@ -437,25 +437,28 @@ async function acquire(
     const sentMs = link.nowMs();
     // The signal does not cancel this command, because the command may still acquire the name after an abort. This
     // instance then needs the answer in order to release the name.
-    const asking = link
+    const acquiring = link
       .withStart(topic, from, signal, (start) =>
         link.command(
           'aeron.acquire',
           { topic, consumer, from: start, instance, hasOwnCheckpoint: checkpoint !== undefined, ...link.origin },
-          { timeoutMs: WITHOUT_END },
+          { timeoutMs: NO_TIMEOUT },
         ),
       )
       .then(
         (acquired) =>
-          acquired && { ...acquired, tenure: new Tenure(source, consumer, { ...acquired, sentMs }, checkIncarnation) },
+          acquired && {
+            ...acquired,
+            ownership: new ConsumerOwnership(source, consumer, { ...acquired, sentMs }, checkIncarnation),
+          },
       );
-    const acquired = await untilAborted(asking, signal, (late) => late?.tenure.end());
+    const acquired = await untilAborted(acquiring, signal, (late) => late?.ownership.end());
     if (acquired !== null) {
       return acquired;
     }
     const reader = link.nextReader();
     await link
-      .query('aeron.await', { topic, consumer, reader }, { signal, timeoutMs: WITHOUT_END, isLongPoll: true })
+      .query('aeron.await', { topic, consumer, reader }, { signal, timeoutMs: NO_TIMEOUT, isLongPoll: true })
       .finally(() => link.stop(reader));
   }
 }
@@ -480,7 +483,7 @@ export function untilAborted<Result>(
   });
 }
 
-async function startOf({ checkpoint, from }: ConsumePlan, acquired: Acquired): Promise<Start> {
+async function resolveStart({ checkpoint, from }: ConsumeParams, acquired: Acquired): Promise<Start> {
   const stored = await checkpoint?.({ epoch: acquired.epoch });
   if (stored === undefined || stored === null) {
     const offset = checkpoint === undefined ? acquired.offset : acquired.initialOffset;
@@ -488,34 +491,34 @@ async function startOf({ checkpoint, from }: ConsumePlan, acquired: Acquired): P
     // first read, and that must not count as a missed message.
     return acquired.isNew && from === 'start' ? from : { offset };
   }
-  const place = parseCheckpoint(stored);
-  if (place === undefined) {
+  const cursor = parseCheckpoint(stored);
+  if (cursor === undefined) {
     throw invalid(`the function checkpoint must return the checkpoint of a message, or undefined: returned=${stored}`);
   }
-  return place;
+  return cursor;
 }
 
-function lastOf(item: MessageInfo | MessageInfo[]): MessageInfo {
+function readLastMessage(item: MessageInfo | MessageInfo[]): MessageInfo {
   return Array.isArray(item) ? (item.at(-1) ?? fail('a batch has no message')) : item;
 }
 
 export async function* consume<Item extends MessageInfo | MessageInfo[]>(
   source: Source,
   consumer: string,
-  plan: ConsumePlan,
-  portions: Portions<Item>,
+  params: ConsumeParams,
+  readItems: ItemSplitter<Item>,
 ): AsyncGenerator<Item, void> {
   const { link, topic } = source;
-  const { signal } = plan;
+  const { signal } = params;
   const checkIncarnation = link.watchIncarnation(topic, consumer);
   const instance = link.host.randomInt32() >>> 0;
   while (!link.isClosing) {
-    let tenure: Tenure | undefined;
-    let cursor: Cursor | undefined;
+    let ownership: ConsumerOwnership | undefined;
+    let fetcher: Fetcher | undefined;
     try {
-      const acquired = await acquire(source, consumer, { ...plan, instance }, checkIncarnation);
-      tenure = acquired.tenure;
-      if (acquired.lost !== null && plan.checkpoint === undefined) {
+      const acquired = await acquire(source, consumer, { ...params, instance }, checkIncarnation);
+      ownership = acquired.ownership;
+      if (acquired.lost !== null && params.checkpoint === undefined) {
         const details = withFields`topic=${topic} consumer=${consumer} offset=${acquired.offset} reason=lost`;
         const { host, pid } = acquired.lost;
         link.warn(
@@ -523,17 +526,17 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
           withFields`messages may come again, because an instance has not finished: ${details} host=${host} pid=${pid}`,
         );
       }
-      const from = await startOf(plan, acquired);
-      cursor = new Cursor({ ...source, skipped: acquired.skipped }, { ...plan, from }, consumer, acquired.epoch);
+      const from = await resolveStart(params, acquired);
+      fetcher = new Fetcher({ ...source, skipped: acquired.skipped }, { ...params, from }, consumer, acquired.epoch);
       for (;;) {
-        const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a consumer has ended');
-        for (const item of portions(messages)) {
-          const { offset } = lastOf(item);
+        const { messages, nextOffset } = (await fetcher.next()) ?? fail('the cursor of a consumer has ended');
+        for (const item of readItems(messages)) {
+          const { offset } = readLastMessage(item);
           // A stored checkpoint may differ from the cluster's position. An operator must see where the loop really is.
-          if (plan.checkpoint !== undefined) {
-            tenure.onDone(Array.isArray(item) ? (item[0]?.offset ?? offset) : offset);
+          if (params.checkpoint !== undefined) {
+            ownership.onDone(Array.isArray(item) ? (item[0]?.offset ?? offset) : offset);
           }
-          for (let wait = link.turn() ?? tenure.confirm(); wait !== undefined; wait = tenure.confirm()) {
+          for (let wait = link.turn() ?? ownership.confirm(); wait !== undefined; wait = ownership.confirm()) {
             await untilAborted(wait, signal);
           }
           signal?.throwIfAborted();
@@ -542,38 +545,38 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
           }
           // Skip the messages that an earlier instance has handled, but reported only after it had lost the name. If
           // the application stores its own checkpoint, only that checkpoint counts, so nothing is skipped.
-          if (offset >= tenure.lateOffset || plan.checkpoint !== undefined) {
-            tenure.isHandling = true;
+          if (offset >= ownership.lateOffset || params.checkpoint !== undefined) {
+            ownership.isHandling = true;
             yield item;
-            tenure.onHandled();
+            ownership.onHandled();
           }
-          tenure.onDone(offset + 1);
+          ownership.onDone(offset + 1);
         }
-        tenure.onDone(nextOffset);
+        ownership.onDone(nextOffset);
         checkIncarnation();
       }
     } catch (error) {
       if (!signal?.aborted) {
-        if (tenure !== undefined && !hasCode(error, 'CLOSED')) {
-          tenure.error = errorTextOf(error, MAX_ENDING_LENGTH);
+        if (ownership !== undefined && !hasCode(error, 'CLOSED')) {
+          ownership.error = formatHandlerError(error, MAX_ERROR_SUFFIX_LENGTH);
         }
         checkIncarnation();
       }
       // After FENCED, the loop waits for the name again. But FENCED before the instance held the name means that an
       // operator has evicted it, which ends the loop.
-      if (!hasCode(error, 'FENCED') || tenure === undefined) {
+      if (!hasCode(error, 'FENCED') || ownership === undefined) {
         return rethrowUnlessClosed(error, signal);
       }
       const text = withFields`this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;
       link.warn('CONSUMER_TAKEN_OVER', text, error);
     } finally {
       // JavaScript does not tell an iterator what the body of its loop has thrown.
-      if (tenure?.isHandling) {
-        tenure.error ??= 'the program has left its loop at this message, by an error or a break';
+      if (ownership?.isHandling) {
+        ownership.error ??= 'the program has left its loop at this message, by an error or a break';
       }
-      tenure?.onHandled();
-      cursor?.close();
-      await (tenure && link.linger(tenure.end()));
+      ownership?.onHandled();
+      fetcher?.close();
+      await (ownership && link.linger(ownership.end()));
     }
   }
 }

@@ -3,8 +3,8 @@
  * Checks the topic settings that a program passes, and applies them when the program opens a topic. See
  * docs/internals/typed-services.md#topics.
  */
-import { AeronError, isName, withFields } from '@aeron/base/internal';
-import { type CallOptions, invalid, refuseUnknown } from '../session/calls.ts';
+import { AeronError, isValidName, withFields } from '@aeron/base/internal';
+import { type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
 import {
   MAX_ACCESS_COUNT,
   MIN_AGE_MS,
@@ -23,7 +23,7 @@ import type { TopicSettingsOptions } from './topic-types.ts';
 export const SETTING_NAMES = ['maxAge', 'maxBytes', 'keepUnread', 'duplicateWindow', 'encoding', 'access'];
 
 /** @throws CallError INVALID_INPUT. */
-export function settingsOf({
+export function parseTopicSettings({
   maxAge,
   maxBytes,
   keepUnread,
@@ -45,15 +45,18 @@ export function settingsOf({
     ...(keepUnread !== undefined && { keepUnread }),
     ...(duplicateWindow !== undefined && { duplicateWindowMs: boundedMs('duplicateWindow', duplicateWindow, 1) }),
     ...(encoding !== undefined && { encoding }),
-    ...(access !== undefined && { access: accessOf(access) }),
+    ...(access !== undefined && { access: parseAccess(access) }),
   };
 }
 
-function accessOf(access: TopicAccess): TopicAccess {
-  refuseUnknown('access', access, TOPIC_ACTIONS);
+function parseAccess(access: TopicAccess): TopicAccess {
+  rejectUnknown('access', access, TOPIC_ACTIONS);
   const lists = Object.entries(access).filter(([, callers]) => callers !== undefined);
   for (const [action, callers] of lists) {
-    if (callers !== null && !(Array.isArray(callers) && callers.length <= MAX_ACCESS_COUNT && callers.every(isName))) {
+    if (
+      callers !== null &&
+      !(Array.isArray(callers) && callers.length <= MAX_ACCESS_COUNT && callers.every(isValidName))
+    ) {
       throw invalid(
         `expected a list of at most ${MAX_ACCESS_COUNT} names of keys, or null: access.${action}=${callers}`,
       );
@@ -90,7 +93,7 @@ export async function declare(
   const topic = before.name;
   const differing = differencesOf(before, settings);
   const mayChange = ([name]: [string, unknown]): boolean =>
-    setBy?.[name] === undefined || (setBy[name] === 'program' && differing.has(name));
+    setBy?.[name] === undefined || (setBy[name] === 'application' && differing.has(name));
   let info = before;
   if (setBy !== undefined && !link.isStandby && settingEntriesOf(settings).some(mayChange)) {
     info = await link

@@ -10,16 +10,16 @@
 import { AeronError, captureAsyncContext, fail, withFields } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
 import { invalid } from '../session/calls.ts';
-import { CallError, isRefusalByService, messageOf } from '../wire/call-error.ts';
-import { MAX_ENDING_LENGTH } from '../wire/inspection.ts';
+import { CallError, errorMessageOf, isRejectionByService } from '../wire/call-error.ts';
+import { MAX_ERROR_SUFFIX_LENGTH } from '../wire/inspection.ts';
 import type { Acquired, KnownStart, StartOrAge } from '../wire/topic-values.ts';
 import { inConsumerSpan } from '../wire/tracing.ts';
-import { errorTextOf } from './delivery.ts';
+import { formatHandlerError } from './delivery.ts';
 import type { Contents, Stored } from './messages.ts';
-import { Cursor, type Source, untilAborted } from './reading.ts';
-import { hasCode, type TopicPlace } from './topic-link.ts';
+import { Fetcher, type Source, untilAborted } from './reading.ts';
+import { hasCode, type TopicPosition } from './topic-link.ts';
 
-const PATIENT = { timeoutMs: Number.POSITIVE_INFINITY };
+const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
 /**
  * The maximum number of commands in flight. If one command fails, all later ones are wasted. So a sink first sends a
  * single command, and doubles the number after each group that succeeds.
@@ -28,15 +28,15 @@ const MAX_WINDOW_COUNT = 512;
 const MIN_WAIT_MS = 100;
 const MAX_WAIT_MS = 10_000;
 /** These errors are part of normal operation, so the sink tries again without a warning. */
-const PASSING_CODES = ['FENCED', 'OUT_OF_ORDER'];
+const TRANSIENT_CODES = ['FENCED', 'OUT_OF_ORDER'];
 /** These errors are not caused by the message, so the sink warns and tries again. */
-const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_FORGOTTEN'];
+const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_EXPIRED'];
 /**
  * Errors that need no report when the sink releases the consumer's name. Either the sink no longer holds the name, or
  * the cluster releases it when the session ends.
  */
 const RELEASED_CODES = [
-  ...PASSING_CODES,
+  ...TRANSIENT_CODES,
   ...WAITING_CODES,
   'UNKNOWN_TOPIC',
   'UNKNOWN_CONSUMER',
@@ -48,13 +48,13 @@ const RELEASED_CODES = [
 /** The options of `sink`. */
 export interface SinkOptions<Value> {
   /** Where a new consumer begins; default `start`. An existing consumer continues from its stored position. */
-  readonly from?: Exclude<TopicPlace, string> | 'start' | 'now' | undefined;
+  readonly from?: Exclude<TopicPosition, string> | 'start' | 'now' | undefined;
   /**
    * Called when the command has ended with `fail`, or with NOT_UNIQUE. The message already counts as done, so if the
    * process crashes before this callback runs, the callback is never called for it. By default, the client's
    * `errorHandler` gets a warning.
    */
-  readonly onRefused?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
+  readonly onRejected?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
   /**
    * Stops the sink. The promise of `sink` resolves when the commands in flight have ended. Another instance can then
    * take over.
@@ -62,7 +62,7 @@ export interface SinkOptions<Value> {
   readonly signal?: AbortSignal | undefined;
 }
 
-interface SinkPlan extends Omit<SinkOptions<unknown>, 'from'> {
+interface SinkParams extends Omit<SinkOptions<unknown>, 'from'> {
   readonly consumer: string;
   readonly from: StartOrAge;
 }
@@ -74,23 +74,23 @@ interface Target {
 
 type Message = Stored<Contents<unknown>>;
 
-export async function sink(source: Source, command: unknown, plan: SinkPlan): Promise<void> {
+export async function sink(source: Source, command: unknown, params: SinkParams): Promise<void> {
   const { link } = source;
-  const { signal, onRefused } = plan;
+  const { signal, onRejected } = params;
   const target = link.commands.get(command);
   link.requireLeader('sink');
   if (target === undefined) {
     const advice = 'Pass it as in client.place, without a function around it';
     throw invalid(`sink needs a command of the client that has opened the topic: topic=${source.topic}. ${advice}`);
   }
-  if (onRefused !== undefined && typeof onRefused !== 'function') {
-    throw invalid(`onRefused must be a function: type=${typeof onRefused}`);
+  if (onRejected !== undefined && typeof onRejected !== 'function') {
+    throw invalid(`onRejected must be a function: type=${typeof onRejected}`);
   }
   if (signal?.aborted) {
     return;
   }
   const stopping = new AbortController();
-  const ended = new Sink(source, target, { ...plan, signal: stopping.signal }).run();
+  const ended = new Sink(source, target, { ...params, signal: stopping.signal }).run();
   const stop = (): Promise<unknown> => {
     stopping.abort();
     return Promise.allSettled([ended]);
@@ -113,7 +113,7 @@ export async function sink(source: Source, command: unknown, plan: SinkPlan): Pr
 class Sink {
   readonly #source: Source;
   readonly #target: Target;
-  readonly #plan: SinkPlan & { readonly signal: AbortSignal };
+  readonly #params: SinkParams & { readonly signal: AbortSignal };
   readonly #named: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
   readonly #inContext = captureAsyncContext();
@@ -122,17 +122,17 @@ class Sink {
   /** The error code about which the sink has already warned since it last made progress. */
   #warnedCode: string | undefined;
 
-  constructor(source: Source, target: Target, plan: SinkPlan & { readonly signal: AbortSignal }) {
+  constructor(source: Source, target: Target, params: SinkParams & { readonly signal: AbortSignal }) {
     this.#source = source;
     this.#target = target;
-    this.#plan = plan;
-    this.#named = { topic: source.topic, consumer: plan.consumer };
+    this.#params = params;
+    this.#named = { topic: source.topic, consumer: params.consumer };
     this.#instance = source.link.host.randomInt32() >>> 0;
   }
 
   async run(): Promise<void> {
     const { link } = this.#source;
-    const { signal } = this.#plan;
+    const { signal } = this.#params;
     let ending: string | null = null;
     try {
       while (!signal.aborted) {
@@ -140,7 +140,7 @@ class Sink {
       }
     } catch (error) {
       if (error !== signal.reason && !hasCode(error, 'CLOSED')) {
-        ending = errorTextOf(error, MAX_ENDING_LENGTH);
+        ending = formatHandlerError(error, MAX_ERROR_SUFFIX_LENGTH);
         throw error;
       }
     } finally {
@@ -156,12 +156,12 @@ class Sink {
    */
   async #serve(): Promise<void> {
     const { link, topic } = this.#source;
-    const { consumer, from, signal } = this.#plan;
+    const { consumer, from, signal } = this.#params;
     const acquired = await link.withStart(topic, from, signal, (start) => this.#acquire(start));
     if (acquired === null) {
       const reader = link.nextReader();
       return link
-        .query('aeron.await', { ...this.#named, reader }, { ...PATIENT, signal, isLongPoll: true })
+        .query('aeron.await', { ...this.#named, reader }, { ...NO_TIMEOUT, signal, isLongPoll: true })
         .finally(() => link.stop(reader));
     }
     // The sink must watch for a restore, because the consumer's epoch does not reveal one. A restored cluster may have
@@ -172,7 +172,7 @@ class Sink {
     // A new consumer reads from `start` instead of a fixed offset. A full topic may drop its oldest message before the
     // first read, and that must not count as a missed message.
     const start = isNew && from === 'start' ? from : { offset };
-    const cursor = new Cursor(this.#source, { from: start, only: null, signal }, consumer, epoch);
+    const cursor = new Fetcher(this.#source, { from: start, only: null, signal }, consumer, epoch);
     try {
       for (let count = 1; ; ) {
         const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a sink has ended');
@@ -185,7 +185,7 @@ class Sink {
         if (nextOffset > offset) {
           checkIncarnation();
           offset = nextOffset;
-          await link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: false, error: null }, PATIENT);
+          await link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: false, error: null }, NO_TIMEOUT);
         }
       }
     } finally {
@@ -207,10 +207,10 @@ class Sink {
       const step = { ...this.#named, epoch, from: to, to: offset + 1 };
       to = step.to;
       await inConsumerSpan({ ...this.#named, offset, traceparent: headers.traceparent }, () =>
-        link.calls.command(name, schema, value, { ...PATIENT, step }),
+        link.calls.command(name, schema, value, { ...NO_TIMEOUT, step }),
       );
     });
-    const results = await link.host.turns.pass(Promise.allSettled(sent));
+    const results = await link.host.turns.settleFairly(Promise.allSettled(sent));
     for (const [index, message] of messages.entries()) {
       const result = results[index];
       if (result?.status === 'rejected') {
@@ -231,30 +231,30 @@ class Sink {
     const { topic, consumer } = this.#named;
     const { code, outcome } = error;
     const { offset } = message;
-    const details = withFields`topic=${topic} consumer=${consumer} offset=${offset}: ${messageOf(error)}`;
+    const details = withFields`topic=${topic} consumer=${consumer} offset=${offset}: ${errorMessageOf(error)}`;
     // An error that has a cause comes from the connection, not from the command.
-    if ([...PASSING_CODES, ...WAITING_CODES].includes(code) || error.cause !== undefined) {
+    if ([...TRANSIENT_CODES, ...WAITING_CODES].includes(code) || error.cause !== undefined) {
       throw error;
     }
-    if (!isRefusalByService(code)) {
+    if (!isRejectionByService(code)) {
       const advice = `Remove the cause, or pass over the message with aeron-topics reset ${topic} ${consumer} ${offset + 1}`;
       const text = `the sink stops at a message for which the command can't run: ${details}. ${advice}`;
       throw new CallError(code, text, { outcome, data: { offset }, cause: error });
     }
     const {
-      onRefused = () =>
+      onRejected = () =>
         this.#source.link.warn(
           'MESSAGE_FAILED',
           withFields`the command has refused a message, which is done: ${details}`,
           error,
         ),
-    } = this.#plan;
+    } = this.#params;
     try {
-      await this.#inContext(() => onRefused(error, message));
+      await this.#inContext(() => onRejected(error, message));
     } catch (cause) {
       // The error is wrapped, so that it is not mistaken for an error of the sink's own calls, after which the sink
       // would continue.
-      throw new AeronError('CLUSTER', withFields`onRefused has thrown: offset=${offset}: ${messageOf(cause)}`, {
+      throw new AeronError('CLUSTER', withFields`onRejected has thrown: offset=${offset}: ${errorMessageOf(cause)}`, {
         cause,
       });
     }
@@ -263,11 +263,11 @@ class Sink {
   /** @throws the error, unless the sink can go on. */
   async #recoverFrom(error: CallError): Promise<void> {
     const { link, topic } = this.#source;
-    const { consumer, signal } = this.#plan;
+    const { consumer, signal } = this.#params;
     if (signal.aborted && hasCode(error, 'ABORTED')) {
       return;
     }
-    if (![...PASSING_CODES, ...WAITING_CODES].includes(error?.code)) {
+    if (![...TRANSIENT_CODES, ...WAITING_CODES].includes(error?.code)) {
       throw error;
     }
     if (WAITING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
@@ -294,7 +294,7 @@ class Sink {
     return link.command(
       'aeron.acquire',
       { ...this.#named, ...link.origin, from, instance: this.#instance, hasOwnCheckpoint: false },
-      PATIENT,
+      NO_TIMEOUT,
     );
   }
 
@@ -306,7 +306,11 @@ class Sink {
     const acquired = await this.#acquire(null);
     if (acquired !== null) {
       const { epoch, offset } = acquired;
-      await this.#source.link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: true, error }, PATIENT);
+      await this.#source.link.command(
+        'aeron.commit',
+        { ...this.#named, epoch, offset, isLast: true, error },
+        NO_TIMEOUT,
+      );
     }
   }
 }

@@ -16,7 +16,7 @@ import {
 } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
-import { type AskOptions, type CallOptions, type Calls, invalid, resultOf } from '../session/calls.ts';
+import { type CallOptions, type Calls, invalid, resultOf, type SendRequestOptions } from '../session/calls.ts';
 import {
   type BuiltInCommand,
   type BuiltInQuery,
@@ -24,8 +24,8 @@ import {
   type CallResult,
   resultCodecOf,
 } from '../wire/built-in-calls.ts';
-import { CallError, messageOf } from '../wire/call-error.ts';
-import { decodeAgedOutcome, QUERY } from '../wire/envelope.ts';
+import { CallError, errorMessageOf } from '../wire/call-error.ts';
+import { decodeStandbyOutcome, QUERY } from '../wire/envelope.ts';
 import { between, COUNT, isCount } from '../wire/fields.ts';
 import {
   type KnownStart,
@@ -68,7 +68,7 @@ const FUTURE_SLACK_MS = 1000;
  * age by the cluster's clock, an offset, or the `checkpoint` of the previous message. An offset is valid only in the
  * current incarnation of the cluster, so store checkpoints instead.
  */
-export type TopicPlace =
+export type TopicPosition =
   | 'start'
   | 'now'
   | Date
@@ -101,7 +101,7 @@ export class TopicLink {
   sessionLostMs = Number.NEGATIVE_INFINITY;
   readonly #transport: CallTransport;
   #lastReader = 0;
-  #lastTrial: Promise<unknown> = Promise.resolve();
+  #lastIsolatedRun: Promise<unknown> = Promise.resolve();
   #isDiskFull = false;
 
   constructor(transport: CallTransport, calls: Calls) {
@@ -148,7 +148,7 @@ export class TopicLink {
    * Returns a promise for the next turn of the event loop if the current turn has used up its time, or else undefined.
    */
   turn(): Promise<void> | undefined {
-    return this.host.turns.due();
+    return this.host.turns.yieldIfDue();
   }
 
   /** @returns a function that cancels the timer. */
@@ -169,9 +169,9 @@ export class TopicLink {
    * share a process, so only one trial may run at a time. Otherwise a crash could not be blamed on one message. See
    * docs/internals/typed-services.md#workers.
    */
-  inTrialTurn(run: () => Promise<void>): Promise<void> {
-    const ended = this.#lastTrial.then(run);
-    this.#lastTrial = ended.catch(() => undefined); // the caller gets the error, and the next trial still runs
+  runIsolated(run: () => Promise<void>): Promise<void> {
+    const ended = this.#lastIsolatedRun.then(run);
+    this.#lastIsolatedRun = ended.catch(() => undefined); // the caller gets the error, and the next trial still runs
     return ended;
   }
 
@@ -179,7 +179,7 @@ export class TopicLink {
    * Sends a command that reports finished work. While the cluster's disk is full, the command is repeated for as long
    * as `isWanted` returns true.
    */
-  async tell<Name extends BuiltInCommand>(
+  async sendResult<Name extends BuiltInCommand>(
     name: Name,
     input: CallInput<Name>,
     isWanted: () => boolean,
@@ -197,7 +197,7 @@ export class TopicLink {
           this.#isDiskFull = true;
           this.warn(
             'STORAGE_SPACE',
-            `workers and consumers wait until the cluster has disk space: ${messageOf(error)}`,
+            `workers and consumers wait until the cluster has disk space: ${errorMessageOf(error)}`,
             error,
           );
         }
@@ -219,7 +219,7 @@ export class TopicLink {
     options: CallOptions = {},
   ): Promise<CallResult<Name>> {
     this.requireLeader(name);
-    const result = await this.host.turns.pass(this.calls.command(name, undefined, input, options));
+    const result = await this.host.turns.settleFairly(this.calls.command(name, undefined, input, options));
     return resultCodecOf(name).unpack(result);
   }
 
@@ -230,7 +230,7 @@ export class TopicLink {
   async query<Name extends BuiltInQuery>(
     name: Name,
     input: CallInput<Name>,
-    options?: AskOptions,
+    options?: SendRequestOptions,
   ): Promise<CallResult<Name>> {
     for (;;) {
       try {
@@ -252,7 +252,7 @@ export class TopicLink {
    * Resolves a time, an age or a checkpoint to an offset with a query. A command can't do that itself, because commands
    * never read files.
    */
-  async locate(topic: string, from: StartOrAge, options?: AskOptions): Promise<KnownStart> {
+  async locate(topic: string, from: StartOrAge, options?: SendRequestOptions): Promise<KnownStart> {
     return isKnown(from) ? from : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
   }
 
@@ -279,14 +279,14 @@ export class TopicLink {
   async #queryOnce<Name extends BuiltInQuery>(
     name: Name,
     input: CallInput<Name>,
-    options?: AskOptions,
+    options?: SendRequestOptions,
   ): Promise<CallResult<Name>> {
-    const result = await this.calls.ask(
+    const result = await this.calls.sendRequest(
       (id) => ({ type: QUERY, id, name, traceparent: undefined, input }),
       name,
       options,
     );
-    const fields = this.isStandby ? resultOf(name, decodeAgedOutcome(result).outcome, 'not-applied') : result;
+    const fields = this.isStandby ? resultOf(name, decodeStandbyOutcome(result).outcome, 'not-applied') : result;
     return resultCodecOf(name).unpack(fields);
   }
 
@@ -302,7 +302,7 @@ export class TopicLink {
 
   /** All rows of a list that comes in pages. */
   async pages<Row>(
-    page: (place: CallInput<'aeron.topics'>) => Promise<readonly Row[]>,
+    page: (cursor: CallInput<'aeron.topics'>) => Promise<readonly Row[]>,
     keyOf: (row: Row) => string,
   ): Promise<Row[]> {
     const rows: Row[] = [];
@@ -387,7 +387,7 @@ export function boundedMs(name: string, given: Duration, minMs: number): number 
   return durationMs;
 }
 
-export function timeMsOf(name: string, given: Date): number {
+export function parseTimeMs(name: string, given: Date): number {
   // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
   const timeMs = (given as Date | undefined)?.getTime?.();
   if (!between(0, 2 * MAX_DURATION_MS).accepts(timeMs)) {
@@ -404,14 +404,14 @@ export function boundedBytes(name: string, given: Size, minLength: number): numb
   return length;
 }
 
-export function countOf(name: string, given: number, maxCount = Number.MAX_SAFE_INTEGER): number {
+export function checkedCount(name: string, given: number, maxCount = Number.MAX_SAFE_INTEGER): number {
   if (!(isCount(given) && given >= 1 && given <= maxCount)) {
     throw invalid(`expected a whole number from 1 to ${maxCount}: ${name}=${given}`);
   }
   return given;
 }
 
-export function startOf({ host }: TopicLink, name: string, given: TopicPlace): StartOrAge {
+export function parseStart({ host }: TopicLink, name: string, given: TopicPosition): StartOrAge {
   if (given === 'start' || given === 'now') {
     return given as Start;
   }

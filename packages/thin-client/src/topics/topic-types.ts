@@ -5,7 +5,7 @@ import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
 import type {
   ConsumerInfo,
-  ConsumerPlace,
+  ConsumerProgress,
   Deletion,
   TopicAccess,
   TopicEncoding,
@@ -15,7 +15,7 @@ import type { Delivered, FailedDelivery } from './delivery.ts';
 import type { Contents, MessageInfo, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';
 import type { SinkOptions } from './sink.ts';
-import type { TopicPlace } from './topic-link.ts';
+import type { TopicPosition } from './topic-link.ts';
 
 /** The settings of a topic. Null removes a limit. */
 export interface TopicSettingsOptions {
@@ -81,15 +81,15 @@ export interface LoopOptions<Name = never> {
 /** The options of `read`. */
 export interface ReadOptions<Name = never> extends LoopOptions<Name> {
   /** Default: `start`. */
-  readonly from?: TopicPlace | undefined;
+  readonly from?: TopicPosition | undefined;
   /** The loop ends before this place. Default: it goes on with new messages. */
-  readonly end?: TopicPlace | undefined;
+  readonly end?: TopicPosition | undefined;
 }
 
 /** The options of `consume`. */
 export interface ConsumeOptions<Name = never> extends LoopOptions<Name> {
   /** Where a new consumer begins; default `start`. An existing consumer continues from its stored position. */
-  readonly from?: Exclude<TopicPlace, string> | 'start' | 'now' | undefined;
+  readonly from?: Exclude<TopicPosition, string> | 'start' | 'now' | undefined;
   /**
    * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. The
    * function is called each time that this instance acquires the consumer's name, and its result replaces the position
@@ -149,7 +149,7 @@ export type WorkHandler<Body> = (message: MessageInfo & Body & Delivered) => unk
 
 /**
  * The calls that read a topic. Each rejects with a `CallError`. Loops wait through failovers, and end when the client
- * is closed. They throw MESSAGES_GONE if retention has deleted their next message, and INCARNATION_CHANGED after a
+ * is closed. They throw MESSAGES_DELETED if retention has deleted their next message, and INCARNATION_CHANGED after a
  * restore.
  */
 export interface ReadableTopic<Body> {
@@ -157,7 +157,7 @@ export interface ReadableTopic<Body> {
   /**
    * The messages in their order, without a gap. The cluster stores nothing about this loop.
    *
-   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, MESSAGES_GONE, MESSAGES_DAMAGED, INVALID_VALUE, INCARNATION_CHANGED.
+   * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, MESSAGES_DELETED, MESSAGES_CORRUPT, INVALID_VALUE, INCARNATION_CHANGED.
    */
   read<Name extends NameOf<Body> = NameOf<Body>>(
     options?: ReadOptions<Name>,
@@ -230,9 +230,9 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    */
   resetConsumer(
     consumer: string,
-    to: TopicPlace,
+    to: TopicPosition,
     options?: CallOptions & { readonly force?: boolean | undefined },
-  ): Promise<ConsumerPlace>;
+  ): Promise<ConsumerProgress>;
   /**
    * Forgets a consumer, but keeps its dead letters. Its loops fail.
    *
@@ -252,7 +252,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    * @throws CallError UNKNOWN_TOPIC, UNKNOWN_CONSUMER, FORBIDDEN, or a code that any call can have, such as TIMEOUT or
    * CLOSED.
    */
-  redeliver(consumer: string, options?: CallOptions): Promise<number>;
+  redrive(consumer: string, options?: CallOptions): Promise<number>;
 }
 
 /** The calls that need the right to manage a topic. */
@@ -281,7 +281,7 @@ export type DeadLetter<Body> =
     : Body;
 
 /** The dead letters of one consumer. */
-export type DeadLetterTopic<Body> = Omit<ConsumableTopic<Body>, 'work' | 'deadLetters' | 'redeliver'> & ManagedTopic;
+export type DeadLetterTopic<Body> = Omit<ConsumableTopic<Body>, 'work' | 'deadLetters' | 'redrive'> & ManagedTopic;
 
 /** A named log of messages, which many programs write and many read. */
 export interface Topic<Output = Bytes, Input = Uint8Array | string>

@@ -5,11 +5,11 @@
  */
 
 import { isSchema, type Schema } from '../definition/shape.ts';
-import { CALL_NAMES, type CallOptions, invalid, refuseUnknown } from '../session/calls.ts';
+import { CALL_NAMES, type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
 import {
   type ConsumerInfo,
-  type ConsumerPlace,
+  type ConsumerProgress,
   type Deletion,
   deadLetterTopicOf,
   EVENTS_TOPIC,
@@ -23,12 +23,20 @@ import {
 } from '../wire/topic-values.ts';
 import { MAX_CONCURRENCY } from '../wire/work-values.ts';
 import type { OutputOptions } from './delivery.ts';
-import { decodeEvent, letterDecoder, type MessageInfo, recordOf, valueDecoder } from './messages.ts';
+import { deadLetterDecoder, decodeEvent, encodeMessage, type MessageInfo, valueDecoder } from './messages.ts';
 import { Producer, type Published } from './producer.ts';
-import { type ConsumePlan, consume, decodeRuns, type ReadPlan, read, type Source } from './reading.ts';
-import { declare, SETTING_NAMES, settingsOf } from './settings.ts';
+import { type ConsumeParams, consume, decodeBatches, type ReadParams, read, type Source } from './reading.ts';
+import { declare, parseTopicSettings, SETTING_NAMES } from './settings.ts';
 import { type SinkOptions, sink } from './sink.ts';
-import { boundedMs, countOf, hasCode, requireName, startOf, type TopicLink, type TopicPlace } from './topic-link.ts';
+import {
+  boundedMs,
+  checkedCount,
+  hasCode,
+  parseStart,
+  requireName,
+  type TopicLink,
+  type TopicPosition,
+} from './topic-link.ts';
 import type {
   ConsumeOptions,
   PublishOptions,
@@ -72,36 +80,36 @@ class TopicHandle {
     this.#producerOf = producerOf;
     const decode = contents instanceof Map ? decodeEvent : valueDecoder(name, contents);
     const isDeadLetters = parseTopicName(name).deadLettersOf !== undefined;
-    this.#source = { link, topic: name, decode: isDeadLetters ? letterDecoder(decode) : decode };
+    this.#source = { link, topic: name, decode: isDeadLetters ? deadLetterDecoder(decode) : decode };
   }
 
   publish(value: unknown, options: PublishOptions = NO_OPTIONS): Promise<Published> {
     try {
       if (options !== NO_OPTIONS) {
-        refuseUnknown('publish', options, PUBLISH_NAMES);
+        rejectUnknown('publish', options, PUBLISH_NAMES);
       }
       this.#link.requireLeader('publish');
-      const record = recordOf(isSchema(this.#contents) ? this.#contents : undefined, value, options);
+      const record = encodeMessage(isSchema(this.#contents) ? this.#contents : undefined, value, options);
       return this.#producerOf(this.name).publish(record, options);
     } catch (error) {
-      return this.#link.host.turns.pass(Promise.reject(error));
+      return this.#link.host.turns.settleFairly(Promise.reject(error));
     }
   }
 
   read(options: ReadOptions<string> = {}) {
-    return read(this.#source, this.#readPlan(options), each);
+    return read(this.#source, this.#readParams(options), each);
   }
 
   readBatches(options: ReadOptions<string> = {}) {
-    return read(this.#source, this.#readPlan(options), together);
+    return read(this.#source, this.#readParams(options), together);
   }
 
   consume(consumer: string, options: ConsumeOptions<string> = {}) {
-    return consume(this.#source, consumer, this.#consumePlan(consumer, options), each);
+    return consume(this.#source, consumer, this.#consumeParams(consumer, options), each);
   }
 
   consumeBatches(consumer: string, options: ConsumeOptions<string> = {}) {
-    return consume(this.#source, consumer, this.#consumePlan(consumer, options), together);
+    return consume(this.#source, consumer, this.#consumeParams(consumer, options), together);
   }
 
   async work(consumer: string, first: WorkOptions | WorkHandler<never>, second?: WorkHandler<never>): Promise<void> {
@@ -109,11 +117,11 @@ class TopicHandle {
     if (typeof handle !== 'function') {
       throw invalid(`work needs a function that handles a message: type=${typeof handle}`);
     }
-    refuseUnknown('work', options, WORK_NAMES);
+    rejectUnknown('work', options, WORK_NAMES);
     requireName('consumer', consumer);
     const { concurrency = 10, deadline = '30s', maxDeliveries, backoff, maxBackoff, onError } = options;
     const policy = {
-      maxDeliveries: maxDeliveries === undefined ? null : countOf('maxDeliveries', maxDeliveries),
+      maxDeliveries: maxDeliveries === undefined ? null : checkedCount('maxDeliveries', maxDeliveries),
       backoffMs: backoff === undefined ? null : boundedMs('backoff', backoff, 0),
       maxBackoffMs: maxBackoff === undefined ? null : boundedMs('maxBackoff', maxBackoff, 0),
     };
@@ -126,7 +134,7 @@ class TopicHandle {
     const worker = new Worker(this.#source, {
       consumer,
       from: newConsumerStart(this.#link, options.from),
-      concurrency: countOf('concurrency', concurrency, MAX_CONCURRENCY),
+      concurrency: checkedCount('concurrency', concurrency, MAX_CONCURRENCY),
       deadlineMs: boundedMs('deadline', deadline, 100),
       policy,
       onError,
@@ -138,13 +146,13 @@ class TopicHandle {
   }
 
   async sink(consumer: string, command: unknown, options: SinkOptions<unknown> = {}): Promise<void> {
-    refuseUnknown('sink', options, ['from', 'onRefused', 'signal']);
+    rejectUnknown('sink', options, ['from', 'onRejected', 'signal']);
     requireName('consumer', consumer);
     await sink(this.#source, command, { ...options, consumer, from: newConsumerStart(this.#link, options.from) });
   }
 
   async last(options?: CallOptions): Promise<MessageInfo | undefined> {
-    refuseUnknown('last', options, CALL_NAMES);
+    rejectUnknown('last', options, CALL_NAMES);
     const input = {
       topic: this.name,
       from: 'last',
@@ -156,43 +164,43 @@ class TopicHandle {
     } as const;
     const messages: MessageInfo[] = [];
     const result = await this.#link.query('aeron.read', input, options);
-    decodeRuns(this.#source, result, result.next.offset, messages);
+    decodeBatches(this.#source, result, result.next.offset, messages);
     return messages[0];
   }
 
   async info(options?: CallOptions): Promise<TopicInfo> {
-    refuseUnknown('info', options, CALL_NAMES);
+    rejectUnknown('info', options, CALL_NAMES);
     return (await this.#link.query('aeron.topic', { topic: this.name }, options)).info;
   }
 
   async consumers(options?: CallOptions): Promise<ConsumerInfo[]> {
-    refuseUnknown('consumers', options, CALL_NAMES);
+    rejectUnknown('consumers', options, CALL_NAMES);
     return this.#link.pages(
-      (place) => this.#link.query('aeron.consumers', { topic: this.name, ...place }, options),
+      (cursor) => this.#link.query('aeron.consumers', { topic: this.name, ...cursor }, options),
       ({ name }) => name,
     );
   }
 
   async resetConsumer(
     consumer: string,
-    to: TopicPlace,
+    to: TopicPosition,
     given: CallOptions & { readonly force?: boolean | undefined } = {},
-  ): Promise<ConsumerPlace> {
-    refuseUnknown('resetConsumer', given, ['force', ...CALL_NAMES]);
+  ): Promise<ConsumerProgress> {
+    rejectUnknown('resetConsumer', given, ['force', ...CALL_NAMES]);
     const { force = false, ...options } = given;
     const named = this.#named(consumer);
-    const from = await this.#link.locate(named.topic, startOf(this.#link, 'to', to), options);
+    const from = await this.#link.locate(named.topic, parseStart(this.#link, 'to', to), options);
     return this.#link.command('aeron.reset', { ...named, from, isForced: force }, options);
   }
 
   async dropConsumer(consumer: string, options?: CallOptions): Promise<boolean> {
-    refuseUnknown('dropConsumer', options, CALL_NAMES);
+    rejectUnknown('dropConsumer', options, CALL_NAMES);
     return this.#link.command('aeron.dropConsumer', this.#named(consumer), options);
   }
 
-  async redeliver(consumer: string, options?: CallOptions): Promise<number> {
-    refuseUnknown('redeliver', options, CALL_NAMES);
-    return this.#link.command('aeron.redeliver', this.#named(consumer), options);
+  async redrive(consumer: string, options?: CallOptions): Promise<number> {
+    rejectUnknown('redrive', options, CALL_NAMES);
+    return this.#link.command('aeron.redrive', this.#named(consumer), options);
   }
 
   deadLetters(consumer: string): TopicHandle {
@@ -201,13 +209,13 @@ class TopicHandle {
   }
 
   async configure(settings: TopicSettingsOptions, options?: CallOptions): Promise<TopicInfo> {
-    refuseUnknown('configure', settings, SETTING_NAMES);
-    refuseUnknown('configure', options, CALL_NAMES);
-    return this.#link.command('aeron.configure', { topic: this.name, settings: settingsOf(settings) }, options);
+    rejectUnknown('configure', settings, SETTING_NAMES);
+    rejectUnknown('configure', options, CALL_NAMES);
+    return this.#link.command('aeron.configure', { topic: this.name, settings: parseTopicSettings(settings) }, options);
   }
 
   async delete(options?: CallOptions): Promise<Deletion> {
-    refuseUnknown('delete', options, CALL_NAMES);
+    rejectUnknown('delete', options, CALL_NAMES);
     return this.#link.command('aeron.delete', { topic: this.name }, options);
   }
 
@@ -215,8 +223,8 @@ class TopicHandle {
     if (!(topic instanceof TopicHandle && topic.#link === this.#link && PLAIN_NAME.accepts(topic.name))) {
       throw invalid(`a handler can publish only to a topic that its own client has opened: topic=${this.name}`);
     }
-    refuseUnknown('publish in a handler', options, OUTPUT_NAMES);
-    const record = recordOf(isSchema(topic.#contents) ? topic.#contents : undefined, value, options);
+    rejectUnknown('publish in a handler', options, OUTPUT_NAMES);
+    const record = encodeMessage(isSchema(topic.#contents) ? topic.#contents : undefined, value, options);
     return { topic: topic.name, record };
   }
 
@@ -225,19 +233,19 @@ class TopicHandle {
     return { topic: this.name, consumer };
   }
 
-  #readPlan(options: ReadOptions<string>): ReadPlan {
-    refuseUnknown('read', options, ['from', 'end', 'only', 'signal']);
+  #readParams(options: ReadOptions<string>): ReadParams {
+    rejectUnknown('read', options, ['from', 'end', 'only', 'signal']);
     const { from = 'start', end, only, signal } = options;
     return {
-      from: startOf(this.#link, 'from', from),
-      end: end === undefined ? undefined : startOf(this.#link, 'end', end),
+      from: parseStart(this.#link, 'from', from),
+      end: end === undefined ? undefined : parseStart(this.#link, 'end', end),
       only: this.#filterOf(only),
       signal,
     };
   }
 
-  #consumePlan(consumer: string, options: ConsumeOptions<string>): ConsumePlan {
-    refuseUnknown('consume', options, ['from', 'checkpoint', 'only', 'signal']);
+  #consumeParams(consumer: string, options: ConsumeOptions<string>): ConsumeParams {
+    rejectUnknown('consume', options, ['from', 'checkpoint', 'only', 'signal']);
     requireName('consumer', consumer);
     const { from, checkpoint, only, signal } = options;
     if (checkpoint !== undefined && typeof checkpoint !== 'function') {
@@ -265,8 +273,8 @@ class TopicHandle {
  * Parses the option `from` of a consumer. A checkpoint is refused, because one that was read at the start of the
  * program is out of date by the time that this instance takes over.
  */
-function newConsumerStart(link: TopicLink, from: TopicPlace = 'start') {
-  const start = startOf(link, 'from', from);
+function newConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
+  const start = parseStart(link, 'from', from);
   if (typeof start === 'object' && 'fingerprint' in start) {
     const advice = 'To go on at a checkpoint that you store, pass consume the option checkpoint: () => yourCheckpoint';
     throw invalid(`from says only where a new consumer begins: from=${from}. ${advice}`);
@@ -290,7 +298,7 @@ export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, 
 }
 
 /** Creates the properties of a client that give access to topics and events. */
-export function topicMembers(link: TopicLink, events: ReadonlyMap<string, unknown>) {
+export function topicProperties(link: TopicLink, events: ReadonlyMap<string, unknown>) {
   // All handles of a topic share one producer, so that messages keep the order of the client's calls.
   const producers = new Map<string, Producer>();
   const producerOf = (name: string): Producer => {
@@ -299,7 +307,7 @@ export function topicMembers(link: TopicLink, events: ReadonlyMap<string, unknow
     return producer;
   };
   const topic = async (name: string, options: TopicOptions<Schema | undefined> = {}): Promise<TopicHandle> => {
-    refuseUnknown('topic', options, ['schema', 'create', 'owner', ...SETTING_NAMES, ...CALL_NAMES]);
+    rejectUnknown('topic', options, ['schema', 'create', 'owner', ...SETTING_NAMES, ...CALL_NAMES]);
     const { schema, owner, create = !link.isStandby && owner === undefined, signal, timeoutMs } = options;
     if (!TOPIC_NAME.accepts(name)) {
       throw invalid(`the name of a topic must have ${TOPIC_NAME_RULE}: name=${name}`);
@@ -308,7 +316,7 @@ export function topicMembers(link: TopicLink, events: ReadonlyMap<string, unknow
       throw invalid(`expected a Standard Schema, such as one of Valibot or Zod: topic=${name} type=${typeof schema}`);
     }
     const { encoding = schema !== undefined && PLAIN_NAME.accepts(name) ? 'values' : null } = options;
-    const settings = settingsOf({ ...options, encoding: encoding ?? undefined });
+    const settings = parseTopicSettings({ ...options, encoding: encoding ?? undefined });
     const opened = await link.query('aeron.topic', { topic: name }, { signal, timeoutMs }).catch((error) => {
       // Only the cluster creates the topics for events and dead letters.
       if (!(create && PLAIN_NAME.accepts(name) && hasCode(error, 'UNKNOWN_TOPIC'))) {
@@ -324,9 +332,9 @@ export function topicMembers(link: TopicLink, events: ReadonlyMap<string, unknow
     events: new TopicHandle(link, EVENTS_TOPIC, new Map(events), producerOf),
     topic,
     async topics(options?: CallOptions) {
-      refuseUnknown('topics', options, CALL_NAMES);
+      rejectUnknown('topics', options, CALL_NAMES);
       return link.pages(
-        (place) => link.query('aeron.topics', place, options),
+        (cursor) => link.query('aeron.topics', cursor, options),
         ({ name }) => name,
       );
     },

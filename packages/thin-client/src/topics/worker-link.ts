@@ -20,10 +20,10 @@ import {
   MAX_TAKE_COUNT,
   type RetryPolicy,
 } from '../wire/work-values.ts';
-import type { Holding } from './delivery.ts';
+import type { InFlightMessage } from './delivery.ts';
 import { type Source, untilAborted } from './reading.ts';
 
-const WITHOUT_END = Number.POSITIVE_INFINITY;
+const NO_TIMEOUT = Number.POSITIVE_INFINITY;
 /**
  * A lease lasts this much longer than the deadline, so that the worker can report a missed deadline before the lease
  * expires.
@@ -44,7 +44,7 @@ export interface Membership {
 
 export interface WorkerListener {
   /** Called when a take is being sent. @returns the credit that the take gives. */
-  onTake(): Pick<Credit, 'concurrency' | 'aheadCount' | 'runLength'>;
+  onTake(): Pick<Credit, 'concurrency' | 'prefetchCount' | 'keyBatchLength'>;
   onLeased(leased: Leased): void;
   /** Called when a take was answered. All leases that had not yet expired now last until `endMs`. */
   onRenewed(endMs: number): void;
@@ -64,20 +64,20 @@ export class WorkerLink {
   /** The number of commands that wait for their answers. */
   pendingCount = 0;
   /** Whether a take must be sent even if there are no results to report. */
-  owesTake = false;
+  needsTake = false;
   /** When the leases were last renewed, assuming that the last take reaches the cluster. */
   renewedMs = 0;
   /** The duration of the last take. */
   requestMs = 0;
   readonly #source: Source;
-  readonly #plan: Membership;
+  readonly #params: Membership;
   readonly #listener: WorkerListener;
   readonly #named: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
   readonly #checkIncarnation: () => void;
   readonly #stopping = new AbortController();
   readonly #done: IdList = [];
-  readonly #returned: IdList = [];
+  readonly #released: IdList = [];
   readonly #failed: FailedMessage[] = [];
   readonly #extended: Extension[] = [];
   /** Whether takes can be sent. */
@@ -88,25 +88,25 @@ export class WorkerLink {
    * The maximum length of a lease that this worker asks for. It is lowered if a whole lease did not fit into the
    * leader's answer.
    */
-  #maxBytes = WITHOUT_END;
+  #maxBytes = NO_TIMEOUT;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(source: Source, plan: Membership, listener: WorkerListener, checkIncarnation: () => void) {
+  constructor(source: Source, params: Membership, listener: WorkerListener, checkIncarnation: () => void) {
     const { host } = source.link;
     this.#source = source;
-    this.#plan = plan;
+    this.#params = params;
     this.#listener = listener;
-    this.#named = { topic: source.topic, consumer: plan.consumer };
+    this.#named = { topic: source.topic, consumer: params.consumer };
     this.#instance = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0);
     this.#checkIncarnation = checkIncarnation;
   }
 
   get hasReport(): boolean {
-    return this.#isOpen && this.#done.length + this.#returned.length + this.#failed.length + this.#extended.length > 0;
+    return this.#isOpen && this.#done.length + this.#released.length + this.#failed.length + this.#extended.length > 0;
   }
 
   get wantsTake(): boolean {
-    return this.hasReport || (this.#isOpen && this.owesTake);
+    return this.hasReport || (this.#isOpen && this.needsTake);
   }
 
   /** Joins the consumer, and then receives leases until `stop` is called. */
@@ -114,10 +114,10 @@ export class WorkerLink {
     const { link, topic } = this.#source;
     const { signal } = this.#stopping;
     const member = { ...this.#named, instance: this.#instance };
-    const joining = { ...member, ...link.origin, ...this.#plan.policy };
+    const joining = { ...member, ...link.origin, ...this.#params.policy };
     try {
-      const joined = link.withStart(topic, this.#plan.from, signal, (from) =>
-        link.command('aeron.join', { ...joining, from }, { signal, timeoutMs: WITHOUT_END }),
+      const joined = link.withStart(topic, this.#params.from, signal, (from) =>
+        link.command('aeron.join', { ...joining, from }, { signal, timeoutMs: NO_TIMEOUT }),
       );
       await untilAborted(joined, signal);
       this.#isOpen = true;
@@ -127,13 +127,13 @@ export class WorkerLink {
         this.#reader = link.nextReader();
         const knowsLimit = link.nowMs() < this.#warnedMs + LIMIT_WARNING_INTERVAL_MS;
         const input = { ...member, received: this.#received, knowsLimit, reader: this.#reader };
-        const wait = { signal, timeoutMs: WITHOUT_END, isLongPoll: true };
+        const wait = { signal, timeoutMs: NO_TIMEOUT, isLongPoll: true };
         const { leased, isUnknown, isAtLimit } = await link.query('aeron.receive', input, wait);
         this.#reader = undefined;
         signal.throwIfAborted();
         if (isAtLimit && !knowsLimit) {
           this.#warnedMs = link.nowMs();
-          const details = withFields`topic=${topic} consumer=${member.consumer} name=heldMemoryBytes`;
+          const details = withFields`topic=${topic} consumer=${member.consumer} name=inFlightMemoryBytes`;
           link.warn(
             'LIMIT_REACHED',
             withFields`newer messages wait, because those that wait already have reached a limit: ${details}`,
@@ -141,7 +141,7 @@ export class WorkerLink {
         }
         if (isUnknown) {
           this.#checkIncarnation();
-          await link.tell('aeron.join', { ...joining, from: null }, () => !signal.aborted);
+          await link.sendResult('aeron.join', { ...joining, from: null }, () => !signal.aborted);
         }
         if (leased === null) {
           await this.take();
@@ -160,7 +160,7 @@ export class WorkerLink {
   stop(): void {
     if (!this.#stopping.signal.aborted) {
       this.#stopping.abort();
-      this.owesTake = true;
+      this.needsTake = true;
       if (this.#reader !== undefined) {
         this.#source.link.stop(this.#reader);
       }
@@ -175,22 +175,22 @@ export class WorkerLink {
     }
   }
 
-  done({ batch, id }: Holding): void {
+  done({ batch, id }: InFlightMessage): void {
     addTo(this.#done, batch.lease, id);
   }
 
-  giveBack({ batch, id }: Holding): void {
-    addTo(this.#returned, batch.lease, id);
+  release({ batch, id }: InFlightMessage): void {
+    addTo(this.#released, batch.lease, id);
   }
 
-  fail({ batch, id }: Holding, info: Pick<FailedMessage, 'reason' | 'error' | 'next'>): void {
+  fail({ batch, id }: InFlightMessage, info: Pick<FailedMessage, 'reason' | 'error' | 'next'>): void {
     this.#failed.push({ lease: batch.lease, id, ...info });
   }
 
   /** @returns the time from which the duration counts; undefined if the worker must not go on with the message. */
-  extend({ batch, id }: Holding, durationMs: number, isTrial: boolean): Promise<number | undefined> {
+  extend({ batch, id }: InFlightMessage, durationMs: number, isIsolated: boolean): Promise<number | undefined> {
     return new Promise((resolve) => {
-      this.#extended.push({ lease: batch.lease, id, durationMs: withSlack(durationMs), isTrial, resolve });
+      this.#extended.push({ lease: batch.lease, id, durationMs: withSlack(durationMs), isIsolated, resolve });
       if (!this.#isOpen) {
         this.close();
       }
@@ -201,26 +201,26 @@ export class WorkerLink {
    * Marks a message as done, and stores what its handler has published, in one command. The command is separate from
    * the takes, so that a refusal affects no other message.
    */
-  finish({ batch, id, outputs, followsPlainDone }: Holding, onRefused: (error: CallError) => void): void {
-    while (followsPlainDone && this.#isOpen && this.#done.length > 0) {
+  finish({ batch, id, outputs, followsSimpleAck }: InFlightMessage, onRejected: (error: CallError) => void): void {
+    while (followsSimpleAck && this.#isOpen && this.#done.length > 0) {
       void this.take();
     }
     const parts = Array.from(outputs ?? [], ([topic, records]) => ({ topic, records: BYTES.concat(records) }));
     const input = { ...this.#named, lease: batch.lease, id, outputs: parts };
     void this.#send(() =>
-      this.#source.link.command('aeron.finish', input, { timeoutMs: WITHOUT_END }).catch(onRefused),
+      this.#source.link.command('aeron.finish', input, { timeoutMs: NO_TIMEOUT }).catch(onRejected),
     );
   }
 
   take(): Promise<void> {
     const { link } = this.#source;
-    const room = { length: link.batchLength };
-    const done = takeIds(this.#done, room);
+    const capacity = { length: link.batchLength };
+    const done = takeIds(this.#done, capacity);
     // Failures are reported only after all done messages, because the cluster must get the results of a key in order.
-    const failed = this.#done.length > 0 ? [] : takeEntries(this.#failed, room, ({ error }) => 3 * error.length);
-    const extended = takeEntries(this.#extended, room, () => 0);
+    const failed = this.#done.length > 0 ? [] : takeEntries(this.#failed, capacity, ({ error }) => 3 * error.length);
+    const extended = takeEntries(this.#extended, capacity, () => 0);
     const sentMs = Math.floor(link.nowMs());
-    const leaseMs = withSlack(this.#plan.deadlineMs);
+    const leaseMs = withSlack(this.#params.deadlineMs);
     const input = {
       ...this.#named,
       instance: this.#instance,
@@ -232,13 +232,13 @@ export class WorkerLink {
       clockMs: sentMs,
       done,
       failed,
-      returned: takeIds(this.#returned, room),
+      released: takeIds(this.#released, capacity),
       extended: extended.map(({ resolve: _, ...fields }) => fields),
     };
-    this.owesTake = false;
+    this.needsTake = false;
     this.renewedMs = sentMs;
     return this.#send(async () => {
-      const { lost, expired } = await link.tell('aeron.take', input, () => this.#isOpen);
+      const { lost, expired } = await link.sendResult('aeron.take', input, () => this.#isOpen);
       this.requestMs = link.nowMs() - sentMs;
       this.#listener.onRenewed(sentMs + leaseMs);
       for (const { id, resolve } of extended) {
@@ -274,10 +274,10 @@ export class WorkerLink {
   #accept(leased: Leased): void {
     const { lease, records, unread } = leased;
     this.#received = lease;
-    this.owesTake = true;
+    this.needsTake = true;
     this.#maxBytes = unread.length > 0 ? Math.max(MIN_LEASE_LENGTH, records.length) : 2 * this.#maxBytes;
     for (const id of unread) {
-      addTo(this.#returned, lease, id);
+      addTo(this.#released, lease, id);
     }
     this.#listener.onLeased(leased);
   }
@@ -296,14 +296,14 @@ function addTo(list: IdList, lease: number, id: number): void {
   }
 }
 
-/** Removes and returns as many ids from the front of the list as fit into `room`, but at least one. */
-function takeIds(list: IdList, room: { length: number }): IdList {
+/** Removes and returns as many ids from the front of the list as fit into `capacity`, but at least one. */
+function takeIds(list: IdList, capacity: { length: number }): IdList {
   const taken: IdList = [];
   for (let left = MAX_TAKE_COUNT, [first] = list; first !== undefined && left > 0; [first] = list) {
-    const ids = first.ids.splice(0, Math.max(1, Math.min(left, Math.floor(room.length / ID_LENGTH))));
+    const ids = first.ids.splice(0, Math.max(1, Math.min(left, Math.floor(capacity.length / ID_LENGTH))));
     taken.push({ lease: first.lease, ids });
-    room.length -= ENTRY_LENGTH + ID_LENGTH * ids.length;
-    left = room.length > 0 ? left - ids.length : 0;
+    capacity.length -= ENTRY_LENGTH + ID_LENGTH * ids.length;
+    left = capacity.length > 0 ? left - ids.length : 0;
     if (first.ids.length === 0) {
       list.shift();
     }
@@ -311,10 +311,10 @@ function takeIds(list: IdList, room: { length: number }): IdList {
   return taken;
 }
 
-function takeEntries<Entry>(list: Entry[], room: { length: number }, lengthOf: (entry: Entry) => number): Entry[] {
+function takeEntries<Entry>(list: Entry[], capacity: { length: number }, lengthOf: (entry: Entry) => number): Entry[] {
   const count = list.findIndex((entry, index) => {
-    room.length -= ENTRY_LENGTH + lengthOf(entry);
-    return index > 0 && (room.length < 0 || index === MAX_TAKE_COUNT);
+    capacity.length -= ENTRY_LENGTH + lengthOf(entry);
+    return index > 0 && (capacity.length < 0 || index === MAX_TAKE_COUNT);
   });
   return list.splice(0, count < 0 ? list.length : count);
 }

@@ -10,18 +10,18 @@ import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import { inConsumerSpan } from '../wire/tracing.ts';
-import { type FailedMessage, type Leased, MAX_TAKE_COUNT, type RepeatReason } from '../wire/work-values.ts';
-import { Delivery, type DeliveryHost, errorTextOf, type FailedDelivery, Holding } from './delivery.ts';
+import { type FailedMessage, type Leased, MAX_TAKE_COUNT, type RedeliveryReason } from '../wire/work-values.ts';
+import { Delivery, type DeliveryHost, type FailedDelivery, formatHandlerError, InFlightMessage } from './delivery.ts';
 import type { Source } from './reading.ts';
 import { boundedMs, hasCode } from './topic-link.ts';
 import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
 
-const WITHOUT_END = Number.POSITIVE_INFINITY;
+const NO_TIMEOUT = Number.POSITIVE_INFINITY;
 /**
  * Limits prefetching. A worker prefetches as many messages as it can handle during one request to the cluster. If a
  * request takes longer than this time, the worker prefetches only for this time.
  */
-const MAX_AHEAD_MS = 20;
+const MAX_PREFETCH_MS = 20;
 /**
  * A message whose handler has not started is given back after this time, or after a quarter of the deadline if that is
  * shorter.
@@ -39,13 +39,13 @@ const MIN_HANDLER_MS = 0.001;
  * The error texts for messages that are delivered again for a reason that no earlier worker could report. The worker
  * that gets such a message reports the reason instead.
  */
-const UNREPORTED: Partial<Record<RepeatReason, string>> = {
+const UNREPORTED: Partial<Record<RedeliveryReason, string>> = {
   lost: 'its worker has crashed, or was blocked or cut off for longer than the deadline',
   order: 'an earlier message of its key had to come again',
-  kept: 'its dead letter could not be written. Check the disks, and the limits for dead letters',
+  'dead-letter-deferred': 'its dead letter could not be written. Check the disks, and the limits for dead letters',
 };
 
-export interface WorkPlan extends Membership, Pick<DeliveryHost, 'outputOf'> {
+export interface WorkParams extends Membership, Pick<DeliveryHost, 'outputOf'> {
   readonly concurrency: number;
   readonly signal: AbortSignal | undefined;
   readonly handle: (message: never) => unknown;
@@ -60,21 +60,21 @@ interface Timer {
 export class Worker implements WorkerListener, DeliveryHost {
   readonly outputOf: DeliveryHost['outputOf'];
   readonly #source: Source;
-  readonly #plan: WorkPlan;
+  readonly #params: WorkParams;
   readonly #calls: WorkerLink;
   readonly #inContext = captureAsyncContext();
   readonly #checkIncarnation: () => void;
   /** The messages that are ready for their handlers. Entries before the index `#next` have already been taken. */
-  #queue: Holding[] = [];
+  #queue: InFlightMessage[] = [];
   #next = 0;
   /**
    * The number of messages whose handlers have not started, including those that wait behind another message of their
    * key.
    */
   #queuedCount = 0;
-  readonly #possiblePoisons = new Set<Holding>();
+  readonly #possiblePoisons = new Set<InFlightMessage>();
   /** The handlers that have returned a promise, and are not overdue. */
-  readonly #running = new Set<Holding>();
+  readonly #running = new Set<InFlightMessage>();
   /**
    * The number of concurrency slots that are reserved for a possible poison message, and so are closed to other
    * messages.
@@ -82,30 +82,30 @@ export class Worker implements WorkerListener, DeliveryHost {
   #reservedCount = 0;
   /** The conditions that `#until` waits for, each with the function that resolves its promise. */
   readonly #waits = new Map<() => boolean, () => void>();
-  #handlerMs = WITHOUT_END;
+  #handlerMs = NO_TIMEOUT;
   /** When the worker's leases end. Each answered take renews all leases, and so moves this time forward. */
   #leaseEndMs = 0;
   /** When the worker began to collect the results that it has not yet sent. */
   #collectingMs = 0;
   #isScheduled = false;
-  #awaitsTurn = false;
+  #isYielding = false;
   #isStarting = false;
   #isStopping = false;
   #failure: { readonly error: unknown } | undefined;
   #timer: Timer | undefined;
   #cancelReport: (() => void) | undefined;
 
-  constructor(source: Source, plan: WorkPlan) {
+  constructor(source: Source, params: WorkParams) {
     this.#source = source;
-    this.#plan = plan;
-    this.outputOf = plan.outputOf;
-    this.#checkIncarnation = source.link.watchIncarnation(source.topic, plan.consumer);
-    this.#calls = new WorkerLink(source, plan, this, this.#checkIncarnation);
+    this.#params = params;
+    this.outputOf = params.outputOf;
+    this.#checkIncarnation = source.link.watchIncarnation(source.topic, params.consumer);
+    this.#calls = new WorkerLink(source, params, this, this.#checkIncarnation);
   }
 
   async run(): Promise<void> {
     const { link } = this.#source;
-    const { signal } = this.#plan;
+    const { signal } = this.#params;
     const calls = this.#calls;
     const handled = this.#until(() => this.#isStopping && this.#running.size === 0);
     const reported = handled.then(() => this.#until(() => calls.pendingCount === 0 && !calls.wantsTake));
@@ -117,7 +117,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     // the deadline.
     const finish = (): Promise<void> => {
       this.#stop();
-      this.#running.forEach((holding) => void this.#giveUp(holding, 'its client was closed'));
+      this.#running.forEach((inFlight) => void this.#giveUp(inFlight, 'its client was closed'));
       return reported;
     };
     if (signal?.aborted) {
@@ -144,19 +144,30 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   onTake() {
-    const { concurrency } = this.#plan;
-    const aheadRatio = Math.min(this.#calls.requestMs, MAX_AHEAD_MS) / this.#handlerMs;
+    const { concurrency } = this.#params;
+    const prefetchRatio = Math.min(this.#calls.requestMs, MAX_PREFETCH_MS) / this.#handlerMs;
     this.#collectingMs = this.#source.link.nowMs();
-    return this.#isStopping || this.#reservedCount === WITHOUT_END
-      ? { concurrency: 0, aheadCount: 0, runLength: 1 }
+    return this.#isStopping || this.#reservedCount === NO_TIMEOUT
+      ? { concurrency: 0, prefetchCount: 0, keyBatchLength: 1 }
       : {
           concurrency,
-          aheadCount: Math.min(Math.floor(concurrency * aheadRatio), MAX_TAKE_COUNT),
-          runLength: Math.min(1 + Math.floor(aheadRatio), MAX_TAKE_COUNT),
+          prefetchCount: Math.min(Math.floor(concurrency * prefetchRatio), MAX_TAKE_COUNT),
+          keyBatchLength: Math.min(1 + Math.floor(prefetchRatio), MAX_TAKE_COUNT),
         };
   }
 
-  onLeased({ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, repeats, hidden, ...rest }: Leased): void {
+  onLeased({
+    lease,
+    startMs,
+    maxDeliveries,
+    ids,
+    offsets,
+    timesMs,
+    follows,
+    redeliveries,
+    hidden,
+    ...rest
+  }: Leased): void {
     const arrivedMs = this.#source.link.nowMs();
     const records = bufferOf(rest.records);
     const leasedMs = Math.min(startMs, arrivedMs);
@@ -165,30 +176,38 @@ export class Worker implements WorkerListener, DeliveryHost {
       records,
       maxDeliveries,
       arrivedMs,
-      endMs: leasedMs + this.#plan.deadlineMs + LEASE_SLACK_MS,
+      endMs: leasedMs + this.#params.deadlineMs + LEASE_SLACK_MS,
     };
-    const holdings: Holding[] = [];
-    for (let index = 0, start = 0, hiddenAt = 0, repeatAt = 0; index < ids.length; index++) {
+    const inFlightMessages: InFlightMessage[] = [];
+    for (let index = 0, start = 0, hiddenAt = 0, redeliveryIndex = 0; index < ids.length; index++) {
       const isHidden = hiddenAt < hidden.length && hidden[hiddenAt] === index;
       const id = ids[index] as number;
-      const holding = new Holding(batch, id, offsets[index] as number, timesMs[index] as number, isHidden ? -1 : start);
+      const inFlight = new InFlightMessage(
+        batch,
+        id,
+        offsets[index] as number,
+        timesMs[index] as number,
+        isHidden ? -1 : start,
+      );
       const before = follows[index] as number;
-      holding.repeat =
-        repeatAt < repeats.length && repeats[repeatAt]?.index === index ? repeats[repeatAt++] : undefined;
-      holdings.push(holding);
+      inFlight.redelivery =
+        redeliveryIndex < redeliveries.length && redeliveries[redeliveryIndex]?.index === index
+          ? redeliveries[redeliveryIndex++]
+          : undefined;
+      inFlightMessages.push(inFlight);
       hiddenAt += isHidden ? 1 : 0;
       start = isHidden ? start : recordEndOf(records, start);
-      if (holding.repeat?.isPossiblePoison) {
-        this.#possiblePoisons.add(holding);
-        this.#checkAt(arrivedMs + this.#plan.deadlineMs / 2);
-        this.#source.link.inTrialTurn(() => this.#try(holding)).catch((error) => this.onFailure(error));
+      if (inFlight.redelivery?.isPossiblePoison) {
+        this.#possiblePoisons.add(inFlight);
+        this.#checkAt(arrivedMs + this.#params.deadlineMs / 2);
+        this.#source.link.runIsolated(() => this.#runPossiblePoison(inFlight)).catch((error) => this.onFailure(error));
         continue;
       }
       this.#queuedCount++;
       if (before < 0) {
-        this.#queue.push(holding);
+        this.#queue.push(inFlight);
       } else {
-        (holdings[before] as Holding).follower = holding;
+        (inFlightMessages[before] as InFlightMessage).follower = inFlight;
       }
     }
     this.#collectingMs = this.#calls.hasReport ? this.#collectingMs : arrivedMs;
@@ -220,25 +239,25 @@ export class Worker implements WorkerListener, DeliveryHost {
     return Math.floor(this.#source.link.host.epochMs());
   }
 
-  async extend(holding: Holding, duration: Duration = this.#plan.deadlineMs): Promise<void> {
+  async extend(inFlight: InFlightMessage, duration: Duration = this.#params.deadlineMs): Promise<void> {
     const durationMs = boundedMs('duration', duration, 1);
-    const { state } = holding;
-    const sentMs = state === 'running' ? await this.#extend(holding, durationMs, false) : undefined;
-    if (state === 'running' && holding.state === 'ended') {
+    const { state } = inFlight;
+    const sentMs = state === 'running' ? await this.#extend(inFlight, durationMs, false) : undefined;
+    if (state === 'running' && inFlight.state === 'ended') {
       return; // the handler has ended meanwhile, so it needs no more time, and nobody may be left to catch an error
     }
-    if (sentMs === undefined || holding.state === 'overdue') {
-      this.#loseLease(holding);
-      throw this.#lostError(holding, 'its deadline has passed, or its handler has ended');
+    if (sentMs === undefined || inFlight.state === 'overdue') {
+      this.#loseLease(inFlight);
+      throw this.#lostError(inFlight, 'its deadline has passed, or its handler has ended');
     }
-    holding.deadlineMs = Math.max(holding.deadlineMs, sentMs + durationMs);
+    inFlight.deadlineMs = Math.max(inFlight.deadlineMs, sentMs + durationMs);
   }
 
   readonly #step = (): void => {
     this.#isScheduled = false;
     if (this.#isStopping) {
-      this.#giveBackOlderThan(WITHOUT_END);
-      this.#possiblePoisons.forEach((holding) => void this.#calls.giveBack(holding));
+      this.#releaseOlderThan(NO_TIMEOUT);
+      this.#possiblePoisons.forEach((inFlight) => void this.#calls.release(inFlight));
       this.#possiblePoisons.clear();
     } else if (this.#startMore()) {
       this.onProgress(); // schedules another step, by which time an `async` handler that awaits nothing has ended
@@ -278,7 +297,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   /** Starts the handlers of queued messages while there is room. @returns whether it has done something. */
   #startMore(): boolean {
     const { link } = this.#source;
-    const { concurrency, deadlineMs } = this.#plan;
+    const { concurrency, deadlineMs } = this.#params;
     const calls = this.#calls;
     const first = this.#next;
     let nowMs = link.nowMs();
@@ -293,25 +312,25 @@ export class Worker implements WorkerListener, DeliveryHost {
         this.#report();
         return true;
       }
-      const turn = this.#awaitsTurn ? undefined : link.turn();
+      const turn = this.#isYielding ? undefined : link.turn();
       if (turn !== undefined) {
-        this.#awaitsTurn = true;
+        this.#isYielding = true;
         void turn.then(() => {
-          this.#awaitsTurn = false;
+          this.#isYielding = false;
           this.onProgress();
         });
       }
-      if (this.#awaitsTurn) {
+      if (this.#isYielding) {
         break;
       }
-      const holding = this.#queue[this.#next++] as Holding;
+      const inFlight = this.#queue[this.#next++] as InFlightMessage;
       // Give the message back if it was queued for too long, or if little of its lease is left. That can happen after a
       // failover or a pause of this process.
-      if (nowMs >= holding.batch.arrivedMs + this.#maxQueuedMs || holding.coveredMs - nowMs < deadlineMs / 2) {
-        this.#giveBack(holding);
+      if (nowMs >= inFlight.batch.arrivedMs + this.#maxQueuedMs || inFlight.coveredMs - nowMs < deadlineMs / 2) {
+        this.#release(inFlight);
       } else {
         this.#queuedCount--;
-        nowMs = this.#begin(holding, nowMs);
+        nowMs = this.#begin(inFlight, nowMs);
       }
     }
     const hasStarted = this.#next !== first;
@@ -323,40 +342,45 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /** @returns the time after the call of the handler. */
-  #begin(holding: Holding, startMs: number): number {
+  #begin(inFlight: InFlightMessage, startMs: number): number {
     const { link, topic, decode } = this.#source;
-    const { consumer, handle, deadlineMs } = this.#plan;
-    const { batch, start, offset, timeMs, repeat } = holding;
+    const { consumer, handle, deadlineMs } = this.#params;
+    const { batch, start, offset, timeMs, redelivery } = inFlight;
     let result: unknown;
-    holding.state = 'running';
-    holding.deadlineMs = startMs + deadlineMs;
+    inFlight.state = 'running';
+    inFlight.deadlineMs = startMs + deadlineMs;
     this.#isStarting = true;
     try {
       if (start >= 0) {
-        if (repeat !== undefined && repeat.reason in UNREPORTED) {
-          this.#tell(holding, new AeronError('CLUSTER', UNREPORTED[repeat.reason] as string), repeat.reason, false);
+        if (redelivery !== undefined && redelivery.reason in UNREPORTED) {
+          this.#notify(
+            inFlight,
+            new AeronError('CLUSTER', UNREPORTED[redelivery.reason] as string),
+            redelivery.reason,
+            false,
+          );
         }
         const record = decodeRecord(batch.records, start);
-        const message = Object.assign(new Delivery(holding, this), decode(record, offset, timeMs, undefined));
+        const message = Object.assign(new Delivery(inFlight, this), decode(record, offset, timeMs, undefined));
         const span = { topic, consumer, offset, traceparent: record.headers.traceparent };
         result = this.#inContext(() => inConsumerSpan(span, () => handle(message as never)));
       }
     } catch (error) {
-      holding.choice ??= { next: null, error };
+      inFlight.choice ??= { next: null, error };
     }
     this.#isStarting = false;
     if (typeof (result as PromiseLike<unknown> | undefined)?.then !== 'function') {
-      return this.#end(holding, startMs);
+      return this.#end(inFlight, startMs);
     }
     const end = (): void => {
-      this.#running.delete(holding);
-      this.#end(holding, startMs);
+      this.#running.delete(inFlight);
+      this.#end(inFlight, startMs);
       this.onProgress();
     };
-    this.#running.add(holding);
-    this.#checkAt(Math.min(holding.deadlineMs, this.#calls.renewedMs + deadlineMs / 2));
+    this.#running.add(inFlight);
+    this.#checkAt(Math.min(inFlight.deadlineMs, this.#calls.renewedMs + deadlineMs / 2));
     Promise.resolve(result).then(end, (error) => {
-      holding.choice ??= { next: null, error };
+      inFlight.choice ??= { next: null, error };
       end();
     });
     return link.nowMs();
@@ -368,62 +392,62 @@ export class Worker implements WorkerListener, DeliveryHost {
    *
    * @returns the current time.
    */
-  #end(holding: Holding, startMs: number): number {
-    const { choice, follower, outputs } = holding;
+  #end(inFlight: InFlightMessage, startMs: number): number {
+    const { choice, follower, outputs } = inFlight;
     const nowMs = this.#source.link.nowMs();
-    const wasOverdue = holding.state === 'overdue';
-    const earlierMs = this.#handlerMs === WITHOUT_END ? nowMs - startMs : this.#handlerMs;
+    const wasOverdue = inFlight.state === 'overdue';
+    const earlierMs = this.#handlerMs === NO_TIMEOUT ? nowMs - startMs : this.#handlerMs;
     this.#handlerMs = Math.max(MIN_HANDLER_MS, earlierMs + SMOOTHING * (nowMs - startMs - earlierMs));
-    holding.state = 'ended';
+    inFlight.state = 'ended';
     if (choice !== undefined) {
       if (!wasOverdue) {
-        this.#fail(holding, 'failed', choice.error, choice.next);
+        this.#fail(inFlight, 'failed', choice.error, choice.next);
       }
       return nowMs;
     }
     if (outputs === undefined) {
-      this.#calls.done(holding);
+      this.#calls.done(inFlight);
     } else {
-      this.#calls.owesTake = true;
-      this.#calls.finish(holding, (error) => this.#onRefused(holding, error));
+      this.#calls.needsTake = true;
+      this.#calls.finish(inFlight, (error) => this.#onRejected(inFlight, error));
     }
     if (follower !== undefined) {
-      holding.follower = undefined;
-      follower.followsPlainDone = outputs === undefined;
+      inFlight.follower = undefined;
+      follower.followsSimpleAck = outputs === undefined;
       this.#queue.push(follower);
     }
     return nowMs;
   }
 
-  #onRefused(holding: Holding, error: CallError): void {
+  #onRejected(inFlight: InFlightMessage, error: CallError): void {
     if (hasCode(error, 'CLOSED') || hasCode(error, 'INCARNATION_CHANGED') || hasCode(error, 'UNAUTHENTICATED')) {
       throw error;
     }
     // INVALID_INPUT and SESSION_LOST would recur at each attempt, so they count as failures of the message. Other
     // errors don't count, because they stop once somebody frees space or corrects the rights.
     const isOwn = hasCode(error, 'INVALID_INPUT') || hasCode(error, 'SESSION_LOST');
-    this.#fail(holding, isOwn ? 'failed' : 'refused', error, null);
+    this.#fail(inFlight, isOwn ? 'failed' : 'rejected', error, null);
   }
 
   /**
    * Runs a message that may have crashed a worker's process. The cluster is told first, so that it can blame this
    * message if the worker is lost again.
    */
-  async #try(holding: Holding): Promise<void> {
+  async #runPossiblePoison(inFlight: InFlightMessage): Promise<void> {
     const { link } = this.#source;
-    const { concurrency, deadlineMs } = this.#plan;
-    const isQueued = (): boolean => this.#possiblePoisons.has(holding);
+    const { concurrency, deadlineMs } = this.#params;
+    const isQueued = (): boolean => this.#possiblePoisons.has(inFlight);
     // The last attempt runs alone, so that a crash caused by another message can't make this one a dead letter.
-    this.#reservedCount = holding.isLast ? WITHOUT_END : 1;
-    await this.#until(() => !isQueued() || this.#running.size < (holding.isLast ? 1 : concurrency));
-    const sentMs = isQueued() ? await this.#extend(holding, deadlineMs, true) : undefined;
-    if (this.#possiblePoisons.delete(holding)) {
-      if (sentMs === undefined || this.#isStopping || holding.coveredMs - link.nowMs() < deadlineMs / 2) {
-        this.#calls.giveBack(holding);
+    this.#reservedCount = inFlight.isLast ? NO_TIMEOUT : 1;
+    await this.#until(() => !isQueued() || this.#running.size < (inFlight.isLast ? 1 : concurrency));
+    const sentMs = isQueued() ? await this.#extend(inFlight, deadlineMs, true) : undefined;
+    if (this.#possiblePoisons.delete(inFlight)) {
+      if (sentMs === undefined || this.#isStopping || inFlight.coveredMs - link.nowMs() < deadlineMs / 2) {
+        this.#calls.release(inFlight);
       } else {
-        this.#reservedCount = holding.isLast ? WITHOUT_END : 0;
-        this.#begin(holding, link.nowMs());
-        await this.#until(() => holding.state !== 'running');
+        this.#reservedCount = inFlight.isLast ? NO_TIMEOUT : 0;
+        this.#begin(inFlight, link.nowMs());
+        await this.#until(() => inFlight.state !== 'running');
       }
     }
     // Report this result now, because the next possible poison message may crash the process.
@@ -432,48 +456,51 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.onProgress();
   }
 
-  async #extend(holding: Holding, durationMs: number, isTrial: boolean): Promise<number | undefined> {
-    const answered = this.#calls.extend(holding, durationMs, isTrial);
+  async #extend(inFlight: InFlightMessage, durationMs: number, isIsolated: boolean): Promise<number | undefined> {
+    const completed = this.#calls.extend(inFlight, durationMs, isIsolated);
     this.onProgress();
-    const sentMs = await answered;
-    holding.coveredMs = Math.max(holding.coveredMs, sentMs === undefined ? 0 : sentMs + durationMs + LEASE_SLACK_MS);
+    const sentMs = await completed;
+    inFlight.coveredMs = Math.max(inFlight.coveredMs, sentMs === undefined ? 0 : sentMs + durationMs + LEASE_SLACK_MS);
     return sentMs;
   }
 
   get #maxQueuedMs(): number {
-    return Math.min(MAX_QUEUED_MS, this.#plan.deadlineMs / 4);
+    return Math.min(MAX_QUEUED_MS, this.#params.deadlineMs / 4);
   }
 
   #checkAt(dueMs: number): void {
     const { link } = this.#source;
-    if (dueMs < (this.#timer?.dueMs ?? WITHOUT_END)) {
+    if (dueMs < (this.#timer?.dueMs ?? NO_TIMEOUT)) {
       this.#timer?.cancel();
       this.#timer = { dueMs, cancel: link.after(dueMs - link.nowMs(), () => this.#checkTimes()) };
     }
   }
 
   #checkTimes(): void {
-    const { deadlineMs } = this.#plan;
+    const { deadlineMs } = this.#params;
     const calls = this.#calls;
     const nowMs = this.#source.link.nowMs();
     this.#timer?.cancel();
     this.#timer = undefined;
-    let dueMs = this.#giveBackOlderThan(nowMs - this.#maxQueuedMs) + this.#maxQueuedMs;
-    for (const holding of this.#running) {
-      const endMs = Math.max(holding.coveredMs, this.#leaseEndMs);
-      const wasBlocked = nowMs >= holding.deadlineMs + BLOCKED_MS && !holding.repeat?.isPossiblePoison;
+    let dueMs = this.#releaseOlderThan(nowMs - this.#maxQueuedMs) + this.#maxQueuedMs;
+    for (const inFlight of this.#running) {
+      const endMs = Math.max(inFlight.coveredMs, this.#leaseEndMs);
+      const wasBlocked = nowMs >= inFlight.deadlineMs + BLOCKED_MS && !inFlight.redelivery?.isPossiblePoison;
       if (nowMs >= endMs || wasBlocked) {
-        this.#loseLease(holding);
-      } else if (nowMs >= holding.deadlineMs) {
-        const error = this.#giveUp(holding, 'its deadline has passed. Raise deadline, or call extend() in the handler');
-        this.#fail(holding, 'deadline', error, null);
+        this.#loseLease(inFlight);
+      } else if (nowMs >= inFlight.deadlineMs) {
+        const error = this.#giveUp(
+          inFlight,
+          'its deadline has passed. Raise deadline, or call extend() in the handler',
+        );
+        this.#fail(inFlight, 'deadline', error, null);
       } else {
-        dueMs = Math.min(dueMs, endMs, holding.deadlineMs);
+        dueMs = Math.min(dueMs, endMs, inFlight.deadlineMs);
       }
     }
     if (this.#running.size + this.#possiblePoisons.size > 0) {
-      calls.owesTake ||= nowMs >= calls.renewedMs + deadlineMs / 2;
-      dueMs = Math.min(dueMs, (calls.owesTake ? nowMs : calls.renewedMs) + deadlineMs / 2);
+      calls.needsTake ||= nowMs >= calls.renewedMs + deadlineMs / 2;
+      dueMs = Math.min(dueMs, (calls.needsTake ? nowMs : calls.renewedMs) + deadlineMs / 2);
     }
     this.#checkAt(dueMs);
     this.onProgress();
@@ -484,13 +511,13 @@ export class Worker implements WorkerListener, DeliveryHost {
    *
    * @returns the arrival time of the oldest waiting message that remains.
    */
-  #giveBackOlderThan(limitMs: number): number {
-    let oldestMs = WITHOUT_END;
-    const keeps = (holding: Holding): boolean => {
-      const { arrivedMs } = holding.batch;
+  #releaseOlderThan(limitMs: number): number {
+    let oldestMs = NO_TIMEOUT;
+    const keeps = (inFlight: InFlightMessage): boolean => {
+      const { arrivedMs } = inFlight.batch;
       if (arrivedMs <= limitMs) {
-        this.#giveBack(holding);
-        this.#handlerMs = WITHOUT_END; // the handlers have become slow, so discard the estimate
+        this.#release(inFlight);
+        this.#handlerMs = NO_TIMEOUT; // the handlers have become slow, so discard the estimate
         return false;
       }
       oldestMs = Math.min(oldestMs, arrivedMs);
@@ -498,53 +525,53 @@ export class Worker implements WorkerListener, DeliveryHost {
     };
     this.#queue = this.#queue.slice(this.#next).filter(keeps);
     this.#next = 0;
-    for (const holding of this.#running) {
-      holding.follower = holding.follower !== undefined && keeps(holding.follower) ? holding.follower : undefined;
+    for (const inFlight of this.#running) {
+      inFlight.follower = inFlight.follower !== undefined && keeps(inFlight.follower) ? inFlight.follower : undefined;
     }
     return oldestMs;
   }
 
   /** Gives back a message whose handler has not started, together with the later messages of its key. */
-  #giveBack(first: Holding | undefined): void {
-    for (let holding = first; holding !== undefined; holding = holding.follower) {
+  #release(first: InFlightMessage | undefined): void {
+    for (let inFlight = first; inFlight !== undefined; inFlight = inFlight.follower) {
       this.#queuedCount--;
-      this.#calls.giveBack(holding);
+      this.#calls.release(inFlight);
     }
   }
 
-  #fail(holding: Holding, reason: FailedMessage['reason'], error: unknown, next: FailedMessage['next']): void {
-    this.#giveBack(holding.follower);
-    holding.follower = undefined;
-    this.#calls.fail(holding, { reason, error: errorTextOf(error), next });
-    this.#tell(holding, error, reason, reason !== 'refused' && (next === 'never' || holding.isLast));
+  #fail(inFlight: InFlightMessage, reason: FailedMessage['reason'], error: unknown, next: FailedMessage['next']): void {
+    this.#release(inFlight.follower);
+    inFlight.follower = undefined;
+    this.#calls.fail(inFlight, { reason, error: formatHandlerError(error), next });
+    this.#notify(inFlight, error, reason, reason !== 'rejected' && (next === 'never' || inFlight.isLast));
   }
 
   /**
    * Gives up a running message whose lease is lost. No error is reported here, because the message is not at fault. The
    * worker that gets it next reports the repeat.
    */
-  #loseLease(holding: Holding): void {
-    if (this.#running.has(holding)) {
-      this.#giveUp(holding, 'its worker was blocked or cut off');
-      this.#calls.fail(holding, { reason: 'lost', error: '', next: null });
+  #loseLease(inFlight: InFlightMessage): void {
+    if (this.#running.has(inFlight)) {
+      this.#giveUp(inFlight, 'its worker was blocked or cut off');
+      this.#calls.fail(inFlight, { reason: 'lost', error: '', next: null });
     }
   }
 
   /** Gives up a message whose handler still runs. This frees the handler's concurrency slot, and fires its signal. */
-  #giveUp(holding: Holding, reason: string): CallError {
-    const error = this.#lostError(holding, reason);
-    this.#running.delete(holding);
-    this.#giveBack(holding.follower);
-    holding.follower = undefined;
-    holding.state = 'overdue';
-    holding.abort.abort(error);
+  #giveUp(inFlight: InFlightMessage, reason: string): CallError {
+    const error = this.#lostError(inFlight, reason);
+    this.#running.delete(inFlight);
+    this.#release(inFlight.follower);
+    inFlight.follower = undefined;
+    inFlight.state = 'overdue';
+    inFlight.abort.abort(error);
     this.onProgress();
     return error;
   }
 
-  #tell(holding: Holding, error: unknown, reason: RepeatReason, isLast: boolean): void {
-    const { offset, deliveryCount, batch, start } = holding;
-    const { consumer, onError } = this.#plan;
+  #notify(inFlight: InFlightMessage, error: unknown, reason: RedeliveryReason, isLast: boolean): void {
+    const { offset, deliveryCount, batch, start } = inFlight;
+    const { consumer, onError } = this.#params;
     const { link, topic } = this.#source;
     try {
       if (onError !== undefined) {
@@ -556,10 +583,10 @@ export class Worker implements WorkerListener, DeliveryHost {
       const details = withFields`topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
       // The limit is shown only if it applies. Some deliveries do not count towards it, such as those whose result was
       // refused.
-      const limit = reason === 'refused' || deliveryCount > batch.maxDeliveries ? '' : `/${batch.maxDeliveries}`;
+      const limit = reason === 'rejected' || deliveryCount > batch.maxDeliveries ? '' : `/${batch.maxDeliveries}`;
       // Control characters are escaped. An error often quotes the answer of an untrusted server, which must not be able
       // to add lines to a log.
-      const cause = printable(errorTextOf(error));
+      const cause = printable(formatHandlerError(error));
       const text =
         reason in UNREPORTED
           ? withFields`a message comes again: ${details} reason=${reason}: ${UNREPORTED[reason]}`
@@ -570,8 +597,8 @@ export class Worker implements WorkerListener, DeliveryHost {
     }
   }
 
-  #lostError({ offset }: Holding, reason: string): CallError {
-    const details = `topic=${this.#source.topic} consumer=${this.#plan.consumer} offset=${offset}`;
+  #lostError({ offset }: InFlightMessage, reason: string): CallError {
+    const details = `topic=${this.#source.topic} consumer=${this.#params.consumer} offset=${offset}`;
     return new CallError('FENCED', `the worker no longer holds the message: ${reason}: ${details}`, {
       outcome: 'not-applied',
     });

@@ -3,8 +3,8 @@
 import {
   batchCallCount,
   callKind,
-  kindOf,
-  mayBeLongCommand,
+  hashCallName,
+  needsSchemaValidation,
   putBatchHeader,
   skipPackedValues,
 } from '@aeron/base/internal';
@@ -23,7 +23,9 @@ it.each(['a', 'ü'.repeat(20), 'ü'.repeat(255)])('finds the name in commands an
     requestFields({ ...call, type: QUERY }),
     requestFields({ ...call, type: COMMAND, clientId: 1, secret: 2, oldestPendingId: 3, idempotencyKey: null }),
   ];
-  expect(new Set(requests.map((request) => kindIn(bytesOf(request))))).toEqual(new Set([kindOf(Buffer.from(name))]));
+  expect(new Set(requests.map((request) => kindIn(bytesOf(request))))).toEqual(
+    new Set([hashCallName(Buffer.from(name))]),
+  );
 });
 
 it('gives no known kind to a call that is cut off or oddly encoded', () => {
@@ -55,7 +57,7 @@ it.each([[[1, [1]]], [[]], ['text'], [Array(MAX_LIST_COUNT + 1).fill([])]])(
 );
 
 describe('a long message', () => {
-  const isChecked = (bytes: Uint8Array) => mayBeLongCommand(bytes, 0, bytes.length);
+  const isChecked = (bytes: Uint8Array) => needsSchemaValidation(bytes, 0, bytes.length);
   const command = (name: unknown, length = 9000, key: unknown = null) => [1, 5, 7, 1, 0, key, name, 'x'.repeat(length)];
 
   it('needs no validation if it is one query or one built-in command', () => {

@@ -5,7 +5,7 @@
  * derived from them too. See docs/internals/typed-services.md#rights-and-quotas.
  */
 
-import { LOSS, type Verified } from './damage.ts';
+import { LOSS, type Verified } from './corruption.ts';
 import {
   BYTES,
   between,
@@ -19,18 +19,18 @@ import {
   NAME,
   oneOf,
   orNull,
-  someOf,
-  textUpTo,
+  partialMapOf,
+  stringUpTo,
   type ValuesOf,
 } from './fields.ts';
-import { type Inspection, MAX_ENDING_LENGTH } from './inspection.ts';
+import { type Inspection, MAX_ERROR_SUFFIX_LENGTH } from './inspection.ts';
 import { RESOURCES, type Resource } from './resources.ts';
 import { NOTHING, PUBLISH_RESULT, plain, READ_RESULT, type ResultCodec } from './results.ts';
 import {
   type Acquired,
   type CallerInfo,
   type ConsumerInfo,
-  type ConsumerPlace,
+  type ConsumerProgress,
   type Deletion,
   type Grant,
   type KnownStart,
@@ -41,14 +41,14 @@ import {
   MIN_TOPIC_LENGTH,
   type OpenedTopic,
   PLAIN_NAME,
-  type Place,
   type Removed,
   type Start,
   TOPIC_ACTIONS,
   TOPIC_ENCODINGS,
   TOPIC_NAME,
   TOPIC_PATTERN,
-  TOPIC_RIGHTS,
+  TOPIC_PERMISSIONS,
+  type TopicCursor,
   type TopicInfo,
   type TopicSettings,
 } from './topic-values.ts';
@@ -67,7 +67,7 @@ import {
  * The rights that a built-in call can require, each with a description of the callers that have it. The cluster's
  * `Guard` has a rule for each.
  */
-export const NEEDED_RIGHTS = {
+export const REQUIRED_PERMISSIONS = {
   none: 'Every caller that can connect.',
   member: 'A member.',
   admin: "A caller that the service's permission `'admin'` allows. If there is no such permission, a member.",
@@ -81,13 +81,13 @@ export const NEEDED_RIGHTS = {
   delete: 'A caller that has the right `manage`. For dead letters, also a caller that may use their consumer.',
 } as const;
 
-export type NeededRight = keyof typeof NEEDED_RIGHTS;
+export type RequiredPermission = keyof typeof REQUIRED_PERMISSIONS;
 
 /** Ties a right to the fields that name its topic or consumer. A row that lacks those fields does not compile. */
 type Subject =
-  | { readonly right: 'none' | 'member' | 'admin' }
-  | { readonly right: 'consume'; readonly fields: typeof OF_CONSUMER }
-  | { readonly right: Exclude<NeededRight, 'consume'>; readonly fields: typeof OF_TOPIC };
+  | { readonly permission: 'none' | 'member' | 'admin' }
+  | { readonly permission: 'consume'; readonly fields: typeof OF_CONSUMER }
+  | { readonly permission: Exclude<RequiredPermission, 'consume'>; readonly fields: typeof OF_TOPIC };
 
 export type CallRow = Subject & {
   /**
@@ -113,7 +113,7 @@ export type CallRow = Subject & {
 };
 
 /** The price of a command that may look at all topics, or at all messages that a consumer holds. */
-const RARE_WORK = 200_000;
+const SCAN_WORK = 200_000;
 const MAX_VOTER_COUNT = 64;
 const MAX_PAGE_KEY_LENGTH = 512;
 
@@ -127,31 +127,35 @@ const START: Field<Start> = either(
 );
 const KNOWN_START: Field<KnownStart> = either(oneOf('start', 'now'), mapOf({ offset: COUNT }));
 const CALLERS = orNull(listOf(MAX_ACCESS_COUNT, NAME));
-const SETTINGS: Field<Partial<TopicSettings>> = someOf({
+const SETTINGS: Field<Partial<TopicSettings>> = partialMapOf({
   maxAgeMs: orNull(between(MIN_AGE_MS, MAX_DURATION_MS)),
   maxBytes: orNull(between(MIN_TOPIC_LENGTH)),
   keepUnread: FLAG,
   duplicateWindowMs: DURATION,
   encoding: oneOf(...TOPIC_ENCODINGS),
-  access: someOf(Object.fromEntries(TOPIC_ACTIONS.map((action) => [action, CALLERS]))),
+  access: partialMapOf(Object.fromEntries(TOPIC_ACTIONS.map((action) => [action, CALLERS]))),
 });
 
 const OF_TOPIC = { topic: TOPIC_NAME };
 const OF_CONSUMER = { topic: TOPIC_NAME, consumer: PLAIN_NAME };
-const ORIGIN = { host: textUpTo(MAX_HOST_LENGTH), pid: COUNT };
+const ORIGIN = { host: stringUpTo(MAX_HOST_LENGTH), pid: COUNT };
 const LEASED = { lease: COUNT, id: COUNT };
 const BY_LEASE = listOf(MAX_TAKE_COUNT, mapOf({ lease: COUNT, ids: listOf(MAX_TAKE_COUNT, COUNT) }));
 const FAILURE = {
   reason: oneOf(...FAILURE_REASONS),
-  error: textUpTo(MAX_ERROR_LENGTH),
+  error: stringUpTo(MAX_ERROR_LENGTH),
   next: orNull(either(WAIT, oneOf('never'))),
 };
 /**
  * The fields of a query whose list may be too long for one answer. Each page continues after the name in `after`, and
  * an empty page ends the list.
  */
-const PAGED = { after: textUpTo(MAX_PAGE_KEY_LENGTH), maxBytes: COUNT };
-const GRANT = { caller: NAME, topics: TOPIC_PATTERN, rights: listOf(TOPIC_RIGHTS.length, oneOf(...TOPIC_RIGHTS)) };
+const PAGED = { after: stringUpTo(MAX_PAGE_KEY_LENGTH), maxBytes: COUNT };
+const GRANT = {
+  caller: NAME,
+  topics: TOPIC_PATTERN,
+  permissions: listOf(TOPIC_PERMISSIONS.length, oneOf(...TOPIC_PERMISSIONS)),
+};
 
 const OPENED = plain<OpenedTopic>('`{ info, ownership, setBy? }`, where `info` is a `TopicInfo`');
 const SERVICE_STATUS = plain<unknown>('a `ServiceStatus`');
@@ -162,8 +166,8 @@ export const BUILT_IN_CALLS = {
     doc: 'Registers a client, whose answers the service then stores.',
     fields: { id: COUNT, protocolVersion: COUNT, secret: COUNT },
     result: plain<number>('the id of the caller'),
-    right: 'none',
-    grows: ['answerMemoryBytes'],
+    permission: 'none',
+    grows: ['responseMemoryBytes'],
     work: 0,
   },
   status: {
@@ -171,7 +175,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Tells the version and the limits of the service.',
     fields: { id: COUNT },
     result: SERVICE_STATUS,
-    right: 'none',
+    permission: 'none',
     grows: [],
     work: 0,
   },
@@ -189,7 +193,7 @@ export const BUILT_IN_CALLS = {
       secret: NAME,
     },
     result: NOTHING,
-    right: 'member',
+    permission: 'member',
     grows: [],
     work: 0,
   },
@@ -198,7 +202,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Begins a version that waits for an operator.',
     fields: { id: COUNT, version: COUNT },
     result: NOTHING,
-    right: 'admin',
+    permission: 'admin',
     grows: ['tableMemoryBytes', 'eventDiskBytes', 'topicDiskBytes'],
     work: 0,
   },
@@ -207,7 +211,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Changes a limit on all members.',
     fields: { id: COUNT, name: NAME, limitBytes: orNull(COUNT) },
     result: SERVICE_STATUS,
-    right: 'admin',
+    permission: 'admin',
     grows: [],
     work: 0,
   },
@@ -216,44 +220,44 @@ export const BUILT_IN_CALLS = {
     doc: 'Creates a topic that the caller owns. If the topic exists, it answers as `aeron.topic` does.',
     fields: { topic: PLAIN_NAME, settings: SETTINGS },
     result: OPENED,
-    right: 'create',
+    permission: 'create',
     grows: ['topicNames'],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.configure': {
     kind: 'command',
     doc: 'Changes the settings that are given. From then on, `aeron.declare` leaves them alone.',
     fields: { ...OF_TOPIC, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
-    right: 'manage',
+    permission: 'manage',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.declare': {
     kind: 'command',
     doc: 'Takes the settings that a program wants, where nobody has chosen any, or they keep more than those of other programs.',
     fields: { ...OF_TOPIC, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
-    right: 'manage',
+    permission: 'manage',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.delete': {
     kind: 'command',
     doc: 'Deletes a topic with its consumers and dead letters, or only the dead letters of one consumer.',
     fields: OF_TOPIC,
     result: plain<Deletion>('`{ existedAtMs, logPosition }`: the last moment before the deletion'),
-    right: 'delete',
+    permission: 'delete',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.publish': {
     kind: 'command',
     doc: 'Appends a batch of records, which must have the encoding of the topic.',
     fields: { ...OF_TOPIC, records: BYTES },
     result: PUBLISH_RESULT,
-    right: 'publish',
-    grows: ['topicDiskBytes', 'keyMemoryBytes', 'heldMemoryBytes'],
+    permission: 'publish',
+    grows: ['topicDiskBytes', 'keyMemoryBytes', 'inFlightMemoryBytes'],
     work: 0,
   },
   'aeron.acquire': {
@@ -263,16 +267,22 @@ export const BUILT_IN_CALLS = {
     result: plain<Acquired | null>(
       '`{ epoch, offset, initialOffset, isNew, lost, skipped }`, or nil while another has the name',
     ),
-    right: 'consume',
+    permission: 'consume',
     grows: ['consumerNames', 'topicConsumers', 'consumerMetrics'],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.commit': {
     kind: 'command',
     doc: 'Stores the position of a single consumer. With `isLast`, it also frees the name. `error` says why the instance ends at this offset.',
-    fields: { ...OF_CONSUMER, epoch: COUNT, offset: COUNT, isLast: FLAG, error: orNull(textUpTo(MAX_ENDING_LENGTH)) },
+    fields: {
+      ...OF_CONSUMER,
+      epoch: COUNT,
+      offset: COUNT,
+      isLast: FLAG,
+      error: orNull(stringUpTo(MAX_ERROR_SUFFIX_LENGTH)),
+    },
     result: plain<number>('the offset up to which an earlier instance has done the messages; 0 if none has come late'),
-    right: 'consume',
+    permission: 'consume',
     grows: [],
     work: 2000,
   },
@@ -281,7 +291,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Says how far an instance has come that has lost the name of its single consumer. Later instances pass over those messages.',
     fields: { ...OF_CONSUMER, epoch: COUNT, offset: COUNT },
     result: NOTHING,
-    right: 'consume',
+    permission: 'consume',
     grows: [],
     work: 2000,
   },
@@ -298,9 +308,9 @@ export const BUILT_IN_CALLS = {
       maxBackoffMs: orNull(WAIT),
     },
     result: NOTHING,
-    right: 'consume',
-    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames', 'workers', 'heldMemoryBytes'],
-    work: RARE_WORK,
+    permission: 'consume',
+    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames', 'workers', 'inFlightMemoryBytes'],
+    work: SCAN_WORK,
   },
   'aeron.take': {
     kind: 'command',
@@ -311,19 +321,19 @@ export const BUILT_IN_CALLS = {
       received: COUNT,
       isStopping: FLAG,
       concurrency: between(0, MAX_CONCURRENCY),
-      aheadCount: between(0, MAX_TAKE_COUNT),
-      runLength: between(1, MAX_TAKE_COUNT),
+      prefetchCount: between(0, MAX_TAKE_COUNT),
+      keyBatchLength: between(1, MAX_TAKE_COUNT),
       maxBytes: COUNT,
       leaseMs: DURATION,
       clockMs: COUNT,
       done: BY_LEASE,
       failed: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASED, ...FAILURE })),
-      returned: BY_LEASE,
-      extended: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASED, durationMs: DURATION, isTrial: FLAG })),
+      released: BY_LEASE,
+      extended: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASED, durationMs: DURATION, isIsolated: FLAG })),
     },
     result: plain<TakeResult>('`{ lost, expired }`'),
-    right: 'consume',
-    grows: ['heldMemoryBytes', 'deadLetterDiskBytes'],
+    permission: 'consume',
+    grows: ['inFlightMemoryBytes', 'deadLetterDiskBytes'],
     work: 30_000,
   },
   'aeron.finish': {
@@ -335,115 +345,117 @@ export const BUILT_IN_CALLS = {
       outputs: listOf(MAX_OUTPUT_COUNT, mapOf({ ...OF_TOPIC, records: BYTES })),
     },
     result: NOTHING,
-    right: 'consume',
-    grows: ['topicDiskBytes', 'heldMemoryBytes'],
+    permission: 'consume',
+    grows: ['topicDiskBytes', 'inFlightMemoryBytes'],
     work: 2000,
   },
   'aeron.reset': {
     kind: 'command',
     doc: 'Moves a consumer. One whose program stores its own checkpoint needs `isForced`.',
     fields: { ...OF_CONSUMER, from: KNOWN_START, isForced: FLAG },
-    result: plain<ConsumerPlace>('a `ConsumerInfo` without `lagMs`, `overdueMs`, `retryingCount` and `delayedCount`'),
-    right: 'consume',
-    grows: ['heldMemoryBytes'],
-    work: RARE_WORK,
+    result: plain<ConsumerProgress>(
+      'a `ConsumerInfo` without `lagMs`, `overdueMs`, `retryingCount` and `delayedCount`',
+    ),
+    permission: 'consume',
+    grows: ['inFlightMemoryBytes'],
+    work: SCAN_WORK,
   },
   'aeron.dropConsumer': {
     kind: 'command',
     doc: 'Forgets a consumer, but keeps its dead letters.',
     fields: OF_CONSUMER,
     result: plain<boolean>('whether there was one'),
-    right: 'consume',
+    permission: 'consume',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
-  'aeron.redeliver': {
+  'aeron.redrive': {
     kind: 'command',
     doc: 'Sends the dead letters of a shared consumer back to it.',
     fields: OF_CONSUMER,
     result: plain<number>('their number'),
-    right: 'consume',
-    grows: ['heldMemoryBytes'],
-    work: RARE_WORK,
+    permission: 'consume',
+    grows: ['inFlightMemoryBytes'],
+    work: SCAN_WORK,
   },
   'aeron.retryNow': {
     kind: 'command',
     doc: 'Ends the wait of the message at `offset` for its retry or its time. With nil, it ends up to 10,000 waits for retries. `fromId` is 0, or the `nextId` of the call before.',
-    fields: { ...OF_CONSUMER, offset: orNull(COUNT), isSentBack: FLAG, fromId: COUNT },
+    fields: { ...OF_CONSUMER, offset: orNull(COUNT), isRedriven: FLAG, fromId: COUNT },
     result: plain<{ readonly count: number; readonly nextId: number | null }>('`{ count, nextId }`'),
-    right: 'manage',
+    permission: 'manage',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.skip': {
     kind: 'command',
     doc: 'Lets a consumer go on without one message that waits for no earlier one. It writes no dead letter.',
-    fields: { ...OF_CONSUMER, offset: COUNT, isSentBack: FLAG },
+    fields: { ...OF_CONSUMER, offset: COUNT, isRedriven: FLAG },
     result: NOTHING,
-    right: 'manage',
+    permission: 'manage',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.evict': {
     kind: 'command',
     doc: 'Takes the messages or the name of a consumer away from an instance, whose loop then fails with `FENCED`.',
     fields: { ...OF_CONSUMER, instance: COUNT },
     result: NOTHING,
-    right: 'manage',
+    permission: 'manage',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.grant': {
     kind: 'command',
     doc: 'Gives a caller rights on the topics that match a pattern.',
     fields: GRANT,
     result: NOTHING,
-    right: 'admin',
+    permission: 'admin',
     grows: ['grants'],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.revoke': {
     kind: 'command',
     doc: 'Takes rights out of the grant that has this caller and this pattern.',
     fields: GRANT,
     result: NOTHING,
-    right: 'admin',
+    permission: 'admin',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.removeCaller': {
     kind: 'command',
     doc: 'Deletes what a caller holds, or passes it on to an heir. Send it again while `hasMore` is true.',
-    fields: { caller: NAME, heir: orNull(NAME), isForced: FLAG },
+    fields: { caller: NAME, newOwner: orNull(NAME), isForced: FLAG },
     result: plain<Removed & { readonly hasMore: boolean }>('`{ topicCount, consumerCount, grantCount, hasMore }`'),
-    right: 'admin',
+    permission: 'admin',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.acceptLoss': {
     kind: 'command',
     doc: 'Gives up a part of a topic that `aeron.verify` has named. Readers and consumers then pass over its messages.',
     fields: { ...OF_TOPIC, loss: LOSS },
     result: NOTHING,
-    right: 'admin',
+    permission: 'admin',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.holdFeatureLevel': {
     kind: 'command',
     doc: 'Keeps the feature level from rising, or lets it rise again.',
     fields: { isHeld: FLAG },
     result: plain<number>('the present level'),
-    right: 'admin',
+    permission: 'admin',
     grows: [],
-    work: RARE_WORK,
+    work: SCAN_WORK,
   },
   'aeron.topics': {
     kind: 'query',
     doc: 'Lists the topics that the caller may see.',
     fields: PAGED,
     result: plain<readonly TopicInfo[]>('a list of `TopicInfo`'),
-    right: 'none',
+    permission: 'none',
     grows: [],
     work: 0,
   },
@@ -452,7 +464,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Describes a topic.',
     fields: OF_TOPIC,
     result: OPENED,
-    right: 'see',
+    permission: 'see',
     grows: [],
     work: 0,
   },
@@ -461,7 +473,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Lists the consumers of a topic. Of the events, it lists only those that the caller may use.',
     fields: { ...OF_TOPIC, ...PAGED },
     result: plain<readonly ConsumerInfo[]>('a list of `ConsumerInfo`'),
-    right: 'read',
+    permission: 'read',
     grows: [],
     work: 0,
   },
@@ -470,7 +482,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Shows the instances of a consumer, and the oldest messages that it has not done, without their values.',
     fields: OF_CONSUMER,
     result: plain<Inspection>('an `Inspection`'),
-    right: 'manage',
+    permission: 'manage',
     grows: [],
     work: 0,
   },
@@ -478,24 +490,24 @@ export const BUILT_IN_CALLS = {
     kind: 'query',
     doc: 'Finds a place in a topic.',
     fields: { ...OF_TOPIC, from: either(START, mapOf({ ageMs: COUNT })) },
-    result: plain<Place>('`{ offset, fingerprint }`'),
-    right: 'read',
+    result: plain<TopicCursor>('`{ offset, fingerprint }`'),
+    permission: 'read',
     grows: [],
     work: 0,
   },
   'aeron.follow': {
     kind: 'query',
-    doc: 'Tells a gateway whether the caller may share a read with others. With `isReadAlike`, all callers that get the same audience from one leader may see the same messages.',
+    doc: 'Tells a gateway whether the caller may share a read with others. With `hasSameVisibility`, all callers that get the same audience from one leader may see the same messages.',
     fields: { ...OF_TOPIC, from: START },
     result: plain<{
-      readonly start: Place;
-      readonly end: Place;
+      readonly start: TopicCursor;
+      readonly end: TopicCursor;
       readonly audience: number;
-      readonly isReadAlike: boolean;
+      readonly hasSameVisibility: boolean;
     }>(
-      '`{ start, end, audience, isReadAlike }`. `isReadAlike` is false if the code of the service decides what the caller sees',
+      '`{ start, end, audience, hasSameVisibility }`. `hasSameVisibility` is false if the code of the service decides what the caller sees',
     ),
-    right: 'read',
+    permission: 'read',
     grows: [],
     work: 0,
   },
@@ -512,7 +524,7 @@ export const BUILT_IN_CALLS = {
       epoch: COUNT,
     },
     result: READ_RESULT,
-    right: 'read',
+    permission: 'read',
     grows: ['readers'],
     work: 0,
   },
@@ -521,7 +533,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Waits until the name of a single consumer is free.',
     fields: { ...OF_CONSUMER, reader: COUNT },
     result: NOTHING,
-    right: 'consume',
+    permission: 'consume',
     grows: ['readers'],
     work: 0,
   },
@@ -532,7 +544,7 @@ export const BUILT_IN_CALLS = {
     result: plain<Received>(
       '`{ leased, isUnknown, isAtLimit }`. `leased` is nil or `{ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, records, repeats, hidden, unread }`',
     ),
-    right: 'consume',
+    permission: 'consume',
     grows: ['readers'],
     work: 0,
   },
@@ -543,7 +555,7 @@ export const BUILT_IN_CALLS = {
     result: plain<{ isForbidden: boolean; isKeyUsed: boolean; version: number }>(
       '`{ isForbidden, isKeyUsed, version }`, with the running version',
     ),
-    right: 'none',
+    permission: 'none',
     grows: [],
     work: 0,
   },
@@ -552,7 +564,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Ends the waits of a reader of this session.',
     fields: { reader: COUNT },
     result: NOTHING,
-    right: 'none',
+    permission: 'none',
     grows: [],
     work: 0,
   },
@@ -563,7 +575,7 @@ export const BUILT_IN_CALLS = {
     result: plain<Verified>(
       '`{ damage, nextOffset, firstOffset, endOffset }`. Each damage has the fields of a `loss`, `mayHaveCopy` and `problem`',
     ),
-    right: 'admin',
+    permission: 'admin',
     grows: [],
     work: 0,
   },
@@ -572,7 +584,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Lists the grants. `after` is the caller and the pattern of the last one, with a space between them.',
     fields: PAGED,
     result: plain<readonly Grant[]>('a list of `Grant`'),
-    right: 'admin',
+    permission: 'admin',
     grows: [],
     work: 0,
   },
@@ -581,7 +593,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Lists what each caller holds.',
     fields: PAGED,
     result: plain<readonly CallerInfo[]>('a list of `CallerInfo`'),
-    right: 'admin',
+    permission: 'admin',
     grows: [],
     work: 0,
   },

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The errors of a call to a typed service. */
-import { widenTexts } from '@aeron/base/internal';
+import { widenStrings } from '@aeron/base/internal';
 import type { Failure } from './envelope.ts';
 
-export const LONGEST_MESSAGE = 500;
+export const MAX_ERROR_MESSAGE_LENGTH = 500;
 
 /** The built-in error codes, with their meanings. A service declares its own codes in `errors`. */
-export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
+export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
   INVALID_INPUT: 'The schema rejects the input, or it is not plain data.',
   INVALID_MESSAGE: 'The message does not follow the envelope.',
   FORMAT_TOO_NEW: 'A newer release has written the message.',
@@ -22,11 +22,11 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
     'No majority has the free space of `aeron.cluster.storage.reserve.bytes`. Reading and deleting still work.',
   NOT_STARTED: 'The commands before it in its list have done too much work. Our client sends it again by itself.',
   NOT_READY: 'Not all members run the version to activate, or not all were asked for the messages to give up.',
-  CLIENT_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',
+  CLIENT_EXPIRED: 'The service has dropped the answers for this client to bound its memory.',
   UNKNOWN_TOPIC: 'There is no such topic, or it was deleted.',
   UNKNOWN_CONSUMER: 'The topic has no such consumer, or it was dropped.',
-  MESSAGES_GONE: 'Retention has deleted the next message of the loop.',
-  MESSAGES_DAMAGED: 'No member has supplied an intact copy of the next messages. `data` has their topic and offsets.',
+  MESSAGES_DELETED: 'Retention has deleted the next message of the loop.',
+  MESSAGES_CORRUPT: 'No member has supplied an intact copy of the next messages. `data` has their topic and offsets.',
   BEING_REPAIRED: 'The member is asking the others for damaged messages. Our client asks again by itself.',
   INVALID_VALUE: 'The schema of this client rejects the value of a stored message.',
   FENCED: 'The name of the consumer, or the message of a worker, has gone to another instance.',
@@ -35,7 +35,7 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
   INCARNATION_CHANGED:
     'The cluster was restored or bootstrapped again while the call waited, or it lacks the messages before the checkpoint.',
   READ_ONLY: 'A standby serves no commands, no named consumers, and nothing else that writes.',
-  TOO_OLD: 'The state of the standby may be older than `maxAgeMs`.',
+  TOO_STALE: 'The state of the standby may be older than `maxAgeMs`.',
   NOT_STANDBY: 'The member is no standby any more, because it was promoted.',
   UNAVAILABLE: 'The gateway is ending, is at a limit, or can reach no leader. Try again, also at another gateway.',
   TIMEOUT: 'No answer has come in time.',
@@ -51,7 +51,7 @@ export type CallErrorCode = keyof typeof CALL_ERRORS;
  * Whether the code means that the service's own logic has refused a valid command. A sink then counts its message as
  * done.
  */
-export function isRefusalByService(code: string): boolean {
+export function isRejectionByService(code: string): boolean {
   return code === 'NOT_UNIQUE' || !Object.hasOwn(CALL_ERRORS, code);
 }
 
@@ -84,14 +84,14 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
  * of libraries.
  */
 export function failure(code: CallErrorCode, message: string): Failure {
-  return { code, message: message.slice(0, LONGEST_MESSAGE).replace(/[\p{Cs}\ufeff]/gu, '?') };
+  return { code, message: message.slice(0, MAX_ERROR_MESSAGE_LENGTH).replace(/[\p{Cs}\ufeff]/gu, '?') };
 }
 
 /**
  * Returns the message of a failure, or a standard text for its code. Stored failures have no message, because rewording
  * a stored text would change the service's replicated results (docs/internals/typed-services.md#feature-levels).
  */
-export function failureText({ code, message }: Failure): string {
+export function failureMessage({ code, message }: Failure): string {
   const known = Object.hasOwn(CALL_ERRORS, code) ? CALL_ERRORS[code as CallErrorCode] : undefined;
   return message || (known ?? `the service refuses the call with ${code}`);
 }
@@ -101,7 +101,7 @@ export function failureText({ code, message }: Failure): string {
  *
  * @param thrown any value, even one that can't be converted to a string.
  */
-export function messageOf(thrown: unknown): string {
+export function errorMessageOf(thrown: unknown): string {
   try {
     return String((thrown as Error | undefined)?.message ?? thrown);
   } catch {

@@ -24,7 +24,7 @@ const [UINT_8, UINT_16, UINT_32, UINT_64] = [0xcc, 0xcd, 0xce, 0xcf];
 /** The longest header of a list that `PackedWriter` writes. */
 const LIST_HEADER_LENGTH = 3;
 /** The maximum length of the start of an answer, which is the array marker and the id. */
-export const ANSWER_HEADER_LENGTH = 10;
+export const RESPONSE_HEADER_LENGTH = 10;
 const WRITER_LENGTH = 64 * 1024;
 
 const extensionCodec = new ExtensionCodec();
@@ -54,23 +54,23 @@ export function encode(value: unknown): Uint8Array {
 }
 
 /**
- * Encodes a value that ends with an empty byte array, as if that array held the joined parts of `tail`. So the parts
- * are copied only once.
+ * Encodes a value that ends with an empty byte array, as if that array held the joined parts of `trailingBytes`. So the
+ * parts are copied only once.
  *
  * @returns bytes that can be recycled.
  */
-export function encodeWithTail(value: unknown, tail: readonly Uint8Array[]): Bytes {
+export function encodeWithTrailingBytes(value: unknown, trailingBytes: readonly Uint8Array[]): Bytes {
   const head = encode(value);
   const markerOffset = head.length - 2;
   assert(head[markerOffset] === BYTES_8 && head[markerOffset + 1] === 0, 'the value does not end with empty bytes');
-  const length = tail.reduce((sum, part) => sum + part.length, 0);
+  const length = trailingBytes.reduce((sum, part) => sum + part.length, 0);
   const count = length < 2 ** 8 ? 1 : length < 2 ** 16 ? 2 : 4;
   let offset = markerOffset + 1 + count;
   const bytes = allocateBytes(offset + length);
   bytes.set(head);
   bytes[markerOffset] = count === 1 ? BYTES_8 : count === 2 ? BYTES_16 : BYTES_32;
   putBigEndian(bytes, markerOffset + 1, count, length);
-  for (const part of tail) {
+  for (const part of trailingBytes) {
     bytes.set(part, offset);
     offset += part.length;
   }
@@ -153,7 +153,7 @@ export class PackedWriter {
    * @param fields an encoded array of at most 14 items.
    */
   addWithId(id: number | null, fields: Uint8Array): void {
-    this.#reserve(ANSWER_HEADER_LENGTH + fields.length);
+    this.#reserve(RESPONSE_HEADER_LENGTH + fields.length);
     const bytes = this.#bytes;
     const start = this.length;
     const count = id === null || id < 2 ** 7 ? 0 : id < 2 ** 8 ? 1 : id < 2 ** 16 ? 2 : id < 2 ** 32 ? 4 : 8;

@@ -8,7 +8,7 @@
  * `xFields` turns the object into an array.
  */
 
-import { isName, skipPackedValues } from '@aeron/base/internal';
+import { isValidName, skipPackedValues } from '@aeron/base/internal';
 import { BUILT_IN_CALLS } from './built-in-calls.ts';
 import { COUNT, type Field, field, isCount, mapOf } from './fields.ts';
 import { PLAIN_NAME, TOPIC_NAME } from './topic-values.ts';
@@ -146,13 +146,13 @@ export interface Failure {
 /** An answer without its id. */
 export type Outcome<Result = unknown> = { readonly code: null; readonly result: Result } | Failure;
 
-export interface Answer {
+export interface CallResponse {
   readonly id: number;
   readonly outcome: Outcome;
 }
 
 /** The result in each answer of a standby. */
-export interface AgedOutcome {
+export interface StandbyOutcome {
   readonly ageMs: number;
   readonly outcome: Outcome;
 }
@@ -174,7 +174,7 @@ export interface ServiceStatus {
   /** The bytes that rows and timers use. They count towards `tableMemoryBytes`. */
   readonly tableMemoryUsedBytes: number;
   /** The limits that are in force, in bytes. */
-  readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer'}MemoryBytes`, number>>;
+  readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'response'}MemoryBytes`, number>>;
   readonly diskLimits: Readonly<Record<`${'event' | 'topic' | 'deadLetter'}DiskBytes`, number>>;
 }
 
@@ -188,12 +188,12 @@ export const REQUEST_NAMES = {
 } as const;
 
 const CALL_NAME = field('a name, alone or with a traceparent', (value) =>
-  Array.isArray(value) ? value.length === 2 && isName(value[0]) && isTraceparent(value[1]) : isName(value),
+  Array.isArray(value) ? value.length === 2 && isValidName(value[0]) && isTraceparent(value[1]) : isValidName(value),
 );
 const STEP = mapOf({ topic: TOPIC_NAME, consumer: PLAIN_NAME, epoch: COUNT, from: COUNT, to: COUNT });
 const KEY_OR_STEP = field(
   'nil, an idempotency key, or the step of a sink',
-  (value) => value === null || isName(value) || (STEP.accepts(value) && value.from < value.to),
+  (value) => value === null || isValidName(value) || (STEP.accepts(value) && value.from < value.to),
 );
 const INPUT = field('any value, or none', () => true);
 
@@ -330,7 +330,7 @@ function callNameOf({ name, traceparent }: HandlerCall): CallName {
 }
 
 /** The id for the answer to any message, even to one that does not follow the envelope. */
-export function idOf(message: unknown): number | null {
+export function responseIdOf(message: unknown): number | null {
   return Array.isArray(message) && COUNT.accepts(message[1]) ? message[1] : null;
 }
 
@@ -352,8 +352,8 @@ export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
     ? message
     : [];
   return isCount(version) &&
-    isName(schemaHash) &&
-    isName(secret) &&
+    isValidName(schemaHash) &&
+    isValidName(secret) &&
     [heapBytes, diskBytes, reserveBytes, featureLevel].every(isCount)
     ? { version, schemaHash, secret, heapBytes, diskBytes, reserveBytes, featureLevel }
     : undefined;
@@ -372,12 +372,12 @@ export function firstVersionFields({
 }
 
 /** @returns undefined for any other message. */
-export function decodeAnswer(message: unknown): Answer | undefined {
-  const isAnswer = Array.isArray(message) && (message[1] === null || typeof message[1] === 'string');
-  return isAnswer ? { id: message[0], outcome: decodeOutcome(message, 1) } : undefined;
+export function decodeResponse(message: unknown): CallResponse | undefined {
+  const isResponse = Array.isArray(message) && (message[1] === null || typeof message[1] === 'string');
+  return isResponse ? { id: message[0], outcome: decodeOutcome(message, 1) } : undefined;
 }
 
-export function answerFields(id: number | null, outcome: Outcome): unknown[] {
+export function responseFields(id: number | null, outcome: Outcome): unknown[] {
   return [id, ...outcomeFields(outcome)];
 }
 
@@ -396,12 +396,12 @@ export function outcomeFields(outcome: Outcome): unknown[] {
   return outcome.result === undefined ? [null] : [null, outcome.result];
 }
 
-export function decodeAgedOutcome(result: unknown): AgedOutcome {
+export function decodeStandbyOutcome(result: unknown): StandbyOutcome {
   const fields = result as readonly [ageMs: number, ...outcome: unknown[]];
   return { ageMs: fields[0], outcome: decodeOutcome(fields, 1) };
 }
 
-export function agedOutcomeFields({ ageMs, outcome }: AgedOutcome): unknown[] {
+export function standbyOutcomeFields({ ageMs, outcome }: StandbyOutcome): unknown[] {
   return [ageMs, ...outcomeFields(outcome)];
 }
 

@@ -13,13 +13,13 @@ import {
   NAME,
   oneOf,
   orNull,
-  someOf,
-  textUpTo,
+  partialMapOf,
+  stringUpTo,
 } from './fields.ts';
 
 const FIELDS = { a: COUNT, b: FLAG };
 
-it.each<[doc: string, kind: Field, accepted: unknown[], refused: unknown[]]>([
+it.each<[doc: string, kind: Field, accepted: unknown[], rejected: unknown[]]>([
   ['a whole number', COUNT, [0, 2 ** 53 - 1], [-1, 0.5, 2 ** 53, Number.NaN, '1', null]],
   ['a whole number from 2', between(2), [2, 2 ** 40], [1, 2.5, '3']],
   ['a whole number from 2 to 4', between(2, 4), [2, 4], [1, 5]],
@@ -31,16 +31,21 @@ it.each<[doc: string, kind: Field, accepted: unknown[], refused: unknown[]]>([
   ],
   ['true or false', FLAG, [true, false], [0, 'true', null]],
   ['bytes', BYTES, [Buffer.alloc(0)], ['a', [1]]],
-  ['a text of up to 2 characters', textUpTo(2), ['', 'ab'], ['abc', ['a']]],
+  ['a text of up to 2 characters', stringUpTo(2), ['', 'ab'], ['abc', ['a']]],
   ['digits', matching('digits', /^\d+$/), ['12'], ['a', 12, ['12']]],
   ['"a" or "b"', oneOf('a', 'b'), ['a', 'b'], ['c', ['a']]],
   ['bytes or a whole number', either(BYTES, COUNT), [Buffer.alloc(0), 1], ['a']],
   ['nil or a whole number', orNull(COUNT), [null, 1], [undefined, 'a']],
   ['a list of up to 2 items, each a whole number', listOf(2, COUNT), [[], [1, 2]], [[1, 2, 3], [1, 'a'], Buffer.of(1)]],
   ['{ a, b }', mapOf(FIELDS), [{ a: 1, b: true }], [{ a: 1 }, { a: 1, b: 1 }, { a: 1, b: true, toString: 1 }, null]],
-  ['a map with any of a, b', someOf(FIELDS), [{}, { b: true }], [{ a: 1, b: 1 }, { toString: 1 }, [], new Date(0), 1]],
-])('a field takes only %s', (doc, kind, accepted, refused) => {
-  expect([kind.doc, [...accepted, ...refused].filter(kind.accepts)]).toEqual([doc, accepted]);
+  [
+    'a map with any of a, b',
+    partialMapOf(FIELDS),
+    [{}, { b: true }],
+    [{ a: 1, b: 1 }, { toString: 1 }, [], new Date(0), 1],
+  ],
+])('a field takes only %s', (doc, kind, accepted, rejected) => {
+  expect([kind.doc, [...accepted, ...rejected].filter(kind.accepts)]).toEqual([doc, accepted]);
 });
 
 const INTEGER = { type: 'integer', minimum: 0, maximum: 2 ** 53 - 1 };
@@ -50,13 +55,13 @@ it.each<[string, Field, object]>([
   ['a range', between(2, 4), { type: 'integer', minimum: 2, maximum: 4 }],
   ['an open range', between(2), { ...INTEGER, minimum: 2 }],
   ['a name', NAME, { type: 'string', minLength: 1, maxLength: 255 }],
-  ['a text', textUpTo(2), { type: 'string', maxLength: 2 }],
+  ['a text', stringUpTo(2), { type: 'string', maxLength: 2 }],
   ['a pattern', matching('letters', /^[a-z]+$/), { type: 'string', pattern: '^[a-z]+$' }],
   ['a choice', either(oneOf('a', 'b'), COUNT), { anyOf: [{ enum: ['a', 'b'] }, INTEGER] }],
   ['a value or nil', orNull(COUNT), { anyOf: [INTEGER, { type: 'null' }] }],
   ['a list', listOf(2, COUNT), { type: 'array', maxItems: 2, items: INTEGER }],
   ['a map', mapOf(FIELDS), { ...OBJECT, required: ['a', 'b'] }],
-  ['a partial map', someOf(FIELDS), { ...OBJECT, required: [] }],
+  ['a partial map', partialMapOf(FIELDS), { ...OBJECT, required: [] }],
 ])('the JSON schema of %s states its rules', (_, kind, schema) => {
   expect(kind.schema).toEqual(schema);
 });

@@ -3,9 +3,9 @@
  * The field types of built-in calls. Each type checks a value that a client has sent, and has a description for errors
  * and documentation.
  */
-import { isName, MAX_NAME_LENGTH, showValue } from '@aeron/base/internal';
+import { describeValue, isValidName, MAX_NAME_LENGTH } from '@aeron/base/internal';
 
-const SHOWN_LENGTH = 60;
+const MAX_PREVIEW_LENGTH = 60;
 
 export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
 
@@ -40,7 +40,7 @@ export function optionsProblem(call: string, options: unknown, known: readonly s
     return undefined;
   }
   if (!isMap(options)) {
-    return `the options of ${call} must be an object: options=${showValue(options)}`;
+    return `the options of ${call} must be an object: options=${describeValue(options)}`;
   }
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   return unknown === undefined
@@ -58,7 +58,7 @@ export const COUNT = field<number>('a whole number', isCount, {
   minimum: 0,
   maximum: Number.MAX_SAFE_INTEGER,
 });
-export const NAME = field<string>(`a name of ${NAME_RULE}`, isName, {
+export const NAME = field<string>(`a name of ${NAME_RULE}`, isValidName, {
   type: 'string',
   minLength: 1,
   maxLength: MAX_NAME_LENGTH,
@@ -72,7 +72,7 @@ export function between(min: number, max = Number.POSITIVE_INFINITY): Field<numb
   return field(doc, (value) => COUNT.accepts(value) && value >= min && value <= max, schema);
 }
 
-export function textUpTo(maxLength: number): Field<string> {
+export function stringUpTo(maxLength: number): Field<string> {
   return field(
     `a text of up to ${maxLength} characters`,
     (value) => typeof value === 'string' && value.length <= maxLength,
@@ -124,7 +124,7 @@ export function mapOf<Named extends Fields>(fields: Named): Field<ValuesOf<Named
 }
 
 /** A map that has any of these fields, and no other. */
-export function someOf<Named extends Fields>(fields: Named): Field<Partial<ValuesOf<Named>>> {
+export function partialMapOf<Named extends Fields>(fields: Named): Field<Partial<ValuesOf<Named>>> {
   const known = new Map(Object.entries(fields));
   return field(
     `a map with any of ${Object.keys(fields).join(', ')}`,
@@ -141,17 +141,17 @@ function objectSchemaOf(fields: Fields, required: readonly string[]): JsonSchema
 /** @returns a sentence about the first field that is unknown, missing or invalid; undefined if the input is valid. */
 export function fieldProblemOf(fields: Fields, input: unknown): string | undefined {
   if (!isMap(input)) {
-    return `the input must be a map: input=${shown(input)}`;
+    return `the input must be a map: input=${formatValue(input)}`;
   }
   for (const name in input) {
     if (!Object.hasOwn(fields, name)) {
-      return `the input has an unknown field: field=${shown(name)}`;
+      return `the input has an unknown field: field=${formatValue(name)}`;
     }
   }
   for (const name in fields) {
     const kind = fields[name];
     if (!kind?.accepts(input[name])) {
-      return `a field of the input is missing or invalid: field=${name} value=${shown(input[name])}. Send ${kind?.doc}`;
+      return `a field of the input is missing or invalid: field=${name} value=${formatValue(input[name])}. Send ${kind?.doc}`;
     }
   }
   return undefined;
@@ -160,8 +160,8 @@ export function fieldProblemOf(fields: Fields, input: unknown): string | undefin
 /**
  * Returns a short text for a value in an error message. A client chooses the value, so it may be long or deeply nested.
  */
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   return typeof value === 'object' && value !== null
     ? Object.prototype.toString.call(value)
-    : String(value).slice(0, SHOWN_LENGTH);
+    : String(value).slice(0, MAX_PREVIEW_LENGTH);
 }

@@ -3,7 +3,7 @@
  * Makes frozen copies of plain data. It accepts only values that stay the same when they are encoded and decoded.
  * Otherwise a member that loads a snapshot would differ from a member that has applied the log.
  */
-import { AeronError, fnv1a, type MessageText, mix, mixText, withFields } from '@aeron/base/internal';
+import { AeronError, fnv1a, type MessageText, mixHashString, mixHashWord, withFields } from '@aeron/base/internal';
 
 export const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */
@@ -13,7 +13,7 @@ export const MAX_BIGINT_DIGITS = 1000;
  * Matches strings that the encoding would change: the decoder drops a leading byte order mark, and the encoder replaces
  * lone surrogates.
  */
-const LOSSY_TEXT = /^\ufeff|\p{Cs}/u;
+const LOSSY_STRING = /^\ufeff|\p{Cs}/u;
 const BEYOND_ASCII = /[\x80-\uffff]/;
 const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
 /**
@@ -28,7 +28,7 @@ const float = new DataView(new ArrayBuffer(8));
 /**
  * Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row.
  */
-const sharedTexts = Array<string>(16_384).fill('');
+const internedStrings = Array<string>(16_384).fill('');
 const MAX_SHARED_LENGTH = 64;
 
 /**
@@ -75,11 +75,11 @@ export function indexCapacityAfter(capacity: number, name: string): number {
 }
 
 function shared(text: string, hash: number): string {
-  const slot = hash & (sharedTexts.length - 1);
-  if (sharedTexts[slot] !== text) {
-    sharedTexts[slot] = text.length < MIN_SLICE_LENGTH ? text : detached(text);
+  const slot = hash & (internedStrings.length - 1);
+  if (internedStrings[slot] !== text) {
+    internedStrings[slot] = text.length < MIN_SLICE_LENGTH ? text : detached(text);
   }
-  return sharedTexts[slot] as string;
+  return internedStrings[slot] as string;
 }
 
 /** Returns an equal string that does not keep a larger string alive, as a substring can. */
@@ -118,17 +118,17 @@ export class FrozenCopier {
   isMutable = false;
   #maxLength = 0;
   #what = '';
-  readonly #isForKeeping: boolean;
+  readonly #isStored: boolean;
   /** Undefined if the purpose needs no hash. */
   readonly #continueCrc32: ContinueCrc32 | undefined;
-  readonly #isPassing: boolean;
+  readonly #isTransient: boolean;
 
   constructor(purpose: 'handler' | 'request');
   constructor(purpose: 'state' | 'result', continueCrc32: ContinueCrc32);
   constructor(purpose: Purpose, continueCrc32?: ContinueCrc32) {
-    this.#isForKeeping = purpose === 'state';
+    this.#isStored = purpose === 'state';
     this.#continueCrc32 = continueCrc32;
-    this.#isPassing = purpose === 'result' || purpose === 'request';
+    this.#isTransient = purpose === 'result' || purpose === 'request';
   }
 
   /**
@@ -155,24 +155,24 @@ export class FrozenCopier {
     switch (typeof value) {
       case 'string':
         this.#text(value);
-        if (!this.#isForKeeping) {
+        if (!this.#isStored) {
           return value;
         }
         return value.length <= MAX_SHARED_LENGTH ? shared(value, this.hash) : detached(value);
       case 'number':
         return this.#number(value);
       case 'boolean':
-        this.hash = mix(this.hash + TAGS.boolean, Number(value));
+        this.hash = mixHashWord(this.hash + TAGS.boolean, Number(value));
         return value;
       case 'bigint':
         if (this.#text(value.toString()).length > MAX_BIGINT_DIGITS) {
-          throw this.#refusal(withFields`a bigint is too long: maxDigits=${MAX_BIGINT_DIGITS}`);
+          throw this.#rejection(withFields`a bigint is too long: maxDigits=${MAX_BIGINT_DIGITS}`);
         }
-        this.hash = mix(this.hash, TAGS.bigint);
+        this.hash = mixHashWord(this.hash, TAGS.bigint);
         return value;
       case 'object':
         if (depth === MAX_DEPTH) {
-          throw this.#refusal(withFields`it is nested too deeply, or contains itself: maxDepth=${MAX_DEPTH}`);
+          throw this.#rejection(withFields`it is nested too deeply, or contains itself: maxDepth=${MAX_DEPTH}`);
         }
         return this.#object(value, depth + 1);
       default:
@@ -182,18 +182,18 @@ export class FrozenCopier {
 
   #object(value: object | null, depth: number): unknown {
     if (value === null) {
-      this.hash = mix(this.hash, TAGS.null);
+      this.hash = mixHashWord(this.hash, TAGS.null);
       return null;
     }
     if (Array.isArray(value)) {
       const copy: unknown[] = [];
       this.heapBytes += HEAP.array + HEAP.item * value.length;
-      this.hash = mix(this.hash + TAGS.array, value.length);
+      this.hash = mixHashWord(this.hash + TAGS.array, value.length);
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
       // `slice` drops the room for 16 more items that `push` has reserved, so a stored array wastes no memory.
-      return this.#finished(this.#isForKeeping ? copy.slice() : copy, depth);
+      return this.#finished(this.#isStored ? copy.slice() : copy, depth);
     }
     if (value instanceof Uint8Array) {
       this.#count(value.length);
@@ -201,9 +201,9 @@ export class FrozenCopier {
       this.heapBytes += HEAP.bytes + value.length;
       if (this.#continueCrc32 !== undefined) {
         const hashOfBytes = value.length > MAX_LOOP_LENGTH ? this.#continueCrc32(0, value) : fnv1a(0, value);
-        this.hash = mix(mix(this.hash + TAGS.bytes, value.length), hashOfBytes);
+        this.hash = mixHashWord(mixHashWord(this.hash + TAGS.bytes, value.length), hashOfBytes);
       }
-      return this.#isPassing ? value : new Uint8Array(value);
+      return this.#isTransient ? value : new Uint8Array(value);
     }
     // A comparison with Object.prototype is not enough, because under a test runner each realm has its own.
     const prototype = Object.getPrototypeOf(value);
@@ -219,12 +219,12 @@ export class FrozenCopier {
   /** Always creates a new Date, because the encoder recognises only the dates of its own realm. */
   #date(timeMs: number): Date {
     if (Number.isNaN(timeMs)) {
-      throw this.#refusal('a Date is invalid');
+      throw this.#rejection('a Date is invalid');
     }
     this.#count(HEADER_LENGTH);
     this.isMutable = true;
     this.heapBytes += HEAP.date;
-    this.hash = mix(this.hash, TAGS.date);
+    this.hash = mixHashWord(this.hash, TAGS.date);
     return new Date(this.#number(timeMs));
   }
 
@@ -236,7 +236,7 @@ export class FrozenCopier {
     for (const key of Object.keys(value)) {
       const item = value[key];
       if (key === '__proto__') {
-        throw this.#refusal('a property is named __proto__');
+        throw this.#rejection('a property is named __proto__');
       }
       if (item !== undefined) {
         this.hash = 0;
@@ -251,24 +251,24 @@ export class FrozenCopier {
         sum = (sum + this.hash) | 0;
       }
     }
-    this.hash = mix(before + TAGS.record, sum);
+    this.hash = mixHashWord(before + TAGS.record, sum);
     this.heapBytes += HEAP.record + HEAP.item * indexCapacity;
     return this.#finished(copy, depth);
   }
 
   #finished(copy: object, depth: number): unknown {
-    return this.#isPassing || (this.#isForKeeping && this.isMutable && depth === 1) ? copy : Object.freeze(copy);
+    return this.#isTransient || (this.#isStored && this.isMutable && depth === 1) ? copy : Object.freeze(copy);
   }
 
   #number(value: number): number {
     if ((value | 0) === value) {
-      this.hash = mix(this.hash + TAGS.integer, value);
+      this.hash = mixHashWord(this.hash + TAGS.integer, value);
       return value | 0;
     }
     this.heapBytes += HEAP.number;
     const canonical = Number.isNaN(value) ? Number.NaN : value; // processors differ in the bits of a NaN
     float.setFloat64(0, canonical);
-    this.hash = mix(mix(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
+    this.hash = mixHashWord(mixHashWord(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
     return canonical;
   }
 
@@ -278,10 +278,10 @@ export class FrozenCopier {
     let bits = 0;
     if (text.length > MAX_LOOP_LENGTH) {
       bits = BEYOND_ASCII.test(text) ? (BEYOND_LATIN_1.test(text) ? 0xffff : 0xff) : 0;
-      hash = mix(hash, text.length);
-      hash = this.#continueCrc32 === undefined ? hash : mix(hash, this.#continueCrc32(0, text));
+      hash = mixHashWord(hash, text.length);
+      hash = this.#continueCrc32 === undefined ? hash : mixHashWord(hash, this.#continueCrc32(0, text));
     } else {
-      hash = mixText(hash, text);
+      hash = mixHashString(hash, text);
       for (let i = 0; i < text.length; i++) {
         bits |= text.charCodeAt(i);
       }
@@ -291,8 +291,8 @@ export class FrozenCopier {
     if (bits > 0x7f) {
       this.#count(2 * text.length);
     }
-    if (bits >= FIRST_SURROGATE && LOSSY_TEXT.test(text)) {
-      throw this.#refusal('a string has a lone surrogate, or begins with a byte order mark');
+    if (bits >= FIRST_SURROGATE && LOSSY_STRING.test(text)) {
+      throw this.#rejection('a string has a lone surrogate, or begins with a byte order mark');
     }
     return text;
   }
@@ -305,7 +305,7 @@ export class FrozenCopier {
   }
 
   #tooLong(): AeronError {
-    return this.#refusal(withFields`it is too long: maxLength=${this.#maxLength}`);
+    return this.#rejection(withFields`it is too long: maxLength=${this.#maxLength}`);
   }
 
   #notPlain(type: string | undefined): AeronError {
@@ -313,10 +313,10 @@ export class FrozenCopier {
       type === 'Promise'
         ? 'a handler must not be async'
         : 'use null, boolean, number, string, bigint, Date, Uint8Array, arrays and plain objects';
-    return this.#refusal(withFields`it is not plain data: type=${type}; ${advice}`);
+    return this.#rejection(withFields`it is not plain data: type=${type}; ${advice}`);
   }
 
-  #refusal(problem: MessageText): AeronError {
+  #rejection(problem: MessageText): AeronError {
     return new AeronError('INVALID_ARGUMENT', withFields`invalid ${this.#what}: ${problem}`);
   }
 }

@@ -12,7 +12,7 @@
 
 import { decode, encode } from './encoding.ts';
 import { MAX_MESSAGE_LENGTH } from './envelope.ts';
-import { COUNT, type Fields, FLAG, orNull, textUpTo, type ValuesOf } from './fields.ts';
+import { COUNT, type Fields, FLAG, orNull, stringUpTo, type ValuesOf } from './fields.ts';
 
 /** The WebSocket subprotocol. Its version number rises only for a protocol change that an older peer can't ignore. */
 export const GATEWAY_PROTOCOL = 'aeron.v1';
@@ -24,11 +24,11 @@ export const DROPPED_UPGRADE =
 /** The values of a frame's first byte, for the frames that carry a request or an answer (see `envelope.ts`). */
 export const MESSAGE_FRAME = 1;
 export const QUERY_FRAME = 2;
-export const ANSWER_FRAME = 3;
+export const RESPONSE_FRAME = 3;
 /** Carries leading bytes of the next answer. Only a client that has sent `split` gets such frames. */
 export const PART_FRAME = 4;
 
-const TEXT = textUpTo(4096);
+const STRING = stringUpTo(4096);
 
 /**
  * The control frames, which carry no message of the envelope. A receiver ignores kinds and fields that it does not
@@ -39,23 +39,23 @@ const CONTROL_FRAMES = {
    * The client's first frame. The client sends it again to renew its token, and the new token must name the same
    * caller.
    */
-  open: { kind: 16, fields: { token: orNull(textUpTo(MAX_TOKEN_LENGTH)) } },
+  open: { kind: 16, fields: { token: orNull(stringUpTo(MAX_TOKEN_LENGTH)) } },
   /**
    * The gateway has accepted a token. `expiresInMs` is how long the token stays valid, or null if the gateway needs no
    * token.
    */
-  accepted: { kind: 17, fields: { caller: TEXT, expiresInMs: orNull(COUNT) } },
+  accepted: { kind: 17, fields: { caller: STRING, expiresInMs: orNull(COUNT) } },
   /**
    * A round has begun, which means that the gateway has reached a leader. The client answers with `begin`, and then
    * sends all unanswered requests again.
    */
   ready: {
     kind: 18,
-    fields: { round: COUNT, isNewSession: FLAG, incarnationId: orNull(TEXT), maxRequestBytes: COUNT },
+    fields: { round: COUNT, isNewSession: FLAG, incarnationId: orNull(STRING), maxRequestBytes: COUNT },
   },
   begin: { kind: 19, fields: { round: COUNT } },
   /** The gateway can't reach a leader. It keeps trying, and then sends `ready`. */
-  away: { kind: 20, fields: { cause: TEXT } },
+  unavailable: { kind: 20, fields: { cause: STRING } },
   /** The client asks for a sign of life. Browsers have no access to the pings of WebSocket. */
   ping: { kind: 21, fields: {} },
   /**
@@ -64,7 +64,7 @@ const CONTROL_FRAMES = {
    */
   pong: { kind: 22, fields: {} },
   /** The gateway refuses the client, and sends nothing after this frame. `code` is the code of a `CallError`. */
-  refused: { kind: 23, fields: { code: TEXT, message: TEXT } },
+  rejected: { kind: 23, fields: { code: STRING, message: STRING } },
   /**
    * The client asks for long answers in parts. A standard WebSocket reports only complete frames, so on a slow network
    * one long frame would look like silence.
@@ -75,15 +75,15 @@ const CONTROL_FRAMES = {
 type Rows = typeof CONTROL_FRAMES;
 
 /** The reasons to refuse a token that an outage of its issuer, or the rotation of a key, can cause. */
-export type PassingReason = 'expired' | 'unknown-key';
+export type TransientReason = 'expired' | 'unknown-key';
 
 export type ControlFrame = {
   [Type in keyof Rows]: { readonly type: Type } & ValuesOf<Rows[Type]['fields']> &
-    (Type extends 'refused' ? { readonly reason?: PassingReason } : unknown);
+    (Type extends 'rejected' ? { readonly reason?: TransientReason } : unknown);
 }[keyof Rows];
 
 /** @returns a new array. */
-export function frameOf(kind: number, payload: Uint8Array): Uint8Array {
+export function encodeFrame(kind: number, payload: Uint8Array): Uint8Array {
   const frame = new Uint8Array(1 + payload.length);
   frame[0] = kind;
   frame.set(payload, 1);
@@ -91,7 +91,7 @@ export function frameOf(kind: number, payload: Uint8Array): Uint8Array {
 }
 
 export function encodeControlFrame({ type, ...fields }: ControlFrame): Uint8Array {
-  return frameOf(CONTROL_FRAMES[type].kind, encode(fields));
+  return encodeFrame(CONTROL_FRAMES[type].kind, encode(fields));
 }
 
 /** @returns undefined for another kind of frame, and for a malformed one. */

@@ -7,7 +7,7 @@
 export const MAX_INSPECTED_MESSAGES = 20;
 export const MAX_INSPECTED_INSTANCES = 100;
 /** The longest text that says why an instance of a single consumer has ended. */
-export const MAX_ENDING_LENGTH = 300;
+export const MAX_ERROR_SUFFIX_LENGTH = 300;
 
 /** A loop or a worker that runs under the name of a consumer. */
 export interface InstanceInfo {
@@ -17,7 +17,7 @@ export interface InstanceInfo {
   readonly host: string;
   readonly pid: number;
   /** The messages that a worker holds. Null for the instance of a single consumer. */
-  readonly heldCount: number | null;
+  readonly inFlightCount: number | null;
   /** False for a worker whose session has ended. It keeps its messages until their deadline, because it may return. */
   readonly isConnected: boolean;
 }
@@ -26,7 +26,7 @@ export interface InstanceInfo {
 export interface WaitingMessage {
   readonly offset: number;
   /** Whether it is a dead letter that was sent back. Then the offset is that of the dead letter. */
-  readonly isSentBack: boolean;
+  readonly isRedriven: boolean;
   /**
    * The time of the message. Both the time and the key are null if the message is deleted or damaged, or if long
    * messages before it have used up the bytes that one inspection may read.
@@ -42,7 +42,7 @@ export interface WaitingMessage {
    * - `dying`: it is about to become a dead letter.
    * - `stopped`: the last instance of a single consumer has ended at it. `lastError` says why.
    */
-  readonly state: 'ready' | 'held' | 'retry' | 'delayed' | 'behind' | 'dying' | 'stopped';
+  readonly state: 'ready' | 'held' | 'retry' | 'delayed' | 'behind' | 'dead-lettering' | 'stopped';
   /** The number of deliveries that have begun. The cluster does not count the deliveries of a single consumer. */
   readonly deliveryCount: number;
   readonly lastError: string | null;

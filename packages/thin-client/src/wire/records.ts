@@ -23,7 +23,7 @@ export const MAX_RECORD_LENGTH = 480 * 1024;
 export const MAX_KEY_LENGTH = 255;
 export const MAX_HEADERS_LENGTH = 16 * 1024;
 /** Only the cluster may set headers whose names have this prefix. */
-export const OWN_HEADER_PREFIX = 'aeron-';
+export const RESERVED_HEADER_PREFIX = 'aeron-';
 export const NO_KEY = 0;
 export const NO_HEADERS: MessageHeaders = Object.freeze({});
 
@@ -123,11 +123,11 @@ export function recordEndOf(records: Uint8Array, start: number): number {
   return start + PREFIX_LENGTH + textLength + headersLength + valueLength;
 }
 
-function isOwnHeaderAt(records: Bytes, position: number): boolean {
+function isReservedHeaderAt(records: Bytes, position: number): boolean {
   const nameStart = position + FIELD_HEADER_LENGTH;
   return (
-    records[nameStart] === OWN_HEADER_PREFIX.charCodeAt(0) &&
-    records.toString('latin1', nameStart, nameStart + records.readUInt8(position)).startsWith(OWN_HEADER_PREFIX)
+    records[nameStart] === RESERVED_HEADER_PREFIX.charCodeAt(0) &&
+    records.toString('latin1', nameStart, nameStart + records.readUInt8(position)).startsWith(RESERVED_HEADER_PREFIX)
   );
 }
 
@@ -163,7 +163,7 @@ function areHeadersValid(records: Bytes, start: number): boolean {
   if (valueStart - position > MAX_HEADERS_LENGTH) {
     return false;
   }
-  while (position + FIELD_HEADER_LENGTH <= valueStart && !isOwnHeaderAt(records, position)) {
+  while (position + FIELD_HEADER_LENGTH <= valueStart && !isReservedHeaderAt(records, position)) {
     position += FIELD_HEADER_LENGTH + (records[position] as number) + uint16At(records, position + 1);
   }
   return position === valueStart;
@@ -215,13 +215,13 @@ function decodeHeaders(records: Bytes, start: number, end: number): MessageHeade
  * Copies a record, replaces the headers that the cluster has set with `headers`, and removes the delay or due time.
  * Everything else stays the same, byte for byte.
  */
-export function withOwnHeaders(record: Bytes, headers: MessageHeaders): Bytes {
+export function withReservedHeaders(record: Bytes, headers: MessageHeaders): Bytes {
   const valueStart = valueStartOf(record, 0);
   let position = headersStartOf(record, 0);
   const parts = [record.subarray(0, position)];
   while (position < valueStart) {
     const end = position + FIELD_HEADER_LENGTH + record.readUInt8(position) + uint16At(record, position + 1);
-    if (!isOwnHeaderAt(record, position)) {
+    if (!isReservedHeaderAt(record, position)) {
       parts.push(record.subarray(position, end));
     }
     position = end;

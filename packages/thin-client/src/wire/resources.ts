@@ -37,7 +37,7 @@ export const RESOURCES = {
       'idempotency keys are dropped after keyTtlMs, and if that is not enough, new keys and ids are refused. Shorten duplicateWindow, or raise it with aeron-typed CLUSTER_DIR set-limit keyMemoryBytes SIZE',
     needsFreeDisk: false,
   },
-  answerMemoryBytes: {
+  responseMemoryBytes: {
     what: 'bytes of stored answers',
     owner: 'the caller',
     limit: '64 MiB, and at most 1/32 of the heap and of the disk; less with a storage reserve below 512 MiB',
@@ -67,7 +67,7 @@ export const RESOURCES = {
       'a failed message stays with its consumer, and comes again. Send dead letters back or delete them, which frees their room after 10 minutes, or raise it with aeron-typed CLUSTER_DIR set-limit deadLetterDiskBytes SIZE',
     needsFreeDisk: false,
   },
-  heldMemoryBytes: {
+  inFlightMemoryBytes: {
     what: 'bytes of memory for messages that are with a worker, or wait for a retry, for their time or for their key',
     owner: 'the owner of the consumer',
     limit: '80 MiB, which is 1.1 million messages, and at most 1/32 of the disk and an eighth of the storage reserve',

@@ -13,11 +13,11 @@ export interface ResultCodec<Value> {
 }
 
 type PublishFields = readonly [offset: number, ...duplicates: (readonly [index: number, offset: number])[]];
-type RunFields = readonly [offset: number, timeMs: number, fingerprint: number, records: Uint8Array];
-type ReadFields = Omit<ReadResult, 'runs'> & { readonly runs: readonly RunFields[] };
+type RecordBatchFields = readonly [offset: number, timeMs: number, fingerprint: number, records: Uint8Array];
+type ReadFields = Omit<ReadResult, 'batches'> & { readonly batches: readonly RecordBatchFields[] };
 
 /** An upper bound for the encoded length of a `Run` in bytes, not counting its records. */
-export const RUN_LENGTH = 32;
+export const BATCH_OVERHEAD_LENGTH = 32;
 
 /** Returns the codec of a result that is sent unchanged. */
 export function plain<Value>(doc: string): ResultCodec<Value> {
@@ -40,13 +40,13 @@ export const PUBLISH_RESULT: ResultCodec<PublishResult> = {
 
 export const READ_RESULT: ResultCodec<ReadResult> = {
   doc: '`{ runs, start, next }`. Each run is `[offset, timeMs, fingerprint, records]`',
-  pack: ({ runs, start, next }): ReadFields => ({
-    runs: runs.map(({ offset, timeMs, fingerprint, records }) => [offset, timeMs, fingerprint, records]),
+  pack: ({ batches, start, next }): ReadFields => ({
+    batches: batches.map(({ offset, timeMs, fingerprint, records }) => [offset, timeMs, fingerprint, records]),
     start,
     next,
   }),
-  unpack: ({ runs, start, next }: ReadFields) => ({
-    runs: runs.map(([offset, timeMs, fingerprint, records]) => ({ offset, timeMs, fingerprint, records })),
+  unpack: ({ batches, start, next }: ReadFields) => ({
+    batches: batches.map(([offset, timeMs, fingerprint, records]) => ({ offset, timeMs, fingerprint, records })),
     start,
     next,
   }),

@@ -21,7 +21,7 @@ export const EVERY_CALLER = '*';
 
 /** What a caller can do with a topic that exists. */
 export const TOPIC_ACTIONS = ['publish', 'read', 'consume', 'share', 'manage'] as const;
-export const TOPIC_RIGHTS = ['create', ...TOPIC_ACTIONS] as const;
+export const TOPIC_PERMISSIONS = ['create', ...TOPIC_ACTIONS] as const;
 
 /**
  * `consume` covers the caller's own named consumers, and needs `read` too. `share` extends that to the consumers of
@@ -30,7 +30,7 @@ export const TOPIC_RIGHTS = ['create', ...TOPIC_ACTIONS] as const;
 export type TopicAction = (typeof TOPIC_ACTIONS)[number];
 
 /** What an operator can grant. */
-export type TopicRight = TopicAction | 'create';
+export type TopicPermission = TopicAction | 'create';
 
 /**
  * The ACLs of a topic. For each action, they list the callers that the owner allows, by the names of their keys. `'*'`
@@ -44,7 +44,7 @@ export interface Grant {
   readonly caller: string;
   /** A topic name, a name prefix followed by `*`, or `*` alone for all topics. */
   readonly topics: string;
-  readonly rights: readonly TopicRight[];
+  readonly permissions: readonly TopicPermission[];
 }
 
 /** The topics, consumers and storage that belong to one caller. */
@@ -66,7 +66,7 @@ export interface CallerInfo {
    * The memory for messages that the caller's workers have not finished, in bytes. It counts towards the caller's quota
    * of that memory.
    */
-  readonly heldBytes: number;
+  readonly inFlightBytes: number;
 }
 
 /** What `removeCaller` has deleted, or has passed on to the heir. */
@@ -102,7 +102,7 @@ export interface TopicSettings {
  * Records who has chosen each setting: a program when it opened the topic, or an operator with `configure`. The keys
  * are the names from `settingEntriesOf`. A setting that is not listed has its default.
  */
-export type SettingOrigins = Readonly<Partial<Record<string, 'program' | 'operator'>>>;
+export type SettingOrigins = Readonly<Partial<Record<string, 'application' | 'operator'>>>;
 
 /**
  * Lists the settings as pairs of name and value. Each ACL counts as a setting of its own, with a name such as
@@ -129,7 +129,7 @@ export interface TopicInfo extends TopicSettings {
    */
   readonly lostCount: number;
   /** Only for dead letters: those before this offset have been sent back to their consumer. */
-  readonly sentBackOffset?: number;
+  readonly redriveOffset?: number;
 }
 
 /** A topic, and the relation between its owner and the caller that opens it. */
@@ -187,24 +187,26 @@ export interface ConsumerInfo {
   readonly deadLetterCount: number;
   /** The messages that retention has deleted while they waited for a retry, for their time or for their key. */
   readonly expiredCount: number;
-  /** Whether the consumer has stopped taking newer messages, because its waiting messages use up `heldMemoryBytes`. */
+  /**
+   * Whether the consumer has stopped taking newer messages, because its waiting messages use up `inFlightMemoryBytes`.
+   */
   readonly isAtLimit: boolean;
 }
 
 /** The part of a `ConsumerInfo` that needs no clock. */
-export type ConsumerPlace = Omit<ConsumerInfo, 'lagMs' | 'overdueMs' | 'retryingCount' | 'delayedCount'>;
+export type ConsumerProgress = Omit<ConsumerInfo, 'lagMs' | 'overdueMs' | 'retryingCount' | 'delayedCount'>;
 
 /**
  * A place between two messages. The fingerprint identifies all messages before the place. A restored cluster uses the
  * same offsets for other messages, so its fingerprints differ. A place without a fingerprint is accepted without that
  * check.
  */
-export interface Place {
+export interface TopicCursor {
   readonly offset: number;
   readonly fingerprint?: number | undefined;
 }
 
-export type Start = 'start' | 'now' | Place | { readonly timeMs: number };
+export type Start = 'start' | 'now' | TopicCursor | { readonly timeMs: number };
 
 /** A start as a user gives it. Only the query `aeron.locate` takes an age, which it measures by the cluster's clock. */
 export type StartOrAge = Start | { readonly ageMs: number };
@@ -216,7 +218,7 @@ export type StartOrAge = Start | { readonly ageMs: number };
 export type KnownStart = 'start' | 'now' | { readonly offset: number };
 
 /** Records with consecutive offsets that were published together. */
-export interface Run {
+export interface RecordBatch {
   readonly offset: number;
   readonly timeMs: number;
   /** The fingerprint for the checkpoint that follows a record. All records of the run share this fingerprint. */
@@ -249,9 +251,9 @@ export interface Acquired {
 
 /** The messages between two places that pass the reader's filter. */
 export interface ReadResult {
-  readonly runs: readonly Run[];
-  readonly start: Place;
-  readonly next: Place;
+  readonly batches: readonly RecordBatch[];
+  readonly start: TopicCursor;
+  readonly next: TopicCursor;
 }
 
 /** The parts of a topic's name. */
@@ -289,12 +291,12 @@ export function deadLetterTopicOf(topic: string, consumer: string): string {
 }
 
 /** Formats a place as a checkpoint, which is the text that applications store. */
-export function checkpointText({ offset, fingerprint = 0 }: Place): string {
+export function formatCheckpoint({ offset, fingerprint = 0 }: TopicCursor): string {
   return `${offset}-${fingerprint.toString(16)}`;
 }
 
-/** @returns undefined for anything but the result of `checkpointText`. */
-export function parseCheckpoint(text: unknown): Place | undefined {
+/** @returns undefined for anything but the result of `formatCheckpoint`. */
+export function parseCheckpoint(text: unknown): TopicCursor | undefined {
   const [, offset, fingerprint] = (typeof text === 'string' && /^(\d{1,15})-([\da-f]{1,8})$/.exec(text)) || [];
   return fingerprint === undefined
     ? undefined

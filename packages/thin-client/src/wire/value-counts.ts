@@ -16,7 +16,7 @@ const MAX_DECODED_COUNT = 131_072;
  * slots count as one value.
  */
 export const SLOTS_PER_VALUE = 16;
-const [FIXED_MAP, FIXED_ARRAY, FIXED_TEXT, ARRAY_16, MAP_16] = [0x80, 0x90, 0xa0, 0xdc, 0xde];
+const [FIXED_MAP, FIXED_ARRAY, FIXED_STRING, ARRAY_16, MAP_16] = [0x80, 0x90, 0xa0, 0xdc, 0xde];
 const [LETTER_A, LETTER_Z] = [0x41, 0x7a];
 
 /**
@@ -61,7 +61,7 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
   /** Steps over one value. @returns whether it is an array or a map. */
   const step = (depth: number): boolean => {
     const marker = bytes[position] ?? 0;
-    const isFixed = marker >= FIXED_MAP && marker < FIXED_TEXT;
+    const isFixed = marker >= FIXED_MAP && marker < FIXED_STRING;
     if (!isFixed && marker >> 2 !== ARRAY_16 >> 2) {
       position = skipPackedValues(bytes, position, bytes.length, 1);
       return false;
@@ -98,5 +98,5 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
 /** Whether a short text that begins with a letter is at this position. Such a name is no integer. */
 function isWord(bytes: Uint8Array, position: number): boolean {
   const first = bytes[position + 1] ?? 0;
-  return (bytes[position] ?? 0) >> 5 === FIXED_TEXT >> 5 && first >= LETTER_A && first <= LETTER_Z;
+  return (bytes[position] ?? 0) >> 5 === FIXED_STRING >> 5 && first >= LETTER_A && first <= LETTER_Z;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
-import { decode, encode, encodeWithTail, PackedWriter } from './encoding.ts';
-import { answerFields, decodeAnswer, decodeRequest, requestFields } from './envelope.ts';
+import { decode, encode, encodeWithTrailingBytes, PackedWriter } from './encoding.ts';
+import { decodeRequest, decodeResponse, requestFields, responseFields } from './envelope.ts';
 import { FrozenCopier } from './frozen-copier.ts';
 
 const continueCrc32 = (checksum: number, data: Uint8Array | string) => crc32(data, checksum);
@@ -138,8 +138,8 @@ describe('the envelope', () => {
     [[9, 'E', 'text'], { code: 'E', message: 'text' }],
     [[9, 'E', 'text', 0], { code: 'E', message: 'text', data: 0 }],
   ])('names the fields of the answer %j, and writes them back', (fields, outcome) => {
-    expect(decodeAnswer(fields)).toEqual({ id: 9, outcome });
-    expect(answerFields(9, outcome)).toStrictEqual(fields);
+    expect(decodeResponse(fields)).toEqual({ id: 9, outcome });
+    expect(responseFields(9, outcome)).toStrictEqual(fields);
   });
 });
 
@@ -147,12 +147,16 @@ it('the writer makes the bytes that the encoder makes of the same answers', () =
   const ids = [null, 0, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, Number.MAX_SAFE_INTEGER];
   const writer = new PackedWriter();
   for (const count of [1, 15, 16, 300]) {
-    const answers = Array.from({ length: count }, (_, index) => [ids[index % ids.length], null, 'x'.repeat(3 * index)]);
+    const responses = Array.from({ length: count }, (_, index) => [
+      ids[index % ids.length],
+      null,
+      'x'.repeat(3 * index),
+    ]);
     const start = writer.beginList();
-    for (const [id, ...fields] of answers) {
+    for (const [id, ...fields] of responses) {
       writer.addWithId(id as number | null, encode(fields));
     }
-    expect(Buffer.compare(writer.message(start, writer.length, count), encode(answers))).toBe(0);
+    expect(Buffer.compare(writer.message(start, writer.length, count), encode(responses))).toBe(0);
   }
 });
 
@@ -176,6 +180,6 @@ it('a copy for a result has the hash and the length of one for the state, and sh
 it.each([0, 1, 255, 256, 65_535, 65_536])('a tail of %i bytes is encoded like a byte array in its place', (length) => {
   const bytes = Uint8Array.from({ length }, (_, index) => index % 251);
   const tail = [bytes.subarray(0, length >> 1), bytes.subarray(length >> 1)];
-  const joined = encodeWithTail([1, { topic: 'a', records: new Uint8Array(0) }], tail);
+  const joined = encodeWithTrailingBytes([1, { topic: 'a', records: new Uint8Array(0) }], tail);
   expect(Buffer.compare(joined, encode([1, { topic: 'a', records: bytes }]))).toBe(0);
 });

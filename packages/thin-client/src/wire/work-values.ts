@@ -18,11 +18,20 @@ export const MAX_OUTPUT_COUNT = 16;
 /** The most bytes that a lease adds for each of its messages, beside the message itself. */
 export const LEASED_LENGTH = 32;
 /** The most bytes that it adds on top of that for a message that is delivered again. */
-export const REPEAT_LENGTH = 96;
+export const REDELIVERY_LENGTH = 96;
 
 /** The replicated state stores a reason as its index in this list, so add new reasons at the end. */
-export const REPEAT_REASONS = ['failed', 'deadline', 'lost', 'refused', 'order', 'kept', 'sentBack', 'reset'] as const;
-export const FAILURE_REASONS = ['failed', 'deadline', 'lost', 'refused'] as const;
+export const REDELIVERY_REASONS = [
+  'failed',
+  'deadline',
+  'lost',
+  'rejected',
+  'order',
+  'dead-letter-deferred',
+  'redriven',
+  'reset',
+] as const;
+export const FAILURE_REASONS = ['failed', 'deadline', 'lost', 'rejected'] as const;
 
 /**
  * Why a message comes again.
@@ -33,10 +42,18 @@ export const FAILURE_REASONS = ['failed', 'deadline', 'lost', 'refused'] as cons
  * - `refused`: the cluster has refused what the handler has published.
  * - `order`: an earlier message of its key had to come again.
  * - `kept`: there was no room for its dead letter.
- * - `sentBack`: it is a dead letter that was sent back.
+ * - `redriven`: it is a dead letter that was sent back.
  * - `reset`: the consumer was reset to an earlier place.
  */
-export type RepeatReason = 'failed' | 'deadline' | 'lost' | 'refused' | 'order' | 'kept' | 'sentBack' | 'reset';
+export type RedeliveryReason =
+  | 'failed'
+  | 'deadline'
+  | 'lost'
+  | 'rejected'
+  | 'order'
+  | 'dead-letter-deferred'
+  | 'redriven'
+  | 'reset';
 
 /** The retry options of a shared consumer. An option is null if no worker has set it. */
 export interface RetryPolicy {
@@ -77,7 +94,7 @@ export interface ExtendedMessage extends LeasedMessage {
    * True if the worker is about to run this possible poison message, and no other such message. If the worker is then
    * lost, this message gets the blame.
    */
-  readonly isTrial: boolean;
+  readonly isIsolated: boolean;
 }
 
 /** A worker's report on its messages. The messages of one key must be reported as done in their order. */
@@ -85,7 +102,7 @@ export interface WorkReport {
   readonly done: readonly LeasedMessages[];
   readonly failed: readonly FailedMessage[];
   /** The messages that the worker gives back. No handler has seen them, so they do not count as deliveries. */
-  readonly returned: readonly LeasedMessages[];
+  readonly released: readonly LeasedMessages[];
   readonly extended: readonly ExtendedMessage[];
 }
 
@@ -96,9 +113,9 @@ export interface WorkReport {
 export interface Credit {
   readonly concurrency: number;
   /** How many messages the worker may hold in addition to its concurrency. */
-  readonly aheadCount: number;
+  readonly prefetchCount: number;
   /** The maximum number of messages with the same key that the worker may hold. */
-  readonly runLength: number;
+  readonly keyBatchLength: number;
   /** The maximum length of one lease, in bytes. */
   readonly maxBytes: number;
   /** How long the worker keeps its messages if the cluster hears nothing more from it. */
@@ -117,10 +134,10 @@ export interface TakeResult {
   readonly expired: { readonly count: number; readonly firstOffset: number } | null;
 }
 
-export interface Repeat {
+export interface Redelivery {
   /** The index of the message in the lists of its lease. */
   readonly index: number;
-  readonly reason: RepeatReason;
+  readonly reason: RedeliveryReason;
   readonly deliveryCount: number;
   /** Whether one more failure makes it a dead letter. */
   readonly isLast: boolean;
@@ -141,7 +158,7 @@ export interface Leased {
   /** For each message, the index of the message that must be done before it, or -1 if there is none. */
   readonly follows: readonly number[];
   readonly records: Uint8Array;
-  readonly repeats: readonly Repeat[];
+  readonly redeliveries: readonly Redelivery[];
   /** The indexes of events that the caller may not see. They have no record, and the worker reports them as done. */
   readonly hidden: readonly number[];
   /** The ids of further messages in the lease whose records the leader has not read. The worker gives them back. */

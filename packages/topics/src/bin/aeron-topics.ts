@@ -7,26 +7,26 @@
 import { once } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { optimiseEarly } from '@aeron/cluster/internal-launcher';
+import { enableEarlyOptimisation } from '@aeron/cluster/internal-launcher';
 import { ConfigurationError, findCommand, printable } from '@aeron/core/internal';
-import { type Program, type ProgramCall, printRemark, runProgram } from '@aeron/core/internal-program';
+import { type Program, type ProgramContext, printDiagnostic, runProgram } from '@aeron/core/internal-program';
 import { CallError, type TokenSource, type TopicServerCalls } from '@aeron/typed';
 import { loadTypedToolProgram, servedMemberSettings } from '@aeron/typed/internal';
 import { connect, serve } from '../server/topic-server.ts';
 import { BACKUP_COMMANDS } from '../tool/backup-commands.ts';
 import { COMMANDS, type Command } from '../tool/commands.ts';
+import { PERMISSIONS, POSITIONS } from '../tool/formatting.ts';
 import { GATEWAY_OPTION_NAMES, gatewayOf } from '../tool/gateway-settings.ts';
-import { PLACES, RIGHTS } from '../tool/texts.ts';
 import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '../tool/tool-settings.ts';
 
 const PROGRESS_INTERVAL_MS = 2000;
-const CONNECTION_OPTIONS: readonly OptionName[] = ['peers', 'standby', 'securityKeyFile', 'securityPeersFile'];
+const CONNECTION_OPTIONS: readonly OptionName[] = ['members', 'standby', 'securityKeyFile', 'securityPeersFile'];
 /**
  * Programs of other packages that aeron-topics also offers as commands. The user may have no other way to run them,
  * because a global installation or pnpm puts only this package's programs on the path. Each is loaded when it is
  * called, so that a member does not hold its code.
  */
-const OTHER_PROGRAMS: readonly { readonly name: string; load(): Promise<Program> }[] = [
+const OTHER_COMMANDS: readonly { readonly name: string; load(): Promise<Program> }[] = [
   { name: 'cluster-tool', load: async () => (await import('@aeron/cluster/internal-tool')).clusterToolProgram },
   { name: 'aeron-typed', load: loadTypedToolProgram },
 ];
@@ -36,14 +36,14 @@ const ALL: Readonly<
 > = {
   serve: {
     group: 'Server',
-    doc: 'Runs a member. On three machines, give each --self and --peers.',
+    doc: 'Runs a member. On three machines, give each --self and --members.',
     options: ['self', 'directory', 'join', 'health', ...CONNECTION_OPTIONS, ...GATEWAY_OPTION_NAMES],
-    basicOptions: ['self', 'peers', 'directory', 'join', 'health', 'gateway', 'securityKeyFile', 'securityPeersFile'],
+    basicOptions: ['self', 'members', 'directory', 'join', 'health', 'gateway', 'securityKeyFile', 'securityPeersFile'],
     onlyLogs: true,
     run: (call) => runServer(call, call.resolve()),
   },
   ...Object.fromEntries([
-    ...OTHER_PROGRAMS.map(({ name }) => [
+    ...OTHER_COMMANDS.map(({ name }) => [
       name,
       {
         group: 'Server',
@@ -64,11 +64,11 @@ const ALL: Readonly<
   ]),
 };
 
-type Call = ProgramCall<typeof toolSettings>;
+type Call = ProgramContext<typeof toolSettings>;
 
 const program: Program<typeof toolSettings> = {
   name: 'aeron-topics',
-  description: `Runs a topic server, and works with its topics\n\nA place is ${PLACES}.\nFor rights, write ${RIGHTS}.`,
+  description: `Runs a topic server, and works with its topics\n\nA place is ${POSITIONS}.\nFor rights, write ${PERMISSIONS}.`,
   commands: ALL,
   arguments: [
     { usage: '<command>', doc: 'what to do' },
@@ -80,7 +80,7 @@ const program: Program<typeof toolSettings> = {
   listsProperties: true,
   examples: [
     'aeron-topics serve',
-    'aeron-topics serve --self a:9000 --peers a:9000,b:9000,c:9000',
+    'aeron-topics serve --self a:9000 --members a:9000,b:9000,c:9000',
     'aeron-topics create trips --max-age 7d --max-bytes 10g',
     'aeron-topics tail trips --from 15m --json',
     'aeron-topics lag --url https://events.example.com --token-file ops.token',
@@ -97,15 +97,15 @@ const program: Program<typeof toolSettings> = {
   },
 };
 
-const otherProgram = OTHER_PROGRAMS.find(({ name }) => name === process.argv[2]);
-if (otherProgram === undefined) {
+const otherCommand = OTHER_COMMANDS.find(({ name }) => name === process.argv[2]);
+if (otherCommand === undefined) {
   void runProgram(program);
 } else {
-  void otherProgram.load().then((loaded) => runProgram(loaded, process.argv.slice(3)));
+  void otherCommand.load().then((loaded) => runProgram(loaded, process.argv.slice(3)));
 }
 
 function advise(error: Error): string[] | undefined {
-  const named = OTHER_PROGRAMS.find(({ name }) => error.message.includes(`${name} `));
+  const named = OTHER_COMMANDS.find(({ name }) => error.message.includes(`${name} `));
   if (named !== undefined) {
     return [
       `If your shell does not find that program, write: aeron-topics ${named.name}`,
@@ -133,10 +133,10 @@ function asUsageError(error: unknown): never {
 }
 
 async function runServer({ signal, sources, logger, programLogger }: Call, settings: ToolSettings): Promise<undefined> {
-  const { self, peers, directory, join, standby, health, securityKeyFile, securityPeersFile } = settings;
+  const { self, members, directory, join, standby, health, securityKeyFile, securityPeersFile } = settings;
   const options = {
     self,
-    peers,
+    members,
     directory,
     join,
     health,
@@ -145,7 +145,7 @@ async function runServer({ signal, sources, logger, programLogger }: Call, setti
     gateway: gatewayOf(settings),
   };
   const member = await serve({ ...options, logger, standby: standby || undefined, properties: sources.properties });
-  optimiseEarly();
+  enableEarlyOptimisation();
   const gateway = member.gatewayUrl === undefined ? '' : `, and its gateway is at ${member.gatewayUrl}`;
   programLogger.memberId = member.memberId;
   programLogger.log(
@@ -182,45 +182,47 @@ function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
 
 async function runClient({ resolve, signal, sources, has }: Call, name: string, args: string[]): Promise<undefined> {
   const settings = resolve();
-  const { peers, url, standby, timeoutMs, securityKeyFile, securityPeersFile } = settings;
-  if (url !== undefined && (peers !== undefined || standby)) {
-    const details = `--url=${url} --peers=${peers ?? ''} --standby=${standby}`;
-    throw new ConfigurationError(`a client has either a URL or peers, also if a variable sets one of them: ${details}`);
+  const { members, url, standby, timeoutMs, securityKeyFile, securityPeersFile } = settings;
+  if (url !== undefined && (members !== undefined || standby)) {
+    const details = `--url=${url} --members=${members ?? ''} --standby=${standby}`;
+    throw new ConfigurationError(
+      `a client has either a URL or members, also if a variable sets one of them: ${details}`,
+    );
   }
-  if (standby && peers?.length !== 1) {
-    throw new ConfigurationError(`with --standby, --peers must name that one standby: --peers=${peers ?? ''}`);
+  if (standby && members?.length !== 1) {
+    throw new ConfigurationError(`with --standby, --members must name that one standby: --members=${members ?? ''}`);
   }
   const wait = { signal, connectTimeoutMs: timeoutMs };
   const options = { ...wait, securityKeyFile, securityPeersFile, properties: sources.properties };
-  const connectTo = (places: readonly string[] | undefined, areUrls = places?.[0]?.includes('://')) =>
+  const connectTo = (addresses: readonly string[] | undefined, areUrls = addresses?.[0]?.includes('://')) =>
     areUrls
       ? connect({
           ...wait,
-          url: places ?? [],
+          url: addresses ?? [],
           token: tokenOf(settings),
           allowInsecureToken: settings.allowInsecureToken,
         })
-      : connect({ ...options, peers: places });
+      : connect({ ...options, members: addresses });
   const connecting = standby
-    ? connect({ ...options, standby: peers?.[0] as string })
-    : connectTo(url ?? peers, url !== undefined);
+    ? connect({ ...options, standby: members?.[0] as string })
+    : connectTo(url ?? members, url !== undefined);
   await using client = (await connecting) as TopicServerCalls;
-  let shownMs = Date.now();
+  let reportedMs = Date.now();
   await COMMANDS[name]?.run(
     {
       client,
       connectTo,
       showProgress(text) {
-        if (Date.now() >= shownMs + PROGRESS_INTERVAL_MS) {
-          shownMs = Date.now();
-          printRemark(text, 'info');
+        if (Date.now() >= reportedMs + PROGRESS_INTERVAL_MS) {
+          reportedMs = Date.now();
+          printDiagnostic(text, 'info');
         }
       },
       settings,
       isJson: has('--json'),
       signal,
       input: () => createInterface({ input: process.stdin, crlfDelay: Number.POSITIVE_INFINITY, signal }),
-      warn: (text) => printRemark(`aeron-topics: warning: ${text}`, 'warn'),
+      warn: (text) => printDiagnostic(`aeron-topics: warning: ${text}`, 'warn'),
       async print(lines) {
         if (lines.length > 0 && !process.stdout.write(`${lines.map(printable).join('\n')}\n`)) {
           await once(process.stdout, 'drain', { signal });

@@ -53,7 +53,7 @@ export interface TopicServerOptions extends Omit<ServeOptions, 'directory'> {
 /**
  * Runs one member of a topic server in this process. Without options, it is the only member, at `localhost:9000`.
  *
- *     await serve({ self: 'a:9000', peers: ['a:9000', 'b:9000', 'c:9000'] });
+ *     await serve({ self: 'a:9000', members: ['a:9000', 'b:9000', 'c:9000'] });
  *
  * @throws what `serve` of `@aeron/typed` throws.
  */
@@ -72,7 +72,7 @@ export function connect(options: StandbyConnectOptions): Promise<StandbyTopicCli
 /**
  * Connects to a topic server. Without options, that is the one at `localhost:9000`.
  *
- *     await using client = await connect({ peers: ['a:9000', 'b:9000', 'c:9000'] });
+ *     await using client = await connect({ members: ['a:9000', 'b:9000', 'c:9000'] });
  *
  * @throws what `connect` of `@aeron/typed` throws.
  */

@@ -4,7 +4,7 @@
  * keys that were given to aeron-topics.
  */
 import type { ClusterToolOptions } from '@aeron/cluster';
-import { memberAt } from '@aeron/cluster/internal';
+import { memberFromAddress } from '@aeron/cluster/internal';
 import { DEFAULT_DIRECTORY } from '../server/topic-server.ts';
 import type { Command } from './commands.ts';
 import type { ToolSettings } from './tool-settings.ts';
@@ -27,7 +27,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     usage: '<backup-dir>',
     doc: 'Adds a restore point to the directory. It copies only what is new.',
     options: [
-      'peers',
+      'members',
       'securityKeyFile',
       'securityPeersFile',
       'timeoutMs',
@@ -39,7 +39,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
       'acceptedIncarnation',
     ],
     run({ settings, ...call }, path) {
-      const { peers = [DEFAULT_ADDRESS], securityKeyFile, securityPeersFile, timeoutMs } = settings;
+      const { members = [DEFAULT_ADDRESS], securityKeyFile, securityPeersFile, timeoutMs } = settings;
       const { catchupEndpoint, follow, isQuick, keepLast, keepWithinMs, acceptedIncarnation } = settings;
       const properties = {
         'aeron.cluster.backup.response.timeout': `${timeoutMs}ms`,
@@ -57,7 +57,12 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
         keepWithinMs,
         acceptedIncarnation,
       };
-      return runTool(path, options, 'backup', peers.map((peer) => memberAt(0, peer).consensusEndpoint).join());
+      return runTool(
+        path,
+        options,
+        'backup',
+        members.map((peer) => memberFromAddress(0, peer).consensusEndpoint).join(),
+      );
     },
   },
   'list-points': {
@@ -94,17 +99,17 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   restore: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Fills the empty --directory of a member. --peers names all new members; by default they are those of the backup.',
-    options: ['directory', 'peers', 'pointId', 'to'],
+    doc: 'Fills the empty --directory of a member. --members names all new members; by default they are those of the backup.',
+    options: ['directory', 'members', 'pointId', 'to'],
     run({ settings, ...call }, path) {
-      const { directory = DEFAULT_DIRECTORY, peers = [], pointId, to } = settings;
+      const { directory = DEFAULT_DIRECTORY, members = [], pointId, to } = settings;
       return runTool(
         path,
         { ...call, pointId, to },
         'restore',
         `${directory}/cluster`,
         `${directory}/archive`,
-        ...peers,
+        ...members,
       );
     },
   },

@@ -2,32 +2,32 @@
 /** The commands of aeron-topics that are clients of a server. */
 
 import { ConfigurationError } from '@aeron/core';
-import { type CommandInfo, sizeText, withFields } from '@aeron/core/internal';
+import { type CommandInfo, formatHumanSize, withFields } from '@aeron/core/internal';
 import {
   CallError,
-  settingsOf as checkedSettingsOf,
-  damageAdvice,
+  parseTopicSettings as checkedSettingsOf,
+  corruptionAdvice,
   differencesOf,
   EVERY_CALLER,
-  incarnationIdOf,
+  getIncarnationId,
 } from '@aeron/thin-client/internal';
-import type { ConsumerInfo, Message, Schema, Topic, TopicInfo, TopicPlace, TopicServerCalls } from '@aeron/typed';
+import type { ConsumerInfo, Message, Schema, Topic, TopicInfo, TopicPosition, TopicServerCalls } from '@aeron/typed';
 import { copyTopic } from './copy-topic.ts';
 import {
   callerTable,
   consumerTable,
+  formatCorruptRange,
   grantTable,
   inspectionLines,
   messageLine,
   parseCount,
   parseOffset,
-  parsePlace,
-  parseRights,
-  partText,
-  settingsOf,
+  parsePermissions,
+  parsePosition,
+  parseTopicSettings,
   toJson,
   topicTable,
-} from './texts.ts';
+} from './formatting.ts';
 import type { OptionName, ToolSettings } from './tool-settings.ts';
 
 const TAIL_COUNT = 10;
@@ -54,7 +54,7 @@ const TOPIC_OPTIONS: readonly OptionName[] = [
 export interface ToolCall {
   readonly client: TopicServerCalls;
   /** Connects to another server, with the same keys. */
-  readonly connectTo: (peers: readonly string[]) => Promise<TopicServerCalls>;
+  readonly connectTo: (members: readonly string[]) => Promise<TopicServerCalls>;
   readonly settings: ToolSettings;
   readonly isJson: boolean;
   readonly signal: AbortSignal;
@@ -95,7 +95,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     options: TOPIC_OPTIONS,
     async run(call, name) {
       const topic = await open(call, name);
-      await showSettings(call, await topic.configure(settingsOf(call.settings), { signal: call.signal }));
+      await showSettings(call, await topic.configure(parseTopicSettings(call.settings), { signal: call.signal }));
     },
   },
   delete: {
@@ -126,7 +126,9 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     options: ['from', 'end'],
     async run(call, name) {
       const { settings, signal } = call;
-      const [from, end] = [settings.from, settings.end].map((text) => (text === undefined ? text : parsePlace(text)));
+      const [from, end] = [settings.from, settings.end].map((text) =>
+        text === undefined ? text : parsePosition(text),
+      );
       const topic = await open(call, name);
       const { firstOffset, nextOffset } = await topic.info({ signal });
       await printMessages(call, topic, from ?? { offset: Math.max(firstOffset, nextOffset - TAIL_COUNT) }, end);
@@ -134,13 +136,13 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   },
   copy: {
     group: 'Messages',
-    usage: '<source-peers> <topic> [new-name]',
+    usage: '<source-members> <topic> [new-name]',
     doc: 'Appends the messages of a topic on another server, such as a restored one. The source may be a URL, which gets the same token. A second run goes on after the first.',
-    async run(call, sourcePeers, name, newName = name) {
-      await using source = await call.connectTo(sourcePeers.split(','));
-      if (name === newName && incarnationIdOf(source) === incarnationIdOf(call.client)) {
+    async run(call, sourceMembers, name, newName = name) {
+      await using source = await call.connectTo(sourceMembers.split(','));
+      if (name === newName && getIncarnationId(source) === getIncarnationId(call.client)) {
         throw new ConfigurationError(
-          withFields`the source is the server in --peers, so the copy needs a new name: topic=${name}`,
+          withFields`the source is the server in --members, so the copy needs a new name: topic=${name}`,
         );
       }
       const onProgress = (offset: number, endOffset: number) =>
@@ -166,8 +168,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     usage: '<topic> <consumer> [offset]',
     doc: 'Ends the wait of a message, or of all that wait for a retry.',
     async run(call, topic, consumer, text?: string) {
-      const place = text === undefined ? {} : parseOffset(text);
-      const count = await call.client.admin.retryNow(topic, consumer, { ...place, signal: call.signal });
+      const cursor = text === undefined ? {} : parseOffset(text);
+      const count = await call.client.admin.retryNow(topic, consumer, { ...cursor, signal: call.signal });
       await show(call, [{ topic, consumer, count }], () => [`messages that are due now: ${count}`]);
     },
   },
@@ -176,8 +178,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     usage: '<topic> <consumer> <offset>',
     doc: 'Lets a consumer go on without a message. That does not become a dead letter.',
     async run(call, topic, consumer, text) {
-      const { offset, isSentBack } = parseOffset(text);
-      await call.client.admin.skip(topic, consumer, offset, { isSentBack, signal: call.signal });
+      const { offset, isRedriven } = parseOffset(text);
+      await call.client.admin.skip(topic, consumer, offset, { isRedriven, signal: call.signal });
       await show(call, [{ topic, consumer, offset }], () => [`skipped: consumer=${consumer} offset=${offset}`]);
     },
   },
@@ -196,8 +198,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     usage: '<topic> <consumer> <place>',
     doc: 'Moves a consumer. If its program stores its own checkpoint, delete that first, and add --force.',
     options: ['force'],
-    async run(call, name, consumer, place) {
-      const to = parsePlace(place);
+    async run(call, name, consumer, cursor) {
+      const to = parsePosition(cursor);
       const moved = await (await open(call, name)).resetConsumer(consumer, to, {
         force: call.settings.force,
         signal: call.signal,
@@ -225,27 +227,27 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     async run(call, name, consumer) {
       const { signal } = call;
       const topic = await open(call, name);
-      const letters = topic.deadLetters(consumer);
+      const deadLetters = topic.deadLetters(consumer);
       const {
         firstOffset,
         nextOffset,
-        sentBackOffset = 0,
-      } = await letters.info({ signal }).catch((error) => {
+        redriveOffset = 0,
+      } = await deadLetters.info({ signal }).catch((error) => {
         throw error?.code === 'UNKNOWN_TOPIC'
           ? new ConfigurationError(
               withFields`the topic has no shared consumer of this name: topic=${name} consumer=${consumer}`,
             )
           : error;
       });
-      await printMessages(call, letters, { offset: Math.max(firstOffset, sentBackOffset) }, { offset: nextOffset });
+      await printMessages(call, deadLetters, { offset: Math.max(firstOffset, redriveOffset) }, { offset: nextOffset });
     },
   },
-  redeliver: {
+  redrive: {
     group: 'Consumers',
     usage: '<topic> <consumer>',
     doc: 'Sends the dead letters back to their consumer.',
     async run(call, name, consumer) {
-      const count = await (await open(call, name)).redeliver(consumer, { signal: call.signal });
+      const count = await (await open(call, name)).redrive(consumer, { signal: call.signal });
       await show(call, [{ topic: name, consumer, count }], () => [`dead letters sent back to ${consumer}: ${count}`]);
     },
   },
@@ -265,7 +267,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       await show(call, lost, () =>
         lost.length === 0
           ? [`nothing is damaged, so nothing was given up: topic=${name}`]
-          : lost.map((part) => `given up: ${partText(part)}`),
+          : lost.map((part) => `given up: ${formatCorruptRange(part)}`),
       );
     },
   },
@@ -273,8 +275,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     group: 'Rights',
     usage: '<caller> <rights> <topics>',
     doc: "Gives a key rights on a topic, or on all topics that match a pattern such as 'orders.*'.",
-    async run(call, caller, rights, topics) {
-      await call.client.admin.grant(caller, parseRights(rights), topics, { signal: call.signal });
+    async run(call, caller, permissions, topics) {
+      await call.client.admin.grant(caller, parsePermissions(permissions), topics, { signal: call.signal });
       await showGrants(call, caller);
     },
   },
@@ -282,8 +284,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     group: 'Rights',
     usage: '<caller> <rights> <topics>',
     doc: 'Takes rights out of a grant, and shows the grants that the key still has.',
-    async run(call, caller, rights, topics) {
-      await call.client.admin.revoke(caller, parseRights(rights), topics, { signal: call.signal });
+    async run(call, caller, permissions, topics) {
+      await call.client.admin.revoke(caller, parsePermissions(permissions), topics, { signal: call.signal });
       await showGrants(call, caller);
     },
   },
@@ -302,18 +304,18 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     group: 'Rights',
     usage: '<caller>',
     doc: 'Deletes the topics, consumers, dead letters and grants of a revoked key.',
-    options: ['heir', 'force'],
+    options: ['newOwner', 'force'],
     async run(call, caller) {
-      const { heir, force } = call.settings;
-      const removed = await call.client.admin.removeCaller(caller, { heir, force, signal: call.signal });
+      const { newOwner, force } = call.settings;
+      const removed = await call.client.admin.removeCaller(caller, { newOwner, force, signal: call.signal });
       const { topicCount, consumerCount, grantCount } = removed;
       if (topicCount + consumerCount + grantCount === 0) {
         call.warn(
           `the caller had no topic, consumer or grant: caller=${caller}. Compare the name with aeron-topics callers`,
         );
       }
-      await show(call, [{ caller, heir, ...removed }], () => [
-        `${heir === undefined ? 'deleted' : `passed on to ${heir}`}: topics=${topicCount} consumers=${consumerCount}`,
+      await show(call, [{ caller, newOwner, ...removed }], () => [
+        `${newOwner === undefined ? 'deleted' : `passed on to ${newOwner}`}: topics=${topicCount} consumers=${consumerCount}`,
         `revoked: grants=${grantCount}`,
       ]);
     },
@@ -362,7 +364,7 @@ async function why(call: ToolCall, topic?: string, name?: string): Promise<void>
 
 async function create(call: ToolCall, name: string): Promise<void> {
   const { client, signal } = call;
-  const settings = settingsOf(call.settings);
+  const settings = parseTopicSettings(call.settings);
   const wanted = checkedSettingsOf(settings);
   const topic = await client.topic(name, { ...settings, signal });
   const info = await topic.info({ signal });
@@ -388,12 +390,12 @@ async function create(call: ToolCall, name: string): Promise<void> {
  */
 async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   await show(call, [info], topicTable);
-  if (info.owner === '' || info.maxBytes === null || info.sentBackOffset !== undefined || call.settings.standby) {
+  if (info.owner === '' || info.maxBytes === null || info.redriveOffset !== undefined || call.settings.standby) {
     return;
   }
   const { topicDiskBytes } = (await call.client.status({ signal: call.signal })).diskLimits;
   if (info.maxBytes >= topicDiskBytes) {
-    const details = `maxBytes=${sizeText(info.maxBytes)} topicDiskBytes=${sizeText(topicDiskBytes)}`;
+    const details = `maxBytes=${formatHumanSize(info.maxBytes)} topicDiskBytes=${formatHumanSize(topicDiskBytes)}`;
     const advice = 'Lower --max-bytes, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskBytes SIZE';
     call.warn(
       `publishing will stop at the quota of a single publisher, before the topic reaches its size: ${details}. ${advice}`,
@@ -404,19 +406,19 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
 async function verify(call: ToolCall, name?: string): Promise<void> {
   const { client, signal } = call;
   const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
-  const damaged: string[] = [];
+  const corrupt: string[] = [];
   for (const topic of names) {
     const parts = await client.admin.verify(topic, { signal });
     await show(call, parts, () =>
       parts.length === 0
         ? [`intact: topic=${topic}`]
-        : parts.map((part) => `damaged: ${partText(part)}: ${part.problem}`),
+        : parts.map((part) => `damaged: ${formatCorruptRange(part)}: ${part.problem}`),
     );
-    damaged.push(...(parts.length > 0 ? [topic] : []));
+    corrupt.push(...(parts.length > 0 ? [topic] : []));
   }
-  if (damaged[0] !== undefined) {
-    const text = `no member has supplied a copy of the damaged parts: topics=${damaged}. ${damageAdvice(damaged[0])}`;
-    throw new CallError('MESSAGES_DAMAGED', text, { outcome: 'not-applied' });
+  if (corrupt[0] !== undefined) {
+    const text = `no member has supplied a copy of the damaged parts: topics=${corrupt}. ${corruptionAdvice(corrupt[0])}`;
+    throw new CallError('MESSAGES_CORRUPT', text, { outcome: 'not-applied' });
   }
 }
 
@@ -442,8 +444,8 @@ function show<Row>(call: ToolCall, rows: readonly Row[], linesOf: (rows: readonl
 async function printMessages(
   call: ToolCall,
   topic: Pick<Topic<unknown>, 'readBatches'>,
-  from: TopicPlace,
-  end: TopicPlace | undefined,
+  from: TopicPosition,
+  end: TopicPosition | undefined,
 ): Promise<void> {
   for await (const batch of topic.readBatches({ from, end, signal: call.signal })) {
     await show<Message<unknown>>(call, batch, (messages) => messages.map(messageLine));
@@ -462,7 +464,7 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
   const topic = typed ? await open(call, name) : ofBytes;
   const pending: Promise<unknown>[] = [];
   let lineCount = 0;
-  let confirmedCount = 0;
+  let acknowledgedCount = 0;
   let last = { offset: -1, isDuplicate: false };
   try {
     for await (const line of value === undefined ? call.input() : [value]) {
@@ -473,7 +475,7 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
         throw new ConfigurationError(withFields`${problem}: topic=${name}. ${advice}`);
       }
       const published = topic.publish(typed ? parseJson(line, lineCount) : line, { key, id }).then((result) => {
-        confirmedCount++;
+        acknowledgedCount++;
         last = result;
       });
       published.catch(() => undefined); // avoids an unhandled rejection; the promise is awaited later
@@ -485,18 +487,18 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
   } catch (error) {
     await Promise.allSettled(pending);
     if (value === undefined) {
-      (error as Error).message += `. Lines that were published: ${confirmedCount}`;
+      (error as Error).message += `. Lines that were published: ${acknowledgedCount}`;
     }
     throw error;
   }
   const result = {
-    count: last.isDuplicate ? 0 : confirmedCount,
+    count: last.isDuplicate ? 0 : acknowledgedCount,
     lastOffset: last.offset,
     isDuplicate: last.isDuplicate,
   };
   const text = last.isDuplicate
     ? `the topic has a message with this id already: offset=${last.offset}`
-    : `published: count=${confirmedCount}${confirmedCount === 0 ? '' : ` lastOffset=${last.offset}`}`;
+    : `published: count=${acknowledgedCount}${acknowledgedCount === 0 ? '' : ` lastOffset=${last.offset}`}`;
   await show(call, [result], () => [text]);
 }
 

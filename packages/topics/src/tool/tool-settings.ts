@@ -14,8 +14,8 @@ const callers = (action: string) =>
   });
 
 export const toolSettings = settingsTable({
-  peers: list({
-    property: 'aeron.topics.peers',
+  members: list({
+    property: 'aeron.topics.members',
     isBasic: true,
     doc: 'The members, as host:port with commas between them. A client needs only one that runs. Default: this machine.',
   }),
@@ -46,7 +46,7 @@ export const toolSettings = settingsTable({
   join: list({ doc: 'Members of a running server, which this one asks to add it.' }),
   standby: boolean({
     default: false,
-    doc: 'A member that joins does not vote. A client reads at the standby in --peers.',
+    doc: 'A member that joins does not vote. A client reads at the standby in --members.',
   }),
   health: text({ doc: 'The host:port for /health, /ready and /metrics.' }),
   ...gatewaySettings.rows,
@@ -73,7 +73,7 @@ export const toolSettings = settingsTable({
     default: false,
     doc: 'Each value is JSON, and is published for consumers that have a schema. A topic of values needs no such option.',
   }),
-  heir: text({ doc: 'The caller that gets the topics and consumers of a removed one, so that none is deleted.' }),
+  newOwner: text({ doc: 'The caller that gets the topics and consumers of a removed one, so that none is deleted.' }),
   force: boolean({
     default: false,
     doc: 'Deletes topics that other callers use, gives up messages that a member that is down may have, or resets a consumer whose own checkpoint you have deleted.',
@@ -94,7 +94,7 @@ export type ToolSettings = SettingsConfig<typeof toolSettings>;
 export type OptionName = keyof typeof toolSettings.rows;
 
 export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
-  peers: '--peers <addresses>',
+  members: '--members <addresses>',
   url: '--url <urls>',
   tokenFile: '--token-file <path>',
   allowInsecureToken: '--allow-insecure-token',
@@ -122,7 +122,7 @@ export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   key: '--key <key>',
   id: '--id <id>',
   typed: '--typed',
-  heir: '--heir <caller>',
+  newOwner: '--new-owner <caller>',
   force: '--force',
   catchupEndpoint: '--endpoint <host:port>',
   follow: '--follow',

@@ -52,15 +52,21 @@ async function connectAsMember(
   // These modules take several MiB. They are imported only here, so that a gateway that never connects saves them.
   const { DriverShutdownError } = await import('@aeron/client/internal');
   const { ClusterClient } = await import('@aeron/cluster/client');
-  const { formatIngressEndpoints, memberAt, membersOf, storedMembers } = await import('@aeron/cluster/internal');
+  const { formatIngressEndpoints, memberFromAddress, parseMemberAddresses, storedMembers } = await import(
+    '@aeron/cluster/internal'
+  );
   const { properties } = sources;
-  const { memberId, self, peers } = storedMembers(nodePlatform().files, properties['aeron.cluster.dir'] as string);
+  const {
+    memberId,
+    self,
+    members: peers,
+  } = storedMembers(nodePlatform().files, properties['aeron.cluster.dir'] as string);
   return ClusterClient.connect({
     aeronDirectoryName: properties['aeron.dir'],
     properties,
     clientName: `gateway-${memberId}`,
-    ingressEndpoints: formatIngressEndpoints(membersOf(peers)),
-    egressChannel: `aeron:udp?endpoint=${memberAt(0, self).ingressEndpoint.replace(/(?<=:)\d+$/, '0')}`,
+    ingressEndpoints: formatIngressEndpoints(parseMemberAddresses(peers)),
+    egressChannel: `aeron:udp?endpoint=${memberFromAddress(0, self).ingressEndpoint.replace(/(?<=:)\d+$/, '0')}`,
     credentialsSupplier: encodedCredentials && { encodedCredentials: () => encodedCredentials, onChallenge },
     errorHandler: (error) => {
       // A driver shutdown is not reported here, because the member itself reports why its driver has ended.

@@ -30,7 +30,7 @@ export type StandbyClient<S extends Shape> = StandbyCalls<S> & SessionHolder;
 /** The client of a service: `ClientOf<typeof ledger>`. */
 export type ClientOf<Service extends Definition> = ServiceClient<NonNullable<Service['shape']>>;
 
-export interface ClientPlan {
+export interface ClientParams {
   readonly open: (options: Pick<ClusterConnectOptions, 'connectTimeoutMs' | 'signal'>) => Promise<ClusterClient>;
   readonly nowMs: () => number;
   readonly timeoutMs: number;
@@ -47,27 +47,30 @@ export interface ClientPlan {
  *
  * @returns a `StandbyClient` in place of a `ServiceClient` if the session is with a standby.
  */
-export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan): Promise<ServiceClient<S>> {
-  const { signal, nowMs } = plan;
-  const deadlineMs = nowMs() + plan.timeoutMs;
+export async function openClient<S extends Shape>(rules: Rules, params: ClientParams): Promise<ServiceClient<S>> {
+  const { signal, nowMs } = params;
+  const deadlineMs = nowMs() + params.timeoutMs;
   let cluster: ClusterClient | undefined;
   try {
-    cluster = await plan.open({ signal, connectTimeoutMs: plan.timeoutMs });
+    cluster = await params.open({ signal, connectTimeoutMs: params.timeoutMs });
     const timeoutMs = Math.max(deadlineMs - nowMs(), cluster.config.settings.messageTimeoutNs / NS_PER_MS);
-    const givenTimeout = withFields`connectTimeoutMs=${plan.timeoutMs}`;
-    const transport = transportOf(cluster, plan);
-    cluster.hooks.reportOutagesTo(plan.outages && new OutageReport(transport.host, plan.outages));
-    return { ...(await createClient<S>(rules, transport, { signal, timeoutMs, givenTimeout })), cluster };
+    const givenTimeout = withFields`connectTimeoutMs=${params.timeoutMs}`;
+    const transport = transportOf(cluster, params);
+    cluster.hooks.reportOutagesTo(params.outages && new OutageReport(transport.host, params.outages));
+    return {
+      ...(await createClient<S>(rules, transport, { signal, timeoutMs, timeoutOptionText: givenTimeout })),
+      cluster,
+    };
   } catch (error) {
     await cluster?.close();
-    await plan.onClose?.();
+    await params.onClose?.();
     throw error;
   }
 }
 
 export function transportOf(
   cluster: ClusterClient,
-  { nowMs, batchLength, onClose }: Pick<ClientPlan, 'nowMs' | 'batchLength' | 'onClose'>,
+  { nowMs, batchLength, onClose }: Pick<ClientParams, 'nowMs' | 'batchLength' | 'onClose'>,
 ): CallTransport {
   const { errorHandler, platform, settings } = cluster.config;
   const { hooks } = cluster;
@@ -84,11 +87,11 @@ export function transportOf(
       },
       // This is a getter, because the Aeron client is replaced when its media driver has restarted.
       get turns() {
-        return cluster.aeron.waits.turns;
+        return cluster.aeron.waitSchedule.yielder;
       },
       report: errorHandler,
     },
-    isStandby: settings.readsStandby,
+    isStandby: settings.readFromStandby,
     batchLength,
     maxRequestBytes: () => hooks.maxMessageLength,
     incarnationId: () => cluster.incarnationId,

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 
 const SOURCES = dirname(__dirname);
 /** The gateway, the launchers and the tools are left out: they assemble nodes, and so need more of the cluster. */
-const FOLDERS = ['machine', 'topics', 'state', 'service', 'client'];
+const DIRECTORIES = ['machine', 'topics', 'state', 'service', 'client'];
 
 const PACKAGES = [
   '@aeron/base/internal',
@@ -61,8 +61,8 @@ function importsOf(path: string): { readonly name: string; readonly from: string
 }
 
 it('typed services and topics import only public names of the cluster, and the listed ones', () => {
-  const others = FOLDERS.flatMap((folder) =>
-    readdirSync(join(SOURCES, folder), { recursive: true }).map((name) => join(SOURCES, folder, `${name}`)),
+  const others = DIRECTORIES.flatMap((directory) =>
+    readdirSync(join(SOURCES, directory), { recursive: true }).map((name) => join(SOURCES, directory, `${name}`)),
   )
     .filter((name) => /(?<!\.test)\.ts$/.test(name) && !name.includes('fixtures'))
     .flatMap(importsOf)

@@ -8,12 +8,12 @@ import { socketDefaults } from '@aeron/cluster/internal';
 import type { NodeSources } from '@aeron/cluster/internal-launcher';
 import { allowedSpace, randomAeronDirectory } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
-import { type ErrorHandler, loggerOf, nodePlatform, passRecord } from '@aeron/core/internal';
+import { dispatchLogMessage, type ErrorHandler, loggerFromSink, nodePlatform } from '@aeron/core/internal';
 import type { MediaDriver } from '@aeron/driver';
 import { typedTermDefaults } from './term-defaults.ts';
 
 /** The options of a client that concern its driver. */
-interface DriverWishes {
+interface DriverRequirements {
   readonly securityKeyFile?: string | undefined;
   readonly securityPeersFile?: string | undefined;
   readonly properties?: NodeSources['properties'] | undefined;
@@ -31,21 +31,21 @@ export interface DriverLease {
 
 interface SharedDriver {
   readonly launched: Promise<MediaDriver>;
-  readonly users: Set<DriverWishes>;
+  readonly users: Set<DriverRequirements>;
 }
 
 const drivers = new Map<string, SharedDriver>();
 
 /** @throws what `MediaDriver.launch` throws. */
-export async function leaseDriver(wishes: DriverWishes): Promise<DriverLease> {
-  const user = { ...wishes };
-  const key = keyOf(user);
+export async function leaseDriver(requirements: DriverRequirements): Promise<DriverLease> {
+  const user = { ...requirements };
+  const key = driverKeyOf(user);
   const shared = drivers.get(key) ?? share(key, user);
   shared.users.add(user);
   const driver = await shared.launched;
   const release = async (): Promise<void> => {
     if (shared.users.size === 1 && shared.users.has(user)) {
-      forget(key, shared);
+      remove(key, shared);
       await driver.close(); // the last user stays in the set, so that it gets the errors from closing
     } else {
       shared.users.delete(user);
@@ -54,36 +54,40 @@ export async function leaseDriver(wishes: DriverWishes): Promise<DriverLease> {
   return { driver, release };
 }
 
-function keyOf({
+function driverKeyOf({
   securityKeyFile,
   securityPeersFile,
   properties = {},
   egressChannel,
   errorHandler,
   logger,
-}: DriverWishes) {
+}: DriverRequirements) {
   const variables = Object.entries(nodePlatform().host.environment).filter(([name]) => name.startsWith('AERON_'));
   const settings = [...variables, ...Object.entries(properties)].filter(([, value]) => value !== undefined).sort();
   const files = [securityKeyFile, securityPeersFile].map((path) => path && resolve(path));
   return JSON.stringify([files, settings, egressChannel, errorHandler === undefined, logger === undefined]);
 }
 
-function share(key: string, wishes: DriverWishes): SharedDriver {
-  const users = new Set<DriverWishes>();
-  const tellAll = (error: Error): void => {
+function share(key: string, requirements: DriverRequirements): SharedDriver {
+  const users = new Set<DriverRequirements>();
+  const notifyAll = (error: Error): void => {
     for (const handler of new Set(Array.from(users, ({ errorHandler }) => errorHandler))) {
       handler?.(error);
     }
   };
-  const logToAll = loggerOf((record) => {
+  const logToAll = loggerFromSink((record) => {
     const loggers = new Set(Array.from(users, ({ logger }) => logger));
-    return Promise.all(Array.from(loggers, async (logger) => logger && passRecord(logger, record)));
+    return Promise.all(Array.from(loggers, async (logger) => logger && dispatchLogMessage(logger, record)));
   });
   const shared = {
     users,
-    launched: launch({ ...wishes, logger: wishes.logger && logToAll, errorHandler: wishes.errorHandler && tellAll }),
+    launched: launch({
+      ...requirements,
+      logger: requirements.logger && logToAll,
+      errorHandler: requirements.errorHandler && notifyAll,
+    }),
   };
-  const onEnd = (): void => forget(key, shared);
+  const onEnd = (): void => remove(key, shared);
   // An error is ignored here, because the users get it from `launched` or through their error handlers. The next client
   // launches another driver.
   shared.launched.then(({ closed }) => closed.then(onEnd, onEnd), onEnd);
@@ -91,13 +95,13 @@ function share(key: string, wishes: DriverWishes): SharedDriver {
   return shared;
 }
 
-function forget(key: string, shared: SharedDriver): void {
+function remove(key: string, shared: SharedDriver): void {
   if (drivers.get(key) === shared) {
     drivers.delete(key);
   }
 }
 
-async function launch(options: DriverWishes): Promise<MediaDriver> {
+async function launch(options: DriverRequirements): Promise<MediaDriver> {
   const { securityKeyFile, securityPeersFile, properties = {}, errorHandler, egressChannel } = options;
   const platform = nodePlatform();
   const { host, files } = platform;

@@ -3,17 +3,22 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { ClusterClient, type ClusterConnectOptions, clusterClientSettings } from '@aeron/cluster/client';
-import { DEFAULT_ADDRESS, formatIngressEndpoints, membersOf, replyEndpointsOf } from '@aeron/cluster/internal';
+import {
+  DEFAULT_ADDRESS,
+  formatIngressEndpoints,
+  parseMemberAddresses,
+  replyEndpointsOf,
+} from '@aeron/cluster/internal';
 import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
 import {
   type Duration,
   isLoopback,
-  millisecondsOf,
   nodePlatform,
   realTime,
   resolveHost,
   resolveSettings,
   settingsTable,
+  toMilliseconds,
   withFields,
 } from '@aeron/core/internal';
 import type { MediaDriver } from '@aeron/driver';
@@ -45,7 +50,7 @@ export interface KeyFileOptions {
 }
 
 /** The options of {@link connect}. It also takes those of a `ClusterClient`. */
-export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby'> &
+export type ConnectOptions = Omit<ClusterConnectOptions, 'correlationIdOf' | 'readFromStandby'> &
   OutageOptions &
   KeyFileOptions & {
     /**
@@ -53,13 +58,13 @@ export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby
      * cluster. If the members' ports are published at addresses other than those given to `serve`, list the published
      * addresses of all members. Default: `aeron.cluster.ingress.endpoints`, or else `['localhost:9000']`.
      */
-    readonly peers?: readonly string[] | undefined;
+    readonly members?: readonly string[] | undefined;
     /** The time to keep trying while the cluster starts or elects a leader; default 30 s. */
     readonly connectTimeoutMs?: Duration | undefined;
   };
 
 /** The options of {@link connect} for a client that reads at a standby. */
-export type StandbyConnectOptions = Omit<ConnectOptions, 'peers' | 'ingressEndpoints'> & {
+export type StandbyConnectOptions = Omit<ConnectOptions, 'members' | 'ingressEndpoints'> & {
   /** The address of the standby, as given to `serve`. */
   readonly standby: string;
 };
@@ -85,7 +90,7 @@ export function connect<S extends Shape>(
  * Connects to a typed service. Unless `aeron` or `aeronDirectoryName` is given, it launches a media driver, which all
  * clients with the same keys and settings share.
  *
- *     await using client = await connect(ledger, { peers: ['a:9000', 'b:9000', 'c:9000'] });
+ *     await using client = await connect(ledger, { members: ['a:9000', 'b:9000', 'c:9000'] });
  *
  * @throws ConfigurationError; what `ClusterClient.connect` throws; CallError TIMEOUT if no version of the service
  * begins.
@@ -102,29 +107,29 @@ async function connectByUdp(
   service: Definition,
   { standby, onConnectionChange, ...options }: ConnectOptions & { readonly standby?: string },
 ): Promise<unknown> {
-  const others = options.peers ?? options.ingressEndpoints;
+  const others = options.members ?? options.ingressEndpoints;
   if (standby !== undefined && others !== undefined) {
     throw new ConfigurationError(
-      withFields`a client has either a standby or peers: standby=${standby} peers=${others}`,
+      withFields`a client has either a standby or members: standby=${standby} members=${others}`,
     );
   }
   const {
-    peers = standby === undefined ? undefined : [standby],
+    members = standby === undefined ? undefined : [standby],
     connectTimeoutMs = DEFAULT_TIMEOUT_MS,
     signal,
     ...rest
   } = options;
-  const timeoutMs = millisecondsOf('connectTimeoutMs', connectTimeoutMs);
+  const timeoutMs = toMilliseconds('connectTimeoutMs', connectTimeoutMs);
   const { securityKeyFile, securityPeersFile, ...given } = rest;
   const { aeron, aeronDirectoryName, properties } = given;
   const { environment } = (given.platform ?? nodePlatform()).host;
   const set = resolveSettings(addressSettings, { environment, properties: properties ?? {} });
-  const ownIngress = given.ingressEndpoints ?? (peers === undefined ? set.ingressEndpoints : undefined);
+  const ownIngress = given.ingressEndpoints ?? (members === undefined ? set.ingressEndpoints : undefined);
   const ownEgress = given.egressChannel ?? set.egressChannel;
-  const ingressEndpoints = ownIngress ?? formatIngressEndpoints(membersOf(peers ?? [DEFAULT_ADDRESS]));
+  const ingressEndpoints = ownIngress ?? formatIngressEndpoints(parseMemberAddresses(members ?? [DEFAULT_ADDRESS]));
   const replyEndpoints =
     given.replyEndpoints ??
-    ((ownIngress ?? ownEgress) === undefined ? replyEndpointsOf(peers ?? [DEFAULT_ADDRESS]) : set.replyEndpoints);
+    ((ownIngress ?? ownEgress) === undefined ? replyEndpointsOf(members ?? [DEFAULT_ADDRESS]) : set.replyEndpoints);
   const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
   const route = ownEgress === undefined ? await awaitRoute(endpoints, timeoutMs, signal) : undefined;
   const egressChannel = ownEgress ?? `aeron:udp?endpoint=${route?.address}:0`;
@@ -142,13 +147,13 @@ async function connectByUdp(
     ingressEndpoints,
     egressChannel,
     replyEndpoints,
-    readsStandby: standby !== undefined,
+    readFromStandby: standby !== undefined,
     ...(driver && { aeronDirectoryName: driver.aeronDirectoryName }),
   };
   return openClient(service.rules, {
     open: (attempt) =>
       ClusterClient.connect({ ...clientOptions, ...attempt }).catch((error) =>
-        Promise.reject(driver === undefined ? error : explainSilence(error, driver, peers ?? endpoints)),
+        Promise.reject(driver === undefined ? error : explainTimeout(error, driver, members ?? endpoints)),
       ),
     nowMs: realTime.nowMs,
     timeoutMs: route?.leftMs ?? timeoutMs,
@@ -163,7 +168,7 @@ async function connectByUdp(
  * Adds advice to a timeout in which no member has answered. A member does not answer a client that it does not trust,
  * and only this layer knows whether the client has a security key.
  */
-function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly string[]): unknown {
+function explainTimeout(error: unknown, { config }: MediaDriver, members: readonly string[]): unknown {
   if (!isAeronError(error, 'TIMEOUT') || error.fields['step'] !== 'AWAIT_INGRESS_CONNECTED') {
     return error;
   }
@@ -171,7 +176,7 @@ function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly
     config.securityKeyFile === undefined
       ? 'This client has no key, so members with keys ignore it'
       : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key names their cluster`;
-  const text = withFields`no member has answered: peers=${peers}. Check that they run at these addresses. ${aboutKeys}.`;
+  const text = withFields`no member has answered: members=${members}. Check that they run at these addresses. ${aboutKeys}.`;
   return new AeronError('TIMEOUT', withFields`${text}\nIn detail: ${error.message}`, { cause: error });
 }
 

@@ -15,11 +15,11 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
-import { messageOf, type Rules } from '@aeron/thin-client/internal';
-import { serveInputChecks } from '../gateway/plan/input-checks.ts';
-import { gatewayHeapMiB } from '../gateway/plan/limits.ts';
-import type { GatewayOptions } from '../gateway/plan/options.ts';
-import { type GatewayPlan, planGateway } from '../gateway/plan/plan.ts';
+import { errorMessageOf, type Rules } from '@aeron/thin-client/internal';
+import { type GatewayConfig, resolveGatewayConfig } from '../gateway/config/gateway-config.ts';
+import { serveInputChecks } from '../gateway/config/input-checks.ts';
+import { gatewayHeapMiB } from '../gateway/config/limits.ts';
+import type { GatewayOptions } from '../gateway/config/options.ts';
 
 /**
  * The default TCP port of a gateway is this far above the member's UDP port. So the member at `localhost:9000` has its
@@ -30,20 +30,20 @@ const RESTART_DELAY_MS = 1000;
 
 /** The data that is passed to the gateway's thread. */
 export interface GatewayData {
-  readonly plan: GatewayPlan;
+  readonly plan: GatewayConfig;
   readonly sources: NodeSources;
   /** The member's credentials, for a cluster with an authenticator. */
   readonly encodedCredentials: Uint8Array | undefined;
 }
 
 /** @throws ConfigurationError. */
-export function planMemberGateway(
+export function memberGatewayConfig(
   option: true | string | GatewayOptions,
   { self, sources, rules }: { readonly self: string; readonly sources: NodeSources; readonly rules: Rules },
-): GatewayPlan {
+): GatewayConfig {
   const { securityKeyFile, securityPeersFile } = resolveSettings(securitySettings, sources);
   const authenticatorOf = (given: NodeSources) => resolveSettings(sessionSettings, given).authenticatorSupplier;
-  return planGateway(option, {
+  return resolveGatewayConfig(option, {
     defaultPort: Number(/(?<=:)\d+$/.exec(self)?.[0]) + PORT_OFFSET,
     securityKeyFile,
     securityPeersFile,
@@ -68,7 +68,7 @@ export async function startGateway(
   const module = threadModule('gateway-thread', '../bin', import.meta.url);
   const handlers = { onError, logger, onFailure: () => undefined }; // `supervise` gets failures from `thread.closed`
   const heapMiB = gatewayHeapMiB(data.plan.maxConnections);
-  const start = (plan: GatewayPlan) =>
+  const start = (plan: GatewayConfig) =>
     startServerThread(nodePlatform(), { name: 'gateway', module, heapMiB, data: { ...data, plan } }, handlers);
   const endChecks = serveInputChecks(data.plan, rules);
   const first = await start(data.plan).catch((error) => {
@@ -90,7 +90,7 @@ export async function startGateway(
         await Promise.race([thread.closed, closing]);
         return await thread.close();
       } catch (cause) {
-        const text = `the gateway has failed, and starts again unless its member ends: ${messageOf(cause)}`;
+        const text = `the gateway has failed, and starts again unless its member ends: ${errorMessageOf(cause)}`;
         onError(new AeronError('CLUSTER', text, { cause }));
       }
       if ((await Promise.race([closing, realTime.sleep(RESTART_DELAY_MS, false)])) === 'closing') {

@@ -8,15 +8,15 @@ import type { ClusterClient } from '@aeron/cluster';
 import type { AeronCluster } from '@aeron/cluster/low-level';
 import type { RelayCode as CodecRelayCode, RelayEventFields } from '@aeron/codecs/internal-cluster';
 import { AeronError, isAeronError } from '@aeron/core';
-import { type CallErrorCode, messageOf } from '@aeron/thin-client/internal';
+import { type CallErrorCode, errorMessageOf } from '@aeron/thin-client/internal';
 import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/relay-dependencies.ts';
 
 /** A copy that the compiler checks. The import would make an unused gateway hold all codecs of the cluster. */
-const RelayCode: typeof CodecRelayCode = { OPENED: 0, REFUSED: 1, FULL: 2, CLOSED: 3, HELD: 4, RELEASED: 5 };
+const RelayCode: typeof CodecRelayCode = { OPENED: 0, REJECTED: 1, FULL: 2, CLOSED: 3, HELD: 4, RELEASED: 5 };
 const RETRY_DELAY_MS = 1000;
 const NO_LEADER = 'no leader has answered. A majority of the members must run and reach each other';
 const END_CODES: Readonly<Partial<Record<number, CallErrorCode>>> = {
-  [RelayCode.REFUSED]: 'UNAUTHENTICATED',
+  [RelayCode.REJECTED]: 'UNAUTHENTICATED',
   [RelayCode.FULL]: 'LIMIT_REACHED',
   [RelayCode.CLOSED]: 'SESSION_LOST',
 };
@@ -41,7 +41,7 @@ export class GatewayUpstream implements Upstream {
     this.#connecting = this.#tryConnect();
   }
 
-  get obstacle(): string | undefined {
+  get unavailableReason(): string | undefined {
     const state = this.#session?.state ?? 'CLOSED';
     if (state === 'CLOSED') {
       return `the gateway has no session with the cluster: ${this.#cause}`;
@@ -91,7 +91,7 @@ export class GatewayUpstream implements Upstream {
 
   #use(client: ClusterClient): void {
     this.#client = client;
-    client.on('message', ({ data }) => this.#listener.onAnswer(this.#session?.clusterSessionId ?? -1, data));
+    client.on('message', ({ data }) => this.#listener.onResponse(this.#session?.clusterSessionId ?? -1, data));
     client.on('sessionLost', ({ message }) => {
       this.#cause = message;
     });
@@ -110,7 +110,7 @@ export class GatewayUpstream implements Upstream {
   #onFailure(cause: unknown): void {
     // Clients get this text. A timeout's own text is replaced, because it has internal addresses, and advice that does
     // not apply to a member.
-    this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : messageOf(cause);
+    this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : errorMessageOf(cause);
     if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
       this.#hasReported = true;
       const text = `the gateway can't connect to its cluster, and keeps trying: ${this.#cause}`;
@@ -126,7 +126,7 @@ export class GatewayUpstream implements Upstream {
     this.#session = session;
     this.#hasReported = false;
     session.listenAsGateway({
-      onMessage: (sessionId, message) => this.#listener.onAnswer(sessionId, message),
+      onMessage: (sessionId, message) => this.#listener.onResponse(sessionId, message),
       onEvent: (event) => this.#onEvent(session, event),
     });
     this.#listener.onLeader(session.clusterSessionId, isNewSession);
@@ -143,7 +143,7 @@ export class GatewayUpstream implements Upstream {
     if (code === RelayCode.OPENED) {
       this.#listener.onOpened(connectionId, event.relayedSessionId);
     } else if (code === RelayCode.HELD || code === RelayCode.RELEASED) {
-      this.#listener.onHeld(detail, code === RelayCode.HELD);
+      this.#listener.onThrottled(detail, code === RelayCode.HELD);
     } else if (endCode !== undefined) {
       this.#listener.onClosed(connectionId, endCode, detail);
     }

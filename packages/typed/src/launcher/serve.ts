@@ -12,12 +12,11 @@ import {
   DEFAULT_ADDRESS,
   formatClusterMembers,
   isAddress,
-  memberAt,
-  membersOf,
+  memberFromAddress,
+  parseMemberAddresses,
   storedMembers,
 } from '@aeron/cluster/internal';
 import {
-  answerNodeProbes,
   ClusteredServiceContainer,
   closeInReverse,
   type NodeReporting,
@@ -26,6 +25,7 @@ import {
   type Part,
   type RunningNode,
   SNAPSHOT_DEFAULTS,
+  serveNodeProbes,
   startNodeThread,
   startRestartable,
   trimWhenIdle,
@@ -47,12 +47,12 @@ import {
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import type { Definition, Shape } from '@aeron/thin-client/internal';
 import type { ServiceClient } from '../client/open-client.ts';
-import type { GatewayOptions } from '../gateway/plan/options.ts';
+import type { GatewayOptions } from '../gateway/config/options.ts';
 import type { MemberCredentials } from '../service/announcer.ts';
 import { checkPatterns, type PatternCheckOptions } from '../service/schema-patterns.ts';
 import { createTypedService } from '../service/typed-service.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
-import { planMemberGateway, startGateway } from './gateway-thread.ts';
+import { memberGatewayConfig, startGateway } from './gateway-thread.ts';
 import { typedTermDefaults } from './term-defaults.ts';
 
 const DEFAULTS = {
@@ -98,7 +98,7 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions, Pattern
    * The addresses of the cluster's initial members, including `self`. All members must list them in the same order.
    * Default: this member alone. A member that already has data takes the list of members from its directory.
    */
-  readonly peers?: readonly string[] | undefined;
+  readonly members?: readonly string[] | undefined;
   /** The address of one or more members of a running cluster. A member with an empty directory asks them to add it. */
   readonly join?: string | readonly string[] | undefined;
   /**
@@ -126,7 +126,7 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions, Pattern
 const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
   directory: true,
   self: true,
-  peers: true,
+  members: true,
   join: true,
   standby: true,
   properties: true,
@@ -142,7 +142,7 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
 
 /** A member that this process runs. */
 export interface ServedMember<S extends Shape> extends AsyncDisposable {
-  /** For an initial member, the index of `self` in `peers`. */
+  /** For an initial member, the index of `self` in `memberAddresses`. */
   readonly memberId: number;
   /** Where its gateway listens, such as `http://localhost:9080`. Undefined without the option `gateway`. */
   readonly gatewayUrl: string | undefined;
@@ -164,23 +164,23 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
  * Runs one member of a typed service. It resolves when the member has started, which may be before there is a leader.
  * A member that joins first waits for its id.
  *
- *     await serve(ledger, { self: 'a:9000', peers: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
+ *     await serve(ledger, { self: 'a:9000', members: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
  *
  * @throws ConfigurationError, also for a schema with a regular expression that backtracks exponentially; AeronError
  * ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory; CLUSTER if the cluster refuses to add the
  * member.
  */
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
-  refuseUnknownOptions(options);
+  rejectUnknownOptions(options);
   await checkPatterns(service.rules, options);
-  const { self = DEFAULT_ADDRESS, peers = [self], gateway = false, credentialsSupplier } = options;
-  const sources = sourcesOf(options, self, peers);
+  const { self = DEFAULT_ADDRESS, members = [self], gateway = false, credentialsSupplier } = options;
+  const sources = sourcesOf(options, self, members);
   const { logger = standardLogger(resolveSettings(logSettings, sources)) } = options;
   const reporting = { logger, errorHandler: options.errorHandler };
   const serviceLogger = new ComponentLogger('service', logger);
   const errorHandler = serviceLogger.errorHandlerFor(reporting);
   const stored = () => storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
-  const plans = gateway === false ? [] : [planMemberGateway(gateway, { self, sources, rules: service.rules })];
+  const plans = gateway === false ? [] : [memberGatewayConfig(gateway, { self, sources, rules: service.rules })];
   let gatewayUrl: string | undefined;
   let node: RunningNode;
   preferArenas();
@@ -192,13 +192,13 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       service: createTypedService(service, { credentialsSupplier }),
       logger: withoutErrors(serviceLogger),
       errorHandler: (error) => {
-        if (!followsFromShutdown(error)) {
+        if (!isCausedByShutdown(error)) {
           errorHandler(error);
         }
       },
     });
   const member = await startRestartable(() => [
-    () => answerNodeProbes(options.health, sources, logger),
+    () => serveNodeProbes(options.health, sources, logger),
     async () => {
       node = await startMember(sources, reporting, launch);
       serviceLogger.memberId = stored().memberId;
@@ -216,7 +216,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       return { closed: started.closed, close: () => node.prepareClose().then(started.close) };
     }),
   ]).catch((error) => {
-    throw namingDirectory(error, options);
+    throw withDirectoryInError(error, options);
   });
   const clients = new Set<ServiceClient<S>>();
   const close = async (): Promise<void> => {
@@ -224,7 +224,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     await closeInReverse([member]); // ignores errors, because the promise `closed` rejects if the member fails
   };
   const aeronDirectoryName = sources.properties['aeron.dir'];
-  if (stored().peers.length === 1) {
+  if (stored().members.length === 1) {
     checkOwnRole(sources, errorHandler);
   }
   return {
@@ -234,7 +234,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     closed: member.closed.then(),
     async connect(more) {
       const client = await connect(service, {
-        peers: stored().peers,
+        members: stored().members,
         aeronDirectoryName,
         logger,
         errorHandler: more?.logger ? undefined : errorHandler,
@@ -257,7 +257,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
  * Replaces the error ACTIVE_DRIVER, which names only the media driver's directory. By default, that name is
  * derived from the data directory. So the real cause is that two members were given the same data directory.
  */
-function namingDirectory(error: unknown, { directory, properties }: ServeOptions): unknown {
+function withDirectoryInError(error: unknown, { directory, properties }: ServeOptions): unknown {
   if (!isAeronError(error, 'ACTIVE_DRIVER') || properties?.['aeron.dir'] !== undefined) {
     return error;
   }
@@ -281,9 +281,9 @@ function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
 
 /**
  * A misspelled option must be refused. Otherwise the member could run without its security keys, or alone without its
- * peers.
+ * members.
  */
-function refuseUnknownOptions(options: ServeOptions): void {
+function rejectUnknownOptions(options: ServeOptions): void {
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(OPTION_NAMES, name));
   if (unknown !== undefined) {
     const known = Object.keys(OPTION_NAMES).join(', ');
@@ -291,12 +291,12 @@ function refuseUnknownOptions(options: ServeOptions): void {
   }
 }
 
-function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]): NodeSources {
+function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonly string[]): NodeSources {
   const { directory, join, properties, securityKeyFile, securityPeersFile, standby } = options;
-  const members = membersOf(peers);
-  if (!peers.includes(self)) {
+  const members = parseMemberAddresses(memberAddresses);
+  if (!memberAddresses.includes(self)) {
     throw new ConfigurationError(
-      withFields`peers must list all members, also this one: self=${self} peers=${peers.join()}`,
+      withFields`members must list all members, also this one: self=${self} members=${memberAddresses.join()}`,
     );
   }
   if (typeof directory !== 'string' || directory === '') {
@@ -327,7 +327,7 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
       'aeron.cluster.dir': resolve(root, 'cluster'),
       ...Object.fromEntries(Object.entries(properties ?? {}).filter(([, value]) => value !== undefined)),
       'aeron.cluster.members': formatClusterMembers(members),
-      'aeron.cluster.member.id': String(peers.indexOf(self)),
+      'aeron.cluster.member.id': String(memberAddresses.indexOf(self)),
     },
   };
 }
@@ -340,14 +340,14 @@ function ingressEndpointsOf(addresses: readonly string[]): string {
   if (addresses.length === 0) {
     throw new ConfigurationError('join needs the address of at least one member: join=[]');
   }
-  return addresses.map((address) => memberAt(0, String(address)).ingressEndpoint).join();
+  return addresses.map((address) => memberFromAddress(0, String(address)).ingressEndpoint).join();
 }
 
 /**
  * Whether an error only says that the driver has shut down. The driver closes only when the member's thread ends. The
  * service may notice that first, but it is the thread that reports the real cause.
  */
-function followsFromShutdown(error: unknown): boolean {
+function isCausedByShutdown(error: unknown): boolean {
   return error instanceof DriverShutdownError || (error instanceof Error && error.cause instanceof DriverShutdownError);
 }
 
@@ -376,7 +376,7 @@ async function startMember(
     const service = await launch();
     services = [service];
     // Only a failure is handled, because the service also ends cleanly when its consensus module ends.
-    service.closed.catch((error) => followsFromShutdown(error) || onFailure(error));
+    service.closed.catch((error) => isCausedByShutdown(error) || onFailure(error));
   };
   const close = async (parts: readonly Part[]): Promise<void> => {
     // The node closes before the service. A leader needs its service for the leadership transfer, and would treat the

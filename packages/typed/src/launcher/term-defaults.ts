@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The default term lengths of a typed service and its clients. */
 import type { NodeSources } from '@aeron/cluster/internal-launcher';
-import { fittingTermLength } from '@aeron/codecs/internal';
+import { scaledTermLength } from '@aeron/codecs/internal';
 
 /**
  * A message may take an eighth of a term. With this term length, that is enough for the longest value of a typed call.
@@ -21,7 +21,7 @@ const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
  * @param totalSpace the bytes that the files of the driver's directory may take.
  */
 export function typedTermDefaults(totalSpace: number): NodeSources['properties'] {
-  const maxLength = fittingTermLength(totalSpace) ?? Number.POSITIVE_INFINITY;
+  const maxLength = scaledTermLength(totalSpace) ?? Number.POSITIVE_INFINITY;
   return {
     'aeron.term.buffer.length': String(Math.min(TYPED_TERM_LENGTH, maxLength)),
     'aeron.cluster.log.channel': `aeron:udp?term-length=${Math.min(TYPED_LOG_TERM_LENGTH, maxLength)}`,

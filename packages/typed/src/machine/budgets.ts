@@ -4,7 +4,7 @@
  * in units and not measured in time, so all members refuse the same calls.
  */
 
-import { assert, fail, mixText } from '@aeron/core/internal';
+import { assert, fail, mixHashString } from '@aeron/core/internal';
 import {
   CALL_ERRORS,
   type CallErrorCode,
@@ -13,7 +13,7 @@ import {
   encode,
   encodeOutcome,
   failure,
-  LONGEST_MESSAGE,
+  MAX_ERROR_MESSAGE_LENGTH,
   NIL,
   type Outcome,
   outcomeFields,
@@ -23,7 +23,7 @@ import {
 export const LOOKUP_WORK = 4;
 export const WRITE_WORK = 20;
 
-const STORED_REFUSALS = new Map(
+const STORED_REJECTIONS = new Map(
   Object.keys(CALL_ERRORS).map((code) => [code, encode(outcomeFields({ code, message: '' })).slice()]),
 );
 
@@ -39,19 +39,19 @@ export interface StoredOutcome {
 
 export interface Execution extends StoredOutcome {
   /** Set if the handler has thrown something other than a declared error. */
-  readonly defect?: { readonly thrown: unknown };
+  readonly handlerFailure?: { readonly thrown: unknown };
   /** Whether the call has passed the checks of its input and its caller, and its handler has begun. */
   readonly hasRun?: boolean;
   /** True if no handler has run, because an earlier call had the same idempotency key. */
-  readonly isRepeated?: boolean;
+  readonly isDuplicate?: boolean;
   /** The handler has published to a topic that is full. A later attempt can find room. */
-  readonly waitsForRoom?: boolean;
+  readonly waitsForCapacity?: boolean;
   /** Set if the outcome was packed for an idempotency key. */
   packed?: PackedOutcome;
 }
 
-export function refusal(code: CallErrorCode, message: string): StoredOutcome {
-  return { outcome: failure(code, message), length: 3 * LONGEST_MESSAGE };
+export function rejection(code: CallErrorCode, message: string): StoredOutcome {
+  return { outcome: failure(code, message), length: 3 * MAX_ERROR_MESSAGE_LENGTH };
 }
 
 /** The outcome of a command in the form in which it is sent. It is encoded once, for the answer and for the state. */
@@ -69,7 +69,7 @@ export interface PackedOutcome {
 export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
   const bytes = encodeOutcome(outcomeFields(outcome));
   const { code } = outcome;
-  return { code, bytes, length: code !== null && STORED_REFUSALS.has(code) ? length : bytes.length };
+  return { code, bytes, length: code !== null && STORED_REJECTIONS.has(code) ? length : bytes.length };
 }
 
 /**
@@ -77,7 +77,7 @@ export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
  * refusal, because the text can differ between the members.
  */
 export function storable({ code, bytes }: PackedOutcome): Uint8Array {
-  return code === null ? bytes : (STORED_REFUSALS.get(code) ?? bytes);
+  return code === null ? bytes : (STORED_REJECTIONS.get(code) ?? bytes);
 }
 
 /**
@@ -107,13 +107,13 @@ export class Rejection {
 
   constructor(result: StoredOutcome, dataHash = 0) {
     this.result = result;
-    this.hash = mixText(dataHash, result.outcome.code ?? fail('a rejection has no code'));
+    this.hash = mixHashString(dataHash, result.outcome.code ?? fail('a rejection has no code'));
   }
 }
 
 /** @throws Rejection. */
 export function reject(code: CallErrorCode, message: string, data?: unknown): never {
-  const { outcome, length } = refusal(code, message);
+  const { outcome, length } = rejection(code, message);
   throw new Rejection({ outcome: data === undefined ? outcome : { ...failure(code, message), data }, length });
 }
 
@@ -144,7 +144,7 @@ export class Work {
     if (this.total > this.#end) {
       const advice = 'Use an index, divide the work, or raise the limit. A migration can yield between its rows';
       const text = `the handler reads or writes too much at once: maxWork=${this.#limit}. ${advice}`;
-      throw new Rejection(refusal('LIMIT_REACHED', text));
+      throw new Rejection(rejection('LIMIT_REACHED', text));
     }
   }
 }

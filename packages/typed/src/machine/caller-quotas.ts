@@ -75,23 +75,23 @@ export class CallerQuotas {
   }
 }
 
-export function fullestOf(first: Usage, others: readonly Usage[]): Usage {
+export function highestUsageOf(first: Usage, others: readonly Usage[]): Usage {
   return others.reduce(
-    (fullest, each) => (each.used * fullest.limit > fullest.used * each.limit ? each : fullest),
+    (highest, each) => (each.used * highest.limit > highest.used * each.limit ? each : highest),
     first,
   );
 }
 
 /** Describes the usage of a resource, and what happens at its limit. Warnings and refusals both include this text. */
-export function usageText(resource: Resource, { identity, used, limit, details }: Usage): MessageText {
+export function formatUsage(resource: Resource, { identity, used, limit, details }: Usage): MessageText {
   const where = withFields`${identity === undefined ? '' : withFields` caller=${identity}`}${details === undefined ? '' : withFields` ${details}`}`;
   return withFields`name=${resource} used=${used} limit=${limit}${where}. At the limit, ${RESOURCES[resource].atLimit}`;
 }
 
 /** @throws Rejection LIMIT_REACHED. */
-export function requireRoom(resource: Resource, usage: Usage): void {
+export function requireCapacity(resource: Resource, usage: Usage): void {
   if (usage.used >= usage.limit) {
-    reject('LIMIT_REACHED', `a limit of the service is reached: ${usageText(resource, usage)}`);
+    reject('LIMIT_REACHED', `a limit of the service is reached: ${formatUsage(resource, usage)}`);
   }
 }
 
@@ -101,7 +101,10 @@ export function requireRoom(resource: Resource, usage: Usage): void {
  *
  * @param items the most urgent first.
  */
-export function inTurns<Item extends { readonly owner: string }>(items: readonly Item[], maxCount: number): Item[] {
+export function pickRoundRobin<Item extends { readonly owner: string }>(
+  items: readonly Item[],
+  maxCount: number,
+): Item[] {
   const counts = new Map<string, number>();
   const turns = items.map((item) => {
     const turn = counts.get(item.owner) ?? 0;

@@ -17,7 +17,7 @@ import type { RowLoader, Section } from './sections.ts';
  */
 export const MAX_DROPS_PER_STEP = 1000;
 /** The most keys to drop for one new key. Dropping this many of the shortest keys makes room for the longest one. */
-const MAX_DROPS_FOR_ROOM = 10_000;
+const MAX_EVICTIONS = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
 /**
@@ -90,9 +90,9 @@ export class IdempotencyKeys {
   }
 
   /** While the owner's quota is full, drops the scope's keys that are older than the guaranteed `keyTtlMs`. */
-  makeRoom(scope: KeyScope, nowMs: number, { keyTtlMs, keyMemoryBytes }: ServiceLimits): Usage {
+  evictForCapacity(scope: KeyScope, nowMs: number, { keyTtlMs, keyMemoryBytes }: ServiceLimits): Usage {
     const queue = this.#queues.get(idOfScope(scope));
-    for (let count = 0; queue !== undefined && count < MAX_DROPS_FOR_ROOM; count++) {
+    for (let count = 0; queue !== undefined && count < MAX_EVICTIONS; count++) {
       if (!(this.quotas.isFull(scope.owner, keyMemoryBytes) && this.#dropOldest(queue, nowMs - keyTtlMs))) {
         break;
       }
@@ -132,12 +132,12 @@ export class IdempotencyKeys {
    * Charges the message ids of a removed caller to the quota of its heir. The ids can't be dropped, because they must
    * detect duplicates until they expire.
    */
-  passOnIds(caller: string, heir: string): void {
+  transferIds(caller: string, newOwner: string): void {
     for (const account of [...this.#queues.values()].flatMap(({ hasIds, accounts }) => (hasIds ? accounts : []))) {
       if (account.owner === caller) {
         this.quotas.add(caller, -account.memoryLength);
-        this.quotas.add(heir, account.memoryLength);
-        account.owner = heir;
+        this.quotas.add(newOwner, account.memoryLength);
+        account.owner = newOwner;
       }
     }
   }

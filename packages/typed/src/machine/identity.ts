@@ -3,7 +3,7 @@
 
 import type { ClientSession } from '@aeron/cluster';
 import { MEMBER_PRINCIPAL } from '@aeron/cluster/internal';
-import { isName } from '@aeron/core/internal';
+import { isValidName } from '@aeron/core/internal';
 
 const identities = new WeakMap<ClientSession, string>();
 
@@ -16,7 +16,7 @@ export function identityOf(session: ClientSession): string {
   if (identity === undefined) {
     const bytes = Buffer.from(session.encodedPrincipal);
     const text = bytes.toString();
-    const isPlain = text === '' || (isName(text) && !text.startsWith('hex:') && bytes.equals(Buffer.from(text)));
+    const isPlain = text === '' || (isValidName(text) && !text.startsWith('hex:') && bytes.equals(Buffer.from(text)));
     identity = isPlain ? text : `hex:${bytes.toString('hex')}`;
     identities.set(session, identity);
   }

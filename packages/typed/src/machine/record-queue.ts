@@ -184,7 +184,7 @@ export class RecordQueue {
     const hash = localHashOf(keyLength);
     const length = HEADER_LENGTH + keyLength + value.length;
     const position = this.#tail;
-    this.#tail = behind(position, length);
+    this.#tail = positionAfter(position, length);
     while (pages.start + pages.list.length * PAGE_LENGTH < this.#tail) {
       pages.list.push(freePages.pop() ?? new DataView(new ArrayBuffer(PAGE_LENGTH)));
     }
@@ -226,7 +226,7 @@ export class RecordQueue {
       return false;
     }
     const length = recordLength(page.getInt32(offset + LENGTHS, true));
-    this.#head = behind(position, length);
+    this.#head = positionAfter(position, length);
     this.size--;
     if (position < this.#indexedEnd) {
       this.#indexedCount--;
@@ -269,7 +269,7 @@ export class RecordQueue {
 
   #indexNext(): void {
     const position = this.#indexedEnd;
-    this.#indexedEnd = behind(position, this.#pages.lengthAt(position));
+    this.#indexedEnd = positionAfter(position, this.#pages.lengthAt(position));
     this.#link(position);
     if (++this.#indexedCount > MAX_RECORDS_PER_BUCKET * this.#bucketCount) {
       this.#resize(1);
@@ -335,7 +335,7 @@ export class RecordQueue {
 }
 
 function* rowsOf(pages: Pages, head: number, tail: number): Generator<readonly [Uint8Array, StoredRecord]> {
-  for (let position = head; position < tail; position = behind(position, pages.lengthAt(position))) {
+  for (let position = head; position < tail; position = positionAfter(position, pages.lengthAt(position))) {
     yield [pages.keyAt(position), pages.recordAt(position)];
   }
 }
@@ -345,7 +345,7 @@ function recordLength(lengths: number): number {
 }
 
 /** The position of the record that follows one of this length. */
-function behind(position: number, length: number): number {
+function positionAfter(position: number, length: number): number {
   const end = position + length;
   const restLength = PAGE_LENGTH - (end & OFFSET_MASK);
   return restLength < HEADER_LENGTH ? end + restLength : end;

@@ -10,7 +10,7 @@
 import type { ClientSession, Cluster } from '@aeron/cluster';
 import { AeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
-import { answerFields, encode, failureText, type Outcome, PackedWriter } from '@aeron/thin-client/internal';
+import { encode, failureMessage, type Outcome, PackedWriter, responseFields } from '@aeron/thin-client/internal';
 import type { Execution, PackedOutcome } from './budgets.ts';
 
 /** One message to a client. */
@@ -31,20 +31,20 @@ export class Replies {
   readonly #writer = new PackedWriter();
   #requests: (() => void)[] = [];
   /** The first unexpected failure in the current log entry. `flush` reports it to the cluster. */
-  #defect: AeronError | undefined;
+  #handlerFailure: AeronError | undefined;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
-  answer(session: ClientSession, id: number | null, outcome: Outcome | undefined): void {
+  respond(session: ClientSession, id: number | null, outcome: Outcome | undefined): void {
     if (outcome !== undefined) {
-      const fields = answerFields(id, outcome);
+      const fields = responseFields(id, outcome);
       this.#messages.push({ session, fields, start: 0, end: 0, count: undefined, hasError: outcome.code !== null });
     }
   }
 
-  answerCommand(session: ClientSession, id: number | null, outcome: PackedOutcome | undefined): void {
+  respondToCommand(session: ClientSession, id: number | null, outcome: PackedOutcome | undefined): void {
     if (outcome !== undefined) {
       const start = this.#writer.length;
       this.#writer.addWithId(id, outcome.bytes);
@@ -82,7 +82,7 @@ export class Replies {
 
   /** Reports a call whose handler has thrown. */
   track(execution: Execution, name: string): Execution {
-    if (execution.defect !== undefined) {
+    if (execution.handlerFailure !== undefined) {
       this.requireSuccess(execution, `the call ${name} has failed`);
     }
     return execution;
@@ -92,18 +92,18 @@ export class Replies {
    * Records a failure unless the handler has succeeded. This is for a handler that may have no caller to receive its
    * errors.
    */
-  requireSuccess({ outcome, defect }: Execution, consequence: string): boolean {
+  requireSuccess({ outcome, handlerFailure }: Execution, consequence: string): boolean {
     if (outcome.code !== null) {
-      const text = withFields`${consequence}, and its changes are undone: ${failureText(outcome)}: code=${outcome.code}`;
-      this.#defect ??= new AeronError('CLUSTER', text, { cause: defect?.thrown });
+      const text = withFields`${consequence}, and its changes are undone: ${failureMessage(outcome)}: code=${outcome.code}`;
+      this.#handlerFailure ??= new AeronError('CLUSTER', text, { cause: handlerFailure?.thrown });
     }
     return outcome.code === null;
   }
 
   flush(): void {
-    if (this.#defect !== undefined) {
-      this.#cluster.reportFailure(this.#defect);
-      this.#defect = undefined;
+    if (this.#handlerFailure !== undefined) {
+      this.#cluster.reportFailure(this.#handlerFailure);
+      this.#handlerFailure = undefined;
     }
     const requests = this.#requests;
     this.#requests = [];

@@ -4,7 +4,7 @@
  * sections. A snapshot takes a cheap copy of each map, and encodes the copies while the service goes on.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { FORMATS, newerVersion, versionOfText, withFields } from '@aeron/core/internal';
+import { FORMATS, newerVersionError, parseFormatVersion, withFields } from '@aeron/core/internal';
 import { decodeAll, encode } from '@aeron/thin-client/internal';
 
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
@@ -70,7 +70,7 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
  * Throws the error for a snapshot with an unexpected format. A snapshot of another release is not damaged, so it must
  * not be repaired or replaced. For such a snapshot, the error terminates the service.
  */
-function refuseFormat(firstChunk: Uint8Array): never {
+function rejectFormat(firstChunk: Uint8Array): never {
   const [, format] = ANY_FORMAT.exec(Buffer.from(firstChunk).toString('latin1')) ?? [];
   if (format === undefined) {
     throw new AeronError(
@@ -78,7 +78,7 @@ function refuseFormat(firstChunk: Uint8Array): never {
       withFields`the snapshot is not from a typed service: expectedFormat=${FORMAT}`,
     );
   }
-  const cause = newerVersion(FORMATS.typedSnapshot, versionOfText(FORMATS.typedSnapshot, format));
+  const cause = newerVersionError(FORMATS.typedSnapshot, parseFormatVersion(FORMATS.typedSnapshot, format));
   const details = withFields`format=${format} expectedFormat=${FORMAT}`;
   throw new AgentTerminationError(
     withFields`another release has written the snapshot: ${details}. Install that release again`,
@@ -105,7 +105,7 @@ export async function readSections(
   let isComplete = false;
   for await (const { data } of chunks) {
     if (chunkCount++ === 0 && !start.equals(data.subarray(1, 1 + start.length))) {
-      refuseFormat(data);
+      rejectFormat(data);
     }
     parts.push(Buffer.from(data.subarray(1)));
     for (const record of data[0] === COMPLETE[0] ? decodeAll(Buffer.concat(parts.splice(0))) : []) {

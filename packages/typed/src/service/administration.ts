@@ -19,7 +19,7 @@ import { checkpointOf, Executor, type RequestDependencies } from './executor.ts'
 import { announcedVersions, requireRules } from './versions.ts';
 
 /** @returns a failure unless the session may make this built-in call. */
-export function permissionOf(dependencies: RequestDependencies, session: ClientSession, name: BuiltInName): Outcome {
+export function checkPermission(dependencies: RequestDependencies, session: ClientSession, name: BuiltInName): Outcome {
   return dependencies.replies.track(checkRequest(dependencies, session, name, true), 'of a permission').outcome;
 }
 
@@ -31,7 +31,7 @@ export function setLimit(
   { name, limitBytes }: SetLimit,
 ): Outcome {
   const { scalars } = dependencies.state;
-  const permission = permissionOf(dependencies, session, 'setLimit');
+  const permission = checkPermission(dependencies, session, 'setLimit');
   const problem = limitProblem(name, limitBytes);
   if (permission.code !== null) {
     return permission;

@@ -11,13 +11,13 @@ import { type Membership, membershipOf } from '@aeron/cluster/internal';
 import { AeronCluster, AsyncConnect, resolveClusterClientOptions } from '@aeron/cluster/low-level';
 import { AeronError, isAeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
-import { ANNOUNCE, encode, messageOf, requestFields } from '@aeron/thin-client/internal';
+import { ANNOUNCE, encode, errorMessageOf, requestFields } from '@aeron/thin-client/internal';
 import type { ServiceState } from '../state/service-state.ts';
 import type { NextVersion } from './versions.ts';
 
 const RETRY_DELAY_NS = 1e9;
 /** This many timeouts are not reported, because an ordinary election can cause them. */
-const QUIET_TIMEOUTS = 3;
+const UNREPORTED_TIMEOUTS = 3;
 
 /** The credentials of a member, for a cluster with an authenticator. */
 export interface MemberCredentials {
@@ -36,7 +36,7 @@ export class Announcer {
   readonly #credentials: MemberCredentials;
   #membership: ResolvedMembership | undefined;
   /** The members from which `#membership` was made. */
-  #greeted: Cluster['greetedMembers'];
+  #knownMembers: Cluster['announcedMembers'];
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
   /** The announcement that was sent to the current leader. */
@@ -63,15 +63,15 @@ export class Announcer {
   /** @returns the work count. */
   poll(next: NextVersion, nowNs: number): number {
     try {
-      const greeted = this.#cluster.greetedMembers;
-      if (greeted !== this.#greeted) {
-        this.#greeted = greeted;
+      const knownMembers = this.#cluster.announcedMembers;
+      if (knownMembers !== this.#knownMembers) {
+        this.#knownMembers = knownMembers;
         this.#membership = undefined;
         this.#dueNs = nowNs;
         this.close();
       }
       if (this.#membership === undefined) {
-        this.#membership = nowNs < this.#dueNs || greeted === undefined ? undefined : this.#resolve();
+        this.#membership = nowNs < this.#dueNs || knownMembers === undefined ? undefined : this.#resolve();
         return 0;
       }
       return this.#session === undefined
@@ -142,9 +142,9 @@ export class Announcer {
   }
 
   #report({ version, featureLevel }: NextVersion, cause: unknown): void {
-    if (!this.#isReported && (++this.#failureCount > QUIET_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
+    if (!this.#isReported && (++this.#failureCount > UNREPORTED_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
       this.#isReported = true;
-      const text = withFields`this member can't announce its code, and keeps trying: version=${version} featureLevel=${featureLevel}: ${messageOf(cause)}`;
+      const text = withFields`this member can't announce its code, and keeps trying: version=${version} featureLevel=${featureLevel}: ${errorMessageOf(cause)}`;
       this.#cluster.context.onError(new AeronError('SERVICE_NOT_ANNOUNCED', text, { cause }));
     }
   }

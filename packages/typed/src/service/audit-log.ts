@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Logs the built-in commands by which a caller changes rights or deletes a topic. Each member logs them. */
 import type { Cluster } from '@aeron/cluster';
-import { CallerRecords, describeFields, type LogCode, printable } from '@aeron/core/internal';
+import { CallerLogLimiter, describeFields, type LogCode, printable } from '@aeron/core/internal';
 import type { Execution } from '../machine/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import type { BuiltInCall } from './request-listener.ts';
@@ -15,15 +15,19 @@ interface AuditRow {
   readonly isOfAdmin?: true;
 }
 
-const GRANT = { code: 'RIGHTS_CHANGED', fields: ['caller', 'rights', 'topics'], isOfAdmin: true } as const;
-const ACCESS: AuditRow = { code: 'RIGHTS_CHANGED', text: 'the access to a topic is set', fields: ['topic', 'access'] };
+const GRANT = { code: 'PERMISSIONS_CHANGED', fields: ['caller', 'rights', 'topics'], isOfAdmin: true } as const;
+const ACCESS: AuditRow = {
+  code: 'PERMISSIONS_CHANGED',
+  text: 'the access to a topic is set',
+  fields: ['topic', 'access'],
+};
 
 const AUDITED = new Map<string, AuditRow>([
   ['aeron.grant', { ...GRANT, text: 'rights are granted' }],
   ['aeron.revoke', { ...GRANT, text: 'rights are revoked' }],
   [
     'aeron.removeCaller',
-    { ...GRANT, text: 'a caller is removed', fields: ['caller', 'heir', 'grantCount', 'topicCount'] },
+    { ...GRANT, text: 'a caller is removed', fields: ['caller', 'newOwner', 'grantCount', 'topicCount'] },
   ],
   ['aeron.create', ACCESS],
   ['aeron.configure', ACCESS],
@@ -34,7 +38,7 @@ const AUDITED = new Map<string, AuditRow>([
 export class AuditLog {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
-  readonly #records = new CallerRecords();
+  readonly #records = new CallerLogLimiter();
   #unloggedCount = 0;
 
   constructor(cluster: Cluster, state: ServiceState) {

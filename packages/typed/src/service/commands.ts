@@ -2,28 +2,28 @@
 /** Applies each command exactly once. It stores the answer, and sends that again if the client repeats the command. */
 
 import type { ClientSession } from '@aeron/cluster';
-import { continueCrc32 } from '@aeron/cluster/internal';
-import { mixText } from '@aeron/core/internal';
+import { updateCrc32 } from '@aeron/cluster/internal';
+import { mixHashString } from '@aeron/core/internal';
 import {
-  ANSWER_HEADER_LENGTH,
   COMMAND,
   type Command,
   decodeRequest,
+  errorMessageOf,
   FrozenCopier,
-  idOf,
   inputSizeProblem,
   isBuiltInCommand,
   isList,
   MAX_LIST_COUNT,
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
-  messageOf,
+  RESPONSE_HEADER_LENGTH,
+  responseIdOf,
 } from '@aeron/thin-client/internal';
 import {
   type Execution,
   type PackedOutcome,
   packed,
-  refusal,
+  rejection,
   restored,
   type StoredOutcome,
   storable,
@@ -36,20 +36,20 @@ import { applyStep } from '../topics/service/sink-step.ts';
 import type { RequestDependencies } from './executor.ts';
 import { callOf, type RequestListener } from './request-listener.ts';
 import { PUBLISH, type TopicCalls } from './topic-calls.ts';
-import { forgotten, INVALID_MESSAGE } from './validation.ts';
+import { clientExpired, INVALID_MESSAGE } from './validation.ts';
 
 /**
  * The work budget of a list of commands, as a multiple of `maxWork`. Once it is used up, the remaining commands of the
  * list are refused.
  */
 const COMMANDS_OF_WORK = 2;
-const INVALID = refusal('INVALID_MESSAGE', INVALID_MESSAGE.message);
-const SKIPPED = refusal(
+const INVALID = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
+const SKIPPED = rejection(
   'HANDLER_FAILED',
   'the service hung on the message with this call, so an operator had it skipped',
 );
-const EXHAUSTED = refusal('NOT_STARTED', 'the commands before it in the same message have done too much work');
-const copier = new FrozenCopier('result', continueCrc32);
+const EXHAUSTED = rejection('NOT_STARTED', 'the commands before it in the same message have done too much work');
+const copier = new FrozenCopier('result', updateCrc32);
 
 export class Commands {
   /** Set when the handler of a command runs. `Requests` resets it for each message. */
@@ -71,7 +71,7 @@ export class Commands {
    */
   onCommand(session: ClientSession, id: number | null, command: Command | undefined): void {
     const outcome = command === undefined ? packed(INVALID) : this.#apply(session, command);
-    this.#dependencies.replies.answerCommand(session, id, outcome);
+    this.#dependencies.replies.respondToCommand(session, id, outcome);
   }
 
   /** A message with a list of commands. Their answers are sent in lists too. */
@@ -80,24 +80,24 @@ export class Commands {
     const { work } = state;
     const workEnd = work.total + COMMANDS_OF_WORK * executor.rules.limits.maxWork;
     let list: Reply | undefined;
-    let room = 0;
+    let capacity = 0;
     for (const message of messages) {
       const request = decodeRequest(message);
       // A publish is never refused for lack of work budget, because a retry would put it out of order. Its length
       // already limits its work.
-      const refused =
+      const rejected =
         work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : EXHAUSTED;
-      const stored = request?.type === COMMAND ? this.#apply(session, request, refused) : packed(INVALID);
+      const stored = request?.type === COMMAND ? this.#apply(session, request, rejected) : packed(INVALID);
       // Once the work budget is used up, a stored answer is not sent if it is long. The client repeats that command
       // later.
-      if (stored !== undefined && (refused === undefined || stored.length <= MAX_LIST_LENGTH)) {
+      if (stored !== undefined && (rejected === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
-        room -= ANSWER_HEADER_LENGTH + stored.length;
-        if (list === undefined || room < 0) {
+        capacity -= RESPONSE_HEADER_LENGTH + stored.length;
+        if (list === undefined || capacity < 0) {
           list = replies.beginList(session);
-          room = MAX_LIST_LENGTH - ANSWER_HEADER_LENGTH - stored.length;
+          capacity = MAX_LIST_LENGTH - RESPONSE_HEADER_LENGTH - stored.length;
         }
-        replies.addToList(list, request?.type === COMMAND ? request.id : idOf(message), stored);
+        replies.addToList(list, request?.type === COMMAND ? request.id : responseIdOf(message), stored);
       }
     }
   }
@@ -110,28 +110,28 @@ export class Commands {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
       const request = decodeRequest(each);
       const stored = request?.type === COMMAND ? this.#apply(session, request, SKIPPED) : packed(SKIPPED);
-      this.#dependencies.replies.answerCommand(session, idOf(each), stored);
+      this.#dependencies.replies.respondToCommand(session, responseIdOf(each), stored);
     }
   }
 
   /**
-   * @param refused if given, the command does not run, and this is its outcome.
+   * @param rejected if given, the command does not run, and this is its outcome.
    * @returns undefined for a late repetition of a command whose client no longer waits for the answer.
    */
-  #apply(session: ClientSession, command: Command, refused?: StoredOutcome): PackedOutcome | undefined {
+  #apply(session: ClientSession, command: Command, rejected?: StoredOutcome): PackedOutcome | undefined {
     const { id, clientId, secret, oldestPendingId, idempotencyKey: key, step, name, input } = command;
     const { executor, replies, state } = this.#dependencies;
     const { clients, keys } = state;
     const { nowMs, rules } = executor;
     const identity = identityOf(session);
-    const client = clients.onCommand(clientId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId, nowMs);
+    const client = clients.onCommand(clientId, identity, secret, rejected === EXHAUSTED ? 0 : oldestPendingId, nowMs);
     if (client === undefined) {
-      return packed(refusal('CLIENT_FORGOTTEN', forgotten(clientId).message));
+      return packed(rejection('CLIENT_EXPIRED', clientExpired(clientId).message));
     }
     if (id < client.oldestPendingId) {
       return undefined;
     }
-    const stored = clients.answerOf(client, id);
+    const stored = clients.responseOf(client, id);
     if (stored !== undefined) {
       return restored(stored);
     }
@@ -148,7 +148,7 @@ export class Commands {
         ? executor.apply('commands', name, input, identity)
         : this.#applyOnce(identity, key, name, input);
     };
-    const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
+    const execution = this.#listener.run(call, rejected === undefined ? apply : () => rejected);
     this.hasRun ||= execution.hasRun === true;
     // Refusals are stored too. Otherwise a second copy could succeed after the client was told "not applied".
     const outcome = execution.packed ?? packed(execution);
@@ -166,14 +166,14 @@ export class Commands {
     const { rules, nowMs } = executor;
     const problem = inputSizeProblem(input, rules.limits.maxInputValues);
     if (problem !== undefined) {
-      return refusal('INVALID_INPUT', problem);
+      return rejection('INVALID_INPUT', problem);
     }
     try {
       copier.copy(input, 'input', MAX_VALUE_LENGTH);
     } catch (error) {
-      return refusal('INVALID_INPUT', messageOf(error));
+      return rejection('INVALID_INPUT', errorMessageOf(error));
     }
-    const callHash = mixText(copier.hash, name);
+    const callHash = mixHashString(copier.hash, name);
     const scope = { owner: identity };
     const first = keys.get(scope, key);
     if (first !== undefined) {
@@ -181,16 +181,16 @@ export class Commands {
         ? {
             outcome: unpacked(first.outcome),
             length: first.outcome.length,
-            isRepeated: true,
+            isDuplicate: true,
             packed: restored(first.outcome),
           }
-        : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
+        : rejection('KEY_REUSED', `another call has used the key: key=${key}`);
     }
     const { keyMemoryBytes, keyTtlMs } = rules.limits;
-    const usage = keys.makeRoom(scope, nowMs, rules.limits);
+    const usage = keys.evictForCapacity(scope, nowMs, rules.limits);
     if (usage.used >= usage.limit) {
       const details = `keyMemoryBytes=${keyMemoryBytes} keyTtlMs=${keyTtlMs}`;
-      return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${details}`);
+      return rejection('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${details}`);
     }
     const execution = executor.apply('commands', name, input, identity);
     // The idempotency key is not stored if the handler has not run, or if the call has hit a limit or a full disk. The

@@ -11,7 +11,7 @@ export interface ClusterValues {
   random(): number;
 }
 
-const refuse = (name: string, advice: string) => (): never => {
+const reject = (name: string, advice: string) => (): never => {
   throw new AeronError(
     'CLUSTER_CALL_NOT_ALLOWED',
     `${name} is not possible in a handler, because members would differ: ${advice}`,
@@ -28,8 +28,8 @@ const ClusterDate = new Proxy(Date, {
   apply: (target) => new target(clusterNow()).toString(),
   get: (target, key) => (key === 'now' ? clusterNow : Reflect.get(target, key)),
 });
-const noRandomUuid = refuse('crypto.randomUUID()', 'pass the id as input');
-const noRandomValues = refuse('crypto.getRandomValues()', 'pass the bytes as input');
+const noRandomUuid = reject('crypto.randomUUID()', 'pass the id as input');
+const noRandomValues = reject('crypto.getRandomValues()', 'pass the bytes as input');
 const webCrypto = globalThis.crypto;
 const exempted = new WeakSet<object>();
 

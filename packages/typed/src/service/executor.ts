@@ -2,16 +2,18 @@
 /** Runs the handlers of one version. Changes, events, messages and timers take effect together, or not at all. */
 
 import type { Cluster } from '@aeron/cluster';
-import { continueCrc32, DISK_EXHAUSTED, DISK_OK, deadlineOf, type Moment, nowMsOf } from '@aeron/cluster/internal';
-import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from '@aeron/core';
-import { isName, mix, mixText, withFields } from '@aeron/core/internal';
+import { DISK_EXHAUSTED, DISK_OK, deadlineOf, type EntryTime, nowMsOf, updateCrc32 } from '@aeron/cluster/internal';
+import { AeronError, AgentTerminationError, type Duration, toMilliseconds } from '@aeron/core';
+import { isValidName, mixHashString, mixHashWord, withFields } from '@aeron/core/internal';
 import {
-  checkpointText,
+  type EffectiveRules,
   EVENTS_TOPIC,
   encode,
   encodeRecord,
   endingWith,
+  errorMessageOf,
   FrozenCopier,
+  formatCheckpoint,
   type Handler,
   type HandlerKind,
   inputSizeProblem,
@@ -19,28 +21,26 @@ import {
   MAX_KEY_LENGTH,
   MAX_RECORD_LENGTH,
   MAX_VALUE_LENGTH,
-  messageOf,
   NO_HEADERS,
   type Outcome,
   type Permission,
   type Rules,
-  type RulesInForce,
-  refuseUnknown,
+  rejectUnknown,
   type Schema,
   storedInputOf,
   validate,
-  withLimitsInForce,
+  withEffectiveLimits,
 } from '@aeron/thin-client/internal';
-import { type Execution, Rejection, refusal, reject, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
+import { type Execution, Rejection, reject, rejection, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { Replies } from '../machine/replies.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
-import { claimServiceTopics, requireRoomToPublish, serviceRecordOf } from '../topics/service/service-topics.ts';
+import { claimServiceTopics, requirePublishCapacity, serviceRecordOf } from '../topics/service/service-topics.ts';
 import type { TimeEstimate } from '../topics/service/time-estimate.ts';
-import type { PermissionQuestion, TopicHost } from '../topics/service/topic-host.ts';
+import type { PermissionCheck, TopicHost } from '../topics/service/topic-host.ts';
 import { isTopicFull } from '../topics/store/retention.ts';
 import { type ClusterValues, runDeterministically } from './deterministic-globals.ts';
-import { requireTimelyEnd, validInputOf } from './valid-input.ts';
+import { requireWithinTimeout, validInputOf } from './valid-input.ts';
 
 /** A migration gives up the thread after this much work, which takes a few milliseconds. */
 const STEP_WORK = 30_000;
@@ -49,16 +49,16 @@ const EMIT_NAMES = ['key'];
 const NO_ACTIONS: Effects['actions'] = [];
 /** The handler of a timer may exceed the memory limit for rows by this factor, because a timer that fails is lost. */
 const TIMER_ALLOWANCE = 1.25;
-const copier = new FrozenCopier('state', continueCrc32);
+const copier = new FrozenCopier('state', updateCrc32);
 const inputCopier = new FrozenCopier('handler');
-const resultCopier = new FrozenCopier('result', continueCrc32);
+const resultCopier = new FrozenCopier('result', updateCrc32);
 /**
  * What a permission of `allow` gets in the place of an input. `allow` refuses a function with a second parameter, but
  * can't see one with a default. Such a permission must fail, and not decide by that default.
  */
-const NO_INPUT = new Proxy({}, { get: refuseRead, has: refuseRead, ownKeys: refuseRead });
+const NO_INPUT = new Proxy({}, { get: rejectRead, has: rejectRead, ownKeys: rejectRead });
 
-function refuseRead(): never {
+function rejectRead(): never {
   throw new TypeError('this permission runs before the schema, so it gets no input. Use allowInput');
 }
 
@@ -91,7 +91,7 @@ export interface RequestDependencies extends ExecutorDependencies {
 }
 
 export class Executor implements TopicHost {
-  readonly rules: RulesInForce;
+  readonly rules: EffectiveRules;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #replies: Replies;
@@ -109,7 +109,7 @@ export class Executor implements TopicHost {
 
   /** @param tables the tables of the state, or the copy on which this version's migration runs. */
   constructor({ cluster, state, replies }: ExecutorDependencies, rules: Rules, tables = state.tables) {
-    this.rules = withLimitsInForce(rules, state.scalars);
+    this.rules = withEffectiveLimits(rules, state.scalars);
     this.#cluster = cluster;
     this.#state = state;
     this.#replies = replies;
@@ -124,7 +124,7 @@ export class Executor implements TopicHost {
     const effects = {
       emit: (name: string, data: unknown, options?: { key?: string }) => this.#emit(name, data, options),
       publish: (topic: string, value: unknown, options?: object) => this.#publish(topic, value, options),
-      after: (delayMs: Duration) => this.#after(millisecondsOf('delayMs', delayMs)),
+      after: (delayMs: Duration) => this.#after(toMilliseconds('delayMs', delayMs)),
       cancel: (timerId: number) => this.#cancel(timerId),
     };
     this.#context = contextOf({ ...common, ...effects, fail }, { caller, nowMs: values.nowMs });
@@ -134,7 +134,7 @@ export class Executor implements TopicHost {
     return nowMsOf(this.#cluster);
   }
 
-  get moment(): Moment {
+  get entryContext(): EntryTime {
     return { nowMs: this.nowMs, logPosition: this.#cluster.logPosition };
   }
 
@@ -154,7 +154,7 @@ export class Executor implements TopicHost {
       const run = () => this.#call(handler, this.#context, input, isCommand ? name : undefined);
       execution = success(this.#run(caller, run));
       if (isCommand) {
-        this.#requireRoomForEvents();
+        this.#requireEventCapacity();
       }
       const growthLength = tables.heapBytes - heapBytes + ((this.#effects as Effects | undefined)?.timerLength ?? 0);
       if (this.#state.scalars.diskLevel !== DISK_OK) {
@@ -162,10 +162,10 @@ export class Executor implements TopicHost {
       }
       const topicNames = (this.#effects as Effects | undefined)?.topicNames;
       if (topicNames !== undefined) {
-        requireRoomToPublish(this.#state.topics, topicNames, caller, this.rules);
+        requirePublishCapacity(this.#state.topics, topicNames, caller, this.rules);
       }
       if (growthLength > 0) {
-        this.#requireRoomForRows(isCommand ? 1 : TIMER_ALLOWANCE);
+        this.#requireRowCapacity(isCommand ? 1 : TIMER_ALLOWANCE);
       }
     } catch (thrown) {
       tables.rollBack();
@@ -173,8 +173,8 @@ export class Executor implements TopicHost {
     }
     this.#addToResultHash(resultCopier.hash);
     tables.commit();
-    for (const act of (this.#effects as Effects | undefined)?.actions ?? NO_ACTIONS) {
-      act();
+    for (const action of (this.#effects as Effects | undefined)?.actions ?? NO_ACTIONS) {
+      action();
     }
     return execution;
   }
@@ -203,8 +203,8 @@ export class Executor implements TopicHost {
     this.#addToResultHash(0);
     state.tables = tables;
     claimServiceTopics(state.topics, this); // comes first, because the effects may publish to these topics
-    for (const [index, act] of this.#effects?.actions.entries() ?? []) {
-      act();
+    for (const [index, action] of this.#effects?.actions.entries() ?? []) {
+      action();
       if ((index + 1) % EFFECTS_PER_STEP === 0) {
         yield this.#replies.flush();
       }
@@ -240,14 +240,14 @@ export class Executor implements TopicHost {
       for (let later: Rules | undefined = newest; later && later.version > this.rules.version; later = later.previous) {
         const { schema = handler.schema } = later.commands.get(name) ?? {};
         if (schema !== handler.schema) {
-          requireTimelyEnd(this.#cluster.aeron.platform.host, schema, input, later.limits.maxInputValues);
+          requireWithinTimeout(this.#cluster.aeron.platform.host, schema, input, later.limits.maxInputValues);
         }
       }
     });
   }
 
   /** Tries a command on the leader alone, and undoes it. @returns whether it frees space, and stores no message. */
-  shrinks(name: string, input: unknown, caller: string): boolean {
+  wouldShrink(name: string, input: unknown, caller: string): boolean {
     const handler = this.rules.commands.get(name);
     const tables = this.#tables;
     const { heapBytes } = tables;
@@ -288,8 +288,8 @@ export class Executor implements TopicHost {
     }
   }
 
-  allows(caller: string, question: PermissionQuestion, isInLog: boolean): boolean {
-    const { name, value, fallback } = question;
+  allows(caller: string, check: PermissionCheck, isInLog: boolean): boolean {
+    const { name, value, fallback } = check;
     const { permissions } = this.rules;
     const own = permissions.get(name);
     // The permission `*` applies only where the fallback allows the action, so it can only take rights away. It never
@@ -317,11 +317,11 @@ export class Executor implements TopicHost {
   /** @throws Rejection FORBIDDEN. */
   #requirePermission(name: string, permission: Permission | undefined, value: unknown): void {
     if (permission !== undefined && !this.#ask(permission, value)) {
-      this.#forbid(name);
+      this.#throwForbidden(name);
     }
   }
 
-  #forbid(name: string): never {
+  #throwForbidden(name: string): never {
     return reject('FORBIDDEN', `the caller has no permission: name=${name} caller=${this.#caller}`);
   }
 
@@ -361,7 +361,7 @@ export class Executor implements TopicHost {
       reject('INVALID_INPUT', problem);
     }
     if (this.#forbidsAnyInput(name)) {
-      this.#forbid(name);
+      this.#throwForbidden(name);
     }
     const host = this.#isInLog ? undefined : this.#cluster.aeron.platform.host;
     const valid = validInputOf(handler, input, limits.maxInputValues, host);
@@ -384,7 +384,7 @@ export class Executor implements TopicHost {
     const result = this.#run('', run);
     tables.commit();
     if (tables.heapBytes + (this.#effects?.timerLength ?? 0) > this.#state.tables.heapBytes) {
-      this.#requireRoomForRows(1);
+      this.#requireRowCapacity(1);
     }
     return result;
   }
@@ -411,42 +411,42 @@ export class Executor implements TopicHost {
    */
   #requireNoDisk(growthLength: number): void {
     if (this.#hasMessages() || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
-      throw new Rejection(refusal('DISK_FULL', DISK_FULL_TEXT));
+      throw new Rejection(rejection('DISK_FULL', DISK_FULL_TEXT));
     }
   }
 
-  #requireRoomForEvents(): void {
+  #requireEventCapacity(): void {
     const { topics } = this.#state;
     const { limits } = this.rules;
     if (this.#effects?.hasEvents && isTopicFull(topics.get(EVENTS_TOPIC))) {
       const problem = 'there is no room for events, because a consumer is behind';
-      throw new Rejection(refusal('LIMIT_REACHED', `${problem}: eventDiskBytes=${limits.eventDiskBytes}`));
+      throw new Rejection(rejection('LIMIT_REACHED', `${problem}: eventDiskBytes=${limits.eventDiskBytes}`));
     }
   }
 
-  #requireRoomForRows(allowance: number): void {
+  #requireRowCapacity(allowance: number): void {
     const limit = this.rules.limits.tableMemoryBytes;
     const needed = this.#tables.heapBytes + this.#state.timers.heapBytes + (this.#effects?.timerLength ?? 0);
     if (needed > allowance * limit) {
       const advice =
         'Delete rows, or have an operator raise the limit with aeron-typed CLUSTER_DIR set-limit tableMemoryBytes SIZE';
       throw new Rejection(
-        refusal('LIMIT_REACHED', `the tables are full: neededBytes=${needed} tableMemoryBytes=${limit}. ${advice}`),
+        rejection('LIMIT_REACHED', `the tables are full: neededBytes=${needed} tableMemoryBytes=${limit}. ${advice}`),
       );
     }
   }
 
   #addToResultHash(resultHash: number): void {
     const { scalars } = this.#state;
-    scalars.resultHash = mix(mix(scalars.resultHash, resultHash), this.#tables.hash);
+    scalars.resultHash = mixHashWord(mixHashWord(scalars.resultHash, resultHash), this.#tables.hash);
     if (this.#effects !== undefined) {
-      scalars.resultHash = mix(scalars.resultHash, this.#effects.hash);
+      scalars.resultHash = mixHashWord(scalars.resultHash, this.#effects.hash);
     }
   }
 
   #failed(thrown: unknown): Execution {
     const { scalars } = this.#state;
-    scalars.resultHash = mix(scalars.resultHash, thrown instanceof Rejection ? thrown.hash : -2);
+    scalars.resultHash = mixHashWord(scalars.resultHash, thrown instanceof Rejection ? thrown.hash : -2);
     return executionOf(thrown);
   }
 
@@ -459,11 +459,11 @@ export class Executor implements TopicHost {
 
   #emit(name: string, data: unknown, options: { key?: string } | undefined): void {
     const effects = this.#effectsOf('emit');
-    refuseUnknown('emit', options, EMIT_NAMES);
+    rejectUnknown('emit', options, EMIT_NAMES);
     const key = options?.key;
     const { topics, work } = this.#state;
     const value = encode(eventOf(name, checked(this.rules.events, 'event', name, data)));
-    if (key !== undefined && !(isName(key) && Buffer.byteLength(key) <= MAX_KEY_LENGTH)) {
+    if (key !== undefined && !(isValidName(key) && Buffer.byteLength(key) <= MAX_KEY_LENGTH)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
         withFields`the key of an event must have 1 to ${MAX_KEY_LENGTH} bytes: name=${name}`,
@@ -475,9 +475,9 @@ export class Executor implements TopicHost {
       throw new AeronError('INVALID_ARGUMENT', withFields`the event is too long: ${details}`);
     }
     work.spend(workOfBytes(record.length));
-    effects.actions.push(() => topics.append(topics.get(EVENTS_TOPIC), record, 1, this.moment));
+    effects.actions.push(() => topics.append(topics.get(EVENTS_TOPIC), record, 1, this.entryContext));
     effects.hasEvents = true;
-    effects.hash = mix(mixText(effects.hash, name), copier.hash);
+    effects.hash = mixHashWord(mixHashString(effects.hash, name), copier.hash);
   }
 
   /**
@@ -490,13 +490,13 @@ export class Executor implements TopicHost {
     const record = serviceRecordOf(this.rules, topic, value, options);
     const publisher = this.#caller;
     work.spend(workOfBytes(record.length));
-    effects.actions.push(() => topics.append(topics.get(topic), record, 1, this.moment, publisher));
+    effects.actions.push(() => topics.append(topics.get(topic), record, 1, this.entryContext, publisher));
     effects.topicNames = (effects.topicNames ?? new Set<string>()).add(topic);
   }
 
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
-    // the outcome is stored, so it has no text; `failureText` adds one when it is shown
+    // the outcome is stored, so it has no text; `failureMessage` adds one when it is shown
     const outcome = { code, message: '', data: frozen };
     throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
   }
@@ -512,7 +512,7 @@ export class Executor implements TopicHost {
       const what = `input of the timer ${name}`;
       const timer = endingWith([name], copier.copy(storedInputOf(schema, input, what), what, MAX_VALUE_LENGTH));
       this.#state.work.spend(workOfBytes(copier.length));
-      effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), copier.hash);
+      effects.hash = mixHashWord(mixHashString(effects.hash, `${name} ${delayMs}`), copier.hash);
       const heapBytes = TIMER_LENGTH + copier.heapBytes;
       effects.timerLength += heapBytes;
       const timerId = scalars.lastTimerId + ++effects.timerCount;
@@ -544,18 +544,18 @@ export class Executor implements TopicHost {
     effects.actions.push(
       () => timers.delete(timerId) && !postponedTimers.delete(timerId) && this.#replies.request(cancel),
     );
-    effects.hash = mix(effects.hash, timerId);
+    effects.hash = mixHashWord(effects.hash, timerId);
   }
 
   #unknown(kind: HandlerKind, name: string): Execution {
-    return refusal('UNKNOWN_CALL', `the name is not among the ${kind}: name=${name} version=${this.rules.version}`);
+    return rejection('UNKNOWN_CALL', `the name is not among the ${kind}: name=${name} version=${this.rules.version}`);
   }
 }
 
 /** Returns the checkpoint at the end of the service's events. It is empty until the first version has begun. */
 export function checkpointOf({ topics }: ServiceState): string {
   const log = topics.all.get(EVENTS_TOPIC)?.log;
-  return log === undefined ? '' : checkpointText(log.end);
+  return log === undefined ? '' : formatCheckpoint(log.end);
 }
 
 /** Builds the value of an event. It omits `data` if that is undefined, because MessagePack can't encode undefined. */
@@ -598,7 +598,7 @@ function executionOf(thrown: unknown): Execution {
   }
   return thrown instanceof Rejection
     ? thrown.result
-    : { ...refusal('HANDLER_FAILED', messageOf(thrown)), defect: { thrown } };
+    : { ...rejection('HANDLER_FAILED', errorMessageOf(thrown)), handlerFailure: { thrown } };
 }
 
 /** Validates and copies the data of an event or an error. It leaves the length and the hash of the data in `copier`. */

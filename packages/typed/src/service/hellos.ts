@@ -2,7 +2,7 @@
 /** Registers clients. A client sends a hello before its first command, and gets the id that its commands carry. */
 
 import type { ClientSession } from '@aeron/cluster';
-import { FORMATS, fail, newerVersion } from '@aeron/core/internal';
+import { FORMATS, fail, newerVersionError } from '@aeron/core/internal';
 import { failure, type Hello, PROTOCOL_VERSION } from '@aeron/thin-client/internal';
 import { identityOf } from '../machine/identity.ts';
 import type { RequestDependencies } from './executor.ts';
@@ -11,25 +11,25 @@ export function onHello(dependencies: RequestDependencies, session: ClientSessio
   const { id, protocolVersion, secret } = hello;
   const { executor, replies, state } = dependencies;
   const { scalars, clients, earlyHellos } = state;
-  const newer = newerVersion(FORMATS.envelope, protocolVersion);
+  const newer = newerVersionError(FORMATS.envelope, protocolVersion);
   if (newer !== undefined) {
     // The answer names our protocol version, so that a newer client can repeat its hello in that version.
-    replies.answer(session, id, { ...failure('FORMAT_TOO_NEW', newer.message), data: PROTOCOL_VERSION });
+    replies.respond(session, id, { ...failure('FORMAT_TOO_NEW', newer.message), data: PROTOCOL_VERSION });
   } else if (protocolVersion !== PROTOCOL_VERSION) {
     const details = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
-    replies.answer(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${details}`));
+    replies.respond(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${details}`));
   } else if (scalars.version === 0) {
     earlyHellos.set(session.id, hello);
   } else {
     const { nowMs } = executor;
     clients.add(++scalars.lastClientId, identityOf(session), secret, nowMs);
     clients.trim(identityOf(session), nowMs, executor.rules.limits);
-    replies.answer(session, id, { code: null, result: scalars.lastClientId });
+    replies.respond(session, id, { code: null, result: scalars.lastClientId });
   }
 }
 
 /** Answers the hellos that arrived before the first version of the service began. */
-export function answerEarlyHellos(dependencies: RequestDependencies): void {
+export function respondToEarlyHellos(dependencies: RequestDependencies): void {
   const { cluster, state } = dependencies;
   for (const [sessionId, hello] of state.earlyHellos) {
     state.earlyHellos.delete(sessionId);

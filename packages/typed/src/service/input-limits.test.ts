@@ -32,21 +32,21 @@ function outcomesOf(schema: Schema, input: unknown, { caller = 'ann', limits = {
   ];
 }
 
-const refusals = (text: string) => Array(4).fill(expect.stringContaining(text));
+const rejections = (text: string) => Array(4).fill(expect.stringContaining(text));
 
 it('the size comes before the permission, and the permission before the schema', () => {
   const check = jest.fn(() => true);
   const codesOf = (count: number, caller: string) =>
     outcomesOf(v.custom(check), Array(count).fill({}), { caller }).map(codeOf);
-  expect(codesOf(10_000, 'eve')).toEqual(refusals('INVALID_INPUT'));
-  expect(codesOf(9999, 'eve')).toEqual(refusals('FORBIDDEN'));
+  expect(codesOf(10_000, 'eve')).toEqual(rejections('INVALID_INPUT'));
+  expect(codesOf(9999, 'eve')).toEqual(rejections('FORBIDDEN'));
   expect(check).not.toHaveBeenCalled();
   expect(codesOf(9999, 'ann')).toEqual(Array(4).fill('ok'));
 });
 
 it('a service declares its own limit', () => {
   const limits = { maxInputValues: 3 };
-  expect(outcomesOf(v.any(), { a: [1, 2] }, { limits }).map(textOf)).toEqual(refusals('maxInputValues=3'));
+  expect(outcomesOf(v.any(), { a: [1, 2] }, { limits }).map(textOf)).toEqual(rejections('maxInputValues=3'));
 });
 
 describe('a permission', () => {
@@ -102,7 +102,7 @@ describe('a long text', () => {
       v.check(() => false),
       v.check(later),
     );
-    expect(outcomesOf(schema, input).map(codeOf)).toEqual(refusals('INVALID_INPUT'));
+    expect(outcomesOf(schema, input).map(codeOf)).toEqual(rejections('INVALID_INPUT'));
     expect(later).not.toHaveBeenCalled();
   });
 
@@ -124,7 +124,7 @@ describe('a long text', () => {
     ];
     expect(outcomes.map(textOf)).toEqual(Array(5).fill(expect.stringContaining('too much time for it: limitMs=103')));
     expect([hostile, text].map((input) => ann.validateEarly(ann.command('put', input)))).toEqual([false, true]);
-    expect(ann.lateAnswers).toEqual([]);
+    expect(ann.lateResponses).toEqual([]);
   });
 
   it('must also be quick for a version that may begin before it is in the log', () => {
@@ -150,8 +150,8 @@ it('Valibot stops at the first issue of a large input, and any other library aft
   const lines = v.array(Line);
   const other: Schema = { '~standard': { version: 1, validate: lines['~standard'].validate } };
   const [input, limits] = [Array(999).fill({}), { maxInputValues: 1000 }];
-  expect(outcomesOf(lines, input, { limits }).map(textOf)).toEqual(refusals('0.field0'));
-  expect(outcomesOf(other, input, { limits }).map(textOf)).toEqual(refusals('maxReads=20000'));
+  expect(outcomesOf(lines, input, { limits }).map(textOf)).toEqual(rejections('0.field0'));
+  expect(outcomesOf(other, input, { limits }).map(textOf)).toEqual(rejections('maxReads=20000'));
 });
 
 it('a recursive union does not double its work for each level', () => {
@@ -160,7 +160,7 @@ it('a recursive union does not double its work for each level', () => {
     v.union(['and', 'or'].map((kind) => v.object({ next, kind: v.literal(kind) }))),
   );
   expect(outcomesOf(Filter, nested(8)).map(codeOf)).toEqual(Array(4).fill('ok'));
-  expect(outcomesOf(Filter, nested(18)).map(textOf)).toEqual(refusals('too many reads'));
+  expect(outcomesOf(Filter, nested(18)).map(textOf)).toEqual(rejections('too many reads'));
 });
 
 it.each([3, 4, 7])('a union of ten options collects few issues for an invalid tree of %d levels', (depth) => {
@@ -173,7 +173,7 @@ it.each([3, 4, 7])('a union of ten options collects few issues for an invalid tr
     [...'+-*/%<>=&|'].map((sign) => v.object({ left: operand, right: operand, sign: v.literal(sign) })),
   );
   const tree = (level: number): unknown => level > 0 && { left: tree(level - 1), right: tree(level - 1) };
-  expect(outcomesOf(Term, tree(depth)).map(codeOf)).toEqual(refusals('INVALID_INPUT'));
+  expect(outcomesOf(Term, tree(depth)).map(codeOf)).toEqual(rejections('INVALID_INPUT'));
   // The count is taken without the time limit, which starts the schema again if the machine is busy.
   runCount = 0;
   expect(() => requireBoundedValidation(Term, tree(depth), 10_000)).toThrow('invalid input');
@@ -183,7 +183,7 @@ it.each([3, 4, 7])('a union of ten options collects few issues for an invalid tr
 it('a schema for records does not check each byte of a byte array, and one for bytes gets real bytes', () => {
   const check = jest.fn(() => false);
   const bytes = new Uint8Array(5000);
-  expect(outcomesOf(v.record(v.string(), v.custom(check)), bytes).map(textOf)).toEqual(refusals('too many reads'));
+  expect(outcomesOf(v.record(v.string(), v.custom(check)), bytes).map(textOf)).toEqual(rejections('too many reads'));
   expect(check).not.toHaveBeenCalled();
   const Bytes = v.pipe(
     v.instance(Uint8Array),
@@ -196,7 +196,7 @@ it('each byte array of an input counts with its own length', () => {
   const [short, long] = [new Uint8Array(2), new Uint8Array(5000)];
   const schema = v.tuple([v.record(v.string(), v.number()), v.instance(Uint8Array)]);
   expect(outcomesOf(schema, [short, long]).map(codeOf)).toEqual(Array(4).fill('ok'));
-  expect(outcomesOf(schema, [long, short]).map(textOf)).toEqual(refusals('too many reads'));
+  expect(outcomesOf(schema, [long, short]).map(textOf)).toEqual(rejections('too many reads'));
 });
 
 it('the bytes of a call get no new prototype, which only a full collection would free', () => {

@@ -18,7 +18,7 @@ function connect(): TestClient {
   return member;
 }
 
-function expectRefused(client: TestClient, message: unknown, code = 'INVALID_INPUT'): void {
+function expectRejected(client: TestClient, message: unknown, code = 'INVALID_INPUT'): void {
   expect([client.validate(message), client.log(message)]).toMatchObject([
     { passes: false, outcome: { code } },
     { isInvalid: true, outcome: { code } },
@@ -28,10 +28,10 @@ function expectRefused(client: TestClient, message: unknown, code = 'INVALID_INP
 it.each(CALL_NAMES)('%s refuses a further field, and a value of the wrong kind in each field', (name) => {
   const client = connect();
   const { kind, fields } = BUILT_IN_CALLS[name];
-  expectRefused(client, [...messageFor(client, name), null], 'INVALID_MESSAGE');
+  expectRejected(client, [...messageFor(client, name), null], 'INVALID_MESSAGE');
   for (const field of ['extra', 'constructor', ...Object.keys(fields)]) {
     const message = messageFor(client, name, { [field]: -1 });
-    expectRefused(client, message, kind === 'request' ? 'INVALID_MESSAGE' : 'INVALID_INPUT');
+    expectRejected(client, message, kind === 'request' ? 'INVALID_MESSAGE' : 'INVALID_INPUT');
     if (kind === 'query') {
       expect([client.askLeader(message), client.askStandby(message)].map(codeOf)).toEqual(
         Array(2).fill('INVALID_INPUT'),
@@ -54,14 +54,14 @@ it.each<[BuiltInName, string, (more: object) => object]>([
   [
     'aeron.take',
     'an extension',
-    (more) => ({ extended: [{ lease: 1, id: 0, durationMs: 1, isTrial: false, ...more }] }),
+    (more) => ({ extended: [{ lease: 1, id: 0, durationMs: 1, isIsolated: false, ...more }] }),
   ],
   ['aeron.take', 'a list of ids', (more) => ({ done: [{ lease: 1, ids: [0], ...more }] })],
   ['aeron.finish', 'an output', (more) => ({ outputs: [{ topic: 'orders', records: recordWith({}), ...more }] })],
 ])('%s refuses an unknown field in %s', (name, _, changesWith) => {
   const client = connect();
   client.call(...valid(name, changesWith({})));
-  expectRefused(client, messageFor(client, name, changesWith({ extra: null })));
+  expectRejected(client, messageFor(client, name, changesWith({ extra: null })));
 });
 
 it.each(['done', 'returned'])('a report has a bounded number of ids in %s, however they are divided', (field) => {
@@ -70,7 +70,7 @@ it.each(['done', 'returned'])('a report has a bounded number of ids in %s, howev
     [field]: [2000, count - 2000].map((each) => ({ lease: 1, ids: Array(each).fill(0) })),
   });
   client.call(...valid('aeron.take', listsOf(2048)));
-  expectRefused(client, messageFor(client, 'aeron.take', listsOf(2049)));
+  expectRejected(client, messageFor(client, 'aeron.take', listsOf(2049)));
 });
 
 it('a record has at most one wait, which must fit it, and the record of a handler has no id', () => {
@@ -80,10 +80,10 @@ it('a record has at most one wait, which must fit it, and the record of a handle
   const delayed = encodeRecord({ ...fields, delayMs: 1 });
   client.call(...valid('aeron.publish', { records: delayed }));
   for (const records of [withFlags(delayed, 0x60), withFlags(recordWith({}), 0x40)]) {
-    expectRefused(client, messageFor(client, 'aeron.publish', { records }));
+    expectRejected(client, messageFor(client, 'aeron.publish', { records }));
   }
   const records = Buffer.concat([delayed, encodeRecord({ ...fields, id: 'a' })]);
-  expectRefused(client, messageFor(client, 'aeron.finish', { outputs: [{ topic: 'orders', records }] }));
+  expectRejected(client, messageFor(client, 'aeron.finish', { outputs: [{ topic: 'orders', records }] }));
 });
 
 it('the name of a call can come with a traceparent, and with nothing else', () => {
@@ -92,15 +92,15 @@ it('the name of a call can come with a traceparent, and with nothing else', () =
   const named = (...more: string[]) =>
     messageFor(client, 'aeron.take').map((field) => (field === 'aeron.take' ? [field, ...more] : field));
   expect(client.validate(named(traceparent)).passes).toBe(true);
-  expectRefused(client, named(traceparent, 'extra'), 'INVALID_MESSAGE');
-  expectRefused(client, named('extra'), 'INVALID_MESSAGE');
+  expectRejected(client, named(traceparent, 'extra'), 'INVALID_MESSAGE');
+  expectRejected(client, named('extra'), 'INVALID_MESSAGE');
 });
 
 it('a built-in command refuses an idempotency key', () => {
   const client = connect();
   const message = client.command(...valid('aeron.publish'), { idempotencyKey: 'key' });
   expect(textOf(client.validate(message).outcome)).toContain('no idempotency key');
-  expectRefused(client, message);
+  expectRejected(client, message);
 });
 
 it('a publish refuses the headers of the cluster, wherever they stand', () => {
@@ -109,7 +109,7 @@ it('a publish refuses the headers of the cluster, wherever they stand', () => {
     records: Buffer.concat([recordWith({}), recordWith({ a: '', [name]: '1' })]),
   });
   for (const name of ['aeron-offset', 'aeron-']) {
-    expectRefused(client, messageFor(client, 'aeron.publish', batchWith(name)));
+    expectRejected(client, messageFor(client, 'aeron.publish', batchWith(name)));
   }
   for (const name of ['aeron', 'my-aeron-offset']) {
     client.call(...valid('aeron.publish', batchWith(name)));
@@ -130,22 +130,22 @@ it.each<[string, number, (padding: Uint8Array) => unknown]>([
 });
 
 it('an incomplete row of the table does not compile', () => {
-  const { kind, doc, fields, result, right, grows, work } = BUILT_IN_CALLS['aeron.publish'];
+  const { kind, doc, fields, result, permission: right, grows, work } = BUILT_IN_CALLS['aeron.publish'];
   [
-    { kind, doc, fields, result, right, grows, work },
+    { kind, doc, fields, result, permission: right, grows, work },
     // @ts-expect-error It has no fields.
-    { kind, doc, result, right, grows, work },
+    { kind, doc, result, permission: right, grows, work },
     // @ts-expect-error It has no right.
     { kind, doc, fields, result, grows, work },
     // @ts-expect-error It does not say what it can make grow.
-    { kind, doc, fields, result, right, work },
+    { kind, doc, fields, result, permission: right, work },
     // @ts-expect-error It has no price.
-    { kind, doc, fields, result, right, grows },
+    { kind, doc, fields, result, permission: right, grows },
     // @ts-expect-error It makes something grow that is no resource.
-    { kind, doc, fields, result, right, grows: ['files'], work },
+    { kind, doc, fields, result, permission: right, grows: ['files'], work },
     // @ts-expect-error Its right is about a topic, but it names none.
-    { kind, doc, fields: {}, result, right, grows, work },
+    { kind, doc, fields: {}, result, permission: right, grows, work },
     // @ts-expect-error Its right is about a consumer, but it names none.
-    { kind, doc, fields, result, right: 'consume', grows, work },
+    { kind, doc, fields, result, permission: 'consume', grows, work },
   ] satisfies CallRow[];
 });

@@ -7,7 +7,7 @@
 import { DISK_LOW } from '@aeron/cluster/consensus/disk-levels';
 import { defineService } from '@aeron/thin-client/definition/service-definition';
 import { bufferOf } from '@aeron/thin-client/wire/bytes';
-import { joinedLosses, type Verified } from '@aeron/thin-client/wire/damage';
+import { mergeLosses, type Verified } from '@aeron/thin-client/wire/corruption';
 import { decode } from '@aeron/thin-client/wire/encoding';
 import { decodeRecord, encodeRecord } from '@aeron/thin-client/wire/records';
 import { READ_RESULT } from '@aeron/thin-client/wire/results';
@@ -41,7 +41,7 @@ it('the entry of a publish assigns its message, and the members store no payload
   worker.call(...valid('aeron.take'));
   expect(worker.attempt(...valid('aeron.receive'))).toBeUndefined();
   publish(Buffer.from('a secret value'));
-  const [{ outcome } = {}] = worker.lateAnswers;
+  const [{ outcome } = {}] = worker.lateResponses;
   expect([outcome, service.leaderEntries]).toMatchObject([{ result: { leased: { offsets: [0] } } }, []]);
   // The next leader is asked again, and has the same answer.
   expect(worker.attempt(...valid('aeron.receive'))).toEqual(outcome);
@@ -74,7 +74,7 @@ it('the empty leader entry of a follower asks again, and the longest message bec
     service.apply(undefined, decode(leaderEntry));
   }
   service.isLeader = true;
-  expect(read({ topic: 'orders/billing/dead' }).runs.map(({ records }) => valueIn(records).equals(value))).toEqual([
+  expect(read({ topic: 'orders/billing/dead' }).batches.map(({ records }) => valueIn(records).equals(value))).toEqual([
     true,
   ]);
 });
@@ -158,10 +158,10 @@ it('whatever is damaged, verify names exactly the unreadable messages, and all o
         const bytes = [...service.files.values()][file % service.files.size] as Buffer;
         bytes.subarray(at % bytes.length, (at % bytes.length) + length).fill(0xff);
       }
-      const found: Verified['damage'][number][] = [];
+      const found: Verified['corruption'][number][] = [];
       for (let offset = 0; offset < offsets.length; ) {
         const step = client.call<Verified>(...valid('aeron.verify', { offset }));
-        found.push(...step.damage);
+        found.push(...step.corruption);
         offset = step.nextOffset;
       }
       const kept = offsets.filter((offset) => !lost.has(offset));
@@ -171,16 +171,16 @@ it('whatever is damaged, verify names exactly the unreadable messages, and all o
       expect(
         offsets.filter((offset) => found.some((each) => each.firstOffset <= offset && offset < each.nextOffset)),
       ).toEqual(unreadable);
-      for (const { problem: _, mayHaveCopy: __, ...loss } of joinedLosses(found)) {
+      for (const { problem: _, mayHaveCopy: __, ...loss } of mergeLosses(found)) {
         client.call(...valid('aeron.acceptLoss', { loss }));
       }
       unreadable.forEach((offset) => void lost.add(offset));
-      expect(client.call<Verified>(...valid('aeron.verify')).damage).toEqual([]);
+      expect(client.call<Verified>(...valid('aeron.verify')).corruption).toEqual([]);
     }
     const expected = offsets.filter((offset) => !lost.has(offset));
     const values: unknown[] = [];
     for (let result = read({}); result.start.offset < offsets.length; result = read({ from: result.next })) {
-      values.push(...result.runs.map(({ records }) => valueIn(records)[1500]));
+      values.push(...result.batches.map(({ records }) => valueIn(records)[1500]));
     }
     client.call(...valid('aeron.join'));
     const taken = range(60).flatMap(() => take({ count: 200 }).messages.map(({ offset }) => offset));

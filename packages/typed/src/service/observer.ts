@@ -7,7 +7,7 @@ import type { Counter } from '@aeron/client';
 import type { Cluster } from '@aeron/cluster';
 import { SERVICE_METRIC_TYPE_ID } from '@aeron/cluster/internal';
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { OpenProblems, withFields } from '@aeron/core/internal';
+import { ActiveProblems, withFields } from '@aeron/core/internal';
 import {
   type ConsumerInfo,
   currentTracer,
@@ -22,9 +22,9 @@ import {
   SPAN,
 } from '@aeron/thin-client/internal';
 import type { Execution } from '../machine/budgets.ts';
-import { type Usage, usageText } from '../machine/caller-quotas.ts';
+import { formatUsage, type Usage } from '../machine/caller-quotas.ts';
 import type { ServiceState } from '../state/service-state.ts';
-import { shownConsumers, shownTopics } from '../topics/service/topic-usage.ts';
+import { reportedConsumers, reportedTopics } from '../topics/service/topic-usage.ts';
 import { timedInfoOf } from '../topics/store/consumer-waits.ts';
 import type { Consumer, Topic } from '../topics/store/topic.ts';
 import type { Call } from './request-listener.ts';
@@ -40,10 +40,10 @@ const MAX_INTERVAL_MS = 1000;
 const COUNTER_BATCH_COUNT = 32;
 /**
  * A warning is given when a usage reaches `WARNING_FRACTION` of its limit. It is given again only after the usage has
- * fallen below `RELIEF_FRACTION`.
+ * fallen below `RECOVERY_FRACTION`.
  */
 const WARNING_FRACTION = 0.8;
-const RELIEF_FRACTION = 0.5;
+const RECOVERY_FRACTION = 0.5;
 const HEAP_WARNING = 'heap';
 
 /** The metrics of a consumer that change with time alone. The first two apply to each kind of consumer. */
@@ -54,20 +54,20 @@ const TIMED_METRICS: readonly (readonly [metric: string, measure: (info: Consume
   ['consumer_delayed_messages', ({ delayedCount }) => delayedCount],
 ];
 
-interface ShownConsumer {
+interface ReportedConsumer {
   readonly topic: Topic;
   readonly consumer: Consumer;
   readonly timed: readonly { readonly label: string; readonly measure: (info: ConsumerInfo) => number }[];
 }
 
-type Tally = { sumNs: number; readonly buckets: number[]; readonly errors: Map<string, number> };
+type CallStats = { sumNs: number; readonly buckets: number[]; readonly errors: Map<string, number> };
 
 export class Observer {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #requests: Requests;
-  readonly #tallies = new Map<string, Tally>();
-  readonly #warned = new OpenProblems<string>();
+  readonly #statsByCall = new Map<string, CallStats>();
+  readonly #warned = new ActiveProblems<string>();
   /** The counters, by label. The value is undefined if the driver has refused to add the counter. */
   readonly #counters = new Map<string, Counter | undefined>();
   #topicQueryCount = 0;
@@ -77,7 +77,7 @@ export class Observer {
   #timer: unknown;
   #lagTimer: unknown;
   /** The consumers that had a lag at the last update of all counters. */
-  #lagging: ShownConsumer[] = [];
+  #lagging: ReportedConsumer[] = [];
   /** The rules whose limits were last compared with this member's heap. */
   #checkedRules: Rules | undefined;
 
@@ -98,23 +98,23 @@ export class Observer {
     const startNs = clock.nanoTime();
     const execution = this.#trace(name, call, execute);
     const durationNs = clock.nanoTime() - startNs;
-    let tally = this.#tallies.get(name);
-    if (tally === undefined) {
-      tally = { sumNs: 0, buckets: BUCKET_ENDS_S.map(() => 0), errors: new Map() };
-      this.#tallies.set(name, tally);
+    let stats = this.#statsByCall.get(name);
+    if (stats === undefined) {
+      stats = { sumNs: 0, buckets: BUCKET_ENDS_S.map(() => 0), errors: new Map() };
+      this.#statsByCall.set(name, stats);
     }
-    tally.sumNs += durationNs;
+    stats.sumNs += durationNs;
     let bucket = 0;
     while (durationNs > (BUCKET_ENDS_S[bucket] as number) * 1e9) {
       bucket++;
     }
-    (tally.buckets[bucket] as number)++;
+    (stats.buckets[bucket] as number)++;
     const { code } = execution.outcome;
     if (execution.hasRun) {
       this.#cluster.recordCall(name, durationNs);
     }
     if (code !== null) {
-      tally.errors.set(code, (tally.errors.get(code) ?? 0) + 1);
+      stats.errors.set(code, (stats.errors.get(code) ?? 0) + 1);
     }
     this.onChange();
     return execution;
@@ -125,10 +125,10 @@ export class Observer {
    * has been measured. A failed query is not recorded, because an invalid request is cheap and must not lower that
    * estimate.
    */
-  runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined {
+  runTopicQuery(name: string, respond: () => Outcome | undefined): Outcome | undefined {
     const { clock } = this.#cluster.aeron.platform;
     const startNs = clock.nanoTime();
-    const outcome = answer();
+    const outcome = respond();
     this.#topicQueryCount++;
     if (outcome === undefined || outcome.code === null) {
       this.#cluster.recordCall(name, clock.nanoTime() - startNs);
@@ -312,13 +312,13 @@ export class Observer {
     if (this.#topicQueryCount > 0) {
       yield ['topic_queries_total', this.#topicQueryCount];
     }
-    for (const { name, log } of shownTopics(topics)) {
+    for (const { name, log } of reportedTopics(topics)) {
       yield [labelOf('topic_messages_total', { topic: name }), log.nextOffset];
       yield [labelOf('topic_bytes', { topic: name }), log.length];
     }
     const { nowMs } = this.#requests.time;
     this.#lagging = [];
-    for (const { topic, consumer } of shownConsumers(topics)) {
+    for (const { topic, consumer } of reportedConsumers(topics)) {
       const info = timedInfoOf(topics, topic, consumer, nowMs);
       const { lagMessages, deadLetterCount } = info;
       const labels = { topic: topic.name, consumer: consumer.name };
@@ -343,7 +343,7 @@ export class Observer {
     yield ['version', scalars.version];
     yield ['feature_level', scalars.featureLevel];
     yield ['feature_level_held', Number(scalars.isFeatureLevelHeld)];
-    for (const [name, { sumNs, buckets, errors }] of this.#tallies) {
+    for (const [name, { sumNs, buckets, errors }] of this.#statsByCall) {
       let count = 0;
       for (const [index, endS] of BUCKET_ENDS_S.entries()) {
         count += buckets[index] as number;
@@ -364,15 +364,15 @@ export class Observer {
       for (const name of RESOURCE_NAMES) {
         yield [labelOf('used', { name }), usages[name].used];
         yield [labelOf('limit', { name }), Math.max(1, usages[name].limit)];
-        this.#warnAbout(name, usages[name]);
+        this.#warnIfNearLimit(name, usages[name]);
       }
     }
   }
 
-  #warnAbout(resource: Resource, usage: Usage): void {
+  #warnIfNearLimit(resource: Resource, usage: Usage): void {
     const { context } = this.#cluster;
     const { used, limit } = usage;
-    if (used < RELIEF_FRACTION * limit) {
+    if (used < RECOVERY_FRACTION * limit) {
       if (this.#warned.has(resource)) {
         this.#warned.end(
           resource,
@@ -381,7 +381,7 @@ export class Observer {
       }
     } else if (used >= WARNING_FRACTION * limit && !this.#warned.has(resource)) {
       this.#warned.begin(resource, context.logger, 'SERVICE_NEAR_LIMIT');
-      const text = withFields`a limit of the service is near: ${usageText(resource, usage)}`;
+      const text = withFields`a limit of the service is near: ${formatUsage(resource, usage)}`;
       context.onError(new AeronError('SERVICE_NEAR_LIMIT', text));
     }
   }

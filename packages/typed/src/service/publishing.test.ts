@@ -49,7 +49,7 @@ function start() {
   const service = new TestService(definition);
   const [member, ann] = [service.connect(MEMBER), service.connect('ann')];
   const recordsOf = (topic = 'orders') =>
-    READ_RESULT.unpack(member.call(...valid('aeron.read', { topic }))).runs.map(({ records }) =>
+    READ_RESULT.unpack(member.call(...valid('aeron.read', { topic }))).batches.map(({ records }) =>
       decodeRecord(bufferOf(records), 0),
     );
   const count = () => service.state.topics.get('orders').log.nextOffset;
@@ -80,13 +80,13 @@ describe('a handler that publishes', () => {
     const { service, member, ann } = start();
     const limit = (limitBytes: number) =>
       member.log(messageFor(member, 'setLimit', { name: 'topicDiskBytes', limitBytes }));
-    const place = () => codeOf(ann.log(ann.command('place', { id: 'a' }, { idempotencyKey: 'k' })).outcome);
+    const cursor = () => codeOf(ann.log(ann.command('place', { id: 'a' }, { idempotencyKey: 'k' })).outcome);
     limit(100_000);
     ann.call('fill', 100_000);
-    expect([place(), codeOf(service.connect('bob').attempt('place', { id: 'b' }))]).toEqual(['LIMIT_REACHED', 'ok']);
+    expect([cursor(), codeOf(service.connect('bob').attempt('place', { id: 'b' }))]).toEqual(['LIMIT_REACHED', 'ok']);
     expect(service.state.tables.view(['orders']).orders?.size).toBe(1);
     limit(1_000_000);
-    expect(place()).toBe('ok');
+    expect(cursor()).toBe('ok');
   });
 
   it('waits as a timer while its topic is full, and holds up no other timer', () => {

@@ -27,7 +27,7 @@ export class Queries {
    * @param atStandby undefined on the leader.
    * @returns undefined while a query about a topic waits for messages.
    */
-  answer(session: ClientSession, request: Request | undefined, atStandby?: StandbyQuery): Outcome | undefined {
+  respond(session: ClientSession, request: Request | undefined, atStandby?: StandbyQuery): Outcome | undefined {
     if (request?.type === STATUS) {
       const { outcome } = checkRequest(this.#dependencies, session, 'status', false);
       return outcome.code === null ? { code: null, result: statusOf(this.#dependencies) } : outcome;
@@ -36,7 +36,7 @@ export class Queries {
       return INVALID_MESSAGE;
     }
     if (isBuiltInQuery(request.name)) {
-      return this.#topics.answerQuery(session, request.name, request, atStandby);
+      return this.#topics.respondToQuery(session, request.name, request, atStandby);
     }
     const call = callOf('queries', request, identityOf(session));
     const { executor, replies } = this.#dependencies;

@@ -23,7 +23,7 @@ export interface RequestListener {
   /** Wraps each call. It must call `execute` once and return its result. A repeated command does not come here. */
   run(call: Call, execute: () => Execution): Execution;
   /** Wraps each query about topics, as `run` wraps a call. The outcome is undefined while the query waits. */
-  runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined;
+  runTopicQuery(name: string, respond: () => Outcome | undefined): Outcome | undefined;
   /** A version or a feature level has begun, a migration has failed, or an operator has held or released the level. */
   onSwitch(isUpgrade: boolean): void;
   /**

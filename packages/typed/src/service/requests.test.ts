@@ -32,22 +32,22 @@ const consumerOf = (consumer: string) => ({
   pid: 1,
 });
 /** Each event is a batch of its own. */
-const eventsOf = (answer: unknown[] | undefined): unknown[] =>
-  READ_RESULT.unpack(answer?.[2]).runs.map(
+const eventsOf = (response: unknown[] | undefined): unknown[] =>
+  READ_RESULT.unpack(response?.[2]).batches.map(
     ({ records: record }) => (decode(decodeRecord(bufferOf(record), 0).value) as { data: unknown }).data,
   );
 
 function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = []) {
-  const answers: unknown[][] = [];
+  const responses: unknown[][] = [];
   /** What the members compare, and what they ask of the consensus module. */
   const compared: unknown[] = [];
   const sessions = new Map<number, ClientSession>();
   let isCompared = true;
   const sessionOf = (principal: string, id = 1) => {
     const send = (bytes: Uint8Array) => {
-      answers.push(decode(bytes.slice()) as unknown[]);
+      responses.push(decode(bytes.slice()) as unknown[]);
       if (isCompared) {
-        compared.push(answers.at(-1));
+        compared.push(responses.at(-1));
       }
     };
     sessions.set(id, {
@@ -65,27 +65,27 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     random: () => 0.25,
     session: (id: number) => sessions.get(id),
     reportFailure: () => isCompared && compared.push('failure'),
-    markRefused() {},
+    markRejected() {},
     aeron: { platform: { clock: { nanoTime: () => 0 }, host: nodePlatform().host } },
     scheduleTimer: (id: number) => compared.push(`timer ${id}`),
-    asQuery(act: () => void) {
+    asQuery(action: () => void) {
       const outer = isCompared;
       isCompared = false;
-      act();
+      action();
       isCompared = outer;
     },
   };
   const state = new ServiceState(memoryFiles());
   const requests = new Requests(cluster as unknown as Cluster, state, rules, {
     run: (_, execute) => execute(),
-    runTopicQuery: (_, answer) => answer(),
+    runTopicQuery: (_, response) => response(),
     onSwitch() {},
     onChange() {},
     onEntryEnd() {},
   });
   const send = (message: unknown, principal = '', path: 'onMessage' | 'onQuery' = 'onMessage', sessionId = 1) => {
     requests[path](sessionOf(principal, sessionId), message);
-    return answers.pop();
+    return responses.pop();
   };
   beforeFirstVersion.forEach((message) => void send(message));
   requests.onMessage(undefined, [rules.version, schemaHashOf(rules), 'secret', 2 ** 32, 2 ** 36, 2 ** 29, 1]);
@@ -101,7 +101,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
   };
   compared.length = 0;
   const validate = (message: unknown) => requests.validation.validate(sessionOf(''), message, 100, false);
-  return { validate, send, call, clientId, callerOf, answers, compared, state, cluster };
+  return { validate, send, call, clientId, callerOf, responses, compared, state, cluster };
 }
 
 describe('the service', () => {
@@ -125,12 +125,12 @@ describe('the service', () => {
     const add = (id: number, oldestPendingId: number) =>
       send([1, id, clientId, SECRET, oldestPendingId, null, 'add', '1']);
     expect([add(1, 1), add(1, 1), add(2, 2), add(1, 1)]).toEqual([[1, null, 1], [1, null, 1], [2, null, 2], undefined]);
-    expect(send([1, 1, 4711, SECRET, 1, null, 'add', '1'])?.[1]).toBe('CLIENT_FORGOTTEN');
+    expect(send([1, 1, 4711, SECRET, 1, null, 'add', '1'])?.[1]).toBe('CLIENT_EXPIRED');
     expect(send([2, 9, 'get'])).toEqual([9, null, 2]);
   });
 
   it('runs each command of a list by itself, and answers in lists that fit the shortest term', () => {
-    const { send, clientId, answers } = start(counter.command('text', v.number(), (_, length) => 'x'.repeat(length)));
+    const { send, clientId, responses } = start(counter.command('text', v.number(), (_, length) => 'x'.repeat(length)));
     const command = (id: number, name: string, input: unknown) => [1, id, clientId, SECRET, 1, null, name, input];
     const list = [command(1, 'add', '1'), command(2, 'add', 5), [5, 3], command(1, 'add', '1'), command(4, 'add', '1')];
     expect(send(list)?.map((each) => (each as unknown[]).slice(0, 3))).toEqual([
@@ -142,7 +142,7 @@ describe('the service', () => {
     ]);
     expect(send(list, '', 'onQuery')?.[1]).toBe('INVALID_MESSAGE');
     const last = send([3000, 3000, 3000, 100_000, 1].map((length, index) => command(5 + index, 'text', length)));
-    expect([...answers, last].map((each) => each?.length)).toEqual([2, 1, 1, 1]);
+    expect([...responses, last].map((each) => each?.length)).toEqual([2, 1, 1, 1]);
   });
 
   it('lets no other client read the answers of a caller, or suppress its commands', () => {
@@ -154,7 +154,7 @@ describe('the service', () => {
       [2, 2],
       [1000, 1000],
     ]) {
-      expect(send([1, id, clientId, 99, oldestPendingId, null, 'add', '1'])?.[1]).toBe('CLIENT_FORGOTTEN');
+      expect(send([1, id, clientId, 99, oldestPendingId, null, 'add', '1'])?.[1]).toBe('CLIENT_EXPIRED');
     }
     expect(call('add', '1')).toEqual([null, 8]);
   });
@@ -232,12 +232,12 @@ describe('work', () => {
   });
 
   it('is limited for a list, however often it repeats a heavy command or a long answer', () => {
-    const { send, clientId, answers } = start(service);
+    const { send, clientId, responses } = start(service);
     const command = (id: number, name: string, input: unknown) => [1, id, clientId, SECRET, 1, null, name, input];
     const list = send([1, 2, 3, 4, 5].map((id) => command(id, 'fill', 40))) as unknown[][];
     expect(list.map(([, code]) => code)).toEqual([null, null, null, 'NOT_STARTED', 'NOT_STARTED']);
     send(Array(1000).fill(command(9, 'text', 400_000)));
-    expect(answers).toHaveLength(0); // there was only the one that `send` has returned
+    expect(responses).toHaveLength(0); // there was only the one that `send` has returned
     expect(send(Array(1001).fill([]))?.[1]).toBe('INVALID_MESSAGE');
   });
 });
@@ -275,13 +275,13 @@ describe('validation', () => {
     const service = base
       .command('once', v.void(), ({ state }) => void state.rows.set('done', 1))
       .allow('once', ({ state }) => !state.rows.has('done'));
-    const { answers, clientId, validate, send } = start(service);
+    const { responses, clientId, validate, send } = start(service);
     const command = (id: number, key: string | null) => [1, id, clientId, SECRET, 0, key, 'once'];
     expect(send(command(1, 'key'))).toEqual([1, null]);
     const messages = [command(1, null), command(2, 'key'), [command(3, null), command(1, null)], command(3, null)];
     expect(messages.map(validate)).toEqual([false, true, false, false]);
-    const refused = [3, 'FORBIDDEN', expect.any(String), 'not-logged'];
-    expect(answers).toEqual([[1, null], refused, [1, null], refused]);
+    const rejected = [3, 'FORBIDDEN', expect.any(String), 'not-logged'];
+    expect(responses).toEqual([[1, null], rejected, [1, null], rejected]);
   });
 });
 
@@ -406,19 +406,19 @@ describe('events', () => {
   const service = defineService({
     version: 1,
     events: { text: v.string(), bytes: v.any() },
-    limits: { whenEventsFull: 'refuse' },
+    limits: { whenEventsFull: 'reject' },
   })
     .command('text', v.number(), ({ emit }, length) => emit('text', 'x'.repeat(length)))
     .command('emitBytes', v.void(), ({ emit }) => emit('bytes', Uint8Array.of(1)));
 
   it('cost one entry a bounded length, however many reads of one caller wait', () => {
-    const { send, call, answers } = start(service);
+    const { send, call, responses } = start(service);
     for (let id = 0; id < 128; id++) {
       send(readOf({ reader: id }), 'mallory', 'onQuery', 2 + (id >> 6));
     }
     send(readOf({ reader: 1 }), 'ada', 'onQuery', 9);
     const last = [0, ...(call('text', 400_000) as [])];
-    const counts = answers.slice(1).map((answer) => eventsOf(answer).length);
+    const counts = responses.slice(1).map((response) => eventsOf(response).length);
     expect([counts.length, eventsOf(last).length]).toEqual([128, 1]); // the last is that of ada
     expect(counts.filter((count) => count === 0).length).toBeGreaterThan(110);
   });
@@ -452,13 +452,13 @@ describe('events', () => {
 
   it('come only from the service, which has no other topics', () => {
     const { call } = start(service);
-    const answers = [
+    const responses = [
       call('aeron.publish', { topic: '$events', records: new Uint8Array(8) }),
       call('aeron.configure', { topic: '$events', settings: { maxAgeMs: 1000 } }),
       call('aeron.delete', { topic: '$events' }),
       call('aeron.create', { topic: 'own', settings: {} }),
     ];
-    expect(answers.map((answer) => answer?.[0])).toEqual(Array(4).fill('FORBIDDEN'));
+    expect(responses.map((response) => response?.[0])).toEqual(Array(4).fill('FORBIDDEN'));
   });
 
   it('have fingerprints that do not confirm the guess of a forbidden event', () => {

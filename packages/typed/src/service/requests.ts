@@ -9,19 +9,19 @@ import { DISK_OK } from '@aeron/cluster/internal';
 import {
   ACTIVATE,
   ANNOUNCE,
-  answerFields,
   COMMAND,
   decodeFirstVersion,
   decodeRequest,
+  type EffectiveRules,
   encode,
   HELLO,
-  idOf,
   isList,
   MAX_LIST_COUNT,
   NO_RULES,
   type Resource,
   type Rules,
-  type RulesInForce,
+  responseFields,
+  responseIdOf,
   SET_LIMIT,
 } from '@aeron/thin-client/internal';
 import type { Execution } from '../machine/budgets.ts';
@@ -31,14 +31,14 @@ import type { ServiceState } from '../state/service-state.ts';
 import { isLeaderEntry, onLeaderEntry } from '../topics/service/leader-entries.ts';
 import { TimeEstimate } from '../topics/service/time-estimate.ts';
 import { setTopicsTimer } from '../topics/service/topic-timer.ts';
-import { noteNewLeader } from '../topics/store/wall-time.ts';
+import { recordNewLeader } from '../topics/store/wall-time.ts';
 import { setLimit } from './administration.ts';
 import { Commands } from './commands.ts';
 import { Executor, type RequestDependencies } from './executor.ts';
 import { onHello } from './hellos.ts';
 import { Queries } from './queries.ts';
 import { callOf, type RequestListener } from './request-listener.ts';
-import { answerAtStandby } from './standby-queries.ts';
+import { respondAtStandby } from './standby-queries.ts';
 import { onTimerEvent, setDiskLevel } from './timers.ts';
 import { TopicCalls } from './topic-calls.ts';
 import { Upgrades } from './upgrades.ts';
@@ -76,12 +76,12 @@ export class Requests {
     this.#queries = new Queries(this.#dependencies, listener, this.#topics);
     this.#upgrades = new Upgrades(this.#dependencies, listener, newest, () => this.#endEntry());
     this.validation = new Validation(this.#dependencies, newest, (session, request) =>
-      this.#queries.answer(session, request),
+      this.#queries.respond(session, request),
     );
   }
 
   /** The rules of the current version. */
-  get rules(): RulesInForce {
+  get rules(): EffectiveRules {
     return this.#dependencies.executor.rules;
   }
 
@@ -107,7 +107,7 @@ export class Requests {
       this.#onRequest(session, message);
     }
     if (session !== undefined && !this.#commands.hasRun && !this.#upgrades.isMigrating) {
-      this.#cluster.asQuery(() => this.validation.isInvalid(session, message) && this.#cluster.markRefused());
+      this.#cluster.asQuery(() => this.validation.isInvalid(session, message) && this.#cluster.markRejected());
     }
     this.#endEntry();
   }
@@ -120,15 +120,15 @@ export class Requests {
 
   /** Only the leader runs a query, even one that has come through the log. So it must not change the state. */
   onQuery(session: ClientSession, message: unknown): void {
-    this.#replies.answer(session, idOf(message), this.#queries.answer(session, decodeRequest(message)));
+    this.#replies.respond(session, responseIdOf(message), this.#queries.respond(session, decodeRequest(message)));
     this.#replies.flush();
   }
 
   /** Must not change the state. @returns 'wait' while a read waits for messages. */
   onStandbyQuery(session: ClientSession, message: unknown, query: StandbyQuery): 'wait' | undefined {
-    const outcome = answerAtStandby(this.#queries, session, decodeRequest(message), query);
+    const outcome = respondAtStandby(this.#queries, session, decodeRequest(message), query);
     if (outcome !== undefined) {
-      session.send(encode(answerFields(idOf(message), outcome)));
+      session.send(encode(responseFields(responseIdOf(message), outcome)));
     }
     this.#replies.flush();
     return outcome === undefined ? 'wait' : undefined;
@@ -152,7 +152,7 @@ export class Requests {
   onNewTerm(): void {
     const { scalars, topics } = this.#state;
     setDiskLevel(this.#dependencies, DISK_OK);
-    noteNewLeader(scalars, this.#dependencies.executor.nowMs);
+    recordNewLeader(scalars, this.#dependencies.executor.nowMs);
     topics.wakeAt(scalars.timeAheadUntilMs);
     setTopicsTimer(this.#dependencies);
     this.#replies.flush();
@@ -170,7 +170,7 @@ export class Requests {
   #onRequest(session: ClientSession, message: unknown): void {
     const request = decodeRequest(message);
     if (request === undefined || request.type === COMMAND) {
-      this.#commands.onCommand(session, idOf(message), request);
+      this.#commands.onCommand(session, responseIdOf(message), request);
       return;
     }
     switch (request.type) {
@@ -184,7 +184,7 @@ export class Requests {
         this.#upgrades.onActivate(session, request);
         break;
       case SET_LIMIT:
-        this.#replies.answer(session, request.id, setLimit(this.#dependencies, this.#newest, session, request));
+        this.#replies.respond(session, request.id, setLimit(this.#dependencies, this.#newest, session, request));
         break;
       default:
         this.#cluster.asQuery(() => this.onQuery(session, message));
@@ -194,10 +194,10 @@ export class Requests {
   /** Sends the answers of an entry. An entry that has begun a migration ends only when the migration does. */
   #endEntry(): void {
     if (!this.#upgrades.isMigrating) {
-      this.#topics.beforeAnswers();
+      this.#topics.beforeResponses();
       this.#listener.onEntryEnd();
       this.#replies.flush();
-      this.#topics.afterAnswers();
+      this.#topics.afterResponses();
     }
   }
 }

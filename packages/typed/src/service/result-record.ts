@@ -9,16 +9,16 @@
 import type { Cluster } from '@aeron/cluster';
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import {
-  behindFormatHeaders,
+  encodeFormatHeaders,
   FNV_OFFSET_BASIS,
   FORMAT_HEADER_LENGTH,
   FORMATS,
   fnv1a,
-  formatHeadersOf,
   joinMessages,
+  skipFormatHeaders,
   withFields,
 } from '@aeron/core/internal';
-import { messageOf } from '@aeron/thin-client/internal';
+import { errorMessageOf } from '@aeron/thin-client/internal';
 
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
@@ -28,7 +28,7 @@ const FILE_LENGTH = 4096;
 const SLOT_LENGTH = 32;
 const FIRST_SLOT = FORMAT_HEADER_LENGTH;
 const SECOND_SLOT = FIRST_SLOT + SLOT_LENGTH;
-const FORMAT_HEADER = formatHeadersOf(FORMATS.results);
+const FORMAT_HEADER = encodeFormatHeaders(FORMATS.results);
 const POSITION = 0;
 const TIME = 8;
 const HASH = 16;
@@ -49,7 +49,7 @@ export class ResultRecord {
     try {
       this.#open();
     } catch (cause) {
-      const text = withFields`a replay with other results will not be noticed: path=${this.#path}: ${messageOf(cause)}`;
+      const text = withFields`a replay with other results will not be noticed: path=${this.#path}: ${errorMessageOf(cause)}`;
       onError(new AeronError('FILE_ACCESS', text, { category: 'WARN', cause }));
     }
   }
@@ -66,7 +66,7 @@ export class ResultRecord {
       return;
     }
     if (logPosition === expected?.logPosition && time === expected.time && hash !== expected.hash) {
-      this.#onOtherResults(logPosition);
+      this.#onResultMismatch(logPosition);
     }
     this.#expected = undefined;
     if (this.#file !== undefined) {
@@ -85,7 +85,7 @@ export class ResultRecord {
     this.#file = undefined;
   }
 
-  #onOtherResults(logPosition: number): void {
+  #onResultMismatch(logPosition: number): void {
     const { config, logger } = this.#cluster.context;
     if (!config.acceptsChangedCode) {
       throw new AgentTerminationError(
@@ -113,8 +113,8 @@ export class ResultRecord {
     const { files, mapper } = this.#cluster.aeron.platform;
     // If the other members have outvoted this member's results, the replay is meant to give other results. So the old
     // record is deleted.
-    const wasOutvoted = this.#cluster.wasOutvoted();
-    if (files.kind(this.#path) === 'file' && (wasOutvoted || files.length(this.#path) !== FILE_LENGTH)) {
+    const hasDiverged = this.#cluster.hasDiverged();
+    if (files.kind(this.#path) === 'file' && (hasDiverged || files.length(this.#path) !== FILE_LENGTH)) {
       files.deleteFile(this.#path);
     }
     const mapped =
@@ -141,7 +141,7 @@ export function newestRecord(
   path: string,
 ): { logPosition: number; time: number; hash: number } | undefined {
   const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
-  const slots = behindFormatHeaders(FORMAT_HEADER, bytes, path);
+  const slots = skipFormatHeaders(FORMAT_HEADER, bytes, path);
   return (slots?.length === FILE_LENGTH - FORMAT_HEADER_LENGTH ? [FIRST_SLOT, SECOND_SLOT] : [])
     .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(bytes, offset))
     .map((offset) => ({

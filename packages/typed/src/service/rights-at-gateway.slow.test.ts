@@ -2,16 +2,16 @@
 /** The table of calls and rights, over HTTP and over WebSocket. A pipe leads from the relay to the service. */
 
 import { on, once } from 'node:events';
-import { assert, mixText } from '@aeron/base/internal';
+import { assert, mixHashString } from '@aeron/base/internal';
 import { defineService } from '@aeron/thin-client';
 import {
   BUILT_IN_CALLS,
   decode,
-  decodeAnswer,
   decodeControlFrame,
+  decodeResponse,
   encode,
   encodeControlFrame,
-  frameOf,
+  encodeFrame,
   GATEWAY_PROTOCOL,
   MESSAGE_FRAME,
   portableHost,
@@ -22,11 +22,11 @@ import * as v from 'valibot';
 import { WebSocket } from 'ws';
 import { http } from '../../../../tests/support/gateway-http.ts';
 import { variants } from '../../../../tests/support/variants.ts';
+import { resolveGatewayConfig } from '../gateway/config/gateway-config.ts';
+import { serveInputChecks } from '../gateway/config/input-checks.ts';
 import { listen } from '../gateway/listener/listen.ts';
-import { serveInputChecks } from '../gateway/plan/input-checks.ts';
-import { planGateway } from '../gateway/plan/plan.ts';
 import { Relay } from '../gateway/relay/relay.ts';
-import { CALLERS, CASES, type Case, fulfils, messageOf, prepare, type Scene } from './fixtures/rights-table.ts';
+import { CALLERS, CASES, type Case, type Fixture, fulfils, messageOf, prepare } from './fixtures/permissions-table.ts';
 import { codeOf, type TestClient, TestService } from './fixtures/test-service.ts';
 import { emptyLossOf, valid } from './fixtures/valid-inputs.ts';
 
@@ -39,10 +39,10 @@ async function gatewayTo(client: TestClient, rules: Rules = defineService({ vers
       queueMicrotask(run);
       return true;
     };
-    client.onMessage = (bytes) => soon(() => listener.onAnswer(1, bytes));
+    client.onMessage = (bytes) => soon(() => listener.onResponse(1, bytes));
     soon(() => listener.onLeader(0, true));
     return {
-      obstacle: undefined,
+      unavailableReason: undefined,
       incarnationId: 'a',
       maxRequestBytes: 100_000,
       openSession: (connectionId) => soon(() => listener.onOpened(connectionId, 1)),
@@ -54,7 +54,7 @@ async function gatewayTo(client: TestClient, rules: Rules = defineService({ vers
       close: async () => undefined,
     };
   });
-  const plan = planGateway(true, { defaultPort: 0, hasAuthenticator: false, rules });
+  const plan = resolveGatewayConfig(true, { defaultPort: 0, hasAuthenticator: false, rules });
   const endChecks = serveInputChecks(plan, rules);
   const { url, close } = await listen(plan, relay, console.error);
   return {
@@ -67,7 +67,7 @@ async function gatewayTo(client: TestClient, rules: Rules = defineService({ vers
   };
 }
 
-function requestOf({ name, subject }: Case, { state }: Scene): [path: string, json?: unknown] {
+function requestOf({ name, subject }: Case, { state }: Fixture): [path: string, json?: unknown] {
   const { topic = '', consumer } = subject;
   const path = `/topics/${encodeURIComponent(topic)}`;
   if (name === 'aeron.read' && consumer === undefined) {
@@ -81,7 +81,7 @@ function requestOf({ name, subject }: Case, { state }: Scene): [path: string, js
     case 'aeron.take':
       return [
         `${path}/consumers/${consumer}/ack`,
-        { receipts: [`1-1-0-${mixText(0, `a ${topic} ${consumer}`) >>> 0}`] },
+        { receipts: [`1-1-0-${mixHashString(0, `a ${topic} ${consumer}`) >>> 0}`] },
       ];
     case 'aeron.acceptLoss':
       return [`/calls/${name}`, valid(name, { loss: emptyLossOf(state.topics.all.get('orders')) })[1]];
@@ -118,11 +118,11 @@ it.concurrent.each(clients)('%s', async (_, caller) => {
   ];
 
   async function overHttp(): Promise<unknown[]> {
-    const scene = prepare(caller);
-    const { call, close } = await gatewayTo(scene.client);
+    const fixture = prepare(caller);
+    const { call, close } = await gatewayTo(fixture.client);
     const wrong: unknown[] = [];
     for (const each of expected.filter(hasRoute)) {
-      const { status, body } = await call(...requestOf(each, scene));
+      const { status, body } = await call(...requestOf(each, fixture));
       wrong.push(...(status === (each.code === 'ok' ? 200 : 403) ? [] : [[each.title, status, body]]));
     }
     await close();
@@ -130,8 +130,8 @@ it.concurrent.each(clients)('%s', async (_, caller) => {
   }
 
   async function overWebSocket(): Promise<unknown[]> {
-    const scene = prepare(caller);
-    const { url, close } = await gatewayTo(scene.client);
+    const fixture = prepare(caller);
+    const { url, close } = await gatewayTo(fixture.client);
     const socket = new WebSocket(url, GATEWAY_PROTOCOL);
     const frames = on(socket, 'message');
     const next = async (): Promise<Buffer> => (await frames.next()).value[0];
@@ -143,15 +143,15 @@ it.concurrent.each(clients)('%s', async (_, caller) => {
     for (const each of expected) {
       const kind = BUILT_IN_CALLS[each.name].kind === 'query' ? QUERY_FRAME : MESSAGE_FRAME;
       const isAnnouncement = each.name === 'announce';
-      socket.send(frameOf(kind, encode(messageOf(scene, each))));
+      socket.send(encodeFrame(kind, encode(messageOf(fixture, each))));
       if (!isAnnouncement) {
-        const outcome = decodeAnswer(decode((await next()).subarray(1)))?.outcome;
+        const outcome = decodeResponse(decode((await next()).subarray(1)))?.outcome;
         wrong.push(...(codeOf(outcome) === each.code ? [] : [[each.title, outcome]]));
       }
     }
     await close();
     // An announcement gets no answer.
-    expect(scene.state.announcements.size > 0).toBe(abilities.includes('announce'));
+    expect(fixture.state.announcements.size > 0).toBe(abilities.includes('announce'));
     return wrong;
   }
 

@@ -4,22 +4,22 @@
 import { BUILT_IN_CALLS, type BuiltInName } from '@aeron/thin-client/wire/built-in-calls';
 import type { TopicInfo } from '@aeron/thin-client/wire/topic-values';
 import { topicSections } from '../topics/store/topic-snapshot.ts';
-import { CALLERS, CASES, type Case, fulfils, messageOf, prepare, type Scene } from './fixtures/rights-table.ts';
+import { CALLERS, CASES, type Case, type Fixture, fulfils, messageOf, prepare } from './fixtures/permissions-table.ts';
 import { codeOf } from './fixtures/test-service.ts';
 import { CALL_NAMES, valid } from './fixtures/valid-inputs.ts';
 
-const REFUSED_AT_FULL_DISK: readonly BuiltInName[] = ['aeron.publish', 'aeron.finish', 'activate'];
+const REJECTED_AT_FULL_DISK: readonly BuiltInName[] = ['aeron.publish', 'aeron.finish', 'activate'];
 const ABOUT_THE_TOPIC = CASES.filter(({ subject }) => subject.topic?.startsWith('orders'));
 
 /** A refusal in the log changes only the hash of the results, and the stored answers of its caller. */
-function stateOf({ state: { topics, scalars, announcements } }: Scene): string {
+function stateOf({ state: { topics, scalars, announcements } }: Fixture): string {
   return JSON.stringify([topicSections(topics), { ...scalars, resultHash: 0 }, [...announcements]]);
 }
 
 /** Sends the call by each way in. The log comes last, because only it may change something. */
-function observe(scene: Scene, each: Case) {
-  const { client, state } = scene;
-  const message = messageOf(scene, each);
+function observe(fixture: Fixture, each: Case) {
+  const { client, state } = fixture;
+  const message = messageOf(fixture, each);
   const [validation, fullDisk] = [false, true].map((isDiskFull) => {
     const { passes, outcome } = client.validate(message, { isDiskFull });
     return passes ? 'passes' : codeOf(outcome);
@@ -40,11 +40,11 @@ function expectationOf({ name, subject }: Case, code: string): ReturnType<typeof
   }
   const asQuery = { leader: 'INVALID_MESSAGE', standby: 'READ_ONLY' };
   if (code === 'ok') {
-    const fullDisk = REFUSED_AT_FULL_DISK.includes(name) ? 'DISK_FULL' : 'passes';
+    const fullDisk = REJECTED_AT_FULL_DISK.includes(name) ? 'DISK_FULL' : 'passes';
     return { validation: 'passes', fullDisk, ...asQuery, log: 'ok', isInvalid: false };
   }
-  const refusal = name === 'announce' ? 'no answer' : code;
-  return { validation: refusal, fullDisk: refusal, ...asQuery, log: refusal, isInvalid: true };
+  const rejection = name === 'announce' ? 'no answer' : code;
+  return { validation: rejection, fullDisk: rejection, ...asQuery, log: rejection, isInvalid: true };
 }
 
 /** There are thousands of cases, and `expect` takes longer than one of them. So it only reports a difference. */
@@ -54,8 +54,8 @@ function expectSame({ title }: Case, actual: unknown, expected: unknown): void {
   }
 }
 
-function check(scene: Scene, each: Case, code: string): void {
-  expectSame(each, observe(scene, each), expectationOf(each, code));
+function check(fixture: Fixture, each: Case, code: string): void {
+  expectSame(each, observe(fixture, each), expectationOf(each, code));
 }
 
 it('each built-in call has expectations', () => {
@@ -68,30 +68,30 @@ describe.each(Object.entries(CALLERS))('%s', (_, caller) => {
     fulfils([...may, ...also, ...(readsEvents ? (['readEvents'] as const) : [])], need);
 
   it('can make the expected calls, and the others change nothing', () => {
-    const scene = prepare(caller);
-    const before = stateOf(scene);
-    const names = scene.client.call<TopicInfo[]>(...valid('aeron.topics')).map(({ name }) => name);
+    const fixture = prepare(caller);
+    const before = stateOf(fixture);
+    const names = fixture.client.call<TopicInfo[]>(...valid('aeron.topics')).map(({ name }) => name);
     expect(names).toEqual([readsEvents && '$events', may.includes('see') && 'orders'].filter(Boolean));
     for (const each of CASES.filter((one) => !isAllowed(one))) {
-      check(scene, each, 'FORBIDDEN');
+      check(fixture, each, 'FORBIDDEN');
     }
-    expect(stateOf(scene)).toBe(before);
+    expect(stateOf(fixture)).toBe(before);
     for (const each of CASES.filter(isAllowed)) {
-      check(scene, each, 'ok');
+      check(fixture, each, 'ok');
     }
   });
 
   it('learns that the topic is missing only if it could create it, or could make the call', () => {
-    const scene = prepare(caller, { hasTopic: false });
+    const fixture = prepare(caller, { hasTopic: false });
     const mayCreate = ifMissing.includes('create');
     for (const each of ABOUT_THE_TOPIC.filter(({ need }) => !need.includes('useTheirs'))) {
       if (each.name === 'aeron.create') {
         check(prepare(caller, { hasTopic: false }), each, mayCreate ? 'ok' : 'FORBIDDEN');
       } else if (['aeron.await', 'aeron.receive'].includes(each.name) && fulfils(ifMissing, each.need)) {
         // A standby refuses each wait for a consumer before it looks for the topic.
-        expectSame(each, observe(scene, each), { ...expectationOf(each, 'UNKNOWN_TOPIC'), standby: 'READ_ONLY' });
+        expectSame(each, observe(fixture, each), { ...expectationOf(each, 'UNKNOWN_TOPIC'), standby: 'READ_ONLY' });
       } else {
-        check(scene, each, mayCreate || fulfils(ifMissing, each.need) ? 'UNKNOWN_TOPIC' : 'FORBIDDEN');
+        check(fixture, each, mayCreate || fulfils(ifMissing, each.need) ? 'UNKNOWN_TOPIC' : 'FORBIDDEN');
       }
     }
   });
@@ -100,7 +100,7 @@ describe.each(Object.entries(CALLERS))('%s', (_, caller) => {
     it('gets the same words whether or not the topic exists', () => {
       const scenes = [true, false].map((hasTopic) => prepare(caller, { hasTopic }));
       for (const each of ABOUT_THE_TOPIC) {
-        const [withTopic, without] = scenes.map((scene) => scene.client.log(messageOf(scene, each)).outcome);
+        const [withTopic, without] = scenes.map((fixture) => fixture.client.log(messageOf(fixture, each)).outcome);
         expectSame(each, withTopic, without);
       }
     });

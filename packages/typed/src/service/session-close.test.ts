@@ -34,7 +34,10 @@ it('the end of a session answers those who wait for its consumers, and looks at 
   }
   holders[1]?.close();
   expect([...seen].sort()).toEqual(['shared1', 'single1']);
-  expect(spare.lateAnswers).toMatchObject([{ outcome: { code: null } }, { outcome: { result: { isUnknown: true } } }]);
+  expect(spare.lateResponses).toMatchObject([
+    { outcome: { code: null } },
+    { outcome: { result: { isUnknown: true } } },
+  ]);
   seen.clear();
   spare.close();
   expect([...seen]).toEqual([]);

@@ -27,7 +27,7 @@ function start() {
   for (let count = 0; count < 5; count++) {
     member.call(...valid('aeron.publish'));
   }
-  member.call(...valid('aeron.grant', { caller: 'ann', rights: ['read', 'consume'] }));
+  member.call(...valid('aeron.grant', { caller: 'ann', permissions: ['read', 'consume'] }));
   const { epoch } = ann.call<Acquired>(...valid('aeron.acquire'));
   const stepAt = (from: number): SinkStep => ({ topic: 'orders', consumer: 'billing', epoch, from, to: from + 1 });
   const stepped = (word: unknown, from: number, changes = {}) =>

@@ -2,15 +2,15 @@
 /** A standby answers queries from its own state, which may lag. So each answer tells the age of that state. */
 
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
-import { agedOutcomeFields, failure, type Outcome, QUERY, type Request, STATUS } from '@aeron/thin-client/internal';
+import { failure, type Outcome, QUERY, type Request, STATUS, standbyOutcomeFields } from '@aeron/thin-client/internal';
 import type { Queries } from './queries.ts';
 import { INVALID_MESSAGE } from './validation.ts';
 
 const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and reads without the name of a consumer');
-const STARTING = failure('TOO_OLD', 'the standby has not caught up since its start');
+const STARTING = failure('TOO_STALE', 'the standby has not caught up since its start');
 
 /** @returns undefined while a read waits for messages. */
-export function answerAtStandby(
+export function respondAtStandby(
   queries: Queries,
   session: ClientSession,
   request: Request | undefined,
@@ -26,6 +26,6 @@ export function answerAtStandby(
   if (![QUERY, STATUS].includes(request.type)) {
     return READ_ONLY;
   }
-  const outcome = queries.answer(session, request, query);
-  return outcome && { code: null, result: agedOutcomeFields({ ageMs, outcome }) };
+  const outcome = queries.respond(session, request, query);
+  return outcome && { code: null, result: standbyOutcomeFields({ ageMs, outcome }) };
 }

@@ -25,7 +25,7 @@ const RESUMED_PER_ENTRY = 8;
  * A timer whose topic is full is retried after this delay, plus 1 ms for each existing timer. So the retries can't
  * flood the log.
  */
-const ROOM_WAIT_MS = 1000;
+const CAPACITY_WAIT_MS = 1000;
 
 type TimerRunner = (name: string, input: unknown) => Execution;
 
@@ -50,10 +50,10 @@ export function onTimerEvent(dependencies: RequestDependencies, timerId: number,
 
 export function setDiskLevel(dependencies: RequestDependencies, level: DiskLevel): void {
   dependencies.state.scalars.diskLevel = level;
-  planResume(dependencies);
+  scheduleResume(dependencies);
 }
 
-function planResume({ cluster, executor, replies, state }: RequestDependencies): void {
+function scheduleResume({ cluster, executor, replies, state }: RequestDependencies): void {
   if (state.scalars.diskLevel === DISK_OK && state.postponedTimers.size > 0) {
     replies.request(() => cluster.scheduleTimer(RESUME_TIMER_ID, deadlineOf(cluster, executor.nowMs)));
   }
@@ -70,7 +70,7 @@ function resume(dependencies: RequestDependencies, maxCount: number, run: TimerR
       break;
     }
   }
-  planResume(dependencies);
+  scheduleResume(dependencies);
 }
 
 function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: TimerRunner): void {
@@ -84,10 +84,10 @@ function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: 
   if (execution.outcome.code === 'DISK_FULL') {
     state.timers.set(timerId, timer, heapBytes);
     state.postponedTimers.add(timerId);
-  } else if (execution.waitsForRoom) {
+  } else if (execution.waitsForCapacity) {
     // The timer is scheduled again instead of postponed. In the queue of postponed timers, one full topic would hold up
     // all timers.
-    const deadline = deadlineOf(cluster, executor.nowMs + ROOM_WAIT_MS + state.timers.size);
+    const deadline = deadlineOf(cluster, executor.nowMs + CAPACITY_WAIT_MS + state.timers.size);
     state.timers.set(timerId, timer, heapBytes);
     replies.request(() => cluster.scheduleTimer(timerId, deadline));
   } else {

@@ -10,24 +10,24 @@ import {
   type Outcome,
   RESOURCES,
 } from '@aeron/thin-client/internal';
-import { type Execution, refusal } from '../machine/budgets.ts';
+import { type Execution, rejection } from '../machine/budgets.ts';
 import type { Usage } from '../machine/caller-quotas.ts';
 import { identityOf } from '../machine/identity.ts';
 import type { RegisteredClient } from '../state/service-state.ts';
 import { applyBuiltIn } from '../topics/service/built-in-commands.ts';
-import { answerBuiltIn, type QueryOrigin } from '../topics/service/built-in-queries.ts';
+import { type QueryOrigin, respondToBuiltIn } from '../topics/service/built-in-queries.ts';
 import { offerLeaderEntries } from '../topics/service/leader-entries.ts';
 import { createServiceTopics } from '../topics/service/service-topics.ts';
 import { serveWorkers } from '../topics/service/shared-work.ts';
 import { setTopicsTimer } from '../topics/service/topic-timer.ts';
 import { WaitingReaders } from '../topics/service/waiting-readers.ts';
 import type { Disconnected } from '../topics/store/consumer-sessions.ts';
-import { noteEntry } from '../topics/store/wall-time.ts';
+import { recordEntryTime } from '../topics/store/wall-time.ts';
 import type { RequestDependencies } from './executor.ts';
 import type { RequestListener } from './request-listener.ts';
 
 export const PUBLISH = 'aeron.publish';
-const OUT_OF_ORDER = refusal('OUT_OF_ORDER', 'a later publish of this client has been applied already');
+const OUT_OF_ORDER = rejection('OUT_OF_ORDER', 'a later publish of this client has been applied already');
 
 export class TopicCalls {
   readonly #dependencies: RequestDependencies;
@@ -70,7 +70,7 @@ export class TopicCalls {
    * @param atStandby undefined on the leader.
    * @returns undefined while the query waits for messages.
    */
-  answerQuery(
+  respondToQuery(
     session: ClientSession,
     name: BuiltInQuery,
     { id, input }: Pick<HandlerCall, 'id' | 'input'>,
@@ -80,12 +80,12 @@ export class TopicCalls {
       atStandby === undefined
         ? { at: 'leader', session, readers: this.#readers, requestId: id }
         : { at: 'standby', session, query: atStandby };
-    return this.#listener.runTopicQuery(name, () => answerBuiltIn(this.#dependencies, origin, name, input));
+    return this.#listener.runTopicQuery(name, () => respondToBuiltIn(this.#dependencies, origin, name, input));
   }
 
   /** Runs at the end of each entry, before its answers are sent. It hands due messages to workers. */
-  beforeAnswers(): void {
-    noteEntry(this.#dependencies.state.scalars, this.#dependencies.executor.nowMs);
+  beforeResponses(): void {
+    recordEntryTime(this.#dependencies.state.scalars, this.#dependencies.executor.nowMs);
     if (this.#dependencies.state.topics.dueWork.size > 0) {
       serveWorkers(this.#dependencies);
     }
@@ -93,7 +93,7 @@ export class TopicCalls {
   }
 
   /** Runs after the answers of an entry are sent. It serves the reads for which the entry has brought messages. */
-  afterAnswers(): void {
+  afterResponses(): void {
     if (this.#dependencies.state.topics.leaderEntries.due.length > 0) {
       offerLeaderEntries(this.#dependencies);
     }

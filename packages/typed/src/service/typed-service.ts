@@ -18,7 +18,7 @@ import {
   MAX_LIST_LENGTH,
   MAX_MESSAGE_LENGTH,
   type Rules,
-  refuseUnknownDeclaration,
+  rejectUnknownDeclaration,
   schemaHashOf,
   UNDECODED_INPUT,
 } from '@aeron/thin-client/internal';
@@ -40,7 +40,7 @@ const SECRET_WORDS = 4;
  * The default disk reserve of a node. It is used if the node has no reserve, or if this container has not been given
  * that setting.
  */
-const USUAL_RESERVE_BYTES = 640 * 1024 ** 2;
+const DEFAULT_RESERVE_BYTES = 640 * 1024 ** 2;
 /**
  * A list may exceed `MAX_LIST_LENGTH` by this much. That covers the header of the list, and the longer
  * `oldestPendingId` that a client may put into the list's first command.
@@ -68,7 +68,7 @@ export interface TypedServiceOptions extends MemberCredentials {
  *     export const createService = () => createTypedService(ledger);
  */
 export function createTypedService(service: Definition, options: MemberCredentials = {}): ClusteredService {
-  refuseUnknownDeclaration('createTypedService', options, ['credentialsSupplier']);
+  rejectUnknownDeclaration('createTypedService', options, ['credentialsSupplier']);
   return serviceOfRules({ ...options, rules: () => service.rules });
 }
 
@@ -91,7 +91,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
      * Sets `doBackgroundWork`, which requests snapshots and announces versions. A service with that callback never
      * sleeps, so the callback is set only while there is such work.
      */
-    const planWork = (needsSnapshot: boolean): void => {
+    const scheduleWork = (needsSnapshot: boolean): void => {
       const next = nextVersion(rules, state);
       let requestAtNs = Number.NEGATIVE_INFINITY;
       isSnapshotDue ||= needsSnapshot;
@@ -113,9 +113,9 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     const audit = new AuditLog(cluster, state);
     requests = new Requests(cluster, state, rules, {
       run: (call, execute) => observer.run(call, execute),
-      runTopicQuery: (name, answer) => observer.runTopicQuery(name, answer),
-      onSwitch: planWork,
-      onLoss: () => planWork(true),
+      runTopicQuery: (name, response) => observer.runTopicQuery(name, response),
+      onSwitch: scheduleWork,
+      onLoss: () => scheduleWork(true),
       runBuiltIn: (call, execute) => audit.run(call, execute),
       onChange: () => options.onChange?.(state.tables, state.scalars.version),
       onEntryEnd() {
@@ -125,7 +125,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
         record.onEntry(state.scalars.resultHash);
         observer.onChange();
         if (service.doBackgroundWork === undefined && announcer.isListed) {
-          planWork(false);
+          scheduleWork(false);
         }
       },
     });
@@ -133,7 +133,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     const observer = new Observer(cluster, state, requests);
     closeables = [announcer, record, observer];
     if (state.scalars.version > 0) {
-      planWork(false);
+      scheduleWork(false);
     }
   }
 
@@ -197,10 +197,10 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: Supp
     secret: secret.join(''),
     heapBytes: host.heapBytes,
     diskBytes: Math.min(Math.floor(files.totalSpace(config.clusterDirectoryName)), Number.MAX_SAFE_INTEGER),
-    reserveBytes: storageReserveBytes || USUAL_RESERVE_BYTES,
+    reserveBytes: storageReserveBytes || DEFAULT_RESERVE_BYTES,
     featureLevel: supportedLevels.newestLevel,
   };
-  cluster.offerOwn(encode(firstVersionFields(first)));
+  cluster.offerFromLeader(encode(firstVersionFields(first)));
 }
 
 /**

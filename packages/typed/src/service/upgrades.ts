@@ -18,9 +18,9 @@ import {
 import { identityOf } from '../machine/identity.ts';
 import { claimServiceTopics } from '../topics/service/service-topics.ts';
 import { configureEvents } from '../topics/service/topic-commands.ts';
-import { permissionOf } from './administration.ts';
+import { checkPermission } from './administration.ts';
 import { Executor, type RequestDependencies } from './executor.ts';
-import { answerEarlyHellos } from './hellos.ts';
+import { respondToEarlyHellos } from './hellos.ts';
 import type { RequestListener } from './request-listener.ts';
 import { agreedLevel, announcedVersions, isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
@@ -76,7 +76,7 @@ export class Upgrades {
       return; // a standby announces too, but an upgrade does not wait for it
     }
     // Only members may announce. A forged version would stop all members, now and at each replay of the log.
-    if (secret !== scalars.memberSecret || permissionOf(this.#dependencies, session, 'announce').code !== null) {
+    if (secret !== scalars.memberSecret || checkPermission(this.#dependencies, session, 'announce').code !== null) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const details = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
       // `asQuery` keeps this report from counting as a failure of the log entry. After such a failure, all answers wait
@@ -99,19 +99,19 @@ export class Upgrades {
   onActivate(session: ClientSession, { id, version }: Activate): void {
     const { replies, state } = this.#dependencies;
     const { scalars } = state;
-    const answer = (outcome: Outcome): void => replies.answer(session, id, outcome);
-    const permission = permissionOf(this.#dependencies, session, 'activate');
+    const respond = (outcome: Outcome): void => replies.respond(session, id, outcome);
+    const permission = checkPermission(this.#dependencies, session, 'activate');
     const ready = announcedVersions(state).filter((each) => each.version === version);
     const agreed = ready.find((each) => isAgreed(each, ready));
     if (permission.code !== null || version === scalars.version) {
-      answer(permission);
+      respond(permission);
     } else if (version > 0 && version === scalars.failedVersion) {
-      answer(failure('HANDLER_FAILED', `the migration of this version has failed: version=${version}`));
+      respond(failure('HANDLER_FAILED', `the migration of this version has failed: version=${version}`));
     } else if (agreed !== undefined) {
-      this.#upgrade(agreed, answer);
+      this.#upgrade(agreed, respond);
     } else {
       const details = `version=${version} currentVersion=${scalars.version} readyMembers=${ready.map((each) => each.memberId)}`;
-      answer(failure('NOT_READY', `not all members run this as their next version: ${details}`));
+      respond(failure('NOT_READY', `not all members run this as their next version: ${details}`));
     }
   }
 
@@ -158,7 +158,7 @@ export class Upgrades {
     scalars.schemaHash = schemaHash;
     configureEvents(this.#dependencies);
     claimServiceTopics(topics, executor);
-    answerEarlyHellos(this.#dependencies);
+    respondToEarlyHellos(this.#dependencies);
     this.#listener.onChange();
   }
 }

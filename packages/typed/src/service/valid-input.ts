@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the schema of a call or a timer on its input, within the limits that apply to it. */
 import {
+  errorMessageOf,
   FrozenCopier,
   type Handler,
-  hasTimeLimit,
+  hasValidationTimeout,
   type Interrupter,
   isSame,
   MAX_VALUE_LENGTH,
-  messageOf,
   requireBoundedValidation,
+  runWithTimeout,
   type Schema,
   validate,
-  withinTimeLimit,
 } from '@aeron/thin-client/internal';
 import { reject } from '../machine/budgets.ts';
 
@@ -31,16 +31,16 @@ export function validInputOf(
   try {
     return host === undefined
       ? outputOf(schema, input, maxInputValues)
-      : withinTimeLimit(host, input, () => outputOf(schema, input, maxInputValues));
+      : runWithTimeout(host, input, () => outputOf(schema, input, maxInputValues));
   } catch (error) {
-    return reject('INVALID_INPUT', messageOf(error));
+    return reject('INVALID_INPUT', errorMessageOf(error));
   }
 }
 
 /** Tries the schema of a version that has not begun. It may refuse the input. @throws Rejection INVALID_INPUT. */
-export function requireTimelyEnd(host: Interrupter, schema: Schema, input: unknown, maxInputValues: number): void {
+export function requireWithinTimeout(host: Interrupter, schema: Schema, input: unknown, maxInputValues: number): void {
   // That version's permission can't be asked before its migration, so its schema must never run without a time limit.
-  if (!hasTimeLimit(input)) {
+  if (!hasValidationTimeout(input)) {
     return;
   }
   const attempt = (): void => {
@@ -51,9 +51,9 @@ export function requireTimelyEnd(host: Interrupter, schema: Schema, input: unkno
     }
   };
   try {
-    withinTimeLimit(host, input, attempt);
+    runWithTimeout(host, input, attempt);
   } catch (error) {
-    reject('INVALID_INPUT', messageOf(error));
+    reject('INVALID_INPUT', errorMessageOf(error));
   }
 }
 

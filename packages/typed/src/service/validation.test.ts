@@ -32,7 +32,7 @@ const times = <Item>(count: number, make: () => Item): Item[] => Array.from({ le
 /** How many of 20 copies of the message get into the log. */
 const passCountOf = (client: TestClient, ...validated: Parameters<TestClient['validate']>) =>
   times(20, () => client.validate(...validated)).filter(({ passes }) => passes).length;
-const refused = (code: string, text: string, data?: string) => ({
+const rejected = (code: string, text: string, data?: string) => ({
   passes: false,
   outcome: { code, message: expect.stringContaining(text), data },
 });
@@ -41,7 +41,7 @@ describe('a hello', () => {
   it('passes eight times at once and then once a second, but always for a member', () => {
     const { service, ann } = start();
     expect(passCountOf(ann, ann.hello())).toBe(8);
-    expect(ann.validate(ann.hello())).toMatchObject(refused('LIMIT_REACHED', 'too often'));
+    expect(ann.validate(ann.hello())).toMatchObject(rejected('LIMIT_REACHED', 'too often'));
     service.nowNs += 2e9;
     expect([ann, service.connect(MEMBER)].map((client) => passCountOf(client, client.hello()))).toEqual([2, 20]);
   });
@@ -67,7 +67,7 @@ it('an announcement needs the secret, even from a member', () => {
   const member = start().service.connect(MEMBER);
   const forged = messageFor(member, 'announce', { secret: 'guess' });
   expect([member.validate(forged), member.log(forged)]).toMatchObject([
-    { passes: false, answers: [] },
+    { passes: false, responses: [] },
     { isInvalid: true },
   ]);
 });
@@ -75,18 +75,18 @@ it('an announcement needs the secret, even from a member', () => {
 describe('a command', () => {
   it('needs a known name, and a caller of the same identity with its secret', () => {
     const { service, ann } = start();
-    const forgotten = refused('CLIENT_FORGOTTEN', 'clientId=1');
+    const clientExpired = rejected('CLIENT_EXPIRED', 'clientId=1');
     expect(ann.validate(ann.command('steal'))).toMatchObject(
-      refused('UNKNOWN_CALL', 'among the commands', 'not-logged'),
+      rejected('UNKNOWN_CALL', 'among the commands', 'not-logged'),
     );
-    expect(ann.validate(ann.command('order', 1, { secret: 1 }))).toMatchObject(forgotten);
-    expect(service.connect('eve').validate(ann.command('order'))).toMatchObject(forgotten);
+    expect(ann.validate(ann.command('order', 1, { secret: 1 }))).toMatchObject(clientExpired);
+    expect(service.connect('eve').validate(ann.command('order'))).toMatchObject(clientExpired);
   });
 
   it('gets no answer when its caller no longer waits for it', () => {
     const { ann } = start();
     ann.log(ann.command('order', 1, { id: 51, oldestPendingId: 50 }));
-    expect(ann.validate(ann.command('order', 1, { id: 49 }))).toMatchObject({ passes: false, answers: [] });
+    expect(ann.validate(ann.command('order', 1, { id: 49 }))).toMatchObject({ passes: false, responses: [] });
     expect(ann.validate(ann.command('order', 1, { id: 50 })).passes).toBe(true);
   });
 
@@ -119,20 +119,20 @@ describe('a list', () => {
   it('passes if one of its commands does, and is otherwise answered call by call', () => {
     const { ann } = start();
     const invalid = [ann.command('steal'), ann.hello(), messageFor(ann, 'aeron.topics'), []];
-    const { passes, answers } = ann.validate(invalid);
-    expect(answers.map(({ outcome }) => codeOf(outcome))).toEqual([
+    const { passes, responses } = ann.validate(invalid);
+    expect(responses.map(({ outcome }) => codeOf(outcome))).toEqual([
       'UNKNOWN_CALL',
       ...times(3, () => 'INVALID_MESSAGE'),
     ]);
     expect([passes, ann.log(invalid).isInvalid]).toEqual([false, true]);
-    expect(ann.validate([...invalid, ann.command('order')])).toMatchObject({ passes: true, answers: [] });
+    expect(ann.validate([...invalid, ann.command('order')])).toMatchObject({ passes: true, responses: [] });
   });
 
   it('has at most 1,000 commands', () => {
     const { ann } = start();
     const listOf = (count: number) => times(count, () => ann.command('order'));
     expect(ann.validate(listOf(1000)).passes).toBe(true);
-    expect(ann.validate(listOf(1001))).toMatchObject(refused('INVALID_MESSAGE', 'envelope'));
+    expect(ann.validate(listOf(1001))).toMatchObject(rejected('INVALID_MESSAGE', 'envelope'));
   });
 
   it('is left to the log when its checks have done more than the work of one handler', () => {
@@ -149,8 +149,8 @@ describe('a list', () => {
     const command = ann.command('order', length);
     ann.log(command);
     service.replaceCode(closed);
-    const { passes, answers } = ann.validate(times(100, () => command));
-    expect([passes, answers.map(({ outcome }) => outcome.code)]).toEqual([false, times(100, () => code)]);
+    const { passes, responses } = ann.validate(times(100, () => command));
+    expect([passes, responses.map(({ outcome }) => outcome.code)]).toEqual([false, times(100, () => code)]);
   });
 });
 
@@ -160,7 +160,7 @@ describe('at a full disk', () => {
     const withKey = () => ann.command('order', 1, { idempotencyKey: 'key' });
     const messages = [ann.command('order'), messageFor(ann, 'aeron.publish')];
     for (const message of [...messages, withKey()]) {
-      expect(ann.validate(message, FULL)).toMatchObject(refused('DISK_FULL', 'need space', 'not-logged'));
+      expect(ann.validate(message, FULL)).toMatchObject(rejected('DISK_FULL', 'need space', 'not-logged'));
       ann.log(message);
     }
     expect([...messages, withKey()].map((message) => ann.validate(message, FULL).passes)).toEqual([true, true, true]);
@@ -181,7 +181,7 @@ describe('at a full disk', () => {
 
   it.each([
     ['take', 'DISK_FULL'],
-    ['redeliver', 'DISK_FULL'],
+    ['redrive', 'DISK_FULL'],
     ['reset', 'passes'],
     ['dropConsumer', 'passes'],
     ['delete', 'passes'],
@@ -198,13 +198,13 @@ describe('at a full disk', () => {
     const [take, deletion] = [messageFor(ann, 'aeron.take'), messageFor(ann, 'aeron.delete')];
     expect([passCountOf(ann, take), usage().used]).toEqual([20, 0]);
     expect([passCountOf(ann, take, FULL), usage()]).toEqual([3, { identity: 'ann', used: 3000, limit: 3000 }]);
-    expect(ann.validate(take, FULL)).toMatchObject(refused('DISK_FULL', 'name=reserveLogBytes', 'not-logged'));
+    expect(ann.validate(take, FULL)).toMatchObject(rejected('DISK_FULL', 'name=reserveLogBytes', 'not-logged'));
     expect([passCountOf(ann, deletion, FULL), passCountOf(ann, ann.hello(), FULL)]).toEqual([3, 0]);
     service.requests.validation.onSnapshot();
     expect([usage().used, passCountOf(ann, deletion, FULL), usage().used]).toEqual([0, 3, 3000]);
   });
 
-  it.each(['acquire', 'commit', 'join', 'reset', 'dropConsumer', 'redeliver'] as const)(
+  it.each(['acquire', 'commit', 'join', 'reset', 'dropConsumer', 'redrive'] as const)(
     '%s counts for the quota of the consumers',
     (name) => {
       const { ann } = start();

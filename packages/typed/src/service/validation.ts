@@ -20,7 +20,6 @@ import {
   type Failure,
   failure,
   HELLO,
-  idOf,
   isBuiltInCommand,
   isList,
   MAX_LIST_COUNT,
@@ -32,13 +31,14 @@ import {
   REQUEST_NAMES,
   type Request,
   type Rules,
+  responseIdOf,
   STATUS,
 } from '@aeron/thin-client/internal';
 import { unpacked } from '../machine/budgets.ts';
-import { CallerQuotas, fullestOf, type Usage, usageText } from '../machine/caller-quotas.ts';
+import { CallerQuotas, formatUsage, highestUsageOf, type Usage } from '../machine/caller-quotas.ts';
 import { identityOf, isMember } from '../machine/identity.ts';
 import { checkBuiltIn, checkRequest } from '../topics/service/built-in-commands.ts';
-import { refusalOfStep } from '../topics/service/sink-step.ts';
+import { rejectionOfStep } from '../topics/service/sink-step.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
 /**
@@ -58,12 +58,12 @@ export const INVALID_MESSAGE = failure('INVALID_MESSAGE', 'the message does not 
 const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
 /** The calls about consumers that can free disk space, because they allow retention to delete messages. */
 const FREEING_ROWS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
-const TOO_OFTEN = failure('LIMIT_REACHED', 'this session registers clients too often');
+const RATE_LIMITED = failure('LIMIT_REACHED', 'this session registers clients too often');
 
 /** What validation says about one request. */
-type Verdict =
+type ValidationDecision =
   /** The caller may make the call. `row` is undefined for a command of the service itself. */
-  | { readonly kind: 'entitled'; readonly row: CallRow | undefined; readonly isRepeat: boolean }
+  | { readonly kind: 'entitled'; readonly row: CallRow | undefined; readonly isRetry: boolean }
   /**
    * The request must go into the log, although its caller may have no right. If such requests come too often, they are
    * answered with `outcome` instead.
@@ -77,36 +77,36 @@ type Verdict =
   | { readonly kind: 'query'; readonly request: Request };
 
 /** @returns undefined for a query that waits. */
-type QueryAnswerer = (session: ClientSession, request: Request) => Outcome | undefined;
+type QueryResponder = (session: ClientSession, request: Request) => Outcome | undefined;
 
-export function forgotten(clientId: number): Failure {
-  return failure('CLIENT_FORGOTTEN', `no client has this id and secret: clientId=${clientId}`);
+export function clientExpired(clientId: number): Failure {
+  return failure('CLIENT_EXPIRED', `no client has this id and secret: clientId=${clientId}`);
 }
 
 export class Validation {
   readonly #dependencies: RequestDependencies;
   readonly #newest: Rules;
-  readonly #answerQuery: QueryAnswerer;
+  readonly #respondToQuery: QueryResponder;
   /**
    * Limits the rate of tolerated requests. Each such request adds `TOLERATED_INTERVAL_NS` to its session's debt, which
    * shrinks as time passes. The map holds the time at which each session's debt reaches zero.
    */
-  readonly #paidAtNs = new WeakMap<ClientSession, number>();
+  readonly #rateLimitNs = new WeakMap<ClientSession, number>();
   /**
    * The bytes that each caller has added to the log while the disk is full. Calls of consumers are counted separately,
    * so that they can't use up the quota that the caller needs to delete data.
    */
   #reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
 
-  constructor(dependencies: RequestDependencies, newest: Rules, answerQuery: QueryAnswerer) {
+  constructor(dependencies: RequestDependencies, newest: Rules, respondToQuery: QueryResponder) {
     this.#newest = newest;
     this.#dependencies = dependencies;
-    this.#answerQuery = answerQuery;
+    this.#respondToQuery = respondToQuery;
   }
 
   get reserveUsage(): Usage {
     const { consuming, other } = this.#reserveLog;
-    return fullestOf(consuming.usage(this.#reserveLimit), [other.usage(this.#reserveLimit)]);
+    return highestUsageOf(consuming.usage(this.#reserveLimit), [other.usage(this.#reserveLimit)]);
   }
 
   /** Resets the quotas of the disk reserve, because the log before a snapshot can be deleted. */
@@ -119,14 +119,16 @@ export class Validation {
    * messages of that caller.
    */
   isInvalid(session: ClientSession, message: unknown): boolean {
-    for (const { request, verdict } of this.#verdictsOf(session, message)) {
-      if (verdict.kind === 'entitled') {
+    for (const { request, decision } of this.#decideAll(session, message)) {
+      if (decision.kind === 'entitled') {
         return false;
       }
       if (request?.type === HELLO) {
         // If the service's permission `*` refuses a caller, that caller will probably send invalid requests. So its
         // hello counts as invalid, and the leader validates its messages from the first command on.
-        return !(this.#tryPay(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null);
+        return !(
+          this.#tryAcquireToken(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null
+        );
       }
     }
     return true;
@@ -134,7 +136,7 @@ export class Validation {
 
   /** Whether each request of a message is one that its caller may make. It answers nobody. */
   validateEarly(session: ClientSession, message: unknown): boolean {
-    const entitled = [...this.#verdictsOf(session, message)].filter(({ verdict }) => verdict.kind === 'entitled');
+    const entitled = [...this.#decideAll(session, message)].filter(({ decision }) => decision.kind === 'entitled');
     return entitled.length === requestsOf(message).length;
   }
 
@@ -150,27 +152,27 @@ export class Validation {
     // A list is not charged to the disk reserve here. While the disk is full, a list that passes is validated again
     // call by call, and each call is charged then.
     const reserveBytes = count > 1 ? 0 : length + ENTRY_OVERHEAD_LENGTH;
-    const answers: { readonly id: number | null; readonly outcome: Outcome | undefined }[] = [];
-    for (const { id, request, verdict } of this.#verdictsOf(session, message)) {
-      if (verdict.kind === 'query') {
-        answers.push({ id, outcome: this.#answerQuery(session, verdict.request) });
-      } else if (verdict.kind === 'answered' || (verdict.kind === 'tolerated' && !this.#tolerates(session, length))) {
-        answers.push({ id, outcome: verdict.outcome });
+    const responses: { readonly id: number | null; readonly outcome: Outcome | undefined }[] = [];
+    for (const { id, request, decision } of this.#decideAll(session, message)) {
+      if (decision.kind === 'query') {
+        responses.push({ id, outcome: this.#respondToQuery(session, decision.request) });
+      } else if (decision.kind === 'answered' || (decision.kind === 'tolerated' && !this.#tolerates(session, length))) {
+        responses.push({ id, outcome: decision.outcome });
       } else {
-        const outcome = isDiskFull ? this.#refusalAtFullDisk(session, request, verdict, reserveBytes) : undefined;
+        const outcome = isDiskFull ? this.#rejectionAtFullDisk(session, request, decision, reserveBytes) : undefined;
         if (outcome === undefined) {
           return true;
         }
-        answers.push({ id, outcome });
+        responses.push({ id, outcome });
       }
     }
-    if (answers.length < count) {
+    if (responses.length < count) {
       // The checks have used up their work budget, so some requests have no answer. The message is let into the log,
       // because only a log entry can answer those requests with NOT_STARTED.
       return true;
     }
-    for (const { id, outcome } of answers) {
-      replies.answer(session, id, outcome);
+    for (const { id, outcome } of responses) {
+      replies.respond(session, id, outcome);
     }
     replies.flush();
     return false;
@@ -180,7 +182,7 @@ export class Validation {
    * Yields a verdict for each request of a message. It stops early once the checks have done more than `maxWork`, the
    * limit for one handler.
    */
-  *#verdictsOf(session: ClientSession, message: unknown) {
+  *#decideAll(session: ClientSession, message: unknown) {
     const { executor, state } = this.#dependencies;
     const workEnd = state.work.total + executor.rules.limits.maxWork;
     for (const each of requestsOf(message)) {
@@ -189,16 +191,16 @@ export class Validation {
       }
       const decoded = decodeRequest(each);
       const request = each === message || decoded?.type === COMMAND ? decoded : undefined;
-      yield { id: idOf(each), request, verdict: this.#verdictOf(session, request) };
+      yield { id: responseIdOf(each), request, decision: this.#decide(session, request) };
     }
   }
 
-  #verdictOf(session: ClientSession, request: Request | undefined): Verdict {
+  #decide(session: ClientSession, request: Request | undefined): ValidationDecision {
     if (request === undefined) {
       return { kind: 'answered', outcome: INVALID_MESSAGE };
     }
     if (request.type === COMMAND) {
-      return this.#verdictOfCommand(session, request);
+      return this.#decideCommand(session, request);
     }
     if (request.type === QUERY || request.type === STATUS) {
       return { kind: 'query', request };
@@ -215,31 +217,31 @@ export class Validation {
     if (outcome.code !== null) {
       return { kind: 'answered', outcome };
     }
-    return row.right === 'none' && !isMember(session)
-      ? { kind: 'tolerated', outcome: TOO_OFTEN }
-      : { kind: 'entitled', row, isRepeat: false };
+    return row.permission === 'none' && !isMember(session)
+      ? { kind: 'tolerated', outcome: RATE_LIMITED }
+      : { kind: 'entitled', row, isRetry: false };
   }
 
   /** A copy of a command that has run gets its first answer, even if the caller has lost the permission since then. */
-  #verdictOfCommand(session: ClientSession, command: Command): Verdict {
+  #decideCommand(session: ClientSession, command: Command): ValidationDecision {
     const identity = identityOf(session);
     const { id, clientId, secret, idempotencyKey, name, input } = command;
     const { executor, state } = this.#dependencies;
     const client = state.clients.find(clientId, identity, secret);
     if (client === undefined || id < client.oldestPendingId) {
-      return { kind: 'answered', outcome: client === undefined ? forgotten(clientId) : undefined };
+      return { kind: 'answered', outcome: client === undefined ? clientExpired(clientId) : undefined };
     }
-    const stored = state.clients.answerOf(client, id);
+    const stored = state.clients.responseOf(client, id);
     const hasKey = idempotencyKey !== null && state.keys.get({ owner: identity }, idempotencyKey) !== undefined;
     const isBuiltIn = isBuiltInCommand(name);
     const outcome = isBuiltIn
       ? checkBuiltIn(this.#dependencies, session, name, command)
-      : (refusalOfStep(this.#dependencies, session, command) ?? executor.check(name, input, identity, this.#newest));
+      : (rejectionOfStep(this.#dependencies, session, command) ?? executor.check(name, input, identity, this.#newest));
     if (outcome.code === null) {
       return {
         kind: 'entitled',
         row: isBuiltIn ? BUILT_IN_CALLS[name] : undefined,
-        isRepeat: stored !== undefined || hasKey,
+        isRetry: stored !== undefined || hasKey,
       };
     }
     // Only a short stored answer is sent again, so that a list of short repeated commands can't make the leader send
@@ -254,23 +256,23 @@ export class Validation {
    * Decides whether a request is refused while the disk is full. Even a call that needs no free space adds to the log,
    * so each client has a quota of the disk reserve for such calls.
    */
-  #refusalAtFullDisk(
+  #rejectionAtFullDisk(
     session: ClientSession,
     request: Request | undefined,
-    verdict: Verdict,
+    decision: ValidationDecision,
     length: number,
   ): Failure | undefined {
-    const row = verdict.kind === 'entitled' ? verdict.row : undefined;
-    if (verdict.kind === 'entitled' && !verdict.isRepeat && this.#needsSpace(session, request, row)) {
+    const row = decision.kind === 'entitled' ? decision.row : undefined;
+    if (decision.kind === 'entitled' && !decision.isRetry && this.#needsSpace(session, request, row)) {
       return DISK_FULL;
     }
     if (isMember(session)) {
       return undefined;
     }
-    const quotas = row?.right === 'consume' ? this.#reserveLog.consuming : this.#reserveLog.other;
+    const quotas = row?.permission === 'consume' ? this.#reserveLog.consuming : this.#reserveLog.other;
     const usage = quotas.usageOf(identityOf(session), this.#reserveLimit);
     if (usage.used >= usage.limit) {
-      return notLogged(failure('DISK_FULL', `the disks are nearly full: ${usageText('reserveLogBytes', usage)}`));
+      return notLogged(failure('DISK_FULL', `the disks are nearly full: ${formatUsage('reserveLogBytes', usage)}`));
     }
     quotas.add(identityOf(session), length);
     return undefined;
@@ -279,9 +281,9 @@ export class Validation {
   #needsSpace(session: ClientSession, request: Request | undefined, row: CallRow | undefined): boolean {
     const { executor, state } = this.#dependencies;
     if (row === undefined) {
-      return !(request?.type === COMMAND && executor.shrinks(request.name, request.input, identityOf(session)));
+      return !(request?.type === COMMAND && executor.wouldShrink(request.name, request.input, identityOf(session)));
     }
-    const isConsuming = row.right === 'consume' && !FREEING_ROWS.includes(row);
+    const isConsuming = row.permission === 'consume' && !FREEING_ROWS.includes(row);
     return needsFreeDisk(row) || (isConsuming && state.scalars.diskLevel === DISK_EXHAUSTED);
   }
 
@@ -290,15 +292,15 @@ export class Validation {
   }
 
   #tolerates(session: ClientSession, length: number): boolean {
-    return length <= MAX_LIST_LENGTH && this.#tryPay(session);
+    return length <= MAX_LIST_LENGTH && this.#tryAcquireToken(session);
   }
 
-  #tryPay(session: ClientSession): boolean {
+  #tryAcquireToken(session: ClientSession): boolean {
     const nowNs = this.#dependencies.cluster.aeron.platform.clock.nanoTime();
-    const paidAtNs = Math.max(this.#paidAtNs.get(session) ?? nowNs, nowNs) + TOLERATED_INTERVAL_NS;
-    const isAllowed = paidAtNs <= nowNs + TOLERATED_BURST_COUNT * TOLERATED_INTERVAL_NS;
+    const rateLimitNs = Math.max(this.#rateLimitNs.get(session) ?? nowNs, nowNs) + TOLERATED_INTERVAL_NS;
+    const isAllowed = rateLimitNs <= nowNs + TOLERATED_BURST_COUNT * TOLERATED_INTERVAL_NS;
     if (isAllowed) {
-      this.#paidAtNs.set(session, paidAtNs);
+      this.#rateLimitNs.set(session, rateLimitNs);
     }
     return isAllowed;
   }
@@ -308,6 +310,6 @@ function requestsOf(message: unknown): readonly unknown[] {
   return isList(message) && message.length <= MAX_LIST_COUNT ? message : [message];
 }
 
-function notLogged(refused: Failure): Failure {
-  return { ...refused, data: NOT_LOGGED };
+function notLogged(rejected: Failure): Failure {
+  return { ...rejected, data: NOT_LOGGED };
 }

@@ -60,8 +60,8 @@ export function announcedVersions({ announcements }: ServiceState): Announcement
  * announcements disagree on who the voters are.
  */
 export function agreedLevel({ voterIds }: Announcement, all: readonly Announcement[]): number {
-  const alike = all.filter((other) => other.voterIds.join() === voterIds.join());
-  const levels = voterIds.map((id) => alike.find(({ memberId }) => memberId === id)?.featureLevel ?? 0);
+  const matching = all.filter((other) => other.voterIds.join() === voterIds.join());
+  const levels = voterIds.map((id) => matching.find(({ memberId }) => memberId === id)?.featureLevel ?? 0);
   return levels.length === 0 ? 0 : Math.min(...levels);
 }
 
@@ -92,7 +92,7 @@ export async function loadState(state: ServiceState, snapshot: Chunks, newest: R
   const undeclared = state.tables.namesWithRows().filter((name) => !rules.tables.has(name));
   if (undeclared.length > 0) {
     const details = withFields`tables=${printable(undeclared.join())} version=${rules.version} declaredTables=${[...rules.tables.keys()].join() || 'none'}`;
-    refuseChange(
+    rejectChange(
       cluster,
       withFields`the snapshot has rows in tables that this code does not declare: ${details}`,
       'Restore these tables in the definition. To rename or drop a table, move or delete its rows in a new version with upgrade()',
@@ -101,7 +101,7 @@ export async function loadState(state: ServiceState, snapshot: Chunks, newest: R
 }
 
 /** @throws AgentTerminationError unless the member accepts changed code, as it does during development. */
-function refuseChange({ context }: Cluster, change: MessageText, advice: string): void {
+function rejectChange({ context }: Cluster, change: MessageText, advice: string): void {
   if (!context.config.acceptsChangedCode) {
     throw new AgentTerminationError(withFields`${change}. ${advice}`);
   }
@@ -128,7 +128,7 @@ export function requireRules(newest: Rules, version: number, schemaHash: string,
   }
   if (schemaHash !== schemaHashOf(rules)) {
     const change = withFields`this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}`;
-    refuseChange(
+    rejectChange(
       cluster,
       change,
       'Restore the earlier definitions, and make the change in a new version with upgrade()',

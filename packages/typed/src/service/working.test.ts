@@ -19,7 +19,7 @@ function start(keys: readonly string[]) {
   const service = new TestService(defineService({ version: 1, topics: true }));
   const member = service.connect(MEMBER);
   const take = (fields: object = {}) =>
-    member.call(...valid('aeron.take', { concurrency: 9, runLength: 9, ...fields }));
+    member.call(...valid('aeron.take', { concurrency: 9, keyBatchLength: 9, ...fields }));
   const receive = (received = 0) => member.call<Received>(...valid('aeron.receive', { received })).leased;
   member.call(...valid('aeron.create'));
   member.call(...valid('aeron.join'));
@@ -49,7 +49,7 @@ it('a run that is fetched after a reset does not lose its order', () => {
   const { member, lease, take, receive } = start(['a', 'a', 'a']);
   member.call(...valid('aeron.reset', { from: 'start' }));
   expect(receive()).toMatchObject({ follows: [], unread: [0, 1, 2] });
-  take({ received: lease, returned: [{ lease, ids: [0, 1, 2] }] });
+  take({ received: lease, released: [{ lease, ids: [0, 1, 2] }] });
   expect(receive(lease)).toMatchObject({ offsets: [0, 1, 2], follows: [-1, 0, 1] });
 });
 

@@ -59,7 +59,7 @@ export class Entry<Key = TableKey, Value = unknown> {
  * An entry, or a search position between entries. For a search position, only the first `fieldCount` fields are
  * compared.
  */
-type Place = Pick<Entry, 'value' | 'order'> & { readonly fieldCount?: number };
+type IndexPosition = Pick<Entry, 'value' | 'order'> & { readonly fieldCount?: number };
 type Row = Readonly<Record<string, TableKey>>;
 type Field = { readonly name: string; readonly sign: 1 | -1 };
 
@@ -67,11 +67,11 @@ type Field = { readonly name: string; readonly sign: 1 | -1 };
 export class Index {
   readonly spec: IndexSpec;
   readonly #fields: readonly Field[];
-  readonly #compare: (a: Place, b: Place) => number;
-  readonly #tree: Tree<Place, undefined>;
+  readonly #compare: (a: IndexPosition, b: IndexPosition) => number;
+  readonly #tree: Tree<IndexPosition, undefined>;
   #changeCount = 0;
 
-  constructor(spec: IndexSpec, tree?: Tree<Place, undefined>) {
+  constructor(spec: IndexSpec, tree?: Tree<IndexPosition, undefined>) {
     this.spec = spec;
     this.#fields = spec.fields.map((text) => ({ name: text.replace(/^-/, ''), sign: text.startsWith('-') ? -1 : 1 }));
     this.#compare = comparatorOf(this.#fields);
@@ -137,7 +137,7 @@ export class Index {
    *
    * @param side -1 for the position before the entries of the range, and 1 for the position after them.
    */
-  #edge(prefix: readonly unknown[], bound: unknown, side: number, isExclusive: boolean): Place {
+  #edge(prefix: readonly unknown[], bound: unknown, side: number, isExclusive: boolean): IndexPosition {
     const values = bound == null ? prefix : [...prefix, bound];
     const value: Record<string, unknown> = {};
     values.forEach((each, index) => {
@@ -252,7 +252,7 @@ function* pairsOf<Key, Value>(entries: Iterable<Entry<Key, Value>>): Generator<r
   }
 }
 
-function comparatorOf(fields: readonly Field[]): (a: Place, b: Place) => number {
+function comparatorOf(fields: readonly Field[]): (a: IndexPosition, b: IndexPosition) => number {
   if (fields.length === 0) {
     return (a, b) => a.order - b.order;
   }

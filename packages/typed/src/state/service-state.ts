@@ -2,20 +2,21 @@
 /** The replicated state of a typed service. It changes only while a log entry is applied. */
 
 import {
-  continueCrc32,
   DISK_OK,
   type DiskLevel,
   requireFeatureLevel,
   SUPPORTED_LEVELS,
   type SupportedLevels,
+  updateCrc32,
 } from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
-import { assert, fail, storedForm, withFields } from '@aeron/core/internal';
+import { assert, fail, storedCodec, withFields } from '@aeron/core/internal';
 import {
   type Announcement,
   announcementFields,
   decodeAnnouncement,
   decodeRequest,
+  type EffectiveRules,
   endingWith,
   FrozenCopier,
   HELLO,
@@ -24,10 +25,9 @@ import {
   MAX_VALUE_LENGTH,
   NO_RULES,
   type Rules,
-  type RulesInForce,
   requestFields,
   type ServiceLimits,
-  withLimitsInForce,
+  withEffectiveLimits,
 } from '@aeron/thin-client/internal';
 import { Work } from '../machine/budgets.ts';
 import { CallerQuotas } from '../machine/caller-quotas.ts';
@@ -56,9 +56,9 @@ export type StoredTimer = readonly [name: string, input?: unknown];
  * module, which runs in the same process.
  */
 export const TIMER_LENGTH = 512;
-const copier = new FrozenCopier('state', continueCrc32);
+const copier = new FrozenCopier('state', updateCrc32);
 
-const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
+const SCALARS = storedCodec<Partial<ServiceState['scalars']>>({
   featureLevel: 'featureLevel',
   isFeatureLevelHeld: 'isFeatureLevelHeld',
   version: 'version',
@@ -176,7 +176,7 @@ export class ServiceState {
     let rules: Rules | undefined;
     return readSections(chunks, (name) => {
       if (name[0] !== 'scalars' && rules === undefined) {
-        rules = this.scalars.version === 0 ? NO_RULES : withLimitsInForce(rulesOf(this.scalars), this.scalars);
+        rules = this.scalars.version === 0 ? NO_RULES : withEffectiveLimits(rulesOf(this.scalars), this.scalars);
         this.tables.declare(rules.tables);
       }
       return this.#loaderOf(name);
@@ -188,11 +188,11 @@ export class ServiceState {
     return this.tables.heapBytes + this.timers.heapBytes;
   }
 
-  usage(rules: RulesInForce) {
+  usage(rules: EffectiveRules) {
     const { limits } = rules;
     return {
       tableMemoryBytes: { identity: undefined, used: this.tableMemoryUsedBytes, limit: limits.tableMemoryBytes },
-      answerMemoryBytes: this.clients.quotas.usage(limits.answerMemoryBytes),
+      responseMemoryBytes: this.clients.quotas.usage(limits.responseMemoryBytes),
       ...topicUsage(this, rules),
     };
   }
@@ -235,19 +235,19 @@ export class ServiceState {
         };
       case 'clients':
         return this.clients.load;
-      case 'answers':
-        return this.clients.answerLoader(Number(detail));
+      case 'responses':
+        return this.clients.responseLoader(Number(detail));
       case 'keys':
         return this.keys.loader(detail, owners);
       case 'table':
         return this.tables.loader(String(detail));
       default:
-        return topicLoaderOf(this.topics, kind) ?? refuseSection(kind);
+        return topicLoaderOf(this.topics, kind) ?? rejectSection(kind);
     }
   }
 }
 
-function refuseSection(kind: string): never {
+function rejectSection(kind: string): never {
   throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the snapshot has an unknown section: name=${kind}`);
 }
 
@@ -272,7 +272,7 @@ export interface RegisteredClient {
    */
   lastPublishId: number;
   /** The stored outcomes of the client's commands. A command's id is both the key and the rank of its record. */
-  readonly answers: RecordQueue;
+  readonly responses: RecordQueue;
 }
 
 type StoredCaller = readonly [
@@ -310,7 +310,7 @@ class RegisteredClients {
           [each.identity, each.secret, each.oldestPendingId, each.timeMs, each.lastPublishId],
         ]),
       ],
-      ...clients.map(([id, { answers }]): Section => [['answers', id], answers.frozen()]),
+      ...clients.map(([id, { responses }]): Section => [['responses', id], responses.frozen()]),
     ];
   }
 
@@ -321,12 +321,12 @@ class RegisteredClients {
     Object.assign(this.add(clientId, identity, secret, timeMs), { oldestPendingId, lastPublishId });
   };
 
-  answerLoader(clientId: number): RowLoader<Uint8Array, StoredRecord> {
+  responseLoader(clientId: number): RowLoader<Uint8Array, StoredRecord> {
     return (_key, [id, , outcome]) => this.store(this.#known(clientId), id, outcome);
   }
 
   add(clientId: number, identity: string, secret: number, timeMs: number): RegisteredClient {
-    const client = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, answers: new RecordQueue() };
+    const client = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, responses: new RecordQueue() };
     this.#append(clientId, client);
     // Each client counts against the quota even without answers. That limits the number of clients, and with it the
     // number of sections in a snapshot.
@@ -362,27 +362,27 @@ class RegisteredClients {
     client.oldestPendingId = Math.max(client.oldestPendingId, oldestPendingId);
     // Answers are dropped in the order in which they were stored. If a client's command ids do not rise, some answers
     // stay longer, and count against its quota for that long.
-    const { answers } = client;
-    const { memoryLength } = answers;
-    for (let left = MAX_DROPS_PER_STEP; left > 0 && answers.dropOldest(oldestPendingId); left--) {
+    const { responses } = client;
+    const { memoryLength } = responses;
+    for (let left = MAX_DROPS_PER_STEP; left > 0 && responses.dropOldest(oldestPendingId); left--) {
       this.#work.total++;
     }
-    if (answers.memoryLength < memoryLength) {
-      this.quotas.add(identity, answers.memoryLength - memoryLength);
+    if (responses.memoryLength < memoryLength) {
+      this.quotas.add(identity, responses.memoryLength - memoryLength);
     }
     return client;
   }
 
   /** @returns the outcome that was passed to `store` for this command, if it is still kept. */
-  answerOf({ answers }: RegisteredClient, id: number): Uint8Array | undefined {
-    const record = id > answers.highestRank ? undefined : answers.get(id);
+  responseOf({ responses }: RegisteredClient, id: number): Uint8Array | undefined {
+    const record = id > responses.highestRank ? undefined : responses.get(id);
     return record && keyRecordOf(record).outcome;
   }
 
-  store({ identity, answers }: RegisteredClient, id: number, outcome: Uint8Array): void {
-    const { memoryLength } = answers;
-    answers.add(id, id, 0, outcome);
-    this.quotas.add(identity, answers.memoryLength - memoryLength);
+  store({ identity, responses }: RegisteredClient, id: number, outcome: Uint8Array): void {
+    const { memoryLength } = responses;
+    responses.add(id, id, 0, outcome);
+    this.quotas.add(identity, responses.memoryLength - memoryLength);
   }
 
   /**
@@ -390,32 +390,32 @@ class RegisteredClients {
    * that have been silent for longer than `keyTtlMs`. Then it forgets clients of this identity until the quota has
    * room. Both steps begin with the client that has been silent the longest.
    */
-  trim(identity: string, nowMs: number, { answerMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
+  trim(identity: string, nowMs: number, { responseMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;
     if (quotas.isFull(identity, limit)) {
-      this.#forgetWhile(this.#clients.keys(), ({ timeMs }) => quotas.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
-      this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => quotas.isFull(identity, limit));
+      this.#removeWhile(this.#clients.keys(), ({ timeMs }) => quotas.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
+      this.#removeWhile(this.#idsByIdentity.get(identity) ?? [], () => quotas.isFull(identity, limit));
     }
   }
 
   /** Forgets all clients of this identity, with their answers. */
-  forget(identity: string): void {
-    this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => true);
+  remove(identity: string): void {
+    this.#removeWhile(this.#idsByIdentity.get(identity) ?? [], () => true);
   }
 
   #known(clientId: number): RegisteredClient {
     return this.#clients.get(clientId) ?? fail(`a client is listed, but does not exist: clientId=${clientId}`);
   }
 
-  #forgetWhile(clientIds: Iterable<number>, goesOn: (client: RegisteredClient) => boolean): void {
+  #removeWhile(clientIds: Iterable<number>, shouldContinue: (client: RegisteredClient) => boolean): void {
     for (const clientId of clientIds) {
       const client = this.#known(clientId);
-      if (!goesOn(client)) {
+      if (!shouldContinue(client)) {
         return;
       }
       this.#remove(clientId, client);
       this.#last = undefined; // this reference must not keep a forgotten client's answers in memory
-      this.quotas.add(client.identity, -QUEUE_LENGTH - client.answers.memoryLength);
+      this.quotas.add(client.identity, -QUEUE_LENGTH - client.responses.memoryLength);
     }
   }
 

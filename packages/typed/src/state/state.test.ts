@@ -59,22 +59,30 @@ async function load(chunks: Iterable<Uint8Array>, files?: Map<string, Buffer>): 
 
 /** The first call makes the topic, with a consumer of each kind. */
 function publish({ topics }: ServiceState, count: number): void {
-  const moment = { nowMs: 1, logPosition: 32 };
+  const entryContext = { nowMs: 1, logPosition: 32 };
   const owned = { owner: 'shop', isOwnerMember: false, settings: DEFAULT_SETTINGS };
-  const topic = rootOf(topics.all.get('t') ?? topics.create({ kind: 'messages', name: 't', ...owned }, moment));
+  const topic = rootOf(topics.all.get('t') ?? topics.create({ kind: 'messages', name: 't', ...owned }, entryContext));
   if (topic.consumers.size === 0) {
     const policy = { maxDeliveries: 3, backoffMs: 1, maxBackoffMs: 2 };
-    topics.create({ kind: 'events', name: EVENTS_TOPIC, ...owned }, moment);
-    topics.grants.set({ caller: 'mailer', topics: 't*', rights: ['read'] });
+    topics.create({ kind: 'events', name: EVENTS_TOPIC, ...owned }, entryContext);
+    topics.grants.set({ caller: 'mailer', topics: 't*', permissions: ['read'] });
     const deliveries = new Deliveries(0, 1);
     const row = deliveries.add(0, 7, 9, false);
-    const credit = { concurrency: 1, aheadCount: 0, runLength: 1, maxBytes: 100, leaseMs: 500, clockMs: 4 };
-    deliveries.lineUp(row);
+    const credit = { concurrency: 1, prefetchCount: 0, keyBatchLength: 1, maxBytes: 100, leaseMs: 500, clockMs: 4 };
+    deliveries.enqueue(row);
     deliveries.put(row, 1, 1);
-    [1, 2].forEach((offset) => void deliveries.lineUp(deliveries.add(offset, 7, 9, false)));
+    [1, 2].forEach((offset) => void deliveries.enqueue(deliveries.add(offset, 7, 9, false)));
     deliveries.workers.join({ id: 8, caller: 'shop', host: 'a', pid: 2, sessionId: 9 });
     for (const instance of deliveries.workers.instances.values()) {
-      const lease = { number: 99, instance, startMs: 4, untilMs: 500, ids: [0], heldCount: 1, extensions: undefined };
+      const lease = {
+        number: 99,
+        instance,
+        startMs: 4,
+        untilMs: 500,
+        ids: [0],
+        inFlightCount: 1,
+        extensions: undefined,
+      };
       deliveries.workers.onTake(instance, { ...credit, received: 0, isStopping: false }, 9, 1);
       deliveries.hold(row, lease);
       deliveries.workers.addLease(lease);
@@ -84,14 +92,14 @@ function publish({ topics }: ServiceState, count: number): void {
       kind: 'shared',
       name: 'billing',
       ...named,
-      dead: topics.createDeadLetters(topic, 'billing', 'shop', moment),
+      dead: topics.createDeadLetters(topic, 'billing', 'shop', entryContext),
       policy,
       deliveries,
       dueMs: 500,
       deadOffset: 0,
       messageIndex: new MessageIndex(3),
       deadLetterIndex: new MessageIndex(0),
-      letter: { id: 0, parts: [Uint8Array.of(1)] },
+      deadLetter: { id: 0, parts: [Uint8Array.of(1)] },
       isAtLimit: false,
     });
     topics.leaderEntries.add({ owner: 'shop', topic: 't', consumer: 'billing' });
@@ -118,7 +126,7 @@ function publish({ topics }: ServiceState, count: number): void {
       topic,
       encodeRecord({ key: undefined, id: undefined, headers: {}, value, isPacked: true }),
       1,
-      moment,
+      entryContext,
     );
   }
 }
@@ -253,7 +261,7 @@ describe('a snapshot', () => {
     for (const consumer of state.topics.get('t').consumers.values()) {
       consumer.offset++;
       if (consumer.kind === 'shared') {
-        consumer.deliveries.lineUp(consumer.deliveries.add(3, 7, 9, false));
+        consumer.deliveries.enqueue(consumer.deliveries.add(3, 7, 9, false));
       }
     }
     publish(state, 10);
@@ -306,10 +314,10 @@ describe('a snapshot', () => {
   it('ends the member, without a repair, if it has a later format or feature level', async () => {
     const state = newState();
     state.scalars.featureLevel = 99;
-    const refusal = (text: string) => ({ code: 'TERMINATED', message: expect.stringContaining(text) });
-    await expect(load(state.snapshot())).rejects.toMatchObject(refusal('featureLevel=99'));
+    const rejection = (text: string) => ({ code: 'TERMINATED', message: expect.stringContaining(text) });
+    await expect(load(state.snapshot())).rejects.toMatchObject(rejection('featureLevel=99'));
     await expect(load([Buffer.from('\x01\xaeaeron-typed-99', 'latin1')])).rejects.toMatchObject(
-      refusal('format=aeron-typed-99'),
+      rejection('format=aeron-typed-99'),
     );
   });
 
@@ -328,7 +336,7 @@ describe('a snapshot', () => {
 
 it('a client keeps only the answers that it may lack, and no other identity can push it out', () => {
   const { clients } = newState();
-  const small = { ...limits, answerMemoryBytes: 20_000 };
+  const small = { ...limits, responseMemoryBytes: 20_000 };
   clients.add(1, 'shop', 42, 0);
   for (let id = 0; id < 1000; id++) {
     clients.store(
@@ -341,15 +349,15 @@ it('a client keeps only the answers that it may lack, and no other identity can 
     clients.trim('greedy', id, small);
   }
   expect(clients.quotas.usage(20_000).used).toBeLessThan(20_000);
-  expect(Array.from(clients.onCommand(1, 'shop', 42, 0, 0)?.answers.frozen() ?? [], ([, [id]]) => id)).toEqual([
+  expect(Array.from(clients.onCommand(1, 'shop', 42, 0, 0)?.responses.frozen() ?? [], ([, [id]]) => id)).toEqual([
     997, 998, 999,
   ]);
   expect(clients.onCommand(1, 'greedy', 42, 0, 0)).toBeUndefined();
-  expect(clients.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER, 0)?.answers.size).toBe(0);
+  expect(clients.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER, 0)?.responses.size).toBe(0);
 });
 
 function makesRoom(keys: IdempotencyKeys, owner: string, nowMs: number, scaled: ServiceLimits): boolean {
-  const { used, limit } = keys.makeRoom({ owner }, nowMs, scaled);
+  const { used, limit } = keys.evictForCapacity({ owner }, nowMs, scaled);
   return used < limit;
 }
 
@@ -365,7 +373,7 @@ it('a sweep drops the keys that have been due for longest, wherever their caller
 
 it('identities that have gone leave room for new ones', () => {
   const { clients, keys } = newState();
-  const scaled = { ...NO_RULES.limits, keyMemoryBytes: 40_000, answerMemoryBytes: 40_000 };
+  const scaled = { ...NO_RULES.limits, keyMemoryBytes: 40_000, responseMemoryBytes: 40_000 };
   const admitted = Array.from({ length: 200 }, (_, id) => {
     const [identity, timeMs] = [`user ${id}`, 60_000 * id];
     clients.add(id, identity, 42, timeMs);

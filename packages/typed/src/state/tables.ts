@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tables of the user, and the undo log that makes a command atomic. */
-import { continueCrc32 } from '@aeron/cluster/internal';
+import { updateCrc32 } from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
-import { mix, mixText, withFields } from '@aeron/core/internal';
+import { mixHashString, mixHashWord, withFields } from '@aeron/core/internal';
 import {
   type Bounds,
   FrozenCopier,
@@ -11,7 +11,7 @@ import {
   type TableKey,
   type TableSpecs,
 } from '@aeron/thin-client/internal';
-import { LOOKUP_WORK, Rejection, refusal, type Work, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
+import { LOOKUP_WORK, Rejection, rejection, type Work, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { RowLoader, Section } from '../machine/sections.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';
 
@@ -30,8 +30,8 @@ const BOUND_NAMES = ['gt', 'gte', 'lt', 'lte', 'reverse'];
  */
 const STACK_PROBE = Array<number>(8192).fill(0);
 const CHANGES_PER_PROBE = 16;
-const copier = new FrozenCopier('state', continueCrc32);
-const handOutCopier = new FrozenCopier('handler');
+const copier = new FrozenCopier('state', updateCrc32);
+const readCopier = new FrozenCopier('handler');
 
 type Rows = OrderedMap<TableKey, unknown>;
 
@@ -141,7 +141,7 @@ export class TableStore {
       Reflect.apply(Number.isNaN, undefined, STACK_PROBE);
     }
     this.#lastChange = { rows, before, after, previous: this.#lastChange };
-    this.hash = mix(this.hash, hash);
+    this.hash = mixHashWord(this.hash, hash);
     this.heapBytes += (after?.heapBytes ?? 0) - (before?.heapBytes ?? 0);
     rows.replace(before, after);
   }
@@ -179,7 +179,7 @@ class ManagedTable {
     this.rows = rows;
     this.#store = store;
     this.#name = name;
-    this.#nameHash = mixText(0, name);
+    this.#nameHash = mixHashString(0, name);
     this.#rowLabel = `row of the table ${name}`;
     this.#hasMutableRows = rows.size > 0;
   }
@@ -190,7 +190,7 @@ class ManagedTable {
 
   get(key: TableKey): unknown {
     this.#store.work.spend(LOOKUP_WORK);
-    return this.#handOut(this.rows.get(key));
+    return this.#copyForRead(this.rows.get(key));
   }
 
   has(key: TableKey): boolean {
@@ -205,7 +205,7 @@ class ManagedTable {
     const storedKey = this.#beginChange(key);
     const { hash: keyHash, heapBytes: keyLength } = copier;
     const frozen = this.#frozenCopy(row);
-    const hash = mix(mix(this.#nameHash, keyHash), copier.hash);
+    const hash = mixHashWord(mixHashWord(this.#nameHash, keyHash), copier.hash);
     const heapBytes = ROW_LENGTH + keyLength + copier.heapBytes;
     this.#store.work.spend(workOfBytes(copier.length));
     for (const [name, index] of this.rows.indexes) {
@@ -220,7 +220,7 @@ class ManagedTable {
       return false;
     }
     this.#beginChange(key);
-    this.#store.change(this.rows, mix(~this.#nameHash, copier.hash), this.rows.find(key));
+    this.#store.change(this.rows, mixHashWord(~this.#nameHash, copier.hash), this.rows.find(key));
     return true;
   }
 
@@ -234,7 +234,7 @@ class ManagedTable {
   *values(): IterableIterator<unknown> {
     for (const { value } of this.rows) {
       this.#store.work.spend(1);
-      yield this.#handOut(value);
+      yield this.#copyForRead(value);
     }
   }
 
@@ -294,7 +294,7 @@ class ManagedTable {
   *#pairs(entries: Iterable<Entry>): IterableIterator<[TableKey, unknown]> {
     for (const { key, value } of entries) {
       this.#store.work.spend(1);
-      yield [key, this.#handOut(value)];
+      yield [key, this.#copyForRead(value)];
     }
   }
 
@@ -315,7 +315,7 @@ class ManagedTable {
   #requireUnique(name: string, index: Index, key: TableKey, row: unknown): void {
     if (index.findConflict(key, row) !== undefined) {
       const details = `table=${this.#name} index=${name} key=${key}`;
-      throw new Rejection(refusal('NOT_UNIQUE', `another row has the same values in a unique index: ${details}`));
+      throw new Rejection(rejection('NOT_UNIQUE', `another row has the same values in a unique index: ${details}`));
     }
   }
 
@@ -325,12 +325,12 @@ class ManagedTable {
     return frozen;
   }
 
-  #handOut(row: unknown): unknown {
+  #copyForRead(row: unknown): unknown {
     if (!this.#hasMutableRows || Object.isFrozen(row)) {
       return row;
     }
-    const copy = handOutCopier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
-    this.#store.work.spend(workOfBytes(handOutCopier.length));
+    const copy = readCopier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
+    this.#store.work.spend(workOfBytes(readCopier.length));
     return copy;
   }
 }

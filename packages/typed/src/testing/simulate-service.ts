@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Simulates a typed service: clients call it, faults come and go, and an upgrade rolls through the members. */
 import type { ClusterConnectOptions } from '@aeron/cluster';
-import { formatIngressEndpoints, memberAt } from '@aeron/cluster/internal';
+import { formatIngressEndpoints, memberFromAddress } from '@aeron/cluster/internal';
 import {
   type FaultOptions,
   type SimulatedCluster,
@@ -10,7 +10,7 @@ import {
   type SimulationReport,
   simulate,
 } from '@aeron/cluster/testing';
-import { millisecondsOf } from '@aeron/core/internal';
+import { toMilliseconds } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/internal-testing';
 import { CallError, type Definition, type ReadonlyTables, type Shape } from '@aeron/thin-client';
 import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
@@ -74,7 +74,7 @@ export interface ServiceSimulation<S extends Shape> {
  */
 export async function simulateService<S extends Shape>(
   options: ServiceSimulationOptions<S>,
-  script = (simulation: ServiceSimulation<S>): Promise<unknown> => runAtRandom(simulation, options),
+  script = (simulation: ServiceSimulation<S>): Promise<unknown> => runRandomScenario(simulation, options),
 ): Promise<SimulationReport> {
   // All further options are those of `simulate`, which checks them.
   const {
@@ -118,8 +118,8 @@ export async function simulateService<S extends Shape>(
       });
     const connectStandby = ({ address }: SimulatedNode, given?: ClusterConnectOptions): Promise<StandbyClient<S>> =>
       connect({
-        ingressEndpoints: formatIngressEndpoints([memberAt(0, address)]),
-        readsStandby: true,
+        ingressEndpoints: formatIngressEndpoints([memberFromAddress(0, address)]),
+        readFromStandby: true,
         ...given,
       }) as Promise<never>;
     const deploy = (node: SimulatedNode, release: Definition): void => {
@@ -132,7 +132,7 @@ export async function simulateService<S extends Shape>(
   });
 }
 
-async function runAtRandom<S extends Shape>(
+async function runRandomScenario<S extends Shape>(
   { cluster, connect, deploy }: ServiceSimulation<S>,
   options: ServiceSimulationOptions<S>,
 ): Promise<void> {
@@ -157,12 +157,12 @@ async function runAtRandom<S extends Shape>(
   const rollOut = async (): Promise<void> => {
     for (const node of upgradeFrom === undefined ? [] : cluster.nodes) {
       await cluster.advance(
-        cluster.random.nextInt(Math.ceil(millisecondsOf('durationMs', durationMs) / cluster.nodes.length)),
+        cluster.random.nextInt(Math.ceil(toMilliseconds('durationMs', durationMs) / cluster.nodes.length)),
       );
       deploy(node, service);
     }
   };
-  const disturb = async (): Promise<void> => {
+  const injectFaults = async (): Promise<void> => {
     await Promise.all([cluster.runFaults({ clients: 0, ...(faults && { faults }), durationMs }), rollOut()]);
     for (const endMs = cluster.nowMs + WAIT_MS; (await observer.status()).version !== service.rules.version; ) {
       if (cluster.nowMs > endMs) {
@@ -173,7 +173,7 @@ async function runAtRandom<S extends Shape>(
     await cluster.advance(5 * MAX_STEP_PAUSE_MS);
     isOver = true;
   };
-  await Promise.all([disturb(), ...clients.map(work)]);
+  await Promise.all([injectFaults(), ...clients.map(work)]);
   await verify?.(observer);
   await cluster.snapshot();
 }

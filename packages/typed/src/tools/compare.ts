@@ -5,12 +5,12 @@
  */
 
 import type { Cluster } from '@aeron/cluster';
-import { type ClusterToolCall, fail, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
+import { type ClusterToolContext, fail, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
-import { failureText, type Rules, versionsOf } from '@aeron/thin-client/internal';
+import { failureMessage, type Rules, versionsOf } from '@aeron/thin-client/internal';
 import { Replies } from '../machine/replies.ts';
 import { Executor } from '../service/executor.ts';
-import { callText, Evidence, jsonOf } from './inspect.ts';
+import { formatCall, formatJson, RecordedHashes } from './inspect.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
 import type { TypedToolCall } from './tool-call.ts';
 
@@ -19,7 +19,7 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
   const deployedRules = deployedPath === undefined ? undefined : await importRules(call, deployedPath);
   const storedLog = new StoredLog(call);
   const start = storedLog.startFor(call.settings.fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
-  const evidence = new Evidence(call.platform.files, storedLog, start);
+  const recordedHashes = new RecordedHashes(call.platform.files, storedLog, start);
   return withServices(call, async (startService) => {
     const service = await startService(rules, start);
     const deployed = deployedRules && (await startService(deployedRules, start));
@@ -31,7 +31,7 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
       if (difference !== undefined) {
         return fail(call, difference);
       }
-      const { text, snapshot } = (await evidence.check(service)) ?? {};
+      const { text, snapshot } = (await recordedHashes.check(service)) ?? {};
       if (text !== undefined) {
         const row = snapshot === undefined ? '' : firstDifferentRow(await startService(rules, snapshot), service);
         const advice = deployed ? 'The deployed code does so too' : 'Name the deployed code too, to see that call';
@@ -40,8 +40,8 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
       callCount += calls.length;
       lastCallPosition = resultHash === service.state.scalars.resultHash ? lastCallPosition : entry.position;
     }
-    if (deployed === undefined && lastCallPosition > evidence.confirmedPosition) {
-      const range = `fromPosition=${evidence.confirmedPosition} toPosition=${lastCallPosition}`;
+    if (deployed === undefined && lastCallPosition > recordedHashes.ackedPosition) {
+      const range = `fromPosition=${recordedHashes.ackedPosition} toPosition=${lastCallPosition}`;
       const advice = 'Name the deployed code too, or end the comparison with --to';
       return fail(
         call,
@@ -54,7 +54,7 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
       return fail(call, `there are no calls to compare: ${range}. ${advice}`);
     }
     call.print(withFields`no difference: calls=${callCount} ${range}`);
-    rehearseMigrations(call, service, rules);
+    dryRunMigrations(call, service, rules);
     return EXIT_SUCCESS;
   });
 }
@@ -79,10 +79,10 @@ function differenceOf(
   const [old, now] = [before[index], after[index]];
   const calls =
     old && now
-      ? `\n  deployed: ${callText(old)}\n  new:      ${callText(now)}`
+      ? `\n  deployed: ${formatCall(old)}\n  new:      ${formatCall(now)}`
       : ', in a migration, or in a permission for events or consumers';
   const row = firstDifferentRow(deployed, service);
-  const isSameOutcome = jsonOf(old?.outcome) === jsonOf(now?.outcome);
+  const isSameOutcome = formatJson(old?.outcome) === formatJson(now?.outcome);
   const rest =
     row === '' && old !== undefined && isSameOutcome
       ? '\n  Its events or timers differ, or the order of its changes.'
@@ -100,9 +100,9 @@ function firstDifferentRow(deployed: ReplayedService, service: ReplayedService):
   for (const [name, table] of Object.entries(after ?? {})) {
     const other = before?.[name];
     for (const key of [...(other?.keys() ?? []), ...table.keys()]) {
-      const [old, now] = [other, table].map((each) => (each?.has(key) ? jsonOf(each.get(key)) : 'no row'));
+      const [old, now] = [other, table].map((each) => (each?.has(key) ? formatJson(each.get(key)) : 'no row'));
       if (old !== now) {
-        return `\nthe first row that differs is table=${name} key=${jsonOf(key)}\n  deployed: ${old}\n  new:      ${now}`;
+        return `\nthe first row that differs is table=${name} key=${formatJson(key)}\n  deployed: ${old}\n  new:      ${now}`;
       }
     }
   }
@@ -110,8 +110,8 @@ function firstDifferentRow(deployed: ReplayedService, service: ReplayedService):
 }
 
 /** Runs the versions that the cluster has not begun yet. @throws AeronError CLUSTER if a migration fails. */
-function rehearseMigrations(
-  { platform, print }: ClusterToolCall,
+function dryRunMigrations(
+  { platform, print }: ClusterToolContext,
   { cluster, state }: ReplayedService,
   newest: Rules,
 ): void {
@@ -134,7 +134,7 @@ function rehearseMigrations(
     if (outcome.code !== null) {
       throw new AeronError(
         'CLUSTER',
-        withFields`the migration fails on these rows: version=${rules.version} code=${outcome.code}: ${failureText(outcome)}`,
+        withFields`the migration fails on these rows: version=${rules.version} code=${outcome.code}: ${failureMessage(outcome)}`,
       );
     }
     print(

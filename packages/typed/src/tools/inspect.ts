@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `inspect`: the tables of a typed service at any retained position, or its past calls. */
 
-import { type ClusterToolCall, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
+import { type ClusterToolContext, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files, withFields } from '@aeron/core/internal';
-import { failureText } from '@aeron/thin-client/internal';
+import { failureMessage } from '@aeron/thin-client/internal';
 import { readSections } from '../machine/sections.ts';
 import { newestRecord, RESULTS_FILE_NAME } from '../service/result-record.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
@@ -23,7 +23,7 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
   const storedLog = new StoredLog(call);
   const from = subject === 'tables' ? toPosition : (fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
   const start = storedLog.startFor(Math.min(from, toPosition));
-  const evidence = new Evidence(call.platform.files, storedLog, start);
+  const recordedHashes = new RecordedHashes(call.platform.files, storedLog, start);
   return withServices(call, async (startService) => {
     const service = await startService(rules, start);
     let shownPosition: number | undefined;
@@ -37,17 +37,17 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
     // code that the cluster ran.
     for (const entry of storedLog.entries(start.logPosition)) {
       shownPosition ??= entry.position > toPosition ? finish() : undefined;
-      if (shownPosition !== undefined && evidence.confirmedPosition >= shownPosition) {
+      if (shownPosition !== undefined && recordedHashes.ackedPosition >= shownPosition) {
         break;
       }
       for (const past of await service.apply(entry)) {
-        if (past.logPosition > from && shownPosition === undefined && isWanted(past.name, names)) {
-          call.print(callText(past), plainData(callRecord(past)));
+        if (past.logPosition > from && shownPosition === undefined && matchesFilter(past.name, names)) {
+          call.print(formatCall(past), plainData(callRecord(past)));
         }
       }
-      const contradiction = await evidence.check(service);
-      if (contradiction !== undefined) {
-        throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${contradiction.text}`);
+      const mismatch = await recordedHashes.check(service);
+      if (mismatch !== undefined) {
+        throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${mismatch.text}`);
       }
     }
     if (shownPosition === undefined) {
@@ -61,12 +61,12 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
  * Whether a call is shown. Consumers of topics make built-in calls all the time, so those calls, except for publishes,
  * are shown only if `names` lists them.
  */
-function isWanted(name: string, names: readonly string[]): boolean {
+function matchesFilter(name: string, names: readonly string[]): boolean {
   return names.length > 0 ? names.includes(name) : !name.startsWith('aeron.') || name === 'aeron.publish';
 }
 
 /** Without names, it prints the number of rows of each table. */
-function printTables({ print }: ClusterToolCall, service: ReplayedService, names: readonly string[]): void {
+function printTables({ print }: ClusterToolContext, service: ReplayedService, names: readonly string[]): void {
   const { rules, state, cluster } = service;
   const tables = state.tables.view(rules.tables.keys());
   const unknown = names.find((name) => !Object.hasOwn(tables, name));
@@ -83,18 +83,20 @@ function printTables({ print }: ClusterToolCall, service: ReplayedService, names
   }
   for (const table of names) {
     for (const [key, row] of tables[table] ?? []) {
-      print(`${table} ${jsonOf(key)} ${jsonOf(row)}`, plainData({ table, key, row }));
+      print(`${table} ${formatJson(key)} ${formatJson(row)}`, plainData({ table, key, row }));
     }
   }
 }
 
-/** Wraps application data for JSON output, so that `jsonOf` formats it. In that format, a bigint is always a string. */
+/**
+ * Wraps application data for JSON output, so that `formatJson` formats it. In that format, a bigint is always a string.
+ */
 function plainData(info: object): object {
-  return { toJSON: () => JSON.parse(jsonOf(info)) };
+  return { toJSON: () => JSON.parse(formatJson(info)) };
 }
 
 function callRecord(past: PastCall) {
-  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated, traceparent } = past;
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isDuplicate, traceparent } = past;
   const { outcome } = past;
   return {
     logPosition,
@@ -103,31 +105,31 @@ function callRecord(past: PastCall) {
     input,
     ...(outcome.code === null
       ? { result: outcome.result }
-      : { error: { code: outcome.code, message: failureText(outcome), data: outcome.data } }),
+      : { error: { code: outcome.code, message: failureMessage(outcome), data: outcome.data } }),
     idempotencyKey: idempotencyKey ?? undefined,
-    isRepeated,
+    isDuplicate,
     traceparent,
   };
 }
 
-export function callText(past: PastCall): string {
-  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated } = past;
+export function formatCall(past: PastCall): string {
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isDuplicate } = past;
   const { outcome } = past;
   const details = [
-    caller !== '' && `caller=${jsonOf(caller)}`,
-    idempotencyKey !== null && `idempotencyKey=${jsonOf(idempotencyKey)}`,
-    input !== undefined && `input=${jsonOf(input)}`,
+    caller !== '' && `caller=${formatJson(caller)}`,
+    idempotencyKey !== null && `idempotencyKey=${formatJson(idempotencyKey)}`,
+    input !== undefined && `input=${formatJson(input)}`,
     outcome.code === null
-      ? `result=${jsonOf(outcome.result)}`
-      : `error=${outcome.code} ${jsonOf(outcome.data ?? failureText(outcome))}`,
-    isRepeated === true && '(the result of the first call with this key)',
+      ? `result=${formatJson(outcome.result)}`
+      : `error=${outcome.code} ${formatJson(outcome.data ?? failureMessage(outcome))}`,
+    isDuplicate === true && '(the result of the first call with this key)',
   ];
-  const title = `${kind === 'timers' ? 'timer ' : ''}${jsonOf(name).slice(1, -1)}`;
+  const title = `${kind === 'timers' ? 'timer ' : ''}${formatJson(name).slice(1, -1)}`;
   return [logPosition, new Date(timeMs).toISOString(), title, ...details.filter(Boolean)].join(' ');
 }
 
 /** JSON has neither big integers nor bytes. They become decimal and base64 strings. */
-export function jsonOf(value: unknown): string {
+export function formatJson(value: unknown): string {
   return JSON.stringify(value ?? null, function (this: Record<string, unknown>, key, converted) {
     const each = this[key];
     if (each instanceof Uint8Array) {
@@ -140,21 +142,21 @@ export function jsonOf(value: unknown): string {
 // The code below checks that a replay gives the results that the cluster had. The log has no results. But each snapshot
 // has the hash of the results, and a member records the latest hash in a file.
 
-export interface Contradiction {
+export interface HashMismatch {
   readonly text: string;
   /** The snapshot whose hash differs. Undefined if the differing hash is the one that the member has recorded. */
   readonly snapshot: ReplayStart | undefined;
 }
 
-export class Evidence {
+export class RecordedHashes {
   /** Up to here, the replay is known to have given the results that the cluster had. */
-  confirmedPosition: number;
+  ackedPosition: number;
   /** The hash of the results that the member has stored last. A backup has none. */
   readonly #recorded: ReturnType<typeof newestRecord>;
   readonly #snapshots: ReadonlyMap<number, ReplayStart>;
 
   constructor(files: Files, { clusterDirectory, starts }: StoredLog, start: ReplayStart) {
-    this.confirmedPosition = start.logPosition;
+    this.ackedPosition = start.logPosition;
     const path = `${clusterDirectory}/${RESULTS_FILE_NAME}`;
     this.#recorded =
       clusterDirectory !== undefined && files.kind(path) === 'file'
@@ -164,16 +166,16 @@ export class Evidence {
   }
 
   /** Call it after each entry. */
-  async check({ cluster: { logPosition, time }, state }: ReplayedService): Promise<Contradiction | undefined> {
+  async check({ cluster: { logPosition, time }, state }: ReplayedService): Promise<HashMismatch | undefined> {
     const snapshot = this.#snapshots.get(logPosition);
     const recorded =
       this.#recorded?.logPosition === logPosition && this.#recorded.time === time ? this.#recorded : undefined;
     const hash = snapshot === undefined ? recorded?.hash : await resultHashOf(snapshot);
     if (hash !== undefined && hash !== state.scalars.resultHash) {
-      const range = `fromPosition=${this.confirmedPosition} toPosition=${logPosition}`;
+      const range = `fromPosition=${this.ackedPosition} toPosition=${logPosition}`;
       return { snapshot, text: `a call between these positions gives another result than it did: ${range}` };
     }
-    this.confirmedPosition = hash === undefined ? this.confirmedPosition : logPosition;
+    this.ackedPosition = hash === undefined ? this.ackedPosition : logPosition;
     return undefined;
   }
 }

@@ -11,7 +11,7 @@ import {
   ClientSession,
   type ClientSessionInfo,
   ClusterRandom,
-  type ClusterToolCall,
+  type ClusterToolContext,
   containerSettings,
   enumNames,
   importService,
@@ -23,7 +23,7 @@ import {
   scratchDirectoryOf,
   serviceModuleOf,
 } from '@aeron/cluster/internal-tool';
-import { refuseNewerMessage } from '@aeron/codecs/internal';
+import { checkMessageNotNewer } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, importConfigured, resolveSettings, withFields } from '@aeron/core/internal';
@@ -38,9 +38,9 @@ import { ServiceState } from '../state/service-state.ts';
 const timeUnitName = enumNames(ClusterTimeUnit);
 const NO_EGRESS = { send: () => undefined } as unknown as SessionEgress;
 /** The replay yields to the event loop after this many entries, so that signals and output are handled. */
-const ENTRIES_PER_TURN = 2000;
+const ENTRIES_PER_ITERATION = 2000;
 
-export interface PastCall extends Call, Pick<Execution, 'outcome' | 'isRepeated'> {
+export interface PastCall extends Call, Pick<Execution, 'outcome' | 'isDuplicate'> {
   readonly logPosition: number;
   readonly timeMs: number;
   /** The hash of all results up to this call. */
@@ -48,7 +48,7 @@ export interface PastCall extends Call, Pick<Execution, 'outcome' | 'isRepeated'
 }
 
 /** The newest version of the service that a module exports. @throws AeronError INVALID_ARGUMENT. */
-export async function importRules(call: ClusterToolCall, path: string): Promise<Rules> {
+export async function importRules(call: ClusterToolContext, path: string): Promise<Rules> {
   const file = serviceModuleOf(call, path);
   const load = async (specifier: string) => ({ all: await importService(specifier) });
   const all = (await importConfigured('service', file, 'all', load)) as { readonly default?: object };
@@ -81,10 +81,10 @@ function follows(rules: Rules, other: Rules): boolean {
   );
 }
 
-/** Runs `act` with a function that starts replayed services. It deletes the files of those services afterwards. */
+/** Runs `action` with a function that starts replayed services. It deletes the files of those services afterwards. */
 export async function withServices<Result>(
-  call: ClusterToolCall,
-  act: (start: (rules: Rules, at: ReplayStart) => Promise<ReplayedService>) => Promise<Result>,
+  call: ClusterToolContext,
+  action: (start: (rules: Rules, at: ReplayStart) => Promise<ReplayedService>) => Promise<Result>,
 ): Promise<Result> {
   const { files } = call.platform;
   const scratch = scratchDirectoryOf(call);
@@ -94,7 +94,7 @@ export async function withServices<Result>(
     services.push(service);
     return service.start(rules, at);
   };
-  const run = () => act(start);
+  const run = () => action(start);
   // The service's module may have set up tracing. The replay runs in a span that is not recorded, so that past calls do
   // not reach the collector again.
   const tracer = hasContext() ? currentTracer() : undefined;
@@ -124,10 +124,10 @@ export class ReplayedService {
     cancelTimer: (): void => undefined,
     asQuery: (): void => undefined,
     reportFailure: (): void => undefined,
-    markRefused: (): void => undefined,
+    markRejected: (): void => undefined,
     continueEntry: (steps: Iterator<unknown>): void => void Array.from({ [Symbol.iterator]: () => steps }),
   } satisfies Partial<Cluster>;
-  readonly #call: ClusterToolCall;
+  readonly #call: ClusterToolContext;
   readonly #random = new ClusterRandom();
   readonly #sessions = new Map<number, ClientSession>();
   readonly #skipPositions: ReadonlySet<number>;
@@ -157,7 +157,7 @@ export class ReplayedService {
     SessionMessageHeader: (_, entry) => this.#onMessage(entry),
   });
 
-  constructor(call: ClusterToolCall, directory: string) {
+  constructor(call: ClusterToolContext, directory: string) {
     const { platform, properties } = call;
     const sources = { properties, environment: platform.host.environment };
     this.#call = call;
@@ -201,7 +201,7 @@ export class ReplayedService {
     };
     const listener: RequestListener = {
       run,
-      runTopicQuery: (_, answer) => answer(),
+      runTopicQuery: (_, response) => response(),
       onSwitch: nothing,
       onChange: nothing,
       onEntryEnd: nothing,
@@ -215,9 +215,9 @@ export class ReplayedService {
     const { platform, signal } = this.#call;
     this.#calls = [];
     this.cluster.logPosition = entry.position;
-    refuseNewerMessage(CLUSTER_SCHEMA, entry.buffer, entry.offset, entry.length);
+    checkMessageNotNewer(CLUSTER_SCHEMA, entry.buffer, entry.offset, entry.length);
     this.#router.route(entry.buffer, entry.offset, entry.length, entry);
-    if (++this.#entryCount % ENTRIES_PER_TURN === 0) {
+    if (++this.#entryCount % ENTRIES_PER_ITERATION === 0) {
       await delay(platform.scheduler, 0, signal);
       signal.throwIfAborted();
     }

@@ -5,14 +5,14 @@
  */
 
 import { ClusterClient } from '@aeron/cluster/client';
-import { type ClusterToolCall, fail, fieldsText, queryMembers, withNode } from '@aeron/cluster/internal-tool';
+import { type ClusterToolContext, fail, fieldsText, queryMembers, withNode } from '@aeron/cluster/internal-tool';
 import { EXIT_SUCCESS, isAeronError, NS_PER_MS } from '@aeron/core/internal';
-import { CallError, Calls, MAX_LIST_LENGTH, neededHeap, setLimit } from '@aeron/thin-client/internal';
+import { CallError, Calls, MAX_LIST_LENGTH, requiredHeap, setLimit } from '@aeron/thin-client/internal';
 import { transportOf } from '../client/open-client.ts';
 
 const SHORT_TERM = 'term-length=64k';
 
-export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: readonly string[]): Promise<number> {
+export function setServiceLimit(call: ClusterToolContext, [name = '', size = '']: readonly string[]): Promise<number> {
   const { signal } = call;
   return withService(call, 'setLimit', async (calls) => {
     const { memoryLimits, diskLimits, tableMemoryUsedBytes } = await setLimit(
@@ -22,7 +22,7 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
       { signal },
     );
     const limits = { ...memoryLimits, tableMemoryUsedBytes, ...diskLimits };
-    const { option } = neededHeap(memoryLimits);
+    const { option } = requiredHeap(memoryLimits);
     call.print(
       `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for them`,
       { ...limits, heapOption: option },
@@ -30,7 +30,7 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
   });
 }
 
-export function holdFeatureLevel(call: ClusterToolCall, isHeld: boolean): Promise<number> {
+export function holdFeatureLevel(call: ClusterToolContext, isHeld: boolean): Promise<number> {
   return withService(call, 'admin.holdFeatureLevel', async (calls) => {
     const level = await calls.command('aeron.holdFeatureLevel', undefined, { isHeld }, { signal: call.signal });
     const text = isHeld
@@ -45,7 +45,7 @@ export function holdFeatureLevel(call: ClusterToolCall, isHeld: boolean): Promis
  *
  * @param method the client method that does the same as the command. The error names it if the tool can't authenticate.
  */
-function withService(call: ClusterToolCall, method: string, use: (calls: Calls) => Promise<void>): Promise<number> {
+function withService(call: ClusterToolContext, method: string, use: (calls: Calls) => Promise<void>): Promise<number> {
   const { platform, signal } = call;
   return withNode(call, async (node) => {
     const membership = await queryMembers(call, node);

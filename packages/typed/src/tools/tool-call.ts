@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The settings of aeron-typed, and the context of its commands. */
 import { clusterToolSettings } from '@aeron/cluster/internal';
-import type { ClusterToolCall } from '@aeron/cluster/internal-tool';
+import type { ClusterToolContext } from '@aeron/cluster/internal-tool';
 import { integer, type SettingsConfig, settingsTable } from '@aeron/core/internal';
 
 /** Every setting of aeron-typed: those of cluster-tool, and one more. */
@@ -14,6 +14,6 @@ export const typedToolSettings = settingsTable({
   }),
 });
 
-export interface TypedToolCall extends ClusterToolCall {
+export interface TypedToolCall extends ClusterToolContext {
   readonly settings: SettingsConfig<typeof typedToolSettings>;
 }

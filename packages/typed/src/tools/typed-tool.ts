@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** aeron-typed as a library. */
 import type { ClusterToolDependencies } from '@aeron/cluster';
-import { createToolCall, runCommand } from '@aeron/cluster/internal-tool';
+import { createToolContext, runCommand } from '@aeron/cluster/internal-tool';
 import type { SettingsOptions } from '@aeron/core/internal';
 import { COMMANDS } from './commands.ts';
 import { type TypedToolCall, typedToolSettings } from './tool-call.ts';
@@ -17,7 +17,7 @@ export class TypedTool {
 
   /** @param directory the cluster directory of the member or backup. @throws ConfigurationError for invalid options. */
   constructor(directory: string, options: TypedToolOptions = {}) {
-    this.#call = createToolCall(directory, typedToolSettings, options);
+    this.#call = createToolContext(directory, typedToolSettings, options);
   }
 
   /**

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One stream: all its positions on one scale, its flow control, and its plots. */
-import { backlogOf, bytesText, clientText, durationText, type Flow } from '@aeron/driver/internal-findings';
+import { backlogOf, describeClient, type Flow, formatBytes, formatDuration } from '@aeron/driver/internal-findings';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { Card, Info, numberText, percent, rateText, Table } from '../parts.tsx';
+import { Card, formatNumber, formatRate, Info, percent, Table } from '../parts.tsx';
 import { Plot } from '../plot.tsx';
-import type { Scene } from '../scene.ts';
-import { culpritOf, isSkewed, stateOf, titleOf } from './flow-info.ts';
+import type { ViewModel } from '../view-model.ts';
+import { findBlockingSubscriber, isSkewed, stateOf, titleOf } from './flow-info.ts';
 
-export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow; onClose: () => void }) {
+export function FlowDetail({ model, flow, onClose }: { model: ViewModel; flow: Flow; onClose: () => void }) {
   const { source, publication, images } = flow;
   const sender = publication?.sender ?? undefined;
   const memories = [publication ?? [], images].flat().flatMap(({ memoryBytes }) => memoryBytes ?? []);
@@ -38,7 +38,7 @@ export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow;
       <div class="ladder">
         <Table
           title="From publisher to subscribers"
-          rows={stepsOf(flow, stateOf(scene, flow).tone)}
+          rows={stepsOf(flow, stateOf(model, flow).tone)}
           columns={{
             Stage: ({ name, who }) => (
               <>
@@ -50,9 +50,9 @@ export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow;
                 <i style={{ width: widthOf(value) }} />
               </div>
             ),
-            Position: ({ value }) => numberText(value),
+            Position: ({ value }) => formatNumber(value),
             Distance: ({ value }) =>
-              value === front ? '–' : `${bytesText(Math.abs(front - value))} ${value < front ? 'behind' : 'ahead'}`,
+              value === front ? '–' : `${formatBytes(Math.abs(front - value))} ${value < front ? 'behind' : 'ahead'}`,
           }}
         />
         {isSkewed(flow) && (
@@ -60,22 +60,22 @@ export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow;
         )}
       </div>
       <div class="columns">
-        <Plot scene={scene} title="Rate" lines={{ rate: `flow ${flow.key} rate` }} format={rateText} />
-        <Plot scene={scene} title="Backlog" lines={{ backlog: `flow ${flow.key} backlog` }} format={bytesText} />
+        <Plot model={model} title="Rate" lines={{ rate: `flow ${flow.key} rate` }} format={formatRate} />
+        <Plot model={model} title="Backlog" lines={{ backlog: `flow ${flow.key} backlog` }} format={formatBytes} />
         <Info
           info={{
             Session: String(source.sessionId),
-            Memory: memories.length === 0 ? undefined : bytesText(memories.reduce((sum, bytes) => sum + bytes)),
+            Memory: memories.length === 0 ? undefined : formatBytes(memories.reduce((sum, bytes) => sum + bytes)),
             'Back-pressured':
               publication &&
-              (publication.backPressuredMs > 0 ? `for ${durationText(publication.backPressuredMs)}` : 'no'),
-            'Send window left': sender && bytesText(Math.max(0, sender.limit - sender.sent.value)),
+              (publication.backPressuredMs > 0 ? `for ${formatDuration(publication.backPressuredMs)}` : 'no'),
+            'Send window left': sender && formatBytes(Math.max(0, sender.limit - sender.sent.value)),
             'Flow control stops': sender?.backPressure.value,
             NAKs: publication?.sender === null ? undefined : source.naks.value,
             'Went missing':
               images.length === 0
                 ? undefined
-                : bytesText(images.reduce((sum, image) => sum + image.lostBytes.value, 0)),
+                : formatBytes(images.reduce((sum, image) => sum + image.lostBytes.value, 0)),
           }}
         />
       </div>
@@ -83,14 +83,14 @@ export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow;
   );
 }
 
-function stepsOf(flow: Flow, troubleTone: string) {
+function stepsOf(flow: Flow, problemColor: string) {
   const { publication, images, readers } = flow;
-  const culprit = culpritOf(flow);
+  const blockingSubscriber = findBlockingSubscriber(flow);
   const step = (name: string, who: string, value: number | undefined, tone = 'accent') =>
     value === undefined ? [] : [{ name, who, value, tone }];
   return [
     ...step('Limit', 'where offers stop', publication?.limit, 'idle'),
-    ...step('Published', publication ? `by ${clientText(publication.client)}` : '', publication?.position.value),
+    ...step('Published', publication ? `by ${describeClient(publication.client)}` : '', publication?.position.value),
     ...step('Sent', 'to the network', publication?.sender?.sent.value),
     ...images.flatMap(({ position, highWaterMark }) =>
       step('Received', highWaterMark > position.value ? 'up to a gap' : 'without gaps', position.value),
@@ -98,9 +98,9 @@ function stepsOf(flow: Flow, troubleTone: string) {
     ...readers.flatMap((reader) =>
       step(
         'Consumed',
-        `by ${clientText(reader.subscriber.client)}`,
+        `by ${describeClient(reader.subscriber.client)}`,
         reader.subscriber.consumed.value,
-        reader === culprit ? troubleTone : 'accent',
+        reader === blockingSubscriber ? problemColor : 'accent',
       ),
     ),
   ];

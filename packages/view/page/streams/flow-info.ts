@@ -3,18 +3,18 @@
 import {
   bottleneckOf,
   channelParameter,
-  clientText,
-  driverText,
+  describeClient,
+  describeDriver,
   type Flow,
   type FlowReader,
-  LASTING_MS,
-  purposeOf,
+  MIN_DURATION_MS,
   relevanceOf,
+  streamPurposeOf,
 } from '@aeron/driver/internal-findings';
-import type { Scene } from '../scene.ts';
+import type { ViewModel } from '../view-model.ts';
 
-const STATE_WORDS: Readonly<Record<string, string>> = {
-  SUBSCRIBER_BLOCKS: 'blocked',
+const STATE_LABELS: Readonly<Record<string, string>> = {
+  SUBSCRIBER_BLOCKING: 'blocked',
   SENDER_BLOCKED: 'blocked',
   SUBSCRIBER_SLOW: 'back-pressured',
   SENDER_LIMITED: 'back-pressured',
@@ -25,24 +25,24 @@ const STATE_WORDS: Readonly<Record<string, string>> = {
   LOSS: 'losing packets',
 };
 /** The tones of a stream's state that are problems, the least urgent first. */
-const PROBLEM_TONES = ['warning', 'critical'];
+const PROBLEM_COLORS = ['warning', 'critical'];
 
-export function stateOf({ findingByFlow }: Scene, { key, source }: Flow): { tone: string; word: string } {
+export function stateOf({ findingByFlow }: ViewModel, { key, source }: Flow): { tone: string; word: string } {
   const finding = findingByFlow.get(key);
   if (finding !== undefined) {
-    return { tone: finding.severity, word: STATE_WORDS[finding.code] ?? finding.severity };
+    return { tone: finding.severity, word: STATE_LABELS[finding.code] ?? finding.severity };
   }
   return source.position.rate > 0 ? { tone: 'good', word: 'flowing' } : { tone: 'idle', word: 'idle' };
 }
 
 /** The subscriber that causes lasting back pressure, if there is one. The findings blame the same subscriber. */
-export function culpritOf(flow: Flow): FlowReader | undefined {
-  return (flow.publication?.backPressuredMs ?? 0) >= LASTING_MS ? bottleneckOf(flow) : undefined;
+export function findBlockingSubscriber(flow: Flow): FlowReader | undefined {
+  return (flow.publication?.backPressuredMs ?? 0) >= MIN_DURATION_MS ? bottleneckOf(flow) : undefined;
 }
 
 export function titleOf(flow: Flow): string {
   const { streamId, channel } = flow.source;
-  const purpose = purposeOf(flow);
+  const purpose = streamPurposeOf(flow);
   if (purpose !== undefined) {
     return `${purpose} · ${streamId}`;
   }
@@ -55,14 +55,14 @@ export function titleOf(flow: Flow): string {
  * of the cluster's streams a problem. Within each group, problems come first, and then the most traffic. Rates are
  * rounded to a power of two, because exact rates would shuffle the rows every second.
  */
-export function rankedFlows(scene: Scene, filter: string): Flow[] {
+export function rankedFlows(model: ViewModel, filter: string): Flow[] {
   const words = filter.toLowerCase().split(' ').filter(Boolean);
-  return scene.flows
+  return model.flows
     .filter((flow) => words.every((word) => searchText(flow).includes(word)))
     .map((flow) => ({
       flow,
-      urgency: PROBLEM_TONES.indexOf(stateOf(scene, flow).tone),
-      isOwn: purposeOf(flow) === undefined,
+      urgency: PROBLEM_COLORS.indexOf(stateOf(model, flow).tone),
+      isOwn: streamPurposeOf(flow) === undefined,
       relevance: relevanceOf(flow),
       traffic: Math.ceil(Math.log2(1 + flow.source.position.rate)),
     }))
@@ -80,7 +80,7 @@ export function rankedFlows(scene: Scene, filter: string): Flow[] {
 function searchText(flow: Flow): string {
   const { source, publication, readers, driver } = flow;
   const clients = [publication?.client ?? [], readers.map(({ subscriber }) => subscriber.client)].flat();
-  return ['stream', titleOf(flow), source.channel, driverText(driver), ...clients.map(clientText)]
+  return ['stream', titleOf(flow), source.channel, describeDriver(driver), ...clients.map(describeClient)]
     .join(' ')
     .toLowerCase();
 }

@@ -3,23 +3,23 @@
 import {
   type ClientState,
   type DriverState,
-  durationText,
+  describeProcess,
   type Flow,
-  LASTING_MS,
-  processText,
+  formatDuration,
+  MIN_DURATION_MS,
 } from '@aeron/driver/internal-findings';
-import type { Scene } from '../scene.ts';
-import { culpritOf, stateOf } from './flow-info.ts';
+import type { ViewModel } from '../view-model.ts';
+import { findBlockingSubscriber, stateOf } from './flow-info.ts';
 
-const PROGRAMS_MAX = 10;
+const MAX_PROCESSES = 10;
 
 export interface Link {
   readonly flowRow: number;
   readonly rate: number;
-  readonly trouble: { readonly tone: string; readonly word: string } | undefined;
+  readonly problem: { readonly tone: string; readonly word: string } | undefined;
 }
 
-export interface Program {
+export interface ProcessNode {
   readonly key: string;
   readonly name: string;
   readonly detail: string;
@@ -27,32 +27,32 @@ export interface Program {
   row: number;
 }
 
-type Identity = Pick<Program, 'key' | 'name' | 'detail'>;
+type Identity = Pick<ProcessNode, 'key' | 'name' | 'detail'>;
 
-const ELSEWHERE: Identity = { key: 'elsewhere', name: 'Another driver', detail: 'not in this view' };
+const REMOTE_PROCESS: Identity = { key: 'elsewhere', name: 'Another driver', detail: 'not in this view' };
 
-export function layOut(scene: Scene, flows: readonly Flow[]) {
-  const left = new Map<string, Program>();
-  const right = new Map<string, Program>();
+export function layOut(model: ViewModel, flows: readonly Flow[]) {
+  const left = new Map<string, ProcessNode>();
+  const right = new Map<string, ProcessNode>();
   for (const [flowRow, flow] of flows.entries()) {
     const { publication, driver, source, readers, images } = flow;
-    const { tone, word } = stateOf(scene, flow);
-    const isHeld = (publication?.backPressuredMs ?? 0) >= LASTING_MS;
-    const culprit = culpritOf(flow);
-    link(left, publication ? identityOf(driver, publication.client) : ELSEWHERE, {
+    const { tone, word } = stateOf(model, flow);
+    const isHeld = (publication?.backPressuredMs ?? 0) >= MIN_DURATION_MS;
+    const blockingSubscriber = findBlockingSubscriber(flow);
+    link(left, publication ? processIdentityOf(driver, publication.client) : REMOTE_PROCESS, {
       flowRow,
       rate: source.position.rate,
-      trouble: isHeld ? { tone, word } : undefined,
+      problem: isHeld ? { tone, word } : undefined,
     });
     for (const reader of readers) {
       const { client, consumed, stalledMs } = reader.subscriber;
-      const isStalled = stalledMs >= LASTING_MS;
+      const isStalled = stalledMs >= MIN_DURATION_MS;
       const loss = (reader.image?.lostBytes.recent ?? 0) > 0 ? { tone: 'warning', word: 'loss' } : undefined;
-      const trouble = { tone, word: isStalled ? `stuck for ${durationText(stalledMs)}` : 'too slow' };
-      link(right, identityOf(reader.driver, client), {
+      const problem = { tone, word: isStalled ? `stuck for ${formatDuration(stalledMs)}` : 'too slow' };
+      link(right, processIdentityOf(reader.driver, client), {
         flowRow,
         rate: consumed.rate,
-        trouble: isStalled || reader === culprit ? trouble : loss,
+        problem: isStalled || reader === blockingSubscriber ? problem : loss,
       });
     }
     if (
@@ -61,30 +61,30 @@ export function layOut(scene: Scene, flows: readonly Flow[]) {
       images.length === 0 &&
       !source.channel.includes('ssc=true')
     ) {
-      link(right, ELSEWHERE, { flowRow, rate: publication.sender.sent.rate, trouble: undefined });
+      link(right, REMOTE_PROCESS, { flowRow, rate: publication.sender.sent.rate, problem: undefined });
     }
   }
-  const subscribers = folded([...right.values()]);
+  const subscribers = collapseSurplus([...right.values()]);
   const rowCount = Math.max(flows.length, subscribers.length);
   const firstFlowRow = (rowCount - flows.length) / 2;
   return {
     rowCount,
     firstFlowRow,
-    publishers: place([...left.values()], firstFlowRow, rowCount),
-    subscribers: place(subscribers, firstFlowRow, rowCount),
+    publishers: assignRows([...left.values()], firstFlowRow, rowCount),
+    subscribers: assignRows(subscribers, firstFlowRow, rowCount),
   };
 }
 
-export function troubleOf({ links }: Program): Link['trouble'] {
-  return links.find(({ trouble }) => trouble !== undefined)?.trouble;
+export function problemOf({ links }: ProcessNode): Link['problem'] {
+  return links.find(({ problem }) => problem !== undefined)?.problem;
 }
 
-function identityOf({ id, machine }: DriverState, client: ClientState): Identity {
-  const detail = [client.name && processText(client), machine && `on ${machine}`].join(' ').trim();
-  return { key: `${id}/${client.id}`, name: client.name || processText(client), detail };
+function processIdentityOf({ id, machine }: DriverState, client: ClientState): Identity {
+  const detail = [client.name && describeProcess(client), machine && `on ${machine}`].join(' ').trim();
+  return { key: `${id}/${client.id}`, name: client.name || describeProcess(client), detail };
 }
 
-function link(column: Map<string, Program>, identity: Identity, added: Link): void {
+function link(column: Map<string, ProcessNode>, identity: Identity, added: Link): void {
   const program = column.get(identity.key) ?? { ...identity, links: [], row: 0 };
   program.links.push(added);
   column.set(identity.key, program);
@@ -94,12 +94,12 @@ function link(column: Map<string, Program>, identity: Identity, added: Link): vo
  * If there are too many programs, merges the surplus into one box. Subscribers in trouble are the first to keep their
  * own boxes.
  */
-function folded(programs: Program[]): Program[] {
-  if (programs.length <= PROGRAMS_MAX) {
-    return programs;
+function collapseSurplus(processes: ProcessNode[]): ProcessNode[] {
+  if (processes.length <= MAX_PROCESSES) {
+    return processes;
   }
-  const sorted = programs.toSorted((a, b) => Number(!troubleOf(a)) - Number(!troubleOf(b)));
-  const rest = sorted.splice(PROGRAMS_MAX - 1);
+  const sorted = processes.toSorted((a, b) => Number(!problemOf(a)) - Number(!problemOf(b)));
+  const rest = sorted.splice(MAX_PROCESSES - 1);
   const links = new Map(rest.flatMap((program) => program.links).map((each) => [each.flowRow, each]));
   return [
     ...sorted,
@@ -114,15 +114,15 @@ function folded(programs: Program[]): Program[] {
 }
 
 /** Places each program as near to its streams as possible, without overlapping another program. */
-function place(programs: Program[], firstFlowRow: number, rowCount: number): Program[] {
-  for (const program of programs) {
+function assignRows(processes: ProcessNode[], firstFlowRow: number, rowCount: number): ProcessNode[] {
+  for (const program of processes) {
     program.row = firstFlowRow + program.links.reduce((sum, { flowRow }) => sum + flowRow, 0) / program.links.length;
   }
-  programs.sort((a, b) => a.row - b.row);
+  processes.sort((a, b) => a.row - b.row);
   let freeRow = 0;
-  for (const [index, program] of programs.entries()) {
-    program.row = Math.min(Math.max(program.row, freeRow), rowCount - (programs.length - index));
+  for (const [index, program] of processes.entries()) {
+    program.row = Math.min(Math.max(program.row, freeRow), rowCount - (processes.length - index));
     freeRow = program.row + 1;
   }
-  return programs;
+  return processes;
 }

@@ -1,34 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Publishers, streams and subscribers. Lines are wider for higher rates, and move while data flows. */
 import type { Flow } from '@aeron/driver/internal-findings';
-import { channelText, rateText } from '../parts.tsx';
-import type { Scene } from '../scene.ts';
+import { formatChannel, formatRate } from '../parts.tsx';
+import type { ViewModel } from '../view-model.ts';
 import { stateOf, titleOf } from './flow-info.ts';
-import { layOut, type Program, troubleOf } from './graph-layout.ts';
+import { layOut, type ProcessNode, problemOf } from './graph-layout.ts';
 
 const ROW_HEIGHT = 58;
 
 export function Graph({
-  scene,
+  model,
   flows,
   selected,
   onSelect,
 }: {
-  scene: Scene;
+  model: ViewModel;
   flows: readonly Flow[];
   selected: string;
   onSelect: (key: string) => void;
 }) {
-  const { rowCount, firstFlowRow, publishers, subscribers } = layOut(scene, flows);
+  const { rowCount, firstFlowRow, publishers, subscribers } = layOut(model, flows);
   return (
     <div class="graph" style={{ gridTemplateRows: `auto ${rowCount * ROW_HEIGHT}px` }}>
       <h3>Publishers</h3>
-      <Programs programs={publishers} />
-      <Links programs={publishers} rowCount={rowCount} firstFlowRow={firstFlowRow} side="left" />
+      <Processes processes={publishers} />
+      <Links processes={publishers} rowCount={rowCount} firstFlowRow={firstFlowRow} side="left" />
       <h3>Streams</h3>
       <div>
         {flows.map((flow, row) => {
-          const { tone, word } = stateOf(scene, flow);
+          const { tone, word } = stateOf(model, flow);
           return (
             <button
               type="button"
@@ -39,32 +39,32 @@ export function Graph({
               onClick={() => onSelect(flow.key === selected ? '' : flow.key)}
             >
               <b>{titleOf(flow)}</b>
-              <b>{rateText(flow.source.position.rate)}</b>
-              <small>{channelText(flow.source.channel)}</small>
+              <b>{formatRate(flow.source.position.rate)}</b>
+              <small>{formatChannel(flow.source.channel)}</small>
               <small class="toned">{word}</small>
             </button>
           );
         })}
       </div>
-      <Links programs={subscribers} rowCount={rowCount} firstFlowRow={firstFlowRow} side="right" />
+      <Links processes={subscribers} rowCount={rowCount} firstFlowRow={firstFlowRow} side="right" />
       <h3>Subscribers</h3>
-      <Programs programs={subscribers} />
+      <Processes processes={subscribers} />
     </div>
   );
 }
 
-function Programs({ programs }: { programs: readonly Program[] }) {
+function Processes({ processes }: { processes: readonly ProcessNode[] }) {
   return (
     <div>
-      {programs.map((program) => {
+      {processes.map((program) => {
         const { key, name, detail, links, row } = program;
-        const trouble = troubleOf(program);
+        const problem = problemOf(program);
         return (
-          <div key={key} class={`node ${trouble?.tone ?? ''}`} style={{ top: row * ROW_HEIGHT }} title={name}>
+          <div key={key} class={`node ${problem?.tone ?? ''}`} style={{ top: row * ROW_HEIGHT }} title={name}>
             <b>{name}</b>
-            <span>{rateText(links.reduce((sum, { rate }) => sum + rate, 0))}</span>
+            <span>{formatRate(links.reduce((sum, { rate }) => sum + rate, 0))}</span>
             <small>{detail}</small>
-            <small class="toned">{trouble?.word}</small>
+            <small class="toned">{problem?.word}</small>
           </div>
         );
       })}
@@ -73,12 +73,12 @@ function Programs({ programs }: { programs: readonly Program[] }) {
 }
 
 function Links({
-  programs,
+  processes,
   rowCount,
   firstFlowRow,
   side,
 }: {
-  programs: readonly Program[];
+  processes: readonly ProcessNode[];
   rowCount: number;
   firstFlowRow: number;
   side: 'left' | 'right';
@@ -87,14 +87,14 @@ function Links({
     <>
       <span />
       <svg viewBox={`0 -0.5 2 ${rowCount}`} preserveAspectRatio="none" aria-hidden="true">
-        {programs.flatMap(({ key, row, links }) =>
-          links.map(({ flowRow, rate, trouble }, index) => {
+        {processes.flatMap(({ key, row, links }) =>
+          links.map(({ flowRow, rate, problem }, index) => {
             const [from, to] = side === 'left' ? [row, firstFlowRow + flowRow] : [firstFlowRow + flowRow, row];
             const curve = `M0 ${from}C1 ${from} 1 ${to} 2 ${to}`;
             const width = Math.min(Math.max(3 * Math.log10(Math.max(rate, 1)) - 7, 2.5), 22);
             return (
-              <g key={`${key} ${index}`} class={trouble?.tone ?? (rate > 0 ? 'accent' : 'idle')}>
-                <path d={curve} stroke-width={width} opacity={trouble && rate === 0 ? 1 : 0.22} />
+              <g key={`${key} ${index}`} class={problem?.tone ?? (rate > 0 ? 'accent' : 'idle')}>
+                <path d={curve} stroke-width={width} opacity={problem && rate === 0 ? 1 : 0.22} />
                 {rate > 0 && <path d={curve} class="packets" />}
               </g>
             );

@@ -1,10 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tab of streams: totals, the graph, and the positions. */
-import { backlogOf, bytesText, type Flow } from '@aeron/driver/internal-findings';
+import { backlogOf, type Flow, formatBytes } from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
-import { Card, channelText, Empty, frequencyText, numberText, percent, rateText, sizeText, Table } from '../parts.tsx';
+import {
+  Card,
+  Empty,
+  formatByteSize,
+  formatChannel,
+  formatFrequency,
+  formatNumber,
+  formatRate,
+  percent,
+  Table,
+} from '../parts.tsx';
 import { Plot } from '../plot.tsx';
-import type { Scene } from '../scene.ts';
+import type { ViewModel } from '../view-model.ts';
 import { FlowDetail } from './flow-detail.tsx';
 import { isSkewed, rankedFlows, stagesOf, stateOf, titleOf } from './flow-info.ts';
 import { Graph } from './graph.tsx';
@@ -12,22 +22,22 @@ import { Graph } from './graph.tsx';
 const GRAPH_FLOWS = 8;
 
 export function Streams({
-  scene,
+  model,
   selected,
   onSelect,
 }: {
-  scene: Scene;
+  model: ViewModel;
   selected: string;
   onSelect: (key: string) => void;
 }) {
   const [filter, setFilter] = useState('');
-  const flows = rankedFlows(scene, filter);
-  const detail = scene.flows.find(({ key }) => key === selected);
+  const flows = rankedFlows(model, filter);
+  const detail = model.flows.find(({ key }) => key === selected);
   const search = (
     <>
       {flows.length > GRAPH_FLOWS && (
         <span class="muted">
-          {GRAPH_FLOWS} of {numberText(flows.length)} streams: yours first, by problems and traffic
+          {GRAPH_FLOWS} of {formatNumber(flows.length)} streams: yours first, by problems and traffic
         </span>
       )}
       <input
@@ -42,26 +52,26 @@ export function Streams({
   return (
     <>
       <div class="card columns">
-        <Plot scene={scene} title="Throughput" lines={{ all: 'all - rate' }} format={rateText} />
-        <Plot scene={scene} title="Backlog" lines={{ all: 'all - backlog' }} format={bytesText} />
+        <Plot model={model} title="Throughput" lines={{ all: 'all - rate' }} format={formatRate} />
+        <Plot model={model} title="Backlog" lines={{ all: 'all - backlog' }} format={formatBytes} />
         <Plot
-          scene={scene}
+          model={model}
           title="Loss"
           lines={{ NAKs: 'all - NAK_MESSAGES_SENT', resent: 'all - RETRANSMITS_SENT' }}
-          format={frequencyText}
+          format={formatFrequency}
         />
-        <Plot scene={scene} title="Mapped memory" lines={{ all: 'all - mapped' }} format={bytesText} />
+        <Plot model={model} title="Mapped memory" lines={{ all: 'all - mapped' }} format={formatBytes} />
       </div>
-      {scene.flows.length === 0 ? (
+      {model.flows.length === 0 ? (
         <Empty title="No streams yet">
           A stream appears when a program adds a publication, or when a subscription receives one.
         </Empty>
       ) : (
         <>
           <Card title="Who sends to whom" aside={search}>
-            <Graph scene={scene} flows={flows.slice(0, GRAPH_FLOWS)} selected={selected} onSelect={onSelect} />
+            <Graph model={model} flows={flows.slice(0, GRAPH_FLOWS)} selected={selected} onSelect={onSelect} />
           </Card>
-          {detail && <FlowDetail key={detail.key} scene={scene} flow={detail} onClose={() => onSelect('')} />}
+          {detail && <FlowDetail key={detail.key} model={model} flow={detail} onClose={() => onSelect('')} />}
           <div class="card positions">
             <Table
               title="Positions"
@@ -73,16 +83,16 @@ export function Streams({
                     <button type="button" class="link" onClick={() => onSelect(flow.key)}>
                       {titleOf(flow)}
                     </button>
-                    <small>{channelText(flow.source.channel)}</small>
+                    <small>{formatChannel(flow.source.channel)}</small>
                   </>
                 ),
-                State: (flow) => <span class={`badge ${stateOf(scene, flow).tone}`}>{stateOf(scene, flow).word}</span>,
-                Rate: ({ source }) => rateText(source.position.rate),
-                Published: (flow) => sizeText(stagesOf(flow).published),
+                State: (flow) => <span class={`badge ${stateOf(model, flow).tone}`}>{stateOf(model, flow).word}</span>,
+                Rate: ({ source }) => formatRate(source.position.rate),
+                Published: (flow) => formatByteSize(stagesOf(flow).published),
                 Sent: (flow) => <Stage flow={flow} stage="sent" />,
                 Received: (flow) => <Stage flow={flow} stage="received" />,
                 Consumed: (flow) => <Stage flow={flow} stage="consumed" />,
-                'Window in use': (flow) => <WindowBar flow={flow} tone={stateOf(scene, flow).tone} />,
+                'Window in use': (flow) => <WindowBar flow={flow} tone={stateOf(model, flow).tone} />,
               }}
             />
           </div>
@@ -104,8 +114,8 @@ function Stage({ flow, stage }: { flow: Flow; stage: 'sent' | 'received' | 'cons
   const behind = position === undefined || before === undefined ? 0 : before - position;
   return (
     <>
-      {sizeText(position)}
-      {behind > 0 && <small>{bytesText(behind)} behind</small>}
+      {formatByteSize(position)}
+      {behind > 0 && <small>{formatBytes(behind)} behind</small>}
     </>
   );
 }
@@ -123,7 +133,7 @@ function WindowBar({ flow, tone }: { flow: Flow; tone: string }) {
         <i style={{ width: percent(used / whole) }} />
       </div>
       <small>
-        {bytesText(used)} of {bytesText(whole)}
+        {formatBytes(used)} of {formatBytes(whole)}
       </small>
     </>
   );

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { StagedDriver } from '@aeron/codecs/testing/staged-driver';
+import { StubDriver } from '@aeron/codecs/testing/stub-driver';
 import { nodePlatform } from '@aeron/core/internal';
 import { RemoteView } from '../monitor/remote-view.ts';
 import { removeAddresses } from '../snapshot/remove-addresses.ts';
@@ -19,7 +19,7 @@ const directory = mkdtempSync(join(tmpdir(), 'secret-'));
 let view: AeronView;
 
 beforeAll(async () => {
-  const driver = new StagedDriver(100 + STREAM_COUNT);
+  const driver = new StubDriver(100 + STREAM_COUNT);
   for (let id = 0; id < STREAM_COUNT; id++) {
     driver.addToStream(
       'PUBLISHER_POSITION_EXCLUSIVE',
@@ -98,8 +98,8 @@ describe('the view of another machine', () => {
       /redirect|fetch failed/,
     ],
     ['too much', (_, response) => response.write(Buffer.alloc(17 * 1024 * 1024)), /too long/],
-  ])('is reported if it sends %s', async (_what, answer, problem) => {
-    const server = createServer(answer).listen(0, '127.0.0.1');
+  ])('is reported if it sends %s', async (_what, response, problem) => {
+    const server = createServer(response).listen(0, '127.0.0.1');
     await once(server, 'listening');
     const remote = new RemoteView('r0', `http://127.0.0.1:${(server.address() as AddressInfo).port}/token/`);
     await remote.refresh();

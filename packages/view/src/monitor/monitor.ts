@@ -4,7 +4,7 @@
  * triggers them.
  */
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
-import { clustersOf, type DriverState } from '@aeron/driver/internal-findings';
+import { type DriverState, groupIntoClusters } from '@aeron/driver/internal-findings';
 import type { MachineObserver } from '@aeron/driver/internal-observe';
 import { flowOfSeries, measure } from '../snapshot/series.ts';
 import {
@@ -19,10 +19,10 @@ import {
 import type { RemoteView } from './remote-view.ts';
 
 /** A sample is reused for this long. Each page asks once a second, so several pages share one sample. */
-const FRESH_MS = 800;
+const SAMPLE_TTL_MS = 800;
 const WATCHED_MS = 5000;
 /** While no page is watching, the monitor rests 300 times as long as a sample takes, within these limits. */
-const REST = { factor: 300, minMs: 5000, maxMs: 60_000 };
+const IDLE_BACKOFF = { factor: 300, minMs: 5000, maxMs: 60_000 };
 
 type MonitorPlatform = Pick<Platform, 'clock' | 'scheduler'>;
 
@@ -78,7 +78,7 @@ export class Monitor {
   /** Takes a sample, unless the last one is fresh. */
   refresh(): void {
     const startMs = this.#nowMs();
-    if (startMs - this.#sampledMs < FRESH_MS) {
+    if (startMs - this.#sampledMs < SAMPLE_TTL_MS) {
       return;
     }
     this.#local = this.#observer.sample();
@@ -106,10 +106,14 @@ export class Monitor {
     const { scheduler } = this.#platform;
     // Use the cheaper of the last two samples. A single slow sample says little, because the process may have waited
     // for a core.
-    const restMs = Math.min(costMs, this.#lastCostMs) * REST.factor;
+    const idleDelayMs = Math.min(costMs, this.#lastCostMs) * IDLE_BACKOFF.factor;
     this.#lastCostMs = costMs;
     this.#cancelTimer();
-    const timer = scheduler.after(Math.min(Math.max(restMs, REST.minMs), REST.maxMs), () => this.refresh(), false);
+    const timer = scheduler.after(
+      Math.min(Math.max(idleDelayMs, IDLE_BACKOFF.minMs), IDLE_BACKOFF.maxMs),
+      () => this.refresh(),
+      false,
+    );
     this.#cancelTimer = () => scheduler.cancel(timer);
   }
 
@@ -151,7 +155,7 @@ export class TimeSeries {
    * once there are `SERIES_MAX` of them.
    */
   add(timeMs: number, values: ReadonlyMap<string, number>): void {
-    this.#forgetSeries(timeMs, values);
+    this.#evictStaleSeries(timeMs, values);
     for (const name of values.keys()) {
       if (!this.#series.has(name) && this.#series.size < SERIES_MAX) {
         this.#series.set(name, {
@@ -166,7 +170,7 @@ export class TimeSeries {
       row[column] = values.get(name) ?? Number.NaN;
     }
     this.#samples.push({ timeMs, values: row });
-    this.#thinOut(timeMs);
+    this.#downsample(timeMs);
   }
 
   plots(isWanted: (name: string) => boolean): Plots {
@@ -187,7 +191,7 @@ export class TimeSeries {
    * Removes the series that have had no value for some minutes. The delay lets a series survive a short outage of its
    * machine. If the limit of series is reached, series without a value are removed at once.
    */
-  #forgetSeries(timeMs: number, values: ReadonlyMap<string, number>): void {
+  #evictStaleSeries(timeMs: number, values: ReadonlyMap<string, number>): void {
     const isFull = this.#series.size >= SERIES_MAX;
     for (const [name, series] of this.#series) {
       if (values.has(name)) {
@@ -199,7 +203,7 @@ export class TimeSeries {
     }
   }
 
-  #thinOut(nowMs: number): void {
+  #downsample(nowMs: number): void {
     for (let first = this.#samples[0]; first !== undefined; first = this.#samples[0]) {
       const endMs = first.timeMs + AVERAGE_OVER_MS;
       if (endMs > nowMs - MINUTES_MS) {
@@ -239,7 +243,7 @@ export class Timeline {
 
   add(timeMs: number, drivers: readonly DriverState[]): void {
     const open = new Map<string, OpenSpan>();
-    for (const { key: clusterKey, nodes } of clustersOf(drivers)) {
+    for (const { key: clusterKey, nodes } of groupIntoClusters(drivers)) {
       for (const { driver, member } of nodes) {
         const { clusterId, memberId, termId } = member;
         const key = `${driver.id} ${clusterKey} ${memberId}`;

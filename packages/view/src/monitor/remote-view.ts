@@ -5,8 +5,8 @@ import { AeronError, toError } from '@aeron/core/internal';
 import type { DriverState } from '@aeron/driver/internal-findings';
 import { parseDrivers } from '../snapshot/snapshot-schema.ts';
 
-const ANSWER_TIMEOUT_MS = 10_000;
-const ANSWER_LENGTH_MAX = 16 * 1024 * 1024;
+const RESPONSE_TIMEOUT_MS = 10_000;
+const RESPONSE_LENGTH_MAX = 16 * 1024 * 1024;
 
 export class RemoteView {
   readonly machine: string;
@@ -36,8 +36,8 @@ export class RemoteView {
     }
     const request = new AbortController();
     // The message names only the origin, because the path of the URL holds the token.
-    const timedOut = `the remote view timed out: url=${this.#url.origin} timeoutMs=${ANSWER_TIMEOUT_MS}`;
-    const timer = setTimeout(() => request.abort(new Error(timedOut)), ANSWER_TIMEOUT_MS);
+    const timedOut = `the remote view timed out: url=${this.#url.origin} timeoutMs=${RESPONSE_TIMEOUT_MS}`;
+    const timer = setTimeout(() => request.abort(new Error(timedOut)), RESPONSE_TIMEOUT_MS);
     this.#request = request;
     try {
       const drivers = parseDrivers(await this.#download(request.signal));
@@ -67,8 +67,8 @@ export class RemoteView {
     let length = 0;
     for await (const chunk of body) {
       length += chunk.length;
-      if (length > ANSWER_LENGTH_MAX) {
-        throw new Error(`the answer is too long: limit=${ANSWER_LENGTH_MAX}`);
+      if (length > RESPONSE_LENGTH_MAX) {
+        throw new Error(`the answer is too long: limit=${RESPONSE_LENGTH_MAX}`);
       }
       chunks.push(chunk);
     }

@@ -4,7 +4,7 @@ import type { Snapshot } from './snapshot.ts';
 
 it('replaces the names of topics and consumers, and keeps their plots', () => {
   const topic = 'acme/billing/dead';
-  const problems = ['the peer at 10.0.0.1:9003 is refused [CLUSTER_PEER_REFUSED]'];
+  const problems = ['the peer at 10.0.0.1:9003 is refused [CLUSTER_PEER_REJECTED]'];
   const member = { problems, sessions: [], topics: [{ name: topic }], consumers: [{ topic, name: 'audit' }] };
   const empty = { machine: '', directory: '', publications: [], images: [], errors: [], archives: [] };
   const series = [`topic 0-a/${topic} rate`, `consumer 0-a/${topic}/audit lag`, 'all - rate'].map((name) => ({ name }));
@@ -13,7 +13,7 @@ it('replaces the names of topics and consumers, and keeps their plots', () => {
   expect(drivers[0]?.members).toMatchObject([
     { topics: [{ name: 'name-2' }], consumers: [{ topic: 'name-2', name: 'name-3' }] },
   ]);
-  expect(drivers[0]?.members[0]?.problems).toEqual([expect.stringMatching(/^\D* \[CLUSTER_PEER_REFUSED\]$/)]);
+  expect(drivers[0]?.members[0]?.problems).toEqual([expect.stringMatching(/^\D* \[CLUSTER_PEER_REJECTED\]$/)]);
   expect(plots.series.map(({ name }) => name)).toEqual([
     'topic 0-a/name-2 rate',
     'consumer 0-a/name-2/name-3 lag',

@@ -9,7 +9,7 @@ import type { Snapshot } from './snapshot.ts';
 
 const REMOVED = '(removed)';
 const NAMING_PARAMETER = /^(endpoint|control|interface|response-endpoint|alias)=(.*)$/;
-const HARMLESS_PARAMETER = /^[a-z-]+=(-?\d+[kmgnu]?s?|true|false|manual|dynamic|response|min|max|cubic|static)$/;
+const SAFE_PARAMETER = /^[a-z-]+=(-?\d+[kmgnu]?s?|true|false|manual|dynamic|response|min|max|cubic|static)$/;
 
 type Rename = (kind: string, text: string) => string;
 
@@ -21,16 +21,16 @@ export function removeAddresses(snapshot: Snapshot): Snapshot {
   };
   return {
     ...snapshot,
-    drivers: snapshot.drivers.map((driver) => cleanDriver(driver, rename)),
+    drivers: snapshot.drivers.map((driver) => redactDriver(driver, rename)),
     plots: {
       ...snapshot.plots,
-      series: snapshot.plots.series.map((each) => ({ ...each, name: cleanSeriesName(each.name, rename) })),
+      series: snapshot.plots.series.map((each) => ({ ...each, name: redactSeriesName(each.name, rename) })),
     },
     unreachable: snapshot.unreachable.map(({ machine }) => ({ machine: rename('machine', machine), problem: REMOVED })),
   };
 }
 
-function cleanSeriesName(series: string, rename: Rename): string {
+function redactSeriesName(series: string, rename: Rename): string {
   const [, start, path = '', measure] = /^((?:topic|consumer) [^/]*)\/(.*) (\w+)$/.exec(series) ?? [];
   // Split at the last slash, because the name of a topic of dead letters contains slashes, whereas a consumer's name
   // has none.
@@ -39,25 +39,25 @@ function cleanSeriesName(series: string, rename: Rename): string {
   return start === undefined ? series : `${names.join('/')} ${measure}`;
 }
 
-function cleanDriver(driver: DriverState, rename: Rename): DriverState {
-  const cleanClient = (client: ClientState) => ({ ...client, name: rename('program', client.name) });
-  const cleanStream = <T extends StreamState>(stream: T): T => ({
+function redactDriver(driver: DriverState, rename: Rename): DriverState {
+  const redactClient = (client: ClientState) => ({ ...client, name: rename('program', client.name) });
+  const redactStream = <T extends StreamState>(stream: T): T => ({
     ...stream,
-    channel: cleanChannel(stream.channel, rename),
-    subscribers: stream.subscribers.map((subscriber) => ({ ...subscriber, client: cleanClient(subscriber.client) })),
+    channel: redactChannel(stream.channel, rename),
+    subscribers: stream.subscribers.map((subscriber) => ({ ...subscriber, client: redactClient(subscriber.client) })),
   });
   return {
     ...driver,
     machine: rename('machine', driver.machine),
     directory: rename('directory', driver.directory),
     problem: driver.problem && REMOVED,
-    publications: driver.publications.map((each) => ({ ...cleanStream(each), client: cleanClient(each.client) })),
-    images: driver.images.map(cleanStream),
+    publications: driver.publications.map((each) => ({ ...redactStream(each), client: redactClient(each.client) })),
+    images: driver.images.map(redactStream),
     errors: driver.errors.map((error) => ({ ...error, text: `${errorClassOf(error.text)} ${REMOVED}` })),
     archives: driver.archives.map((archive) => ({
       ...archive,
       directory: archive.directory && rename('directory', archive.directory),
-      recordings: archive.recordings.map((each) => ({ ...each, channel: cleanChannel(each.channel, rename) })),
+      recordings: archive.recordings.map((each) => ({ ...each, channel: redactChannel(each.channel, rename) })),
     })),
     members: driver.members.map((member) => ({
       ...member,
@@ -73,14 +73,14 @@ function cleanDriver(driver: DriverState, rename: Rename): DriverState {
   };
 }
 
-function cleanChannel(channel: string, rename: Rename): string {
+function redactChannel(channel: string, rename: Rename): string {
   const [media = '', ...parameters] = channel.split(/[?|]/);
   const kept = parameters.flatMap((parameter) => {
     const [, name, value = ''] = NAMING_PARAMETER.exec(parameter) ?? [];
     if (name !== undefined) {
       return `${name}=${rename(name === 'alias' ? 'alias' : 'address', value)}`;
     }
-    return HARMLESS_PARAMETER.test(parameter) ? parameter : [];
+    return SAFE_PARAMETER.test(parameter) ? parameter : [];
   });
   return `aeron:${media.endsWith('ipc') ? 'ipc' : 'udp'}${kept.length > 0 ? '?' : ''}${kept.join('|')}`;
 }

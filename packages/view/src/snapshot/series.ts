@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The values that have plots. A series is named `<kind> <owner> <measure>`. */
-import { backlogOf, clustersOf, type DriverState, flowsOf } from '@aeron/driver/internal-findings';
+import { backlogOf, buildFlows, type DriverState, groupIntoClusters } from '@aeron/driver/internal-findings';
 
 const PLOTTED_RATES = [
   'BYTES_SENT',
@@ -37,7 +37,7 @@ export function measure(drivers: readonly DriverState[]): Map<string, number> {
       values.set(`member ${id}/${clusterId} commit`, commit.rate);
     }
   }
-  for (const { key, witness } of clustersOf(drivers)) {
+  for (const { key, referenceMember: witness } of groupIntoClusters(drivers)) {
     for (const { name, published } of witness?.member.topics ?? []) {
       values.set(`topic ${key}/${name} rate`, published.rate);
     }
@@ -46,7 +46,7 @@ export function measure(drivers: readonly DriverState[]): Map<string, number> {
       values.set(`consumer ${key}/${topic}/${name} lag`, lagMessages);
     }
   }
-  for (const flow of flowsOf(drivers)) {
+  for (const flow of buildFlows(drivers)) {
     add(`flow ${flow.key}`, 'rate', flow.source.position.rate);
     add(`flow ${flow.key}`, 'backlog', backlogOf(flow));
   }

@@ -94,7 +94,7 @@ const member = v.object({
   uncommittedMs: number,
   problems: v.optional(list(text), []),
   isDiskLow: v.optional(v.boolean(), false),
-  followers: v.optional(list(v.object({ memberId: number, silenceMs: number })), []),
+  followers: v.optional(list(v.object({ memberId: number, lastContactMs: number })), []),
   snapshotCount: number,
   sessions: list(v.object({ id: number, description: text })),
   consumers: v.optional(list(consumer), []),

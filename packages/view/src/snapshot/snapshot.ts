@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Everything that the page shows. The server sends it, and a snapshot file holds it. */
-import { type Cluster, type DriverState, type MemberState, silentFollowersOf } from '@aeron/driver/internal-findings';
+import {
+  type Cluster,
+  type DriverState,
+  type MemberState,
+  unreachableFollowers,
+} from '@aeron/driver/internal-findings';
 
 export const SNAPSHOT_FORMAT = 'aeron-view/1';
 
@@ -57,13 +62,13 @@ export function phaseOf({ status }: DriverState, { moduleState, electionState, r
  * @param spans the timeline of that cluster.
  */
 export function downMemberIds(cluster: Cluster | undefined, spans: readonly Span[]): number[] {
-  const leader = cluster?.witness?.member;
+  const leader = cluster?.referenceMember?.member;
   const runningIds = (cluster?.nodes ?? [])
     .filter(({ driver, member }) => phaseOf(driver, member) !== 'down')
     .map(({ member }) => member.memberId);
   const hasLeaderView = leader !== undefined && leader.followers.length > 0;
   const knownIds = hasLeaderView
-    ? silentFollowersOf(leader).map(({ memberId }) => memberId)
+    ? unreachableFollowers(leader).map(({ memberId }) => memberId)
     : spans.flatMap(({ memberId }) => memberId ?? []);
   return [...new Set(knownIds)].filter((id) => !runningIds.includes(id)).sort((a, b) => a - b);
 }

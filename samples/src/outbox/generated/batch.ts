@@ -12,6 +12,7 @@ import {
   decodeMessage,
   describeMessage,
   encodeMessage,
+  fieldTooShortError,
   getUint64Data,
   invalidMessage,
   NO_BUFFER,
@@ -25,8 +26,7 @@ import {
   type SbeJsonValue,
   type SbeLayout,
   type SbeMessageType,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '@aeron/codecs/sbe';
 
 const TEMPLATE_ID = 5;
@@ -334,11 +334,11 @@ export class BatchFlyweight implements SbeFlyweight {
     const required = 12;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = BatchSales.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('sales', length);
+      return fieldTooShortError('sales', length);
     }
     return undefined;
   }

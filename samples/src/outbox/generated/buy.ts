@@ -20,7 +20,7 @@ import {
   SbeJsonReader,
   type SbeLayout,
   type SbeMessageType,
-  tooShort,
+  tooShortError,
 } from '@aeron/codecs/sbe';
 
 const TEMPLATE_ID = 1;
@@ -149,7 +149,7 @@ export class BuyFlyweight implements SbeFlyweight {
     const required = 18;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

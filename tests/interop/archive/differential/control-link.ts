@@ -64,8 +64,8 @@ export class ControlLink {
     const requests = await aeron.addExclusivePublication(REQUEST_CHANNEL, CONTROL_STREAM_ID);
     const link = new ControlLink(requests, await aeron.addSubscription('aeron:ipc', RESPONSE_STREAM_ID));
     const response = { responseStreamId: RESPONSE_STREAM_ID, responseChannel: 'aeron:ipc?term-length=1m' };
-    const [answer] = await link.query({ name: 'ConnectRequest', version: PROTOCOL_VERSION, ...response });
-    link.#controlSessionId = answer?.controlSessionId ?? 0;
+    const [reply] = await link.query({ name: 'ConnectRequest', version: PROTOCOL_VERSION, ...response });
+    link.#controlSessionId = reply?.controlSessionId ?? 0;
     await link.query({ name: 'ArchiveIdRequest' });
     link.messages = []; // the answer to the connect request may have been repeated
     return link;
@@ -91,7 +91,7 @@ export class ControlLink {
     }
     await awaitAll(() => {
       this.poll();
-      return [...requests].find(([id, request]) => !this.#isAnswered(id, request))?.[1].name;
+      return [...requests].find(([id, request]) => !this.#hasResponded(id, request))?.[1].name;
     });
   }
 
@@ -99,23 +99,23 @@ export class ControlLink {
   async query(request: Request): Promise<Message[]> {
     const id = -this.#requests.position - 2;
     await this.send(new Map([[id, request]]));
-    const answers = this.answersTo(id);
-    this.messages = this.messages.filter((message) => !answers.includes(message));
-    return answers;
+    const responses = this.responsesTo(id);
+    this.messages = this.messages.filter((message) => !responses.includes(message));
+    return responses;
   }
 
   poll(): void {
     this.#responses.poll((buffer, offset, length) => this.#router.route(buffer, offset, length), 1000);
   }
 
-  answersTo(id: Int64): Message[] {
+  responsesTo(id: Int64): Message[] {
     return this.messages.filter(({ correlationId }) => correlationId === id);
   }
 
-  #isAnswered(id: Int64, { recordCount, subscriptionCount }: Request): boolean {
-    const answers = this.answersTo(id).filter(({ kind }) => kind !== 'signal');
+  #hasResponded(id: Int64, { recordCount, subscriptionCount }: Request): boolean {
+    const responses = this.responsesTo(id).filter(({ kind }) => kind !== 'signal');
     return (
-      answers.some(({ kind }) => kind === 'response') || answers.length === (recordCount || subscriptionCount || 1)
+      responses.some(({ kind }) => kind === 'response') || responses.length === (recordCount || subscriptionCount || 1)
     );
   }
 }

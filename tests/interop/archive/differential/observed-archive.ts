@@ -114,11 +114,11 @@ export class ObservedArchive {
     }
     await this.#link.send(sent);
     for (const [index, request] of requests.entries()) {
-      const answer = this.#link
-        .answersTo(correlationIdOf(firstNumber + index))
+      const response = this.#link
+        .responsesTo(correlationIdOf(firstNumber + index))
         .find((each) => each.kind === 'response');
-      if (answer?.code === ControlResponseCode.OK) {
-        await this.#onAccepted(firstNumber + index, request, answer.relevantId);
+      if (response?.code === ControlResponseCode.OK) {
+        await this.#onAccepted(firstNumber + index, request, response.relevantId);
       }
     }
   }
@@ -166,7 +166,7 @@ export class ObservedArchive {
   async #settle(): Promise<void> {
     await awaitAll(async () => {
       this.#link.poll();
-      const awaited = this.#awaited.find(({ id, matches }) => !this.#link.answersTo(id).some(matches));
+      const awaited = this.#awaited.find(({ id, matches }) => !this.#link.responsesTo(id).some(matches));
       if (awaited !== undefined) {
         return awaited.what;
       }
@@ -199,11 +199,11 @@ export class ObservedArchive {
     const isBusy = (each: Recording) =>
       each.stopPosition === NONE &&
       (positions.get(each.recordingId) !== each.end || !hasSegment(each) || this.#isStopping(each));
-    const isAtRest = (replay: ObservedReplay) =>
-      replay.isAtRest(recordings.find((each) => each.recordingId === replay.recordingId));
+    const isQuiescent = (replay: ObservedReplay) =>
+      replay.isQuiescent(recordings.find((each) => each.recordingId === replay.recordingId));
     return (
       (recordings.some(isBusy) && 'a recording') ||
-      ((!this.#replays.every(isAtRest) || replayCount !== replays.length) && 'a replay')
+      ((!this.#replays.every(isQuiescent) || replayCount !== replays.length) && 'a replay')
     );
   }
 

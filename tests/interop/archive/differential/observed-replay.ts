@@ -39,7 +39,7 @@ export class ObservedReplay {
   }
 
   /** Whether it has ended, or waits for data that is not recorded yet. */
-  isAtRest(recording: Recording | undefined): boolean {
+  isQuiescent(recording: Recording | undefined): boolean {
     const { bound, length = NONE } = this.#request;
     const limit = bound ?? (recording?.stopPosition === NONE ? recording.end : undefined);
     const wantsMore = length === NONE || this.position < (this.#image?.joinPosition ?? 0) + length;

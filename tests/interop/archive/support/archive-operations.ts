@@ -3,7 +3,7 @@
  * What a test asks of an archive client, of either implementation. Publications and subscriptions go by names: those of
  * the `InteropClient` beside it.
  */
-import type { MessageRun } from '../../support/interop-client.ts';
+import type { MessageSequence } from '../../support/interop-client.ts';
 
 export type Source = 'LOCAL' | 'REMOTE';
 
@@ -157,13 +157,13 @@ export interface ArchiveOperations {
   /** Begins a ReplayMerge into the subscription of this name. */
   openMerge(name: string, channels: MergeChannels, recordingId: number, startPosition: number): Promise<void>;
   /** Takes messages of a merge. @param untilMerged waits for the end of the merge, too. */
-  consumeMerge(name: string, run: MessageRun, untilMerged: boolean): Promise<void>;
+  consumeMerge(name: string, run: MessageSequence, untilMerged: boolean): Promise<void>;
   closeMerge(name: string): Promise<void>;
 
   /** Begins a PersistentSubscription. */
   openPersistent(name: string, channels: PersistentChannels, recordingId: number, startPosition: number): Promise<void>;
   /** Takes messages of a PersistentSubscription. @param untilLive waits until it reads the live stream, too. */
-  consumePersistent(name: string, run: MessageRun, untilLive: boolean): Promise<void>;
+  consumePersistent(name: string, run: MessageSequence, untilLive: boolean): Promise<void>;
   /** `joined`, `left`, `error <text>`. */
   persistentEvents(name: string): Promise<string[]>;
   closePersistent(name: string): Promise<void>;

@@ -27,7 +27,7 @@ export interface ArchiveClientOptions {
   readonly requestStreamId?: number;
   readonly credentials?: string;
   /** To a challenge. */
-  readonly answer?: string;
+  readonly response?: string;
 }
 
 export interface ArchiveUser {

@@ -57,9 +57,12 @@ export async function startArchive(kind: ArchiveKind, start: ArchiveStart = {}):
     : startJavaArchive(place, settings, start.hasOwnProcess === true);
 }
 
-type Place = Pick<InteropArchive, 'kind' | 'aeronDirectory' | 'archiveDirectory' | 'controlChannel'>;
+type ArchiveLocation = Pick<InteropArchive, 'kind' | 'aeronDirectory' | 'archiveDirectory' | 'controlChannel'>;
 
-async function startNodeArchive(place: Place, settings: Readonly<Record<string, string>>): Promise<InteropArchive> {
+async function startNodeArchive(
+  place: ArchiveLocation,
+  settings: Readonly<Record<string, string>>,
+): Promise<InteropArchive> {
   const { aeronDirectory, archiveDirectory } = place;
   const properties = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
   const child = new Child(join(__dirname, '..', '..', '..', 'support', 'node-archive.mjs'), [
@@ -91,7 +94,7 @@ async function startNodeArchive(place: Place, settings: Readonly<Record<string, 
 }
 
 async function startJavaArchive(
-  place: Place,
+  place: ArchiveLocation,
   settings: Readonly<Record<string, string>>,
   hasOwnProcess: boolean,
 ): Promise<InteropArchive> {

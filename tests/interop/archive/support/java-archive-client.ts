@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The Java archive client, in the process of a peer. */
-import type { MessageRun } from '../../support/interop-client.ts';
+import type { MessageSequence } from '../../support/interop-client.ts';
 import type { JavaPeer } from '../../support/java-peer.ts';
 import type {
   ArchiveOperations,
@@ -248,7 +248,7 @@ export class JavaArchiveClient implements ArchiveOperations {
     );
   }
 
-  async consumeMerge(name: string, run: MessageRun, untilMerged: boolean): Promise<void> {
+  async consumeMerge(name: string, run: MessageSequence, untilMerged: boolean): Promise<void> {
     await this.#peer.call('merge-consume', name, ...asArguments(run), String(untilMerged));
   }
 
@@ -279,7 +279,7 @@ export class JavaArchiveClient implements ArchiveOperations {
     );
   }
 
-  async consumePersistent(name: string, run: MessageRun, untilLive: boolean): Promise<void> {
+  async consumePersistent(name: string, run: MessageSequence, untilLive: boolean): Promise<void> {
     await this.#peer.call('persistent-consume', name, ...asArguments(run), String(untilLive));
   }
 
@@ -308,7 +308,7 @@ export class JavaArchiveClient implements ArchiveOperations {
   }
 }
 
-function asArguments({ first, count, minLength, maxLength, seed }: MessageRun): number[] {
+function asArguments({ first, count, minLength, maxLength, seed }: MessageSequence): number[] {
   return [first, count, minLength, maxLength, seed];
 }
 

@@ -36,7 +36,7 @@ export class JavaHost {
     return JavaPeer.over({
       process: this.#process,
       commands: socket,
-      answers: socket,
+      responses: socket,
       ended: new Promise((resolve) => socket.once('close', resolve)),
     });
   }

@@ -9,8 +9,8 @@ import {
   RecordingPos,
   ReplayMerge,
 } from '@aeron/archive/low-level';
-import { consumeRun } from '../../support/consume-run.ts';
-import type { MessageRun } from '../../support/interop-client.ts';
+import { consumeSequence } from '../../support/consume-sequence.ts';
+import type { MessageSequence } from '../../support/interop-client.ts';
 import type { NodeClient } from '../../support/node-client.ts';
 import type {
   ArchiveOperations,
@@ -46,12 +46,12 @@ export class NodeArchiveClient implements ArchiveOperations {
   static async connect(
     client: NodeClient,
     address: ArchiveAddress,
-    { timeoutMs, requestStreamId, credentials, answer }: ArchiveClientOptions,
+    { timeoutMs, requestStreamId, credentials, response }: ArchiveClientOptions,
   ): Promise<ArchiveOperations> {
     const { requestChannel, responseChannel } = address;
     const credentialsSupplier = {
       encodedCredentials: () => encoder.encode(credentials ?? ''),
-      onChallenge: () => encoder.encode(answer ?? ''),
+      onChallenge: () => encoder.encode(response ?? ''),
     };
     const archive = await AeronArchive.connect({
       aeron: client.aeron,
@@ -302,9 +302,9 @@ export class NodeArchiveClient implements ArchiveOperations {
     this.#merges.set(name, new ReplayMerge({ subscription, session, ...channels, recordingId, startPosition }));
   }
 
-  async consumeMerge(name: string, run: MessageRun, untilMerged: boolean): Promise<void> {
+  async consumeMerge(name: string, run: MessageSequence, untilMerged: boolean): Promise<void> {
     const merge = found(this.#merges, name);
-    await consumeRun(run, merge, { fragmentLimit: 1, isComplete: () => !untilMerged || merge.isMerged });
+    await consumeSequence(run, merge, { fragmentLimit: 1, isComplete: () => !untilMerged || merge.isMerged });
   }
 
   async closeMerge(name: string): Promise<void> {
@@ -337,7 +337,7 @@ export class NodeArchiveClient implements ArchiveOperations {
     this.#persistents.set(name, { subscription, events });
   }
 
-  async consumePersistent(name: string, run: MessageRun, untilLive: boolean): Promise<void> {
+  async consumePersistent(name: string, run: MessageSequence, untilLive: boolean): Promise<void> {
     const { subscription } = found(this.#persistents, name);
     const isComplete = (): boolean => {
       if (subscription.failureReason !== undefined) {
@@ -345,7 +345,7 @@ export class NodeArchiveClient implements ArchiveOperations {
       }
       return !untilLive || subscription.isLive;
     };
-    await consumeRun(run, subscription, { fragmentLimit: 1, isComplete });
+    await consumeSequence(run, subscription, { fragmentLimit: 1, isComplete });
   }
 
   async persistentEvents(name: string): Promise<string[]> {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A publication that is recorded while messages are sent. */
 import { ChannelUri } from '@aeron/codecs';
-import type { MessageRun } from '../../support/interop-client.ts';
+import type { MessageSequence } from '../../support/interop-client.ts';
 import { eventually } from '../../support/wait.ts';
 import type { ArchiveUser } from './archive-users.ts';
 
@@ -14,7 +14,7 @@ export const CHANNEL = `aeron:ipc?term-length=${TERM_LENGTH}`;
 export const FRAME_LENGTH = 1056;
 
 /** Messages of one length that fill a good segment. */
-export const SEGMENT_OF_MESSAGES: MessageRun = { first: 0, count: 140, minLength: 1000, maxLength: 1000, seed: 5 };
+export const SEGMENT_OF_MESSAGES: MessageSequence = { first: 0, count: 140, minLength: 1000, maxLength: 1000, seed: 5 };
 
 export interface RecordedStream {
   readonly recordingId: number;
@@ -31,7 +31,7 @@ export interface RecordedStream {
 export async function recordStream(
   { client, archive }: ArchiveUser,
   streamId: number,
-  run: MessageRun,
+  run: MessageSequence,
   channel: string = CHANNEL,
 ): Promise<RecordedStream> {
   const sessionId = await archive.addRecordedExclusivePublication('recorded', channel, streamId);
@@ -55,7 +55,7 @@ export async function recordStream(
 export async function extendStream(
   { client, archive }: ArchiveUser,
   recordingId: number,
-  run: MessageRun,
+  run: MessageSequence,
 ): Promise<number> {
   const [descriptor] = await archive.listRecording(recordingId);
   if (descriptor === undefined) {

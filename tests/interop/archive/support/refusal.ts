@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveError } from '@aeron/archive';
-import { RefusalByJava } from '../../support/java-peer.ts';
+import { RejectionByJava } from '../../support/java-peer.ts';
 
 /** Why an archive refuses a request. */
-export interface Refusal {
+export interface Rejection {
   /** Name of the error code. */
   readonly errorCode: string;
   readonly text: string;
 }
 
 /** @throws if the archive does not refuse, or the error is of another kind. */
-export async function refusalBy(operation: Promise<unknown>): Promise<Refusal> {
+export async function rejectionBy(operation: Promise<unknown>): Promise<Rejection> {
   try {
     await operation;
   } catch (error) {
     if (error instanceof ArchiveError) {
       return { errorCode: error.errorCode, text: error.message };
     }
-    const errorCode = error instanceof RefusalByJava ? /errorCode=(\w+)/.exec(error.message)?.[1] : undefined;
-    if (error instanceof RefusalByJava && errorCode !== undefined) {
+    const errorCode = error instanceof RejectionByJava ? /errorCode=(\w+)/.exec(error.message)?.[1] : undefined;
+    if (error instanceof RejectionByJava && errorCode !== undefined) {
       return { errorCode, text: error.message };
     }
     throw error;
@@ -26,7 +26,7 @@ export async function refusalBy(operation: Promise<unknown>): Promise<Refusal> {
   throw new Error('the archive did not refuse');
 }
 
-/** The error code of a refusal. @throws as `refusalBy`. */
-export async function refusalOf(operation: Promise<unknown>): Promise<string> {
-  return (await refusalBy(operation)).errorCode;
+/** The error code of a refusal. @throws as `rejectionBy`. */
+export async function rejectionOf(operation: Promise<unknown>): Promise<string> {
+  return (await rejectionBy(operation)).errorCode;
 }

@@ -3,7 +3,7 @@
 import { ClusterClient } from '@aeron/cluster';
 import { MediaDriver } from '@aeron/driver';
 
-const ANSWER = { timeoutMs: 90_000, isRepeatable: true };
+const RESPONSE = { timeoutMs: 90_000, idempotent: true };
 
 export class CountingClient {
   /** The number in the last answer. */
@@ -35,9 +35,9 @@ export class CountingClient {
     let repeats = 0;
     const onRepeat = (): number => repeats++;
     client.on('leaderChanged', onRepeat).on('sessionRestored', onRepeat);
-    const answer = await client.request(text, (message) => message.text().endsWith(`:${text}`), ANSWER);
+    const response = await client.request(text, (message) => message.text().endsWith(`:${text}`), RESPONSE);
     client.off('leaderChanged', onRepeat).off('sessionRestored', onRepeat);
-    this.count = Number.parseInt(answer.text(), 10);
+    this.count = Number.parseInt(response.text(), 10);
     expect(this.count).toBeGreaterThan(count);
     expect(this.count).toBeLessThanOrEqual(count + 1 + repeats);
   }

@@ -82,7 +82,7 @@ export async function killForRestart(nodes: ClusterNodes, memberId: number): Pro
  *
  * @returns the id of the leader.
  */
-export function untilLevel(nodes: ClusterNodes, logStreamId = '100'): Promise<number> {
+export function untilCaughtUp(nodes: ClusterNodes, logStreamId = '100'): Promise<number> {
   const logReader = new RegExp(`^sub-pos: \\d+ -?\\d+ ${logStreamId} `);
   return nodes.until(() => {
     const leaderId = nodes.settledLeader();
@@ -90,12 +90,12 @@ export function untilLevel(nodes: ClusterNodes, logStreamId = '100'): Promise<nu
       return undefined;
     }
     const position = nodes.status(leaderId)?.commitPosition;
-    const isLevel = (memberId: number): boolean =>
+    const isCaughtUp = (memberId: number): boolean =>
       nodes.status(memberId)?.commitPosition === position &&
       readCounters(nodes.directory(memberId, 'driver')).every(
         ({ label, value }) => !logReader.test(label) || value >= (position ?? 0),
       );
-    return nodes.runningIds.every(isLevel) ? leaderId : undefined;
+    return nodes.runningIds.every(isCaughtUp) ? leaderId : undefined;
   }, 'all nodes have the same log');
 }
 

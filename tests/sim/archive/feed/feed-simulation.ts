@@ -8,7 +8,7 @@
  * - nobody holds back a stream that they don't read.
  */
 import { ArchiveClient } from '@aeron/archive';
-import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { delay } from '@aeron/client/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import type { Properties } from '../../../settings/row.ts';
@@ -45,7 +45,7 @@ export class FeedSimulation implements SimulatedRun, Feed {
   readonly history = new FeedHistory();
   readonly channel: string;
   readonly resumes: boolean;
-  readonly #stage: ArchiveStage;
+  readonly #stage: ArchiveFixture;
   readonly #log: RunLog;
   readonly #machines: Machine[];
   readonly #publisher: Publisher;
@@ -55,7 +55,7 @@ export class FeedSimulation implements SimulatedRun, Feed {
 
   constructor(seed: number) {
     this.world = new SimulatedWorld(seed);
-    this.#stage = new ArchiveStage(this.world);
+    this.#stage = new ArchiveFixture(this.world);
     this.#log = new RunLog(this.world);
     const [from, to] = this.random.pick(LAYOUTS);
     this.channel = `aeron:${to === VAULT ? 'ipc?' : `udp?control=${from}:9000|control-mode=dynamic|`}term-length=64k`;

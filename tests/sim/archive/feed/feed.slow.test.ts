@@ -6,7 +6,7 @@ import {
   type FollowError,
   type RecordingMessagesOptions,
 } from '@aeron/archive';
-import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ARCHIVE_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { AtomicBuffer, BACK_PRESSURED, BufferClaim, CLOSED, ExclusivePublication, Publication } from '@aeron/client';
 import { DirectBufferVector } from '@aeron/client/low-level';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
@@ -22,7 +22,7 @@ jest.setTimeout(240_000);
 afterEach(() => jest.restoreAllMocks());
 
 async function open(options: ArchiveClientOptions = {}, where: 'local' | 'remote' = 'remote') {
-  const stage = new ArchiveStage(new SimulatedWorld(SEED));
+  const stage = new ArchiveFixture(new SimulatedWorld(SEED));
   const [vault, shop] = [new Machine(stage, VAULT), new Machine(stage, 'shop')];
   await vault.start();
   await shop.start();
@@ -70,8 +70,8 @@ async function open(options: ArchiveClientOptions = {}, where: 'local' | 'remote
     return { publication, reader };
   };
   const plain = () => begin(client.addRecordedPublication(feed.channel, feed.streamId));
-  const resuming = (maxUnconfirmedBytes?: number) =>
-    begin(client.addRecordedPublication(feed.channel, feed.streamId, { resume: true, maxUnconfirmedBytes }));
+  const resuming = (maxUnackedBytes?: number) =>
+    begin(client.addRecordedPublication(feed.channel, feed.streamId, { autoRecover: true, maxUnackedBytes }));
   return { stage, vault, shop, client, connect, reports, until, settle, read, readToEnd, plain, resuming };
 }
 
@@ -147,7 +147,7 @@ describe('a recorded publication', () => {
       await vault.start();
       await until(() => publication.offer('new') === CLOSED);
       await expect(settle(publication.offerAsync('new'))).rejects.toEqual(
-        notRecorded('recordingId=0 confirmedPosition=64'),
+        notRecorded('recordingId=0 ackedPosition=64'),
       );
     },
   );
@@ -158,7 +158,7 @@ describe('a recorded publication', () => {
     await vault.end('driver', 'kill');
     publication.offer('lost');
     publication.close();
-    await until(() => reports.some(({ message }) => message.includes('confirmedPosition=64 position=128')));
+    await until(() => reports.some(({ message }) => message.includes('ackedPosition=64 position=128')));
   });
 
   it.each(['archive', 'driver'] as const)(
@@ -202,7 +202,7 @@ describe('a publication with resume', () => {
     while (publication.offer(['tick ', Buffer.from(String(texts.length))]) !== BACK_PRESSURED) {
       texts.push(`tick ${texts.length}`);
     }
-    expect(publication.position - publication.confirmedPosition).toBe(6400);
+    expect(publication.position - publication.ackedPosition).toBe(6400);
     const waits = Promise.all([client.awaitDurable(0, publication.position), publication.offerAsync('last')]);
     await vault.start();
     await settle(waits);
@@ -243,7 +243,7 @@ describe('a publication with resume', () => {
     const { faults } = stage.world.host(VAULT).disk;
     faults.syncMs = Number.POSITIVE_INFINITY;
     const position = await settle(client.awaitRecorded(0, publication.offer('only recorded')));
-    expect(publication.confirmedPosition).toBe(64);
+    expect(publication.ackedPosition).toBe(64);
     vault.losePower();
     faults.syncMs = 1;
     await vault.start();
@@ -313,7 +313,7 @@ describe('a publication with resume', () => {
       .filter((path) => files.kind(path) === 'file' && !path.includes('mark'))
       .map((path) => ({ path, bytes: files.read(path).slice() }));
     await settle(client.truncateRecording(0, 64));
-    const { publication } = await settle(client.extendRecording(0, { resume: true }));
+    const { publication } = await settle(client.extendRecording(0, { autoRecover: true }));
     const position = await settle(publication.offerAsync('ours'));
     await vault.end('driver', 'kill');
     for (const { path, bytes } of backup) {
@@ -404,7 +404,7 @@ describe('the claims and batches of a publication with resume', () => {
     await (fault === 'kill' ? vault.start() : stage.advance(500, STEP_MS));
     vault.stalled = undefined;
     await stage.advance(5000, STEP_MS);
-    expect(publication.confirmedPosition).toBe(64);
+    expect(publication.ackedPosition).toBe(64);
     claim[end]();
     await settle(client.awaitDurable(0, position));
     expect(await readToEnd()).toEqual(texts);
@@ -421,7 +421,7 @@ describe('the claims and batches of a publication with resume', () => {
     await stage.advance(1000, STEP_MS);
     claim.commit();
     await expect(settle(wait)).rejects.toEqual(notRecorded('replaced a claim by padding'));
-    expect(publication.confirmedPosition).toBe(64);
+    expect(publication.ackedPosition).toBe(64);
   });
 
   it('give up if a claim never ends', async () => {

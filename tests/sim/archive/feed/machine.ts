@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A simulated machine with a media driver, and perhaps an archive. Each is a process that can stop, die and return. */
 import { Archive, type ArchiveClientOptions } from '@aeron/archive';
-import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, type ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, type ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { invokeWithSyncLimit, type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
 
@@ -18,10 +18,10 @@ export class Machine {
   stalled: Part | undefined;
   /** The driver and the archive do no work, as on a virtual machine that is suspended. */
   isPaused = false;
-  readonly #stage: ArchiveStage;
+  readonly #stage: ArchiveFixture;
   readonly #running = new Map<Part, { readonly server: MediaDriver | Archive; readonly platform: SimulatedPlatform }>();
 
-  constructor(stage: ArchiveStage, name: string) {
+  constructor(stage: ArchiveFixture, name: string) {
     this.name = name;
     this.#stage = stage;
     stage.invoke({

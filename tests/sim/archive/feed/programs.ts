@@ -7,7 +7,7 @@ import type { SeededRandom, SimulatedPlatform } from '@aeron/core/internal-testi
 import { Violation } from '../archive-application.ts';
 import type { Accepted, FeedHistory, Promised } from './feed-history.ts';
 import type { Ending, Machine } from './machine.ts';
-import { ResumingCalls } from './resuming-calls.ts';
+import { RecoveringCalls } from './recovering-calls.ts';
 
 export const RECORDING_ID = 0;
 export const STREAM_ID = 1001;
@@ -104,7 +104,7 @@ export class Publisher extends Program {
     return super.end(ending);
   }
 
-  /** Without `resume`, only `awaitDurable` protects against a power failure. */
+  /** Without `autoRecover`, only `awaitDurable` protects against a power failure. */
   onPowerLost(): void {
     for (const promised of this.feed.resumes ? [] : this.#promises) {
       promised.upToPosition = promised.durablePosition;
@@ -114,7 +114,7 @@ export class Publisher extends Program {
   protected override onReport(error: Error): void {
     super.onReport(error);
     const promised = this.#promises.at(-1);
-    const confirmed = /may not be recorded: .*?confirmedPosition=(\d+)/.exec(error.message)?.[1];
+    const confirmed = /may not be recorded: .*?ackedPosition=(\d+)/.exec(error.message)?.[1];
     if (promised !== undefined && (confirmed !== undefined || error.message.includes('closes before the last'))) {
       promised.upToPosition = Math.min(promised.upToPosition, Number(confirmed ?? promised.durablePosition));
       if (this.feed.resumes && !error.message.includes('the archive client was closed')) {
@@ -125,9 +125,9 @@ export class Publisher extends Program {
 
   protected async work(client: ArchiveClient, { signal, pause }: Process): Promise<void> {
     const { random, history, resumes } = this.feed;
-    const maxUnconfirmedBytes = random.pick([20_000, 2 ** 26]);
+    const maxUnackedBytes = random.pick([20_000, 2 ** 26]);
     const { publication, recording } = await (resumes
-      ? client.extendRecording(RECORDING_ID, { signal, resume: true, maxUnconfirmedBytes })
+      ? client.extendRecording(RECORDING_ID, { signal, autoRecover: true, maxUnackedBytes })
       : client.extendRecording(RECORDING_ID, { signal }));
     this.feed.note('extended', `position=${recording.position}`);
     history.onExtended(recording.position);
@@ -142,7 +142,7 @@ export class Publisher extends Program {
       }
       return position;
     };
-    const calls = 'confirmedPosition' in publication ? new ResumingCalls(publication, this.feed, promised) : undefined;
+    const calls = 'ackedPosition' in publication ? new RecoveringCalls(publication, this.feed, promised) : undefined;
     for (; !signal.aborted && !publication.isClosed; await pause(random.nextInt(300))) {
       for (let count = random.nextInt(8); count > 0; count--) {
         const text = `${history.all.length} `.padEnd(random.nextInt(random.pick([100, 100, 6000])), '.');

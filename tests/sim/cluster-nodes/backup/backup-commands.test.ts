@@ -7,14 +7,14 @@ import { readCopies } from '@aeron/cluster/files/member-record';
 import type { SimulatedNode } from '@aeron/cluster/testing';
 import { AtomicBuffer } from '@aeron/core';
 import { hasReported } from '../counter-service.ts';
-import { BACKUP, onStage, PROPERTIES, VAULT } from './backup-stage.ts';
+import { BACKUP, PROPERTIES, VAULT, withFixture } from './backup-fixture.ts';
 
 const LIMIT_MS = 600_000;
 const LOG_SEGMENT = `${BACKUP}/archive/0-0.rec`;
 
 describe('cluster-tool', () => {
   it('deletes the shared memory that a killed backup has left', () =>
-    onStage({ nodes: 1 }, async (stage) => {
+    withFixture({ nodes: 1 }, async (stage) => {
       const { cluster } = stage;
       const { files } = cluster.world.platform(VAULT);
       const platform = cluster.world.platform(VAULT);
@@ -30,7 +30,7 @@ describe('cluster-tool', () => {
   it(
     'continues a backup, and restores terms that no query has named',
     () =>
-      onStage({ nodes: 1 }, async (stage) => {
+      withFixture({ nodes: 1 }, async (stage) => {
         const { cluster } = stage;
         const terms = () =>
           stage.entries('node0', '/data/cluster').map((entry) => [entry.leadershipTermId, entry.termBaseLogPosition]);
@@ -60,7 +60,7 @@ describe('cluster-tool', () => {
   it(
     'begins a new incarnation with each restore, and refuses a member that has kept the old one',
     () =>
-      onStage({ nodes: 3 }, async (stage) => {
+      withFixture({ nodes: 3 }, async (stage) => {
         const { cluster } = stage;
         const [first, second, survivor] = cluster.nodes as readonly SimulatedNode[] as readonly [
           SimulatedNode,
@@ -101,7 +101,7 @@ describe('cluster-tool', () => {
   it(
     'begins one incarnation if the members are restored and started one after the other',
     () =>
-      onStage({ nodes: 3, stepMs: 8, allowsNodeFailures: true }, async (stage) => {
+      withFixture({ nodes: 3, stepMs: 8, allowsNodeFailures: true }, async (stage) => {
         const { cluster } = stage;
         await stage.send(2);
         await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
@@ -115,8 +115,8 @@ describe('cluster-tool', () => {
           // It refuses while a member of the old incarnation runs. The last one finds none.
           await cluster.until(() => !node.isRunning || hasReported(node, 'was restored, and waits'));
         }
-        const refused = expect.stringContaining('refusal=CLUSTER_RUNS');
-        expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([refused, refused, undefined]);
+        const rejected = expect.stringContaining('refusal=CLUSTER_RUNNING');
+        expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([rejected, rejected, undefined]);
         const [first, , last] = cluster.nodes;
         first?.start();
         await cluster.until(() => first?.isReady === true && last?.isReady === true);
@@ -129,7 +129,7 @@ describe('cluster-tool', () => {
   it(
     'finds damage in a mirror, which does not continue another log',
     () =>
-      onStage({ nodes: 1 }, async (stage) => {
+      withFixture({ nodes: 1 }, async (stage) => {
         const { files } = stage.cluster.world.platform(VAULT);
         await stage.send(5);
         await stage.mirror();
@@ -160,7 +160,7 @@ describe('cluster-tool', () => {
   it(
     'restores a mirror that ends between two fragments up to its last whole message',
     () =>
-      onStage({ nodes: 1 }, async (stage) => {
+      withFixture({ nodes: 1 }, async (stage) => {
         const MTU = 1408;
         const HEADERS_LENGTH = 64;
         await stage.send(2);
@@ -182,7 +182,7 @@ describe('cluster-tool', () => {
   it(
     'gives up a backup that is not authorised',
     () =>
-      onStage(
+      withFixture(
         { nodes: 1, properties: { 'aeron.cluster.authorisation.service.supplier': 'DENY_ALL' } },
         async (stage) => {
           await stage.cluster.settle();
@@ -198,7 +198,7 @@ describe('cluster-tool', () => {
 it(
   'backup --follow copies through fixed ports until it is stopped, and checksums show a changed byte',
   () =>
-    onStage({ nodes: 1 }, async (stage) => {
+    withFixture({ nodes: 1 }, async (stage) => {
       const { files } = stage.cluster.world.platform(VAULT);
       const properties = {
         ...PROPERTIES,

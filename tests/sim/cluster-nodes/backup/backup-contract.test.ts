@@ -2,10 +2,10 @@
 /** What Java's documentation and tests expect of a `ClusterBackup`. */
 import { once } from 'node:events';
 import { SimpleAuthenticator } from '@aeron/client/low-level';
-import { BACKUP, onStage, VAULT } from './backup-stage.ts';
+import { BACKUP, VAULT, withFixture } from './backup-fixture.ts';
 
 it("a backup goes through Java's states, and tells which snapshots it retrieves", () =>
-  onStage({ nodes: 1 }, async (stage) => {
+  withFixture({ nodes: 1 }, async (stage) => {
     await stage.startArchive();
     await stage.send(1);
     await stage.cluster.snapshot();
@@ -15,10 +15,10 @@ it("a backup goes through Java's states, and tells which snapshots it retrieves"
     backup.on('response', (_member, _leader, _members, snapshots) => events.push(`to retrieve: ${snapshots.length}`));
     backup.on('recordingLogUpdated', (_entries, snapshots) => events.push(`retrieved: ${snapshots.length}`));
     const [, recordingId] = await once(backup, 'liveLogProgress');
-    await stage.untilLevel(backup);
+    await stage.untilCaughtUp(backup);
     expect(stage.entries(VAULT, BACKUP)).toContainEqual(expect.objectContaining({ type: 'TERM', recordingId }));
     await Promise.all([once(backup, 'response'), stage.tool(VAULT, BACKUP, ['backup-query', '0'])]);
-    await stage.untilLevel(backup);
+    await stage.untilCaughtUp(backup);
     await backup.close();
     expect(events.slice(events.indexOf('to retrieve: 2'))).toEqual([
       ...['to retrieve: 2', 'SNAPSHOT_RETRIEVE', 'LIVE_LOG_RECORD', 'LIVE_LOG_REPLAY', 'UPDATE_RECORDING_LOG'],
@@ -28,7 +28,7 @@ it("a backup goes through Java's states, and tells which snapshots it retrieves"
   }));
 
 it('a backup reports rejected credentials, resets, and asks again', () =>
-  onStage({ nodes: 1, module: () => ({ authenticator: new SimpleAuthenticator([]) }) }, async (stage) => {
+  withFixture({ nodes: 1, module: () => ({ authenticator: new SimpleAuthenticator([]) }) }, async (stage) => {
     await stage.startArchive();
     await stage.cluster.settle();
     const { backup } = await stage.startBackup();

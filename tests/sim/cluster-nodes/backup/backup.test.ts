@@ -6,7 +6,7 @@
 
 import { once } from 'node:events';
 import { readCopies } from '@aeron/cluster/files/member-record';
-import { BACKUP, onStage, VAULT } from './backup-stage.ts';
+import { BACKUP, VAULT, withFixture } from './backup-fixture.ts';
 
 const LIMIT_MS = 600_000;
 const STATES = ['BACKUP_QUERY', 'SNAPSHOT_RETRIEVE', 'LIVE_LOG_RECORD', 'LIVE_LOG_REPLAY', 'BACKING_UP'] as const;
@@ -15,7 +15,7 @@ describe('a backup', () => {
   it(
     'goes on after it was killed in each state, and restores the cluster',
     () =>
-      onStage({ nodes: 1 }, async (stage) => {
+      withFixture({ nodes: 1 }, async (stage) => {
         const { cluster } = stage;
         const { server } = await stage.startArchive();
         const options = { catchupEndpoint: `${VAULT}:8020` };
@@ -29,7 +29,7 @@ describe('a backup', () => {
         const { backup } = await stage.startBackup(options);
         await stage.send(5);
         await stage.disconnect();
-        await stage.untilLevel(backup);
+        await stage.untilCaughtUp(backup);
         await backup.close();
         await server.close();
         await stage.restoreAll();
@@ -41,7 +41,7 @@ describe('a backup', () => {
   it(
     'deletes the copies of snapshots that it was killed in',
     () =>
-      onStage({ nodes: 1 }, async (stage) => {
+      withFixture({ nodes: 1 }, async (stage) => {
         const { cluster } = stage;
         await stage.startArchive();
         await stage.send(1);
@@ -53,7 +53,7 @@ describe('a backup', () => {
         await cluster.until(() => segments().length === 2);
         platform.crash();
         expect(stage.entries(VAULT, BACKUP)).toEqual([]);
-        await stage.untilLevel((await stage.startBackup()).backup);
+        await stage.untilCaughtUp((await stage.startBackup()).backup);
         expect(segments()).toHaveLength(3);
         expect(readCopies(files, BACKUP).flatMap((record) => record?.pendingCopies)).toEqual([]);
       }),
@@ -63,7 +63,7 @@ describe('a backup', () => {
   it(
     'changes its source in each state, between members whose recording ids differ',
     () =>
-      onStage({}, async (stage) => {
+      withFixture({}, async (stage) => {
         const { cluster } = stage;
         const { server } = await stage.startArchive();
         await stage.send(5);
@@ -83,7 +83,7 @@ describe('a backup', () => {
           cluster.world.network.partition(cluster.world.host(VAULT).addresses, cluster.world.host('node0').addresses);
           await once(backup, 'possibleFailure');
           await stage.disconnect();
-          await stage.untilLevel(backup);
+          await stage.untilCaughtUp(backup);
           expect(sources).toEqual([0, 1]);
           cluster.heal();
           await backup.close();
@@ -101,7 +101,7 @@ describe('a backup', () => {
   it(
     'begins at the latest snapshot, follows the leader through an election, and asks again when told',
     () =>
-      onStage({}, async (stage) => {
+      withFixture({}, async (stage) => {
         const { cluster } = stage;
         const { server } = await stage.startArchive();
         await stage.send(5);
@@ -109,11 +109,11 @@ describe('a backup', () => {
         await cluster.snapshot();
         const { backup } = await stage.startBackup({ sourceType: 'LEADER', initialReplayStart: 'LATEST_SNAPSHOT' });
         expect((await once(backup, 'response'))[0]).toBe(cluster.leader?.id);
-        await stage.untilLevel(backup);
+        await stage.untilCaughtUp(backup);
         cluster.leader?.kill();
         await stage.send(5);
         await stage.disconnect();
-        await stage.untilLevel(backup);
+        await stage.untilCaughtUp(backup);
         await cluster.snapshot();
         const updated = once(backup, 'recordingLogUpdated');
         expect(await stage.tool(VAULT, BACKUP, ['backup-query', '0'])).toMatch(/^0 .* setting next: /);
@@ -131,10 +131,10 @@ describe('a backup', () => {
   it(
     'ends when its archive is gone',
     () =>
-      onStage({ nodes: 1 }, async (stage) => {
+      withFixture({ nodes: 1 }, async (stage) => {
         const { server } = await stage.startArchive();
         const { backup } = await stage.startBackup();
-        await stage.untilLevel(backup);
+        await stage.untilCaughtUp(backup);
         await server.archive.close();
         await expect(backup.closed).rejects.toThrow('of the backup is gone');
       }),

@@ -4,7 +4,7 @@ import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { type ClusterMessageFields, MessageWriter } from '../../../../packages/cluster/src/protocol/message-writer.ts';
-import { BACKUP, type BackupStage, onStage, VAULT } from './backup-stage.ts';
+import { BACKUP, type BackupFixture, VAULT, withFixture } from './backup-fixture.ts';
 
 const LIMIT_MS = 600_000;
 const DIRECTORY = '/data/cluster';
@@ -16,13 +16,13 @@ const REQUEST = {
   encodedCredentials: new Uint8Array(0),
 };
 
-const on = (stage: BackupStage, id: number, ...args: string[]) => stage.tool(`node${id}`, DIRECTORY, args);
-const countOf = (stage: BackupStage, type: string) =>
+const on = (stage: BackupFixture, id: number, ...args: string[]) => stage.tool(`node${id}`, DIRECTORY, args);
+const countOf = (stage: BackupFixture, type: string) =>
   stage.entries('node0', DIRECTORY).filter((entry) => entry.type === type && entry.isValid).length;
 
 /** Sends as a standby does. @returns the answers. */
 async function sendToMember<Name extends 'StandbySnapshot' | 'HeartbeatRequest'>(
-  { cluster }: BackupStage,
+  { cluster }: BackupFixture,
   name: Name,
   fields: ClusterMessageFields<Name>,
 ): Promise<Buffer[]> {
@@ -31,14 +31,14 @@ async function sendToMember<Name extends 'StandbySnapshot' | 'HeartbeatRequest'>
   const publication = await aeron.addExclusivePublication('aeron:udp?endpoint=node0:9003', CONSENSUS_STREAM_ID);
   await cluster.until(() => new MessageWriter().send(publication, name, fields));
   await cluster.advance(500);
-  const answers: Buffer[] = [];
-  subscription.poll((buffer, offset, length) => answers.push(Buffer.from(buffer.subarray(offset, length))), 10);
-  return answers;
+  const responses: Buffer[] = [];
+  subscription.poll((buffer, offset, length) => responses.push(Buffer.from(buffer.subarray(offset, length))), 10);
+  return responses;
 }
 
 describe('cluster-tool', () => {
   it.each(['snapshot', 'shutdown'])('%s reports no success and no stack if its member is killed meanwhile', (command) =>
-    onStage({ nodes: 1 }, async (stage) => {
+    withFixture({ nodes: 1 }, async (stage) => {
       const leader = await stage.cluster.awaitLeader();
       leader.pause('service');
       const output = on(stage, leader.id, command);
@@ -51,7 +51,7 @@ describe('cluster-tool', () => {
   it(
     'shuts the cluster down only through its leader, and does not seed a running member',
     () =>
-      onStage({}, async (stage) => {
+      withFixture({}, async (stage) => {
         const { cluster } = stage;
         await stage.send(5);
         await stage.disconnect();
@@ -71,7 +71,7 @@ describe('cluster-tool', () => {
   it(
     'prints one JSON object for each result, with its figures as fields',
     () =>
-      onStage({}, async (stage) => {
+      withFixture({}, async (stage) => {
         await stage.send(5);
         const { id } = await stage.cluster.awaitLeader();
         const expected = {
@@ -95,10 +95,10 @@ describe('cluster-tool', () => {
             .map((text) => JSON.parse(text));
           expect([line, output[0], objects[0]]).toMatchObject([line, '0', first]);
         }
-        const refusals: string[] = [];
-        const options = { isJson: true, printError: (text: string) => refusals.push(text) };
+        const rejections: string[] = [];
+        const options = { isJson: true, printError: (text: string) => rejections.push(text) };
         expect(await stage.tool(`node${(id + 1) % 3}`, DIRECTORY, ['snapshot'], options)).toBe('1 ');
-        expect(refusals).toEqual([expect.stringContaining('not the leader')]);
+        expect(rejections).toEqual([expect.stringContaining('not the leader')]);
       }),
     LIMIT_MS,
   );
@@ -106,7 +106,7 @@ describe('cluster-tool', () => {
   it(
     'takes the data directory of a member too, and says what is wrong with another one, and with a stopped member',
     () =>
-      onStage({}, async (stage) => {
+      withFixture({}, async (stage) => {
         const { id } = await stage.cluster.awaitLeader();
         expect(await stage.tool(`node${id}`, '/data', ['list-members'])).toMatch(/^0 .*leaderMemberId/);
         expect(await stage.tool(`node${id}`, '/other', ['list-members'])).toBe('1 cluster-mark.dat does not exist.');
@@ -121,7 +121,7 @@ describe('cluster-tool', () => {
   it(
     'invalidates a snapshot whose recording is gone',
     () =>
-      onStage({ nodes: 1 }, async (stage) => {
+      withFixture({ nodes: 1 }, async (stage) => {
         await stage.send(1);
         await on(stage, 0, 'snapshot');
         const archive = await AeronArchive.connect({
@@ -149,7 +149,7 @@ describe('a member', () => {
   it.each(['when asked', 'when it starts'])(
     'copies the snapshot of a standby %s, and skips a standby that lacks it',
     (when) =>
-      onStage({ nodes: 1, properties }, async (stage) => {
+      withFixture({ nodes: 1, properties }, async (stage) => {
         const { cluster } = stage;
         const restart = async (): Promise<void> => {
           await cluster.nodes[0]?.stop();
@@ -194,12 +194,12 @@ describe('a member', () => {
   it(
     'answers heartbeats, and refuses standby snapshots by default',
     () =>
-      onStage({ nodes: 1 }, async (stage) => {
+      withFixture({ nodes: 1 }, async (stage) => {
         const BODY_OFFSET = 8;
         await stage.cluster.settle();
         await stage.startArchive();
-        const [answer] = await sendToMember(stage, 'HeartbeatRequest', REQUEST);
-        expect(answer?.readInt32LE(BODY_OFFSET)).toBe(REQUEST.correlationId);
+        const [response] = await sendToMember(stage, 'HeartbeatRequest', REQUEST);
+        expect(response?.readInt32LE(BODY_OFFSET)).toBe(REQUEST.correlationId);
         expect(
           String(await sendToMember(stage, 'StandbySnapshot', { ...REQUEST, version: 0, snapshots: [] })),
         ).toContain('Not configured');

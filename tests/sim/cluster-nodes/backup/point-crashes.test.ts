@@ -5,8 +5,8 @@ import type { ClusterToolOptions } from '@aeron/cluster';
 import { readNewestCopy } from '@aeron/cluster/files/member-record';
 import { changesDisk } from '@aeron/core/platform/sim/disk-faults';
 import { variants } from '../../../support/variants.ts';
-import { BACKUP } from './backup-stage.ts';
-import { inVault, type Vault } from './vault.ts';
+import { BACKUP } from './backup-fixture.ts';
+import { type BackupHost, onBackupHost } from './backup-host.ts';
 
 const LIMIT_MS = 600_000;
 const FATES = variants(['kept', 'lost', 'random'] as const, (fate) => fate === 'random');
@@ -14,7 +14,7 @@ const FATES = variants(['kept', 'lost', 'random'] as const, (fate) => fate === '
 const BACKUP_STRIDE = FATES.length > 1 ? 1 : 4;
 const OPTIONS = { timeLimitMs: 600_000, stepMs: 16 };
 
-function contents({ files, host }: Vault, directory: string): [string, Uint8Array][] {
+function contents({ files, host }: BackupHost, directory: string): [string, Uint8Array][] {
   return host.disk
     .filesBelow(directory)
     .sort()
@@ -23,7 +23,7 @@ function contents({ files, host }: Vault, directory: string): [string, Uint8Arra
 
 /** The last crash comes just after the command has ended. With the fate `kept`, it is as a kill. */
 async function crashEverywhere(
-  vault: Vault,
+  vault: BackupHost,
   [command, options]: [string, ClusterToolOptions?],
   check: (isDone: boolean) => Promise<void> | void,
 ): Promise<void> {
@@ -34,7 +34,7 @@ async function crashEverywhere(
     for (let count = 0, isDone = false; !isDone; count += command === 'backup' ? BACKUP_STRIDE : 1) {
       [BACKUP, '/new'].map((path) => vault.files.deleteTree(path));
       before.map(([path]) => vault.files.createDirectories(path.replace(/\/[^/]+$/, '')));
-      before.map(([path, bytes]) => host.disk.plantFile(path, bytes, bytes.length));
+      before.map(([path, bytes]) => host.disk.putDurableFile(path, bytes, bytes.length));
       host.losePower('kept');
       let left = count;
       host.disk.faults.onCall = (operation, path) => {
@@ -57,7 +57,7 @@ async function crashEverywhere(
   }
 }
 
-async function prepare(vault: Vault): Promise<void> {
+async function prepare(vault: BackupHost): Promise<void> {
   const { site } = vault;
   await site.append('a', 1000, 2);
   await site.cluster.snapshot();
@@ -71,7 +71,7 @@ async function prepare(vault: Vault): Promise<void> {
 it(
   'backup leaves only points that are whole, and the next run completes',
   () =>
-    inVault(OPTIONS, async (vault) => {
+    onBackupHost(OPTIONS, async (vault) => {
       await prepare(vault);
       let count = 0;
       await crashEverywhere(vault, ['backup'], async (isDone) => {
@@ -90,7 +90,7 @@ it(
 it(
   'prune-points harms no point that is still listed, and the next run completes',
   () =>
-    inVault(OPTIONS, async (vault) => {
+    onBackupHost(OPTIONS, async (vault) => {
       await prepare(vault);
       await vault.backUp();
       await crashEverywhere(vault, ['prune-points', { keepLast: 1 }], async () => {
@@ -106,7 +106,7 @@ it(
 it(
   'restore leaves nothing, or a directory that a member refuses, or all',
   () =>
-    inVault(OPTIONS, async (vault) => {
+    onBackupHost(OPTIONS, async (vault) => {
       const command = 'restore /new/cluster /new/archive';
       const data = () =>
         ['/new/archive', '/new/cluster/service-files']

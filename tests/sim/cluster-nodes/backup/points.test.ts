@@ -2,16 +2,16 @@
 /** Restore points. See docs/internals/recovery.md#backups. */
 import { BackupDirectory, backupFileSources } from '@aeron/cluster/points/backup-directory';
 import { StoredLog } from '@aeron/cluster/tools/stored-log';
-import { FORMATS, formatHeadersOf } from '@aeron/core/internal';
-import { FileSite, PURGING, pathOf, writeAndPurge } from '../file-site.ts';
-import { BACKUP, PROPERTIES, VAULT } from './backup-stage.ts';
-import { inVault, Vault } from './vault.ts';
+import { encodeFormatHeaders, FORMATS } from '@aeron/core/internal';
+import { FileFixture, PURGING, pathOf, writeAndPurge } from '../file-fixture.ts';
+import { BACKUP, PROPERTIES, VAULT } from './backup-fixture.ts';
+import { BackupHost, onBackupHost } from './backup-host.ts';
 
 const RESTORE = 'restore /new/cluster /new/archive';
 const OFTEN = { ...PROPERTIES, 'aeron.cluster.backup.interval': '1s' };
 
 it('a run goes on after a purge, copies only what is new, and each point restores by itself', () =>
-  inVault(PURGING, async (vault, site) => {
+  onBackupHost(PURGING, async (vault, site) => {
     await site.append('z', 500);
     const first = await vault.backUp();
     expect(first.text).toContain('snapshotPosition=none');
@@ -38,7 +38,7 @@ it('a run goes on after a purge, copies only what is new, and each point restore
   }));
 
 it('a restore ends at a time or a position, also between the snapshots of two points', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     await site.append('a', 100);
     await cluster.snapshot();
@@ -65,20 +65,20 @@ it('a restore ends at a time or a position, also between the snapshots of two po
   }));
 
 it('a directory takes points of a new incarnation, whose files have the same names and other bytes', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await site.append('a', 100);
     const first = await vault.backUp();
     await site.append('a', 300);
     await site.cluster.snapshot();
     const old = await vault.backUp();
     await vault.expectRestore({ pointId: 1 }, first.lengths);
-    const restored = new FileSite(site.cluster, await site.cluster.connect(), []);
+    const restored = new FileFixture(site.cluster, await site.cluster.connect(), []);
     restored.lengths.set('a', 100);
     await vault.accept('another cluster than last time');
     await restored.append('a', 150);
     await restored.append('a', 150);
     await site.cluster.snapshot();
-    const young = await new Vault(restored).backUp();
+    const young = await new BackupHost(restored).backUp();
     expect(await vault.run(RESTORE, { to: '256' })).toMatch(/different incarnations .* --point 1 or --point 3/);
     expect(backupFileSources(vault.files, BACKUP).map(({ label }) => label.at(-1))).toEqual(['4', '2']);
     for (const [{ pointId, lengths }, blockCount] of [
@@ -91,7 +91,7 @@ it('a directory takes points of a new incarnation, whose files have the same nam
   }));
 
 it('a run finds the damage in the parts that it would share, and repairs the older points', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await site.append('a', 7000, 2);
     await site.cluster.snapshot();
     await site.append('a', 30);
@@ -111,18 +111,18 @@ it('a run finds the damage in the parts that it would share, and repairs the old
     expect(await vault.run(RESTORE)).toMatch(/checksum is wrong.*verify-backup/);
     expect(vault.host.disk.filesBelow('/new')).toEqual([]);
     expect(await vault.run('verify-backup')).toMatch(/^1 .*damagedPoints=\[1,2,3,4\]/s);
-    expect(await vault.run('list-points')).toContain('DAMAGED');
+    expect(await vault.run('list-points')).toContain('CORRUPT');
     expect((await vault.backUp({ isQuick: true })).addedBytes).toBe(7000);
 
     vault.flip('points/00000005.point');
     expect(await vault.run(RESTORE)).toContain('manifest of the point is damaged');
     await vault.expectRestore({ pointId: 2 }, lengths);
-    vault.files.write(`${BACKUP}/points/00000005.point`, formatHeadersOf({ ...FORMATS.restorePoint, version: 2 }));
+    vault.files.write(`${BACKUP}/points/00000005.point`, encodeFormatHeaders({ ...FORMATS.restorePoint, version: 2 }));
     expect(await vault.run('backup')).toMatch(/newer release .* version=2/);
   }));
 
 it('a run goes on from a newer snapshot if the member deletes what it is copying', () =>
-  inVault(PURGING, async (vault, site) => {
+  onBackupHost(PURGING, async (vault, site) => {
     const { cluster, leader } = site;
     const { faults } = vault.host.disk;
     await writeAndPurge(site);
@@ -140,15 +140,15 @@ it('a run goes on from a newer snapshot if the member deletes what it is copying
   }));
 
 it('a run finds the leader, takes each block from a member that has it, and takes no uncommitted log', () =>
-  inVault({ nodes: 3 }, async (vault, site) => {
+  onBackupHost({ nodes: 3 }, async (vault, site) => {
     const { cluster, followers, leader } = site;
     const backUpFrom = (directory: string, id: number) =>
       vault.stage.tool(VAULT, directory, ['backup', `${vault.stage.endpoints.split(',')[id]}`]);
     await site.append('a', 1000, 2);
     await cluster.snapshot();
-    leader.disk.flip(pathOf('a'), 99);
+    leader.disk.flipBit(pathOf('a'), 99);
     expect(await backUpFrom(BACKUP, followers[0].id)).toMatch(/^0 /);
-    cluster.nodes.map(({ disk }) => disk.flip(pathOf('a1'), 99));
+    cluster.nodes.map(({ disk }) => disk.flipBit(pathOf('a1'), 99));
     expect(await backUpFrom('/other', leader.id)).toMatch(
       /^1 .*incomplete: no intact copy.*name=a1.*repair BACKUP_DIR/s,
     );
@@ -159,18 +159,18 @@ it('a run finds the leader, takes each block from a member that has it, and take
   }));
 
 it('a following backup goes on after a failover, prunes, and can be read meanwhile', () =>
-  inVault({ ...PURGING, nodes: 3 }, async (vault, site) => {
+  onBackupHost({ ...PURGING, nodes: 3 }, async (vault, site) => {
     const { cluster } = site;
     const stop = new AbortController();
-    const untilLevel = () =>
+    const untilCaughtUp = () =>
       cluster.until(
         () => vault.points.at(-1)?.log.stopPosition === (cluster.leader?.counter('COMMIT_POSITION')?.get() ?? -1),
       );
     const following = vault.run('backup', { follow: true, keepLast: 1, properties: OFTEN, signal: stop.signal });
-    await untilLevel();
+    await untilCaughtUp();
     const [first] = vault.points;
     await site.append('z', 100);
-    await untilLevel();
+    await untilCaughtUp();
     expect(await vault.run(RESTORE, { pointId: 1 })).toContain(`logPosition=${first?.log.stopPosition} point=1`);
     expect(await vault.run('backup')).toContain('another command is changing');
     const reader = new BackupDirectory(vault.files, BACKUP).lockToRead();
@@ -183,7 +183,7 @@ it('a following backup goes on after a failover, prunes, and can be read meanwhi
     site.leader.kill();
     await cluster.until(() => cluster.leader !== undefined);
     await site.delete('z');
-    await untilLevel();
+    await untilCaughtUp();
     await cluster.until(() => !hasFirstPart());
     stop.abort();
     expect(await following).toMatch(/^0 .*tries again.*up to date/s);
@@ -191,7 +191,7 @@ it('a following backup goes on after a failover, prunes, and can be read meanwhi
   }));
 
 it('a following backup notices within seconds that its member is killed, and asks the others first', () =>
-  inVault({ nodes: 3 }, async (vault, { cluster, leader }) => {
+  onBackupHost({ nodes: 3 }, async (vault, { cluster, leader }) => {
     const stop = new AbortController();
     const lines: string[] = [];
     const properties = {
@@ -214,13 +214,13 @@ it('a following backup notices within seconds that its member is killed, and ask
   }));
 
 it('a following backup ends with an error if the cluster stays away', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     site.leader.kill();
-    expect(await vault.run('backup', { follow: true, giveUpAfterMs: '4s' })).toMatch(/^1 .*incomplete: no member/s);
+    expect(await vault.run('backup', { follow: true, followTimeoutMs: '4s' })).toMatch(/^1 .*incomplete: no member/s);
   }));
 
 it('a full disk ends a backup without harm, and a restore checks its room first', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await site.append('a', 70_000, 4);
     await site.cluster.snapshot();
     await vault.backUp();
@@ -235,10 +235,10 @@ it('a full disk ends a backup without harm, and a restore checks its room first'
   }));
 
 it('damage without a copy fails a run, and the advice leads to a point with all else', () =>
-  inVault(PURGING, async (vault, site) => {
+  onBackupHost(PURGING, async (vault, site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
-    leader.disk.flip(pathOf('a2'), 15_000);
+    leader.disk.flipBit(pathOf('a2'), 15_000);
     expect(await vault.run('backup')).toMatch(/^1 .*name=a2.*CLUSTER_DIR repair BACKUP_DIR\. Then back up again/s);
     await site.call('give-up a2 10000 20000');
     expect(await vault.stage.tool(leader.host.name, '/data/cluster', ['snapshot'])).toMatch(/^0 /);
@@ -254,7 +254,7 @@ it('damage without a copy fails a run, and the advice leads to a point with all 
   }));
 
 it.each([false, true])('a run that may not delete parts ends, and prunes only once: follow=%s', (follow) =>
-  inVault({}, async (vault) => {
+  onBackupHost({}, async (vault) => {
     await vault.backUp();
     await vault.backUp();
     const unused = `${'0'.repeat(32)}.part`;
@@ -267,7 +267,7 @@ it.each([false, true])('a run that may not delete parts ends, and prunes only on
 );
 
 it('a following backup that connects again goes on with its point, and pushes no older one out', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     await vault.backUp();
     await site.append('a', 100);
@@ -285,12 +285,12 @@ it('a following backup that connects again goes on with its point, and pushes no
   }));
 
 it('a run goes on without the log between two points if the member has damage there', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await vault.backUp();
     await site.fillLog();
     await site.append('a', 100);
     await site.cluster.snapshot();
-    site.leader.disk.flip('/data/archive/0-0.rec', 100_000);
+    site.leader.disk.flipBit('/data/archive/0-0.rec', 100_000);
     expect((await vault.backUp()).text).toMatch(/tries again: .*damaged frame.*backup is complete/s);
     site.cluster.permitLoss();
     await vault.stage.restoreAll();
@@ -298,7 +298,7 @@ it('a run goes on without the log between two points if the member has damage th
   }));
 
 it('inspect and compare refuse --archive-dir for restore points, which have no archive', () =>
-  inVault({}, async (vault) => {
+  onBackupHost({}, async (vault) => {
     await vault.backUp();
     const call = { platform: { files: vault.files }, directory: BACKUP, settings: { archiveDirectoryName: '/other' } };
     expect(() => new StoredLog(call as never)).toThrow('--archive-dir');

@@ -2,18 +2,18 @@
 /** A backup prunes only on proof, and a wrong clock loses nothing. See docs/internals/recovery.md#backups. */
 import { ResponseStream } from '@aeron/cluster/module/sessions/response-stream';
 import { hasReported } from '../counter-service.ts';
-import { type FileSite, PURGING, writeAndPurge } from '../file-site.ts';
+import { type FileFixture, PURGING, writeAndPurge } from '../file-fixture.ts';
 import { MemberMachine } from '../operator/machine.ts';
-import { inVault, momentOf, type Vault } from './vault.ts';
+import { type BackupHost, momentOf, onBackupHost } from './backup-host.ts';
 
 const RESTORE = 'restore /new/cluster /new/archive';
 const HOUR_MS = 3_600_000;
 const KEEP_ONE = { keepLast: 1 };
 const UNPROVEN = /^1 .*backup is complete.*can't be compared/s;
 
-const idsOf = ({ points }: Vault): number[] => points.map(({ id }) => id);
+const idsOf = ({ points }: BackupHost): number[] => points.map(({ id }) => id);
 
-async function restart(site: FileSite, clockStepMs = 0): Promise<void> {
+async function restart(site: FileFixture, clockStepMs = 0): Promise<void> {
   for (const node of site.cluster.nodes) {
     node.losePower();
     node.stepClock(clockStepMs);
@@ -33,7 +33,7 @@ function hideSummary(): void {
 afterEach(() => jest.restoreAllMocks());
 
 it.each(['stopped', 'running'])('a rollback to the disk of a %s member is noticed after a purge', (state) =>
-  inVault(PURGING, async (vault, site) => {
+  onBackupHost(PURGING, async (vault, site) => {
     const machine = new MemberMachine(site.cluster as never, site.leader as never);
     const image = structuredClone(machine.image());
     if (state === 'stopped') {
@@ -54,7 +54,7 @@ it.each(['stopped', 'running'])('a rollback to the disk of a %s member is notice
 );
 
 it('a healthy cluster is pruned after a purge and a power cut, even if its leader has a new disk', () =>
-  inVault({ ...PURGING, nodes: 3 }, async (vault, site) => {
+  onBackupHost({ ...PURGING, nodes: 3 }, async (vault, site) => {
     const { cluster, leader } = site;
     await vault.backUp();
     await writeAndPurge(site);
@@ -71,7 +71,7 @@ it('a healthy cluster is pruned after a purge and a power cut, even if its leade
   }));
 
 it('a leader without a summary proves its own term', () =>
-  inVault(PURGING, async (vault, site) => {
+  onBackupHost(PURGING, async (vault, site) => {
     hideSummary();
     await vault.backUp();
     await writeAndPurge(site);
@@ -80,7 +80,7 @@ it('a leader without a summary proves its own term', () =>
   }));
 
 it('without proof, each run adds its point, keeps the old ones and fails, until the operator accepts', () =>
-  inVault(PURGING, async (vault, site) => {
+  onBackupHost(PURGING, async (vault, site) => {
     hideSummary();
     await vault.backUp();
     await writeAndPurge(site);
@@ -95,7 +95,7 @@ it('without proof, each run adds its point, keeps the old ones and fails, until 
   }));
 
 it('a point whose manifest could not be read for the comparison stays, also when it is readable again', () =>
-  inVault({}, async (vault) => {
+  onBackupHost({}, async (vault) => {
     await vault.backUp();
     await vault.backUp();
     for (let count = 0; count < 2; count++) {
@@ -106,7 +106,7 @@ it('a point whose manifest could not be read for the comparison stays, also when
   }));
 
 it("a start with a clock that is ahead prunes nothing fresh, even if the backup's machine shares it", () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await vault.backUp();
     await vault.backUp();
     for (const stepMs of [720 * HOUR_MS, -720 * HOUR_MS]) {
@@ -121,7 +121,7 @@ it("a start with a clock that is ahead prunes nothing fresh, even if the backup'
   }));
 
 it('a jump of both clocks adds nothing to the age of points before a long pause of the backups', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await vault.backUp();
     for (const stepMs of [0, 8 * 24 * HOUR_MS, 720 * HOUR_MS]) {
       vault.host.setClockBy(stepMs);
@@ -132,7 +132,7 @@ it('a jump of both clocks adds nothing to the age of points before a long pause 
   }));
 
 it('a restore warns if only its own clock shows that cluster time was ahead', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await restart(site, 2 * HOUR_MS);
     await site.append('a', 100);
     const to = new Date(vault.host.epochMs()).toISOString();
@@ -143,7 +143,7 @@ it('a restore warns if only its own clock shows that cluster time was ahead', ()
   }));
 
 it('a restore refuses only the times at which cluster time was ahead, and a stop corrects that time', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     const backUpAroundMoment = async (beforeBackup?: () => Promise<void>) => {
       await site.append('a', 100);
       const moment = await momentOf(site);
@@ -165,7 +165,7 @@ it('a restore refuses only the times at which cluster time was ahead, and a stop
   }));
 
 it("a restore refuses a time if only the backup's clock has seen cluster time jump", () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await vault.backUp();
     await restart(site, 2 * HOUR_MS);
     await site.append('a', 100);

@@ -6,15 +6,15 @@
 import { AeronArchive } from '@aeron/archive/low-level';
 import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { MessageWriter } from '../../../../packages/cluster/src/protocol/message-writer.ts';
-import { type FileSite, onFileSite, pathOf } from '../file-site.ts';
-import { BACKUP, BackupStage, PROPERTIES, VAULT } from './backup-stage.ts';
+import { type FileFixture, pathOf, withFileFixture } from '../file-fixture.ts';
+import { BACKUP, BackupFixture, PROPERTIES, VAULT } from './backup-fixture.ts';
 
-function stageOf({ cluster }: FileSite): BackupStage {
-  return new BackupStage(cluster as unknown as BackupStage['cluster']);
+function stageOf({ cluster }: FileFixture): BackupFixture {
+  return new BackupFixture(cluster as unknown as BackupFixture['cluster']);
 }
 
 it('the mirror of a ClusterBackup has the files, and a restore brings them back', () =>
-  onFileSite({ nodes: 1, stepMs: 4 }, async (site) => {
+  withFileFixture({ nodes: 1, stepMs: 4 }, async (site) => {
     const stage = stageOf(site);
     await site.append('a', 70_000, 3);
     await site.cluster.snapshot();
@@ -27,7 +27,7 @@ it('the mirror of a ClusterBackup has the files, and a restore brings them back'
   }));
 
 it('a forced new cluster keeps the files, and gives them to a member that joins', () =>
-  onFileSite(
+  withFileFixture(
     { stepMs: 8, properties: { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' } },
     async (site) => {
       const { cluster } = site;
@@ -51,7 +51,7 @@ it('a forced new cluster keeps the files, and gives them to a member that joins'
   ));
 
 it('with keys, a replica may read the files, and no name leads out of their directory', () =>
-  onFileSite(
+  withFileFixture(
     {
       nodes: 1,
       stepMs: 4,
@@ -112,7 +112,7 @@ it('with keys, a replica may read the files, and no name leads out of their dire
 it.each(['when asked', 'when it starts'])(
   "a member takes the snapshot of a standby %s, with that snapshot's files",
   (when) =>
-    onFileSite(
+    withFileFixture(
       { nodes: 1, stepMs: 4, properties: { 'aeron.cluster.accept.standby.snapshots': 'true' } },
       async (site) => {
         const { cluster, leader } = site;
@@ -132,10 +132,16 @@ it.each(['when asked', 'when it starts'])(
         const position = (): number => leader.counter('COMMIT_POSITION')?.get() ?? 0;
         await cluster.until(() => position() > (set[0]?.logPosition ?? 0));
         const snapshots = set.map((entry) => ({ ...entry, logPosition: position(), archiveEndpoint: `${VAULT}:8010` }));
-        const answerTo = { responseStreamId: 1, responseChannel: `aeron:udp?endpoint=${VAULT}:8030` };
-        await aeron.addSubscription(answerTo.responseChannel, answerTo.responseStreamId);
+        const responseTo = { responseStreamId: 1, responseChannel: `aeron:udp?endpoint=${VAULT}:8030` };
+        await aeron.addSubscription(responseTo.responseChannel, responseTo.responseStreamId);
         const publication = await aeron.addExclusivePublication('aeron:udp?endpoint=node0:9003', 108);
-        const fields = { ...answerTo, correlationId: 7, encodedCredentials: new Uint8Array(0), version: 0, snapshots };
+        const fields = {
+          ...responseTo,
+          correlationId: 7,
+          encodedCredentials: new Uint8Array(0),
+          version: 0,
+          snapshots,
+        };
         await cluster.until(() => new MessageWriter().send(publication, 'StandbySnapshot', fields));
         await cluster.until(() => countOf('STANDBY_SNAPSHOT') === 2);
         if (when === 'when asked') {

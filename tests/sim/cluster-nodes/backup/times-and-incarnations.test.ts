@@ -5,8 +5,8 @@
  */
 import { SlewedClock } from '@aeron/cluster/state/cluster-clock';
 import { variants } from '../../../support/variants.ts';
-import { PURGING, writeAndPurge } from '../file-site.ts';
-import { inVault, momentOf } from './vault.ts';
+import { PURGING, writeAndPurge } from '../file-fixture.ts';
+import { momentOf, onBackupHost } from './backup-host.ts';
 
 const RESTORE = 'restore /new/cluster /new/archive';
 const DAY_MS = 86_400_000;
@@ -14,7 +14,7 @@ const DAY_MS = 86_400_000;
 afterEach(() => jest.restoreAllMocks());
 
 it("the clock of the backup's machine decides neither what is restored nor what is pruned", () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     vault.host.setClockBy(DAY_MS);
     await site.append('a', 100);
     await vault.backUp();
@@ -30,7 +30,7 @@ it("the clock of the backup's machine decides neither what is restored nor what 
   }));
 
 it('the last point before a mistake stays, even if the cluster was idle for longer than --keep-within', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await site.append('a', 100);
     await vault.backUp();
     await site.cluster.advance(2000);
@@ -41,7 +41,7 @@ it('the last point before a mistake stays, even if the cluster was idle for long
   }));
 
 it('an emptied server is backed up only once it is accepted, and the old points stay until they are dropped', () =>
-  inVault({}, async (vault, { cluster, leader }) => {
+  onBackupHost({}, async (vault, { cluster, leader }) => {
     await vault.backUp();
     cluster.permitLoss();
     leader.wipeDisk();
@@ -54,7 +54,7 @@ it('an emptied server is backed up only once it is accepted, and the old points 
   }));
 
 it('a server whose disk is put back to an older state counts as another incarnation', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     const { files } = cluster.world.platform(leader.host.name);
     await site.append('a', 100);
@@ -74,7 +74,7 @@ it.each([
   ['begins its term at the same position', false],
   ['has had a further election', true],
 ])('a disk that was put back is noticed after its log has grown again, if it %s', (_, restarts) =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     const files = () => cluster.world.platform(leader.host.name).files;
     await site.append('a', 100);
@@ -99,7 +99,7 @@ it.each([
 );
 
 it('damage to the last entry that a point has copied does not count as another incarnation', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     await site.append('a', 100);
     await vault.backUp();
@@ -113,7 +113,7 @@ it('damage to the last entry that a point has copied does not count as another i
   }));
 
 it('pruning keeps a point with a damaged manifest, if it may be the last one of an earlier incarnation', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await site.append('a', 100);
     const { pointId, lengths } = await vault.backUp();
     site.cluster.permitLoss();
@@ -127,7 +127,7 @@ it('pruning keeps a point with a damaged manifest, if it may be the last one of 
   }));
 
 it('a restored cluster does not answer for a time in a gap between the points of its predecessor', () =>
-  inVault(PURGING, async (vault, site) => {
+  onBackupHost(PURGING, async (vault, site) => {
     await site.append('a', 100);
     const { pointId, lengths } = await vault.backUp();
     await site.append('a', 200);
@@ -142,7 +142,7 @@ it('a restored cluster does not answer for a time in a gap between the points of
   }));
 
 it('a restored cluster does not answer for a time at which its predecessor had more', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     await site.append('a', 100);
     const { pointId, lengths } = await vault.backUp();
     await site.append('a', 200);
@@ -155,7 +155,7 @@ it('a restored cluster does not answer for a time at which its predecessor had m
   }));
 
 it('a restore refuses a time that the log passes twice, as under a Java leader whose clock is set back', () =>
-  inVault({}, async (vault, site) => {
+  onBackupHost({}, async (vault, site) => {
     const { to } = await momentOf(site);
     await site.append('a', 100);
     jest.spyOn(SlewedClock.prototype, 'time').mockReturnValue(Date.parse(to) - 10);
@@ -175,7 +175,7 @@ const ORIGINS = [
 const origins = variants(ORIGINS, ([, purges]) => purges);
 
 it.each(origins)('a single point reaches back to %s, past a snapshot after the mistake', (_, purges) =>
-  inVault(purges ? KEEPING_TWO : {}, async (vault, site) => {
+  onBackupHost(purges ? KEEPING_TWO : {}, async (vault, site) => {
     if (purges) {
       await site.fillLog();
       await site.cluster.snapshot();

@@ -4,7 +4,7 @@
  * goes back while no other member can tell it, and an initial member with an empty disk that hears nobody.
  */
 import type { FileCopy } from '@aeron/cluster/testing';
-import { VAULT } from '../backup/backup-stage.ts';
+import { VAULT } from '../backup/backup-fixture.ts';
 import type { MemberMachine } from './machine.ts';
 import type { MembershipOperator } from './operator.ts';
 
@@ -17,31 +17,31 @@ export interface Image {
   readonly voterCount: number;
 }
 
-export interface Scene {
+export interface ActionContext {
   readonly operator: MembershipOperator;
   readonly images: Image[];
 }
 
 interface Action {
   /** Its share of the random choice; 0 where it is not possible. */
-  weight(scene: Scene): number;
-  run(scene: Scene): Promise<unknown>;
+  weight(scene: ActionContext): number;
+  run(scene: ActionContext): Promise<unknown>;
 }
 
-const hasSpareVoter = ({ operator }: Scene): boolean => operator.voters.length >= 3;
-const anyMember = ({ operator }: Scene): MemberMachine => operator.cluster.random.pick(operator.members);
+const hasSpareVoter = ({ operator }: ActionContext): boolean => operator.voters.length >= 3;
+const anyMember = ({ operator }: ActionContext): MemberMachine => operator.cluster.random.pick(operator.members);
 /** The first machine has the settings of an initial member, which are the most dangerous ones. */
-const likelyInitialMember = (scene: Scene): MemberMachine =>
+const likelyInitialMember = (scene: ActionContext): MemberMachine =>
   scene.operator.cluster.random.chance(0.5) ? (scene.operator.members[0] as MemberMachine) : anyMember(scene);
 
 /**
  * The only voter of an old incarnation would serve it again. The command that has ended that incarnation has warned of
  * this.
  */
-function usableImages({ images, operator }: Scene): Image[] {
+function usableImages({ images, operator }: ActionContext): Image[] {
   return images.filter(
     ({ incarnationId, machine, voterCount }) =>
-      operator.members.includes(machine) && (incarnationId === operator.witness.incarnationId || voterCount > 1),
+      operator.members.includes(machine) && (incarnationId === operator.writeChecker.incarnationId || voterCount > 1),
   );
 }
 

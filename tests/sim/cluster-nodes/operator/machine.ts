@@ -2,13 +2,13 @@
 /** A machine as an operator handles it: its address, its settings, its disk and `cluster-tool`. */
 import { dirname } from 'node:path/posix';
 import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
-import { formatClusterMembers, memberAt } from '@aeron/cluster/config/cluster-members';
+import { formatClusterMembers, memberFromAddress } from '@aeron/cluster/config/cluster-members';
 import type { MemberConfiguration } from '@aeron/cluster/consensus/addresses';
 import { type MemberRecord, readNewestCopy } from '@aeron/cluster/files/member-record';
 import type { FileCopy, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import type { TypedTool } from '@aeron/typed/tool';
-import { PROPERTIES } from '../backup/backup-stage.ts';
+import { PROPERTIES } from '../backup/backup-fixture.ts';
 import type { WriteList } from './writes.ts';
 
 const CLUSTER_DIRECTORY = '/data/cluster';
@@ -77,7 +77,7 @@ export class MemberMachine {
   }
 
   get ingressEndpoint(): string {
-    return memberAt(0, this.address).ingressEndpoint;
+    return memberFromAddress(0, this.address).ingressEndpoint;
   }
 
   get record(): MemberRecord | undefined {
@@ -110,9 +110,9 @@ export class MemberMachine {
   start(): void {
     const { join, node, peers } = this;
     Object.assign(node.properties, {
-      'aeron.cluster.members': formatClusterMembers(peers.map((address, id) => memberAt(id, address))),
+      'aeron.cluster.members': formatClusterMembers(peers.map((address, id) => memberFromAddress(id, address))),
       'aeron.cluster.member.id': String(peers.indexOf(this.address)),
-      'aeron.cluster.join': join.map((address) => memberAt(0, address).ingressEndpoint).join(),
+      'aeron.cluster.join': join.map((address) => memberFromAddress(0, address).ingressEndpoint).join(),
     });
     if (!node.isRunning) {
       this.#cluster.note(`${this.name} has the settings: self=${this.address} peers=${peers} join=${join}`);
@@ -155,7 +155,7 @@ export class MemberMachine {
   #plant({ data, length, path }: FileCopy): void {
     const files = this.#files;
     files.createDirectories(dirname(path));
-    this.node.host.disk.plantFile(path, data, length);
+    this.node.host.disk.putDurableFile(path, data, length);
     for (let directory = dirname(path); directory !== '/'; directory = dirname(directory)) {
       files.syncDirectory(dirname(directory));
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Mistakes of operators that have made a second cluster, or have ended a healthy member. The random runs mix them. */
-import { REMEDIES } from '@aeron/cluster/consensus/refusals';
+import { FIXES } from '@aeron/cluster/consensus/start-rejections';
 import { simulate } from '@aeron/cluster/testing';
 import { hasReported } from '../counter-service.ts';
 import type { MemberMachine } from './machine.ts';
@@ -16,7 +16,7 @@ function run(nodes: number, script: (operator: MembershipOperator) => Promise<vo
   return simulate(options, async (cluster) => {
     const operator = new MembershipOperator(cluster);
     cluster.permitLoss(); // the witness knows which losses were announced
-    cluster.setCalmStep(48);
+    cluster.setIdleStep(48);
     await operator.recover();
     await script(operator);
   });
@@ -33,7 +33,7 @@ async function grow(operator: MembershipOperator): Promise<Three> {
 }
 
 /** Starts a member, and waits for its end. It must not serve meanwhile. */
-async function refusalOf({ cluster }: MembershipOperator, machine: MemberMachine): Promise<string | undefined> {
+async function rejectionOf({ cluster }: MembershipOperator, machine: MemberMachine): Promise<string | undefined> {
   const { node } = machine;
   machine.start();
   await cluster.until(() => !node.isRunning || node.role !== undefined);
@@ -47,36 +47,36 @@ async function untilReady({ cluster }: MembershipOperator, ...machines: MemberMa
 
 it('a cluster that has grown is restored with its old settings, and serves only with a majority', () =>
   run(1, async (operator) => {
-    const { cluster, witness } = operator;
+    const { cluster, writeChecker } = operator;
     const [a, b, c] = await grow(operator);
-    const { incarnationId } = witness;
+    const { incarnationId } = writeChecker;
     await operator.backUp();
     const [backup] = operator.backups as [Backup];
     operator.abandon([a, b, c]);
     await operator.restore(b, backup, []);
     b.start();
-    expect(await refusalOf(operator, a)).toBe('CLAIMED'); // the initial member was not restored
+    expect(await rejectionOf(operator, a)).toBe('CLAIMED'); // the initial member was not restored
     await cluster.until(() => hasReported(b.node, 'was restored, and waits'));
     expect(cluster.leader).toBeUndefined();
 
     await operator.restore(a, backup, []);
     await untilReady(operator, a, b);
-    expect([await operator.write(), witness.incarnationId === incarnationId]).toEqual([true, false]);
+    expect([await operator.write(), writeChecker.incarnationId === incarnationId]).toEqual([true, false]);
     await operator.restore(c, backup, []);
     await untilReady(operator, c);
-    await cluster.until(() => c.node.service.writes.length >= witness.answered.length);
+    await cluster.until(() => c.node.service.writes.length >= writeChecker.completed.length);
 
     // Other addresses need the command that names them.
     operator.abandon([a, b, c]);
     a.moveTo(a.nextAddress());
     await operator.restore(a, backup, []);
-    expect(await refusalOf(operator, a)).toBe('NOT_IN_BACKUP');
+    expect(await rejectionOf(operator, a)).toBe('NOT_IN_BACKUP');
     const { faults } = a.node.host.disk;
     const { syncMs } = faults;
     faults.syncMs = Number.POSITIVE_INFINITY; // so the kill comes in the middle
     await operator.restore(a, backup, [a.address], 100);
     faults.syncMs = syncMs;
-    expect(await refusalOf(operator, a)).toBe('RESTORE_INCOMPLETE');
+    expect(await rejectionOf(operator, a)).toBe('RESTORE_INCOMPLETE');
     await operator.restore(a, backup, [a.address]);
     await untilReady(operator, a);
     expect(await operator.write()).toBe(true);
@@ -91,13 +91,13 @@ it('an initial member never serves beside the cluster that has grown from it', (
     await operator.backUp();
     for (const backup of operator.backups) {
       await operator.restore(a, backup, []);
-      expect(await refusalOf(operator, a)).toBe('CLUSTER_RUNS');
+      expect(await rejectionOf(operator, a)).toBe('CLUSTER_RUNNING');
     }
-    operator.witness.forbidLoss();
+    operator.writeChecker.forbidLoss();
 
     a.node.wipeDisk();
     a.peers = [b, c, a].map(({ address }) => address);
-    expect(await refusalOf(operator, a)).toBe('NOT_LISTED');
+    expect(await rejectionOf(operator, a)).toBe('NOT_LISTED');
 
     a.peers = [a.address];
     a.rollBack(image);
@@ -107,9 +107,9 @@ it('an initial member never serves beside the cluster that has grown from it', (
     await operator.recover();
 
     await operator.force(a);
-    expect(await refusalOf(operator, a)).toBe('CLUSTER_RUNS');
+    expect(await rejectionOf(operator, a)).toBe('CLUSTER_RUNNING');
     cluster.partition(a.node);
-    expect(await refusalOf(operator, a)).toBe('CLUSTER_RUNS');
+    expect(await rejectionOf(operator, a)).toBe('CLUSTER_RUNNING');
   }));
 
 it('members that have all moved at once say that they need peers', () =>
@@ -120,7 +120,9 @@ it('members that have all moved at once say that they need peers', () =>
       machine.peers = [machine.address];
     }
     operator.members.map((machine) => machine.start());
-    await operator.cluster.until(() => operator.members.every(({ node }) => hasReported(node, REMEDIES.NAME_PEERS)));
+    await operator.cluster.until(() =>
+      operator.members.every(({ node }) => hasReported(node, FIXES.LIST_NEW_ADDRESSES)),
+    );
     await operator.recover();
   }));
 
@@ -153,7 +155,7 @@ it('a majority with empty disks does not go on with what a lagging member has', 
     wiped.map(({ node }) => node.wipeDisk());
     members.map((machine) => machine.start());
     await cluster.until(
-      () => cluster.leader !== undefined || wiped.every(({ node }) => hasReported(node, REMEDIES.FORCE)),
+      () => cluster.leader !== undefined || wiped.every(({ node }) => hasReported(node, FIXES.FORCE)),
     );
     expect(cluster.leader).toBeUndefined();
   }));
@@ -171,7 +173,7 @@ it('a second empty disk does not go on with what a lagging member has while the 
     await cluster.until(() => !first.node.isRunning);
     second.node.wipeDisk();
     members.map((machine) => machine.start());
-    await cluster.until(() => cluster.leader !== undefined || hasReported(second.node, REMEDIES.FORCE));
+    await cluster.until(() => cluster.leader !== undefined || hasReported(second.node, FIXES.FORCE));
     await operator.write();
     expect(cluster.leader).toBeUndefined();
   }));

@@ -10,14 +10,14 @@ import { MemoryPool } from '@aeron/core/internal-testing';
 import type { Properties } from '../../../settings/row.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
-import { ACTIONS, type Scene } from './actions.ts';
+import { ACTIONS, type ActionContext } from './actions.ts';
 import type { Cluster, MemberMachine } from './machine.ts';
 import { MembershipOperator } from './operator.ts';
 import { createWriteList } from './writes.ts';
 
 const ACTION_COUNT = 5;
 const STEP_MS = 16;
-const CALM_STEP_MS = 3 * STEP_MS;
+const IDLE_STEP_MS = 3 * STEP_MS;
 /** A process runs one seed at a time. */
 const memory = new MemoryPool();
 
@@ -58,7 +58,7 @@ export class OperatorRun implements SimulatedRun {
     return {
       steps: entryCount,
       virtualMs,
-      messages: operator.witness.answerCount,
+      messages: operator.writeChecker.responseCount,
       checkedLength: 0,
       images: 0,
       actions: operator.actions,
@@ -67,15 +67,15 @@ export class OperatorRun implements SimulatedRun {
   }
 }
 
-async function operate(cluster: Cluster, scene: Scene): Promise<void> {
+async function operate(cluster: Cluster, scene: ActionContext): Promise<void> {
   const { images, operator } = scene;
   const { random } = cluster;
   cluster.permitLoss(); // the witness knows which losses were announced
-  cluster.setCalmStep(CALM_STEP_MS);
+  cluster.setIdleStep(IDLE_STEP_MS);
   await operator.recover();
   for (let index = 0; index < ACTION_COUNT; index++) {
     const machine = index === 0 ? (operator.members[0] as MemberMachine) : random.pick(operator.members);
-    const { incarnationId } = operator.witness;
+    const { incarnationId } = operator.writeChecker;
     images.push({ machine, files: machine.image(), incarnationId, voterCount: operator.voters.length });
     const choices = Object.entries(ACTIONS).flatMap((row) => Array<typeof row>(row[1].weight(scene)).fill(row));
     const [name, action] = random.pick(choices);

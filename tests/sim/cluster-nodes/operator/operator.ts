@@ -5,13 +5,13 @@
  * docs/internals/testing.md#random-runs.
  */
 import type { ClusterToolOptions } from '@aeron/cluster';
-import { addressOf, memberAt, memberWith } from '@aeron/cluster/config/cluster-members';
-import { REMEDIES, type Remedy } from '@aeron/cluster/consensus/refusals';
-import { VAULT } from '../backup/backup-stage.ts';
+import { addressOf, memberFromAddress, memberFromEndpoints } from '@aeron/cluster/config/cluster-members';
+import { FIXES, type Fix } from '@aeron/cluster/consensus/start-rejections';
+import { VAULT } from '../backup/backup-fixture.ts';
 import { type Cluster, MemberMachine, runTool, type ToolResult } from './machine.ts';
-import { Witness } from './writes.ts';
+import { WriteChecker } from './writes.ts';
 
-const LOOK_INTERVAL_MS = 200;
+const CHECK_INTERVAL_MS = 200;
 const RECOVERY_LIMIT_MS = 150_000;
 const WRITE_TIMEOUT_MS = 3000;
 /** Longer than a member listens. */
@@ -31,7 +31,7 @@ type Goal =
 
 export class MembershipOperator {
   readonly cluster: Cluster;
-  readonly witness = new Witness();
+  readonly writeChecker = new WriteChecker();
   /** The machines that are meant to be members. */
   members: MemberMachine[];
   readonly standbys = new Set<MemberMachine>();
@@ -84,7 +84,7 @@ export class MembershipOperator {
   /** Lets time pass, and writes to each new leader. */
   async watch(durationMs: number): Promise<void> {
     for (const endMs = this.cluster.nowMs + durationMs; this.cluster.nowMs < endMs; ) {
-      await this.cluster.advance(LOOK_INTERVAL_MS);
+      await this.cluster.advance(CHECK_INTERVAL_MS);
       const leaders = this.#leaders.map(({ name, node }) => `${name}:${node.leadershipTermId}`).join();
       if (leaders !== this.#probedLeaders) {
         this.#probedLeaders = leaders;
@@ -97,7 +97,7 @@ export class MembershipOperator {
   async recover(): Promise<void> {
     const { cluster } = this;
     for (const endMs = cluster.nowMs + RECOVERY_LIMIT_MS; cluster.nowMs < endMs; ) {
-      await this.watch(LOOK_INTERVAL_MS);
+      await this.watch(CHECK_INTERVAL_MS);
       if (this.leader !== undefined && this.goal.type === 'keep') {
         await this.#tidyUp(this.leader);
       }
@@ -106,7 +106,7 @@ export class MembershipOperator {
       }
       if (this.#isHealthy && (await this.write())) {
         this.goal = { type: 'keep' };
-        this.witness.forbidLoss();
+        this.writeChecker.forbidLoss();
         return;
       }
     }
@@ -116,8 +116,8 @@ export class MembershipOperator {
 
   /** Sends a write to each machine that leads. @returns whether one was answered. */
   async write(): Promise<boolean> {
-    const { cluster, witness } = this;
-    const { answerCount, incarnationId } = witness;
+    const { cluster, writeChecker } = this;
+    const { responseCount, incarnationId } = writeChecker;
     for (const { ingressEndpoint, name } of this.#leaders) {
       const write = ++this.#writeCount;
       const options = { ingressEndpoints: `0=${ingressEndpoint}`, messageTimeoutNs: `${WRITE_TIMEOUT_MS}ms` };
@@ -125,20 +125,20 @@ export class MembershipOperator {
       // With equal lengths, two incarnations would often have snapshots at the same position, which the kit takes for
       // one.
       const text = `${write}${' '.repeat(cluster.random.nextInt(900))}`;
-      const answer = await client?.request(text, () => true, { timeoutMs: WRITE_TIMEOUT_MS }).catch(() => undefined);
+      const response = await client?.request(text, () => true, { timeoutMs: WRITE_TIMEOUT_MS }).catch(() => undefined);
       await client?.close();
-      if (answer !== undefined) {
-        witness.onAnswer(name, write, JSON.parse(answer.text()));
+      if (response !== undefined) {
+        writeChecker.onResponse(name, write, JSON.parse(response.text()));
       }
     }
-    if (witness.incarnationId !== incarnationId) {
+    if (writeChecker.incarnationId !== incarnationId) {
       this.goal = { type: 'keep' };
     }
-    return witness.answerCount > answerCount;
+    return writeChecker.responseCount > responseCount;
   }
 
   async backUp(): Promise<void> {
-    const backup = { directory: `/backup-${this.backups.length}`, writes: this.witness.answered };
+    const backup = { directory: `/backup-${this.backups.length}`, writes: this.writeChecker.completed };
     const { isDone, text } = await this.tryBackUp(backup.directory);
     if (!isDone) {
       throw new Error(`the backup has failed: ${text}`);
@@ -148,7 +148,7 @@ export class MembershipOperator {
 
   tryBackUp(directory: string, options?: ClusterToolOptions): Promise<ToolResult> {
     const endpoints = [this.leader as MemberMachine, ...this.members].map(
-      ({ address }) => memberAt(0, address).consensusEndpoint,
+      ({ address }) => memberFromAddress(0, address).consensusEndpoint,
     );
     const words = [directory, 'backup', [...new Set(endpoints)].join()];
     return runTool(this.cluster, VAULT, words, undefined, undefined, options);
@@ -157,7 +157,7 @@ export class MembershipOperator {
   async restore(machine: MemberMachine, backup: Backup, named: readonly string[], killAfterMs?: number): Promise<void> {
     const { isDone, text } = await machine.restore(VAULT, backup.directory, named, killAfterMs);
     if (text.includes('may be lost')) {
-      this.witness.permitLoss(backup.writes);
+      this.writeChecker.permitLoss(backup.writes);
     } else if (isDone || killAfterMs === undefined) {
       throw new Error(`the restore has failed, or has not said what it loses: ${text}`);
     }
@@ -170,7 +170,7 @@ export class MembershipOperator {
     await machine.node.stop();
     const { text } = await machine.tool(['force-new-cluster']);
     if (text.includes('may be lost')) {
-      this.witness.permitLoss(this.witness.answered.filter((write) => writes.includes(write)));
+      this.writeChecker.permitLoss(this.writeChecker.completed.filter((write) => writes.includes(write)));
     }
     return text.includes('may be lost');
   }
@@ -197,7 +197,10 @@ export class MembershipOperator {
 
   /** What `members` prints. */
   get #listed(): { readonly address: string; readonly role: string }[] {
-    return this.leader?.configuration?.members.map((each) => ({ ...each, address: addressOf(memberWith(each)) })) ?? [];
+    return (
+      this.leader?.configuration?.members.map((each) => ({ ...each, address: addressOf(memberFromEndpoints(each)) })) ??
+      []
+    );
   }
 
   #lists({ address }: MemberMachine): boolean {
@@ -281,25 +284,25 @@ export class MembershipOperator {
   async #follow(machine: MemberMachine, text: string): Promise<boolean> {
     // The cluster's refusal of a new member names the command of that remedy with its address.
     const message = text
-      .replace(/On a member, first run: cluster-tool \S+ add-member .*/, REMEDIES.JOIN)
+      .replace(/On a member, first run: cluster-tool \S+ add-member .*/, FIXES.JOIN)
       // The guide offers this remedy for addresses that are wrong.
-      .replace(/look up WAITING_FOR_RESTORE/, REMEDIES.NAME_MEMBERS);
-    if (!Object.values(REMEDIES).some((remedy) => message.includes(remedy))) {
+      .replace(/look up WAITING_FOR_RESTORE/, FIXES.LIST_MEMBERS);
+    if (!Object.values(FIXES).some((fix) => message.includes(fix))) {
       return false;
     }
-    const remedies = Object.entries(this.#remedies(machine, message)).filter(
-      ([name, remedy]) => remedy && message.includes(REMEDIES[name as Remedy]),
+    const fixes = Object.entries(this.#fixes(machine, message)).filter(
+      ([name, fix]) => fix && message.includes(FIXES[name as Fix]),
     );
-    if (remedies.length > 0) {
-      const [name, remedy] = this.cluster.random.pick(remedies);
+    if (fixes.length > 0) {
+      const [name, fix] = this.cluster.random.pick(fixes);
       this.count(`${/refusal=(\w+)/.exec(message)?.[1] ?? 'a warning'} → ${name}`);
-      await (remedy as () => Promise<void>)();
+      await (fix as () => Promise<void>)();
     }
-    return remedies.length > 0;
+    return fixes.length > 0;
   }
 
   /** Each remedy does what its sentence says, and no more. It is false where it does not serve the goal. */
-  #remedies(machine: MemberMachine, message: string): Record<Remedy, false | (() => Promise<void>)> {
+  #fixes(machine: MemberMachine, message: string): Record<Fix, false | (() => Promise<void>)> {
     const { goal, members } = this;
     const isKept = goal.type === 'keep';
     const restart = async (
@@ -331,7 +334,7 @@ export class MembershipOperator {
       JOIN: (isKept || (goal.type === 'force' && goal.survivor !== machine)) && (() => this.join(machine)),
       RESTORE: goal.type === 'restore' && goal.attemptCount === 0 && restoreAll([]),
       RESTORE_AGAIN: false, // the same text offers RESTORE, which this operator follows
-      NAME_MEMBERS: goal.type === 'restore' && restoreAll(this.addresses),
+      LIST_MEMBERS: goal.type === 'restore' && restoreAll(this.addresses),
       FORCE:
         goal.type === 'force' &&
         (async () => {
@@ -351,8 +354,8 @@ export class MembershipOperator {
       UNSET_JOIN:
         (!isKept || members.length === 1) && (() => restart([machine], (each) => Object.assign(each, { join: [] }))),
       UPDATE_JOIN: () => restart([machine], (each) => Object.assign(each, { join: this.addresses })),
-      NAME_INITIAL_MEMBERS: () => restart([machine], (each) => Object.assign(each, { peers: this.addresses })),
-      NAME_PEERS: this.leader === undefined && namePeers,
+      LIST_INITIAL_MEMBERS: () => restart([machine], (each) => Object.assign(each, { peers: this.addresses })),
+      LIST_NEW_ADDRESSES: this.leader === undefined && namePeers,
     };
   }
 

@@ -9,7 +9,7 @@ export interface WriteList extends ClusteredService {
   writes: number[];
 }
 
-export interface Answer {
+export interface Response {
   readonly incarnationId: string;
   readonly writes: readonly number[];
 }
@@ -34,11 +34,11 @@ export function createWriteList(): WriteList {
   };
 }
 
-export class Witness {
+export class WriteChecker {
   /** What the present incarnation must have. */
-  answered: readonly number[] = [];
+  completed: readonly number[] = [];
   incarnationId: string | undefined;
-  answerCount = 0;
+  responseCount = 0;
   readonly #endedIds = new Set<string | undefined>();
   /** What the last command that announced a loss has promised to keep. */
   #promised: readonly number[] | undefined = [];
@@ -53,7 +53,7 @@ export class Witness {
     this.#promised = undefined;
   }
 
-  onAnswer(sender: string, write: number, { incarnationId, writes }: Answer): void {
+  onResponse(sender: string, write: number, { incarnationId, writes }: Response): void {
     if (incarnationId !== this.incarnationId) {
       if (this.#promised === undefined || this.#endedIds.has(incarnationId)) {
         throw new Error(
@@ -62,14 +62,14 @@ export class Witness {
       }
       this.#endedIds.add(this.incarnationId);
       this.incarnationId = incarnationId;
-      this.answered = this.#promised;
+      this.completed = this.#promised;
       this.#promised = undefined;
     }
-    const lost = this.answered.filter((each) => !writes.includes(each));
+    const lost = this.completed.filter((each) => !writes.includes(each));
     if (lost.length > 0) {
       throw new Error(`answered writes are lost: sender=${sender} incarnationId=${incarnationId} writes=${lost}`);
     }
-    this.answered = [...this.answered, write];
-    this.answerCount++;
+    this.completed = [...this.completed, write];
+    this.responseCount++;
   }
 }

@@ -9,16 +9,16 @@ import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { Code, Method, ReleasePlan, Sale, Shop } from './release-plan.ts';
 
 /** Long enough for two comparisons of the members. */
-const CALM_MS = 1200;
+const STABLE_MS = 1200;
 const WAIT_MS = 120_000;
 /** A remedy may lead to another refusal, but not for ever. */
-const MAX_REMEDY_COUNT = 4;
+const MAX_FIX_COUNT = 4;
 const ALARM = /has diverged|of the service disagree|another minor version of the services/;
 
 const NEWER_SNAPSHOT = /Start this member with version \S+ again.* aeron.cluster.accept.snapshot.version/;
 
 /** The words by which the operator recognises each remedy. */
-const REMEDIES = [
+const FIXES = [
   ['shutdown', /cluster-tool CLUSTER_DIR shutdown/],
   ['newer snapshot', NEWER_SNAPSHOT],
   ['newer code', /Deploy the newer code/],
@@ -69,9 +69,9 @@ export class ReleaseOperator {
       () => this.#shop.switchOn(),
       () => this.#requestSnapshot(),
     ].slice(0, rollbackAfter);
-    const refusal = await this.#take(steps);
-    if (refusal !== undefined) {
-      await this.#remedy(refusal, 'new');
+    const rejection = await this.#take(steps);
+    if (rejection !== undefined) {
+      await this.#fix(rejection, 'new');
     } else if (rollbackAfter !== undefined) {
       this.#note('rollback');
       const { declaresReader, kind } = this.#plan;
@@ -81,11 +81,11 @@ export class ReleaseOperator {
         !(mustLoad && NEWER_SNAPSHOT.test(rejection ?? '')),
         `the previous build rejects a readable snapshot: ${rejection}`,
       );
-      await this.#remedy(rejection, 'old');
+      await this.#fix(rejection, 'old');
     }
     const { version, change, kind } = this.#plan;
     const needsShutdown = kind === 'sbe' && change === 'rule' && method === 'rolling';
-    ok(refusal === undefined || version !== 'right' || needsShutdown, `a right release is refused: ${refusal}`);
+    ok(rejection === undefined || version !== 'right' || needsShutdown, `a right release is refused: ${rejection}`);
     this.#note(`ends with ${[...new Set(this.#codes)].sort().join('+')}`);
     this.#isOver = true;
   }
@@ -129,9 +129,9 @@ export class ReleaseOperator {
     for (const step of steps) {
       for (const act of this.#random.chance(0.4) ? [() => this.#requestSnapshot(), step] : [step]) {
         await act();
-        const refusal = await this.#watch();
-        if (refusal !== undefined) {
-          return refusal;
+        const rejection = await this.#watch();
+        if (rejection !== undefined) {
+          return rejection;
         }
       }
     }
@@ -139,31 +139,31 @@ export class ReleaseOperator {
   }
 
   /** @param wanted the code whose deployment was refused. */
-  async #remedy(firstRefusal: string | undefined, wanted: Code): Promise<void> {
+  async #fix(firstRejection: string | undefined, wanted: Code): Promise<void> {
     let last = wanted;
-    for (let count = 0, refusal = firstRefusal; refusal !== undefined; count++) {
-      const text = refusal;
-      const [remedy] = REMEDIES.find(([, words]) => words.test(text)) ?? [];
-      ok(remedy !== undefined, `a refusal names no remedy: ${text}`);
-      ok(count < MAX_REMEDY_COUNT, `the remedies do not end the refusals: ${text}`);
+    for (let count = 0, rejection = firstRejection; rejection !== undefined; count++) {
+      const text = rejection;
+      const [fix] = FIXES.find(([, words]) => words.test(text)) ?? [];
+      ok(fix !== undefined, `a refusal names no remedy: ${text}`);
+      ok(count < MAX_FIX_COUNT, `the remedies do not end the refusals: ${text}`);
       // The operator is slow, so that members have the time to do harm.
       await this.#cluster.advance(this.#random.pick([0, 500, 8000]));
-      this.#note(`remedy: ${remedy}`);
-      const refused = last;
-      if (remedy === 'newer snapshot' && this.#shop.isReadableByOld()) {
+      this.#note(`remedy: ${fix}`);
+      const rejected = last;
+      if (fix === 'newer snapshot' && this.#shop.isReadableByOld()) {
         last = 'old-accepting';
       } else {
-        last = remedy === 'newer snapshot' || remedy === 'newer code' || last !== 'new' ? 'new' : 'old';
+        last = fix === 'newer snapshot' || fix === 'newer code' || last !== 'new' ? 'new' : 'old';
       }
       // The old code with the setting replaces only the old code. The other members then follow one by one.
       const isReplaced = (code?: Code): boolean => (last === 'old-accepting' ? code === 'old' : code !== last);
       for (const node of this.#cluster.nodes.filter(({ id }) => isReplaced(this.#codes[id]))) {
         this.#deploy(node, last);
       }
-      refusal = await this.#watch();
-      if (refusal === undefined && (remedy === 'shutdown' || last === 'old-accepting')) {
-        last = remedy === 'shutdown' ? refused : last;
-        refusal = await this.#take(this.#deployment(last, remedy === 'shutdown' ? 'shutdown' : 'rolling'));
+      rejection = await this.#watch();
+      if (rejection === undefined && (fix === 'shutdown' || last === 'old-accepting')) {
+        last = fix === 'shutdown' ? rejected : last;
+        rejection = await this.#take(this.#deployment(last, fix === 'shutdown' ? 'shutdown' : 'rolling'));
       }
     }
   }
@@ -171,16 +171,17 @@ export class ReleaseOperator {
   /** Waits until all members have been ready for a while. @returns the text of a refusal that comes first. */
   async #watch(): Promise<string | undefined> {
     const cluster = this.#cluster;
-    let refusal: string | undefined;
+    let rejection: string | undefined;
     let calmSinceMs = cluster.nowMs;
     await cluster.poll(async () => {
       const errors = cluster.nodes.flatMap(({ id, errors: all }) => all.slice(this.#seenCounts[id]));
       const failure = cluster.nodes.find((node) => node.failure !== undefined)?.failure;
-      refusal = (failure ?? errors.find(({ message }) => ALARM.test(message) && !/no majority/.test(message)))?.message;
+      rejection = (failure ?? errors.find(({ message }) => ALARM.test(message) && !/no majority/.test(message)))
+        ?.message;
       calmSinceMs = cluster.nodes.every(({ isReady }) => isReady) ? calmSinceMs : cluster.nowMs;
-      return refusal !== undefined || cluster.nowMs - calmSinceMs >= CALM_MS;
+      return rejection !== undefined || cluster.nowMs - calmSinceMs >= STABLE_MS;
     }, WAIT_MS);
-    return refusal;
+    return rejection;
   }
 
   async #requestSnapshot(): Promise<void> {
@@ -215,8 +216,8 @@ export class ReleaseOperator {
   }
 
   async #verify(): Promise<void> {
-    const answered = await Promise.all(Array.from(this.confirmed.keys(), (seat) => this.#bookSeat(seat, 0)));
-    ok(!answered.includes(false), 'the cluster does not answer in the end');
+    const completed = await Promise.all(Array.from(this.confirmed.keys(), (seat) => this.#bookSeat(seat, 0)));
+    ok(!completed.includes(false), 'the cluster does not answer in the end');
   }
 
   #note(action: string): void {

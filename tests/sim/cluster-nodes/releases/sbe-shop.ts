@@ -104,10 +104,10 @@ export const runSbeShop: RunShop = (plan, options, script) => {
     new: { appVersion, service: () => createNew(plan, appVersion) },
   };
   return simulate({ ...options, ...releases.old }, async (cluster) => {
-    const client = await cluster.connect({ keyOf: ({ data }) => v2.SaleFlyweight.decode(data).seat });
+    const client = await cluster.connect({ correlationIdOf: ({ data }) => v2.SaleFlyweight.decode(data).seat });
     const request = async (bytes: Uint8Array, seat: number): Promise<Sale> => {
-      const answer = await client.request(bytes, seat, { isRepeatable: true, timeoutMs: CALL_TIMEOUT_MS });
-      const { buyer, fee } = v2.SaleFlyweight.decode(answer.data);
+      const response = await client.request(bytes, seat, { idempotent: true, timeoutMs: CALL_TIMEOUT_MS });
+      const { buyer, fee } = v2.SaleFlyweight.decode(response.data);
       return { buyer, fee };
     };
     let isSwitched = false;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The episodes with backups. The end of the run restores each point that they have made. */
-import { VAULT } from '../backup/backup-stage.ts';
+import { VAULT } from '../backup/backup-fixture.ts';
 import { MemberMachine } from '../operator/machine.ts';
 import { skewed } from '../swarm/faults.ts';
+import type { StorageClusterFixture } from './fixture.ts';
 import { setUpTopics } from './full-disks.ts';
 import type { StorageOperator } from './operator.ts';
 import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
-import type { StorageSite } from './site.ts';
 import { TopicsModel, VALUE_LENGTH } from './topics-model.ts';
 
 /** Retention purges all log that there was before. */
@@ -17,7 +17,7 @@ const CLOCK_ERRORS_MS = [-9000 * HOUR_MS, -HOUR_MS, 0, 30_000, HOUR_MS, 9000 * H
 /** Nothing is published this near to the time of a restore, because cluster time may lag behind a true clock. */
 const QUIET_MS = 2000;
 
-export async function backUpRarely(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function backUpRarely(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   await operator.backUp();
   await site.publish('churn', PURGING_LENGTH);
   await site.cluster.advance(site.cluster.random.pick([500, 7000]));
@@ -25,7 +25,7 @@ export async function backUpRarely(site: StorageSite, operator: StorageOperator)
 }
 
 /** With little room, a member does not hold back its retention for the copy. */
-export async function backUpSlowly(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function backUpSlowly(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   await site.publish('churn', PURGING_LENGTH);
   for (const node of cluster.random.chance(0.7) ? cluster.nodes : []) {
@@ -44,7 +44,7 @@ export async function backUpSlowly(site: StorageSite, operator: StorageOperator)
   await Promise.all([operator.backUp(), churn()]);
 }
 
-export async function interruptBackups(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function interruptBackups(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { random, world } = site.cluster;
   for (let count = random.nextBetween(2, 4); count > 0; count--) {
     await Promise.all([operator.tryBackUp(1 + skewed(random, 6000)), site.publish('churn', 2 * UNIT_LENGTH)]);
@@ -57,7 +57,7 @@ export async function interruptBackups(site: StorageSite, operator: StorageOpera
 }
 
 /** More passes through the log than the disk of a member holds. */
-export async function followWithBackup(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function followWithBackup(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const abort = new AbortController();
   const following = operator.follow(abort.signal);
   await site.cluster.advance(5000);
@@ -71,7 +71,7 @@ export async function followWithBackup(site: StorageSite, operator: StorageOpera
 }
 
 /** The backup runs once more before anybody notices. */
-export async function deleteByMistake(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function deleteByMistake(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { random } = site.cluster;
   const { name } = await site.create(`precious-${site.writeCount}`);
   await site.publish(name, 20 * VALUE_LENGTH);
@@ -88,7 +88,7 @@ export async function deleteByMistake(site: StorageSite, operator: StorageOperat
 }
 
 /** The clock of the backup's machine is wrong in another way at each run. One member of three may be wrong too. */
-export async function backUpWithWrongClocks(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function backUpWithWrongClocks(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const { nodes, random, world } = cluster;
   const hosts = [world.host(VAULT), ...(nodes.length > 1 && random.chance(0.5) ? [random.pick(nodes).host] : [])];
@@ -104,7 +104,7 @@ export async function backUpWithWrongClocks(site: StorageSite, operator: Storage
 }
 
 /** All members start once with a wrong clock. The backup may run meanwhile, and may share that clock. */
-export async function startWithWrongClock(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function startWithWrongClock(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { nodes, random, world } = site.cluster;
   const hosts = [...nodes.map(({ host }) => host), ...(random.chance(0.5) ? [world.host(VAULT)] : [])];
   const errorMs = random.pick([-720, 2, 720]) * HOUR_MS;
@@ -125,7 +125,7 @@ export async function startWithWrongClock(site: StorageSite, operator: StorageOp
 }
 
 /** All disks go back to images of running or stopped members. The log may be purged before the next backup. */
-export async function rollBackAllDisks(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function rollBackAllDisks(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const { nodes, random } = cluster;
   const restartByChance = async (): Promise<void> => {
@@ -152,14 +152,14 @@ export async function rollBackAllDisks(site: StorageSite, operator: StorageOpera
   await operator.backUp({ keepLast: 1 });
 }
 
-async function resume(site: StorageSite, operator: StorageOperator): Promise<void> {
+async function resume(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   site.start();
   await operator.awaitService();
   await site.reconnect();
 }
 
 /** Returns a true time between two publishes, with the state at that time. */
-async function publishAroundMoment(site: StorageSite) {
+async function publishAroundMoment(site: StorageClusterFixture) {
   const { cluster } = site;
   const { random, world } = cluster;
   await site.publish('orders', 3 * VALUE_LENGTH);
@@ -174,7 +174,7 @@ async function publishAroundMoment(site: StorageSite) {
 }
 
 /** All members come back with empty disks, and the scheduled backups go on before anybody notices. */
-export async function backUpEmptiedServer(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function backUpEmptiedServer(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const rules = cluster.random.pick([{ keepLast: 1 }, { keepLast: 2 }, { keepWithinMs: 0 }]);
   await operator.backUp();

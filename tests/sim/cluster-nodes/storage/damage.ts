@@ -1,66 +1,67 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The episodes that damage files. They find a message by its content, and know no format. */
 import type { SimulatedNode } from '@aeron/cluster/testing';
-import { Vandal } from '../swarm/vandal.ts';
+import { FileCorrupter } from '../swarm/file-corrupter.ts';
+import type { StorageClusterFixture } from './fixture.ts';
 import type { StorageOperator } from './operator.ts';
 import { UNIT_LENGTH } from './plan.ts';
-import type { StorageSite } from './site.ts';
 import { contentOf, VALUE_LENGTH } from './topics-model.ts';
 
-type Harm = (node: SimulatedNode, path: string, offset: number) => void;
+type Corruption = (node: SimulatedNode, path: string, offset: number) => void;
 
 /** Damage on different members is this many messages apart, and in one file. */
 const DISTANCE_COUNT = 50;
 /** A bit or a block hits at most this many messages with their batches. */
 const NEARBY_COUNT = 6;
 
-const flip: Harm = ({ disk }, path, offset) => disk.flip(path, offset + 100, 2);
+const flip: Corruption = ({ disk }, path, offset) => disk.flipBit(path, offset + 100, 2);
 /** A write that was meant for the start of the file. */
-const misplace: Harm = ({ disk }, path, offset) => disk.overwrite(path, offset, disk.copy(path).data.subarray(0, 8192));
-const cut: Harm = ({ disk }, path, offset) => disk.cut(path, offset);
-const lose: Harm = ({ disk }, path) => disk.delete(path);
+const misplace: Corruption = ({ disk }, path, offset) =>
+  disk.overwrite(path, offset, disk.copy(path).data.subarray(0, 8192));
+const cut: Corruption = ({ disk }, path, offset) => disk.truncate(path, offset);
+const lose: Corruption = ({ disk }, path) => disk.delete(path);
 
-export function damageOne(site: StorageSite, operator: StorageOperator): Promise<void> {
+export function corruptOne(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { leader, nodes, random } = site.cluster;
   const node = (random.chance(0.6) && leader) || random.pick(nodes);
-  return damageTopic(site, operator, { nodes: [node], harms: [flip, misplace, cut, lose], distanceCount: 0 });
+  return corruptTopic(site, operator, { nodes: [node], corruptions: [flip, misplace, cut, lose], distanceCount: 0 });
 }
 
 /** No member has an intact file, but each message has intact copies. */
-export function damageOtherPlaces(site: StorageSite, operator: StorageOperator): Promise<void> {
+export function corruptOtherPositions(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { nodes } = site.cluster;
-  return damageTopic(site, operator, { nodes, harms: [flip, misplace], distanceCount: DISTANCE_COUNT });
+  return corruptTopic(site, operator, { nodes, corruptions: [flip, misplace], distanceCount: DISTANCE_COUNT });
 }
 
-export function damageAll(site: StorageSite, operator: StorageOperator): Promise<void> {
+export function corruptAll(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { nodes } = site.cluster;
-  return damageTopic(site, operator, { nodes, harms: [flip, flip, misplace, cut, lose], distanceCount: 0 });
+  return corruptTopic(site, operator, { nodes, corruptions: [flip, flip, misplace, cut, lose], distanceCount: 0 });
 }
 
 /** The log or a snapshot of a single server. */
-export async function damageRecording(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function corruptRecording(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { nodes, random } = site.cluster;
-  const vandal = new Vandal(random.fork(), ['.rec']);
+  const corrupter = new FileCorrupter(random.fork(), ['.rec']);
   await operator.backUp(); // the damage may leave nothing else
   await site.publish('churn', 3 * UNIT_LENGTH + random.nextInt(UNIT_LENGTH));
   site.stop();
   for (let count = random.nextBetween(1, 5); count > 0; count--) {
-    vandal[random.pick(['flip', 'flip', 'overwrite', 'cut', 'delete'] as const)](nodes[0] as SimulatedNode);
+    corrupter[random.pick(['flip', 'flip', 'overwrite', 'cut', 'delete'] as const)](nodes[0] as SimulatedNode);
   }
   site.start();
   await operator.awaitService();
 }
 
-interface DamagePlan {
+interface CorruptionPlan {
   readonly nodes: readonly SimulatedNode[];
-  readonly harms: readonly Harm[];
+  readonly corruptions: readonly Corruption[];
   readonly distanceCount: number;
 }
 
-async function damageTopic(
-  site: StorageSite,
+async function corruptTopic(
+  site: StorageClusterFixture,
   operator: StorageOperator,
-  { nodes, harms, distanceCount }: DamagePlan,
+  { nodes, corruptions, distanceCount }: CorruptionPlan,
 ): Promise<void> {
   const { cluster } = site;
   const { random } = cluster;
@@ -75,11 +76,11 @@ async function damageTopic(
     await operator.backUp();
   }
   const writes = [...(site.model.topics.get(topic.name)?.values() ?? [])].filter(({ stored }) => stored);
-  const [harm, index] = [random.pick(harms), random.nextBetween(5, 40)];
+  const [harm, index] = [random.pick(corruptions), random.nextBetween(5, 40)];
   const stopped = harm !== flip || random.chance(0.3) ? nodes : [];
   site.stop(stopped);
   for (const node of nodes) {
-    harmMessage(node, writes[index + node.id * distanceCount]?.serial ?? 0, harm);
+    corruptMessage(node, writes[index + node.id * distanceCount]?.serial ?? 0, harm);
   }
   site.start(stopped);
   if (random.chance(0.6)) {
@@ -99,7 +100,7 @@ async function damageTopic(
   }
 }
 
-function harmMessage(node: SimulatedNode, serial: number, harm: Harm): void {
+function corruptMessage(node: SimulatedNode, serial: number, harm: Corruption): void {
   for (const path of node.disk.files().filter((each) => each.includes('/service-files/'))) {
     const offset = Buffer.from(node.disk.copy(path).data).indexOf(contentOf(serial));
     if (offset >= 0) {

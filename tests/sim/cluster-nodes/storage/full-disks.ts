@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The episodes in which disks of different sizes fill up. */
 import type { SimulatedNode } from '@aeron/cluster/testing';
+import { LIVENESS_LIMIT_MS, type StorageClusterFixture, volumeOf } from './fixture.ts';
 import type { StorageOperator } from './operator.ts';
 import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
-import { LIVENESS_LIMIT_MS, type StorageSite, volumeOf } from './site.ts';
 import { VALUE_LENGTH } from './topics-model.ts';
 
 const LARGE_LENGTH = 100 * UNIT_LENGTH;
@@ -12,14 +12,14 @@ const TIMER_COUNT = 300;
 /** Retention has then freed what it can. */
 const SETTLE_MS = 3000;
 
-export async function fillByPublishing(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function fillByPublishing(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const ballast = await addBallast(site);
   shrinkDisks(site, 3 * UNIT_LENGTH);
   await fillUp(site, ballast);
   await emptyDisks(site, operator, ballast);
 }
 
-export async function fillByDeadLetters(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function fillByDeadLetters(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const ballast = await addBallast(site);
   const topic = await site.open(ballast);
   const options = { maxDeliveries: 1, concurrency: 16, onError: () => undefined };
@@ -31,7 +31,7 @@ export async function fillByDeadLetters(site: StorageSite, operator: StorageOper
   await emptyDisks(site, operator, ballast);
 }
 
-export async function fillByTimers(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function fillByTimers(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const ballast = await addBallast(site, 16 * UNIT_LENGTH);
   await site.within('planning', site.client.plan(Array.from({ length: TIMER_COUNT }, (_, index) => 20 * index)));
@@ -49,7 +49,7 @@ export async function fillByTimers(site: StorageSite, operator: StorageOperator)
 }
 
 /** Another program takes most of the reserve at once, and keeps it. */
-export async function addForeignFile(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function addForeignFile(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const ballast = await addBallast(site, 10 * UNIT_LENGTH);
   await site.cluster.advance(SETTLE_MS);
   shrinkDisks(site, -site.cluster.random.pick([0.3, 0.6, 0.85]) * RESERVE_LENGTH);
@@ -58,7 +58,7 @@ export async function addForeignFile(site: StorageSite, operator: StorageOperato
 }
 
 /** One disk fills up while the majority has room. Later, the majority may need that member. */
-export async function fillSmallMember(site: StorageSite, operator: StorageOperator): Promise<void> {
+export async function fillSmallMember(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const [small, large] = cluster.random.shuffle([...cluster.nodes]) as [SimulatedNode, SimulatedNode];
   const ballast = await addBallast(site);
@@ -80,14 +80,14 @@ export async function fillSmallMember(site: StorageSite, operator: StorageOperat
 }
 
 /** A topic whose deletion makes enough room. */
-async function addBallast(site: StorageSite, length = 7 * UNIT_LENGTH): Promise<string> {
+async function addBallast(site: StorageClusterFixture, length = 7 * UNIT_LENGTH): Promise<string> {
   const { name } = await site.create(`ballast-${site.writeCount}`);
   await site.publish(name, length);
   return name;
 }
 
 /** Leaves a majority about this much beyond its reserve. */
-function shrinkDisks({ cluster: { nodes, random } }: StorageSite, roomLength: number): void {
+function shrinkDisks({ cluster: { nodes, random } }: StorageClusterFixture, roomLength: number): void {
   const large = nodes.length > 1 && random.chance(0.6) ? random.pick(nodes) : undefined;
   for (const node of nodes) {
     const extraLength = node === large ? LARGE_LENGTH : random.nextInt(Math.max(1, roomLength / 2));
@@ -96,7 +96,7 @@ function shrinkDisks({ cluster: { nodes, random } }: StorageSite, roomLength: nu
 }
 
 /** Publishes until the refusal lasts. */
-async function fillUp(site: StorageSite, name: string): Promise<void> {
+async function fillUp(site: StorageClusterFixture, name: string): Promise<void> {
   const { cluster } = site;
   let code: string | undefined;
   do {
@@ -112,7 +112,7 @@ async function fillUp(site: StorageSite, name: string): Promise<void> {
 }
 
 /** All that must work at a full disk. */
-async function emptyDisks(site: StorageSite, operator: StorageOperator, ballast: string): Promise<void> {
+async function emptyDisks(site: StorageClusterFixture, operator: StorageOperator, ballast: string): Promise<void> {
   if (site.cluster.random.chance(0.5)) {
     site.count('restart at a full disk');
     site.stop();
@@ -126,7 +126,7 @@ async function emptyDisks(site: StorageSite, operator: StorageOperator, ballast:
   await operator.awaitService();
 }
 
-async function acknowledgeOrders(site: StorageSite): Promise<void> {
+async function acknowledgeOrders(site: StorageClusterFixture): Promise<void> {
   const topic = await site.open('orders');
   const abort = new AbortController();
   const working = topic.work('clerk', { signal: abort.signal, deadline: '2s' }, () => undefined);
@@ -137,7 +137,7 @@ async function acknowledgeOrders(site: StorageSite): Promise<void> {
 }
 
 /** Gives an empty server the topics that all episodes use. */
-export async function setUpTopics(site: StorageSite): Promise<void> {
+export async function setUpTopics(site: StorageClusterFixture): Promise<void> {
   await site.reconnect();
   // Otherwise their quota would stop the dead letters before the disk does.
   await site.client.setLimit('deadLetterDiskBytes', '1g');

@@ -6,17 +6,17 @@ import type { SimulatedNode } from '@aeron/cluster/testing';
 import { resolveSettings } from '@aeron/core/internal';
 import { COMMANDS } from '@aeron/topics/tool/commands';
 import { toolSettings } from '@aeron/topics/tool/tool-settings';
-import { BACKUP, PROPERTIES, VAULT } from '../backup/backup-stage.ts';
+import { BACKUP, PROPERTIES, VAULT } from '../backup/backup-fixture.ts';
 import { type Cluster, runTool, type ToolResult } from '../operator/machine.ts';
+import { LIVENESS_LIMIT_MS, type StorageClusterFixture, volumeOf } from './fixture.ts';
 import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
-import { LIVENESS_LIMIT_MS, type StorageSite, volumeOf } from './site.ts';
 import type { TopicsModel } from './topics-model.ts';
 
 const CLUSTER_DIRECTORY = '/data/cluster';
 /** Another volume than that of the member, so the backup takes none of its room. */
 const MOUNTED_BACKUP = '/dev/shm/backup';
 /** After a power cut, a tool takes a member for running until its mark file is this old. */
-const MARK_LIFE_MS = 11_000;
+const MARK_TTL_MS = 11_000;
 const TOOL_LIMIT_MS = 180_000;
 const ACCEPT_ADVICE = /--accept-incarnation (\S+)/;
 const TOOL_PROPERTIES = { ...PROPERTIES, 'aeron.archive.low.storage.space.threshold': String(UNIT_LENGTH) };
@@ -36,11 +36,11 @@ export interface Point {
 
 export class StorageOperator {
   points: Point[] = [];
-  readonly #site: StorageSite;
+  readonly #site: StorageClusterFixture;
   /** The incarnation of the last backup that has ended well. */
   #acceptedIncarnation = 0;
 
-  constructor(site: StorageSite) {
+  constructor(site: StorageClusterFixture) {
     this.#site = site;
   }
 
@@ -95,12 +95,12 @@ export class StorageOperator {
   async tryBackUp(killAfterMs = TOOL_LIMIT_MS, options: ClusterToolOptions = {}): Promise<ToolResult> {
     const site = this.#site;
     const usedLength = (): number => Math.max(...site.cluster.nodes.map((node) => volumeOf(node).used));
-    const [answeredPosition = 0, usedBefore] = [site.commitPosition, usedLength()];
+    const [acknowledgedPosition = 0, usedBefore] = [site.commitPosition, usedLength()];
     const result = await this.#clusterTool(VAULT, [BACKUP, 'backup', this.#endpoints], options, killAfterMs);
     const line = /backup is complete.*/.exec(result.text)?.[0] ?? '';
     const logPosition = figureOf('logPosition', line);
-    if (result.isDone && logPosition < answeredPosition) {
-      throw new Error(`a point lacks answered entries: answeredPosition=${answeredPosition}: ${result.text}`);
+    if (result.isDone && logPosition < acknowledgedPosition) {
+      throw new Error(`a point lacks answered entries: acknowledgedPosition=${acknowledgedPosition}: ${result.text}`);
     }
     if (result.isDone && this.#isReplaced && options.acceptedIncarnation === undefined) {
       throw new Error(`a backup takes another cluster unasked: ${result.text}`);
@@ -132,8 +132,8 @@ export class StorageOperator {
   /** Repairs a topic from the backup, if there is one, and gives up what stays damaged. @returns how many messages. */
   async repair(name: string): Promise<number> {
     const { cluster, model } = this.#site;
-    const isDamaged = async (): Promise<boolean> => (await this.#topicsTool('verify', name)).length > 0;
-    if (!(await isDamaged())) {
+    const isCorrupt = async (): Promise<boolean> => (await this.#topicsTool('verify', name)).length > 0;
+    if (!(await isCorrupt())) {
       return 0;
     }
     for (const node of this.points.length > 0 ? cluster.nodes : []) {
@@ -143,7 +143,7 @@ export class StorageOperator {
     for (const { firstOffset, nextOffset } of losses) {
       model.giveUp(name, ({ offset }) => offset >= firstOffset && offset < nextOffset);
     }
-    if (await isDamaged()) {
+    if (await isCorrupt()) {
       throw new Error(`no way back to service: the topic is damaged after accept-loss: topic=${name}`);
     }
     return losses.reduce((sum, { firstOffset, nextOffset }) => sum + nextOffset - firstOffset, 0);
@@ -202,7 +202,7 @@ export class StorageOperator {
     const point = this.points.at(-1);
     site.count('salvage');
     site.stop();
-    await site.cluster.advance(MARK_LIFE_MS);
+    await site.cluster.advance(MARK_TTL_MS);
     site.cluster.permitLoss();
     const { isDone, text } = await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'salvage']);
     if (isDone) {
@@ -274,7 +274,7 @@ export class StorageOperator {
       const file = disk.file('read', path);
       const target = path.replace(BACKUP, MOUNTED_BACKUP);
       files.createDirectories(dirname(target));
-      host.disk.plantFile(target, file.readData(), file.length);
+      host.disk.putDurableFile(target, file.readData(), file.length);
     }
     return MOUNTED_BACKUP;
   }
@@ -303,7 +303,7 @@ export class StorageOperator {
         },
         ...args,
       )
-      .catch((error) => (name === 'verify' && error.code === 'MESSAGES_DAMAGED') || Promise.reject(error));
+      .catch((error) => (name === 'verify' && error.code === 'MESSAGES_CORRUPT') || Promise.reject(error));
     await site.within(`aeron-topics ${name}`, running ?? Promise.reject(new Error('there is no such command')));
     site.cluster.note(`aeron-topics ${name} ${args.join(' ')}: ${lines.join(' / ')}`);
     return lines.map((line) => JSON.parse(line));

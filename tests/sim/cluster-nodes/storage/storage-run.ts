@@ -25,7 +25,8 @@ import {
   rollBackAllDisks,
   startWithWrongClock,
 } from './backups.ts';
-import { damageAll, damageOne, damageOtherPlaces, damageRecording } from './damage.ts';
+import { corruptAll, corruptOne, corruptOtherPositions, corruptRecording } from './damage.ts';
+import { type Client, crash, LIVENESS_LIMIT_MS, StorageClusterFixture, storageService } from './fixture.ts';
 import {
   addForeignFile,
   fillByDeadLetters,
@@ -36,10 +37,11 @@ import {
 } from './full-disks.ts';
 import { StorageOperator } from './operator.ts';
 import { chooseStoragePlan, type EpisodeName, type StoragePlan, UNIT_LENGTH } from './plan.ts';
-import { type Client, crash, LIVENESS_LIMIT_MS, StorageSite, storageService } from './site.ts';
 import { VALUE_LENGTH } from './topics-model.ts';
 
-const EPISODES: Readonly<Record<EpisodeName, (site: StorageSite, operator: StorageOperator) => Promise<void>>> = {
+const EPISODES: Readonly<
+  Record<EpisodeName, (site: StorageClusterFixture, operator: StorageOperator) => Promise<void>>
+> = {
   'fill-by-publishing': fillByPublishing,
   'fill-by-dead-letters': fillByDeadLetters,
   'fill-by-timers': fillByTimers,
@@ -54,10 +56,10 @@ const EPISODES: Readonly<Record<EpisodeName, (site: StorageSite, operator: Stora
   'emptied-server': backUpEmptiedServer,
   'rolled-back-disks': rollBackAllDisks,
   'start-with-wrong-clock': startWithWrongClock,
-  'damage-on-one': damageOne,
-  'damage-in-other-places': damageOtherPlaces,
-  'damage-on-all': damageAll,
-  'damaged-recording': damageRecording,
+  'damage-on-one': corruptOne,
+  'damage-in-other-places': corruptOtherPositions,
+  'damage-on-all': corruptAll,
+  'damaged-recording': corruptRecording,
 };
 const STEP_MS = 16;
 const CRASH_COUNT = 3;
@@ -106,11 +108,11 @@ export class StorageRun implements SimulatedRun {
       allowsNodeFailures: true,
       allowsServiceErrors: false,
     };
-    let site!: StorageSite;
+    let site!: StorageClusterFixture;
     memory.reclaim();
     const { entryCount, virtualMs } = await simulateService(options, (simulation) => {
       this.world = simulation.cluster.world;
-      site = new StorageSite(simulation, this.trace);
+      site = new StorageClusterFixture(simulation, this.trace);
       return Promise.race([site.supervisor.run(), runPlan(site, this.#plan, simulation.connect)]);
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
@@ -127,12 +129,12 @@ export class StorageRun implements SimulatedRun {
   }
 }
 
-async function runPlan(site: StorageSite, plan: StoragePlan, connect: () => Promise<Client>): Promise<void> {
+async function runPlan(site: StorageClusterFixture, plan: StoragePlan, connect: () => Promise<Client>): Promise<void> {
   const { cluster } = site;
   const operator = new StorageOperator(site);
-  cluster.setCalmStep(3 * STEP_MS);
+  cluster.setIdleStep(3 * STEP_MS);
   for (const node of cluster.nodes) {
-    site.supervisor.excuse(node);
+    site.supervisor.allowFailure(node);
   }
   await setUpTopics(site);
   const runEpisodes = async (): Promise<void> => {
@@ -145,7 +147,7 @@ async function runPlan(site: StorageSite, plan: StoragePlan, connect: () => Prom
 }
 
 async function runEpisode(
-  site: StorageSite,
+  site: StorageClusterFixture,
   operator: StorageOperator,
   name: EpisodeName,
   hasCrashes: boolean,
@@ -175,13 +177,13 @@ async function runEpisode(
   await requireService(site);
 }
 
-async function requireService(site: StorageSite): Promise<void> {
+async function requireService(site: StorageClusterFixture): Promise<void> {
   await site.reconnect();
   await site.within('reading all topics', site.model.compare(site.client));
   await site.publish('orders', VALUE_LENGTH);
 }
 
-async function restoreEachPoint(site: StorageSite, operator: StorageOperator): Promise<void> {
+async function restoreEachPoint(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { nodes, random } = site.cluster;
   for (const point of operator.points.toReversed()) {
     site.count('restore');
@@ -195,7 +197,7 @@ async function restoreEachPoint(site: StorageSite, operator: StorageOperator): P
 }
 
 async function besidePrograms(
-  site: StorageSite,
+  site: StorageClusterFixture,
   connect: () => Promise<Client>,
   run: () => Promise<void>,
 ): Promise<void> {

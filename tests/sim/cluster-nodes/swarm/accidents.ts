@@ -12,7 +12,7 @@ import { skewed } from './faults.ts';
 import type { Load } from './load.ts';
 import type { Plan } from './plan.ts';
 
-export interface Scene {
+export interface FaultContext {
   readonly cluster: SimulatedCluster;
   readonly plan: Plan;
   readonly load: Load;
@@ -62,10 +62,10 @@ export const ACCIDENTS = {
     scene.node.kill();
     await expectBoundedDisks(scene);
   },
-  'volume-of-another-cluster': (scene) => expectRefusal(scene, scene.cluster.random.pick(foreignVolumes)),
+  'volume-of-another-cluster': (scene) => expectRejection(scene, scene.cluster.random.pick(foreignVolumes)),
   'volume-of-another-member': (scene) => {
     const { cluster, node } = scene;
-    return expectRefusal(scene, volumeOf(cluster.random.pick(cluster.nodes.filter((other) => other !== node))));
+    return expectRejection(scene, volumeOf(cluster.random.pick(cluster.nodes.filter((other) => other !== node))));
   },
   'slow-disk': (scene) => {
     scene.node.disk.slowSyncs(scene.cluster.random.pick([1000, 2000]));
@@ -77,16 +77,16 @@ export const ACCIDENTS = {
     return expectServiceDespite(scene);
   },
   'far-away': (scene) => {
-    scene.cluster.distance(scene.node, 75);
+    scene.cluster.delayMember(scene.node, 75);
     return expectServiceDespite(scene);
   },
   'hidden-from-clients': (scene) => {
     const { cluster, node } = scene;
-    const isDeaf = cluster.random.chance(0.5);
-    cluster.cut(isDeaf ? 'clients' : node, isDeaf ? node : 'clients');
+    const isInboundBlocked = cluster.random.chance(0.5);
+    cluster.partitionOneWay(isInboundBlocked ? 'clients' : node, isInboundBlocked ? node : 'clients');
     return expectFastService(scene);
   },
-} satisfies Record<string, (scene: Scene) => Promise<void>>;
+} satisfies Record<string, (scene: FaultContext) => Promise<void>>;
 
 export type AccidentKind = keyof typeof ACCIDENTS;
 
@@ -114,7 +114,7 @@ function volumeOf({ disk }: SimulatedNode): FileCopy[] {
 }
 
 /** The member must not take part with this volume, and the others serve. Then the operator empties its disk. */
-async function expectRefusal(scene: Scene, volume: readonly FileCopy[]): Promise<void> {
+async function expectRejection(scene: FaultContext, volume: readonly FileCopy[]): Promise<void> {
   const { cluster, load, node } = scene;
   const others = cluster.nodes.filter((other) => other !== node);
   scene.takeOut();
@@ -134,7 +134,7 @@ async function expectRefusal(scene: Scene, volume: readonly FileCopy[]): Promise
   }
   await cluster.advance(JOIN_MS);
   const index = load.sentCount;
-  await scene.expect('service beside a wrong volume', () => load.answeredIndex >= index);
+  await scene.expect('service beside a wrong volume', () => load.completedIndex >= index);
   if (node.role !== undefined) {
     throw new Error(`a member takes part with a wrong volume: memberId=${node.id} role=${node.role}`);
   }
@@ -142,7 +142,7 @@ async function expectRefusal(scene: Scene, volume: readonly FileCopy[]): Promise
 }
 
 /** The plan has retention, short segments and long messages. */
-async function expectBoundedDisks(scene: Scene): Promise<void> {
+async function expectBoundedDisks(scene: FaultContext): Promise<void> {
   const { cluster, load, node } = scene;
   const others = cluster.nodes.filter((other) => other !== node);
   const segmentsOf = ({ disk }: SimulatedNode): string[] => disk.files().filter((path) => path.endsWith('.rec'));
@@ -169,7 +169,7 @@ async function expectBoundedDisks(scene: Scene): Promise<void> {
 }
 
 /** All disks become slow at once, as when they share a storage system. Then the leader dies. */
-async function expectFailoverOnSlowDisks(scene: Scene): Promise<void> {
+async function expectFailoverOnSlowDisks(scene: FaultContext): Promise<void> {
   const { cluster, load, plan } = scene;
   const { random, nodes } = cluster;
   const { leaderHeartbeatTimeoutNs } = resolveSettings(electionSettings, { properties: scene.node.properties });
@@ -181,7 +181,7 @@ async function expectFailoverOnSlowDisks(scene: Scene): Promise<void> {
     disk.slowSyncs(syncMs);
   }
   const index = load.sentCount;
-  await scene.expect('service on slow disks', () => load.answeredIndex >= index);
+  await scene.expect('service on slow disks', () => load.completedIndex >= index);
   const leader = await cluster.awaitLeader();
   const durationMs = await timeNextTerm(cluster, () => scene.holdDown(leader));
   const limitMs = failoverLimitMs(syncMs, timeoutMs) + 100 * plan.stepMs + 40 * plan.delayMs;
@@ -191,23 +191,23 @@ async function expectFailoverOnSlowDisks(scene: Scene): Promise<void> {
 }
 
 /** The cluster does not notice that its leader is slow in these ways. But a follower must slow nobody down. */
-async function expectServiceDespite(scene: Scene): Promise<void> {
+async function expectServiceDespite(scene: FaultContext): Promise<void> {
   const { cluster, load, node } = scene;
   if (node !== cluster.leader) {
     return expectFastService(scene);
   }
   await cluster.advance(3000);
   const index = load.sentCount;
-  await scene.expect('service by a slow leader', () => load.answeredIndex >= index);
+  await scene.expect('service by a slow leader', () => load.completedIndex >= index);
 }
 
-async function expectFastService({ cluster, load, plan }: Scene): Promise<void> {
+async function expectFastService({ cluster, load, plan }: FaultContext): Promise<void> {
   const limitMs = 50 + 30 * plan.stepMs + 6 * plan.delayMs + 4 * plan.syncMs;
   const endMs = cluster.nowMs + FAST_AGAIN_MS;
   for (let fastCount = 0; fastCount < 3; await cluster.advance(1000)) {
     if (cluster.nowMs > endMs) {
       throw new Error(`the service is not fast again: limitMs=${limitMs}`);
     }
-    fastCount = (await load.isAnsweredWithin(limitMs)) ? fastCount + 1 : 0;
+    fastCount = (await load.respondsWithin(limitMs)) ? fastCount + 1 : 0;
   }
 }

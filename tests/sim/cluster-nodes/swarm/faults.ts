@@ -4,12 +4,12 @@ import { ClusterTool } from '@aeron/cluster';
 import type { FaultName, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { SeededRandom } from '@aeron/core/internal-testing';
-import type { Vandal } from './vandal.ts';
+import type { FileCorrupter } from './file-corrupter.ts';
 
 interface Target {
   readonly cluster: SimulatedCluster;
   readonly random: SeededRandom;
-  readonly vandal: Vandal;
+  readonly corrupter: FileCorrupter;
   readonly node: SimulatedNode;
 }
 
@@ -20,7 +20,7 @@ export interface Fault {
   /** The process may end with an error. It must work after a restart. */
   readonly mayEndNode?: true;
   /** Only a minority may suffer this until it is repaired. */
-  readonly isDamage?: true;
+  readonly isCorruption?: true;
   /** At sync level 0 the end of the log may be lost. */
   readonly cutsPower?: true;
 }
@@ -55,7 +55,7 @@ export const FAULTS = {
   clock: { begin: ({ node, random }) => node.stepClock(random.nextBetween(-MAX_CLOCK_STEP_MS, MAX_CLOCK_STEP_MS)) },
   'clients-cut': {
     begin: ({ cluster, node, random }) =>
-      random.chance(0.5) ? cluster.cut('clients', node) : cluster.cut(node, 'clients'),
+      random.chance(0.5) ? cluster.partitionOneWay('clients', node) : cluster.partitionOneWay(node, 'clients'),
   },
   move: ofKit('move'),
   power: {
@@ -81,8 +81,8 @@ export const FAULTS = {
   bridge: {
     begin: ({ cluster, node, random }) => {
       const other = random.pick(cluster.nodes.length > 1 ? cluster.nodes.filter((each) => each !== node) : [node]);
-      cluster.cut(node, other);
-      cluster.cut(other, node);
+      cluster.partitionOneWay(node, other);
+      cluster.partitionOneWay(other, node);
     },
   },
   partition: ofKit('partition'),
@@ -104,8 +104,8 @@ export const FAULTS = {
     isMasked: true,
     mayEndNode: true,
   },
-  wipe: { begin: wipe, isDamage: true },
-  'flip-while-running': { begin: ({ vandal, node }) => vandal.flip(node), isDamage: true, mayEndNode: true },
+  wipe: { begin: wipe, isCorruption: true },
+  'flip-while-running': { begin: ({ corrupter, node }) => corrupter.flip(node), isCorruption: true, mayEndNode: true },
   flip: whileDown('flip'),
   cut: whileDown('cut'),
   delete: whileDown('delete'),
@@ -113,7 +113,7 @@ export const FAULTS = {
   overwrite: whileDown('overwrite'),
   'lost-write': whileDown('loseWrite'),
   swap: whileDown('swap'),
-  'bad-sector': whileDown('spoil'),
+  'bad-sector': whileDown('addBadSector'),
 } satisfies Record<string, Fault>;
 
 export type FaultKind = keyof typeof FAULTS;
@@ -135,17 +135,17 @@ function wipe({ node }: Target): void {
   }
 }
 
-function whileDown(damage: Exclude<keyof Vandal, 'remember'>): Fault {
+function whileDown(corruption: Exclude<keyof FileCorrupter, 'remember'>): Fault {
   return {
-    isDamage: true,
+    isCorruption: true,
     cutsPower: true,
-    async begin({ cluster, random, vandal, node }) {
+    async begin({ cluster, random, corrupter, node }) {
       const end = random.pick(['kill', 'stop', 'power'] as const);
       // A disk that loses a synced write in the power cut right after it is outside of the fault model.
-      await cluster.inject(end === 'power' && ROLLBACKS.includes(damage) ? 'kill' : end, node);
+      await cluster.inject(end === 'power' && ROLLBACKS.includes(corruption) ? 'kill' : end, node);
       do {
-        vandal[damage](node);
-      } while (!ROLLBACKS.includes(damage) && random.chance(0.3));
+        corrupter[corruption](node);
+      } while (!ROLLBACKS.includes(corruption) && random.chance(0.3));
     },
   };
 }

@@ -2,7 +2,7 @@
 
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
-import { HOSTILE_HOST } from '../../hostile/hostile-scene.ts';
+import { HOSTILE_HOST } from '../../hostile/hostile-fixture.ts';
 
 /**
  * Gives each node and the host of the clients a key, and all of them the same peers file. It also lists the hostile

@@ -23,9 +23,9 @@ export class Load {
   sentLength = 0;
   backPressureCount = 0;
   /** The highest index of a message that was answered. */
-  answeredIndex = -1;
+  completedIndex = -1;
   /** By the number that the service gave to a message: the index of that message. */
-  readonly answers = new Map<number, number>();
+  readonly responses = new Map<number, number>();
   /** Two messages that got the same number. */
   conflict: string | undefined;
   /** The cluster time of the last answer, minus the true time at its arrival. */
@@ -57,7 +57,7 @@ export class Load {
       const client = await this.#cluster.connect();
       const { clock } = this.#cluster.world.platform('clients');
       client.on('message', (message) =>
-        this.#onAnswer(message.text(), message.timestamp / UNITS_PER_MS[timeUnit] - clock.epochMs()),
+        this.#onResponse(message.text(), message.timestamp / UNITS_PER_MS[timeUnit] - clock.epochMs()),
       );
       this.#clients.push(client);
     }
@@ -67,21 +67,21 @@ export class Load {
   burst(): number {
     const durationMs = this.#random.nextInt(MAX_BURST_STEPS) * this.#plan.stepMs;
     this.#burstEndMs = this.#cluster.nowMs + durationMs;
-    this.#cluster.setCalmStep(1);
+    this.#cluster.setIdleStep(1);
     return durationMs;
   }
 
   /** Sends one short message, and times it with short steps. */
-  async isAnsweredWithin(limitMs: number): Promise<boolean> {
+  async respondsWithin(limitMs: number): Promise<boolean> {
     const cluster = this.#cluster;
     const { sentCount: index } = this;
     const endMs = cluster.nowMs + limitMs;
     this.#isTiming = true;
-    cluster.setCalmStep(1);
+    cluster.setIdleStep(1);
     this.#send(this.#clients[0] as ClusterClient, 1, [16]);
-    await cluster.until(() => this.answeredIndex >= index || cluster.nowMs > endMs);
+    await cluster.until(() => this.completedIndex >= index || cluster.nowMs > endMs);
     this.#isTiming = false;
-    return this.answeredIndex >= index;
+    return this.completedIndex >= index;
   }
 
   async countVoters(): Promise<number> {
@@ -98,10 +98,10 @@ export class Load {
     const isBurst = (): boolean => cluster.nowMs < this.#burstEndMs;
     const isCatchingUp = (): boolean => cluster.nodes.some(({ electionState }) => electionState === 'FOLLOWER_CATCHUP');
     const hasBacklog = (): boolean =>
-      this.sentLength - (this.#sentLengths[this.answeredIndex] ?? 0) > MAX_CALM_BACKLOG_LENGTH;
+      this.sentLength - (this.#sentLengths[this.completedIndex] ?? 0) > MAX_CALM_BACKLOG_LENGTH;
     while (!this.#isOver) {
       const { nowMs } = cluster;
-      cluster.setCalmStep(this.#isTiming || isBurst() || isCatchingUp() || hasBacklog() ? 1 : this.#plan.calmStepMs);
+      cluster.setIdleStep(this.#isTiming || isBurst() || isCatchingUp() || hasBacklog() ? 1 : this.#plan.idleStepMs);
       // A follower can't gain on a load that fills the window, so the load that lasts has short messages.
       const lengths = isCatchingUp() && !isBurst() ? [16] : this.#plan.messageLengths;
       for (const client of this.#clients) {
@@ -124,15 +124,15 @@ export class Load {
     }
   }
 
-  #onAnswer(text: string, clockErrorMs: number): void {
+  #onResponse(text: string, clockErrorMs: number): void {
     this.clockErrorMs = clockErrorMs;
     this.maxClockErrorMs = Math.max(this.maxClockErrorMs, clockErrorMs);
     const [index = -1, number = -1] = text.split(' ').map(Number);
-    const known = this.answers.get(number) ?? index;
+    const known = this.responses.get(number) ?? index;
     if (known !== index) {
       this.conflict ??= `number=${number} indexes=${known},${index}`;
     }
-    this.answers.set(number, index);
-    this.answeredIndex = Math.max(this.answeredIndex, index);
+    this.responses.set(number, index);
+    this.completedIndex = Math.max(this.completedIndex, index);
   }
 }

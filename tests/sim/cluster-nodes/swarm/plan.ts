@@ -18,7 +18,7 @@ export interface Plan {
   /** Time of one duty cycle. */
   readonly stepMs: number;
   /** The same while only heartbeats and single messages travel. */
-  readonly calmStepMs: number;
+  readonly idleStepMs: number;
   /** One way. */
   readonly delayMs: number;
   readonly syncMs: number;
@@ -123,7 +123,7 @@ function chooseFaults(random: SeededRandom, seed: number): Plan {
     faults: SYNC_LEVEL in settings ? [...faults, ...faults.map(() => 'blackout' as const)] : faults,
     uptimeMs: random.chance(0.05) ? random.nextBetween(50_000, 62_000) : 0,
     restMs: SYNC_LEVEL in settings || random.chance(0.3) ? 1100 : 0,
-    calmStepMs: seed % 16 === 0 ? 1 : 40,
+    idleStepMs: seed % 16 === 0 ? 1 : 40,
     properties: {
       ...(random.chance(0.03) ? SHIPPED_LENGTHS : random.chance(isPurging ? 0.8 : 0.3) && SHORTEST_LENGTHS),
       ...settings,

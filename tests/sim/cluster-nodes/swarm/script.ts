@@ -5,17 +5,17 @@
  */
 
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import { HostileScene } from '../../hostile/hostile-scene.ts';
+import { HostileFixture } from '../../hostile/hostile-fixture.ts';
 import { expectThat } from '../../model/expect.ts';
 import type { createTally } from '../tally-service.ts';
 import { ACCIDENTS, type AccidentKind } from './accidents.ts';
 import { FAULTS, type Fault, type FaultKind, MAX_CLOCK_STEP_MS, skewed } from './faults.ts';
+import { FileCorrupter } from './file-corrupter.ts';
 import { Load } from './load.ts';
 import { type Plan, RETENTION, SYNC_LEVEL } from './plan.ts';
 import { beginReplacement } from './replacement.ts';
 import { Supervisor } from './supervisor.ts';
 import { awaitTrigger, type Trigger } from './triggers.ts';
-import { Vandal } from './vandal.ts';
 
 type TallyCluster = SimulatedCluster<ReturnType<typeof createTally>>;
 
@@ -64,12 +64,12 @@ export class Script {
   readonly #cluster: TallyCluster;
   readonly #plan: Plan;
   readonly #supervisor: Supervisor;
-  readonly #vandal: Vandal;
-  readonly #hostile: HostileScene | undefined;
+  readonly #corrupter: FileCorrupter;
+  readonly #hostile: HostileFixture | undefined;
   /**
    * Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready.
    */
-  readonly #damaged = new Map<SimulatedNode, unknown>();
+  readonly #corrupt = new Map<SimulatedNode, unknown>();
   readonly #payloads = new TallyPayloads();
   #highestPosition = 0;
   #isRemovalOver: (() => boolean) | undefined;
@@ -79,9 +79,9 @@ export class Script {
     this.#plan = plan;
     this.load = new Load(cluster, plan);
     this.#supervisor = new Supervisor(cluster);
-    this.#vandal = new Vandal(cluster.random.fork());
+    this.#corrupter = new FileCorrupter(cluster.random.fork());
     const payload = () => this.#payloads.padded(cluster.random.pick([16, 16, 7000, 40_000]));
-    this.#hostile = plan.hasHostileClient ? new HostileScene(cluster, hasKeys, payload) : undefined;
+    this.#hostile = plan.hasHostileClient ? new HostileFixture(cluster, hasKeys, payload) : undefined;
   }
 
   get #commitPosition(): number {
@@ -90,7 +90,7 @@ export class Script {
 
   async run(): Promise<void> {
     this.#cluster.delay(this.#plan.delayMs);
-    this.#cluster.setCalmStep(this.#plan.calmStepMs);
+    this.#cluster.setIdleStep(this.#plan.idleStepMs);
     this.#endFaults(1);
     await this.#cluster.advance(this.#plan.uptimeMs);
     await this.load.connect();
@@ -134,12 +134,12 @@ export class Script {
     this.#supervisor.stop();
   }
 
-  async #flood({ client }: HostileScene): Promise<void> {
+  async #flood({ client }: HostileFixture): Promise<void> {
     if (client.flood(FLOOD_COUNT, () => this.#payloads.costly(FLOOD_CALL_MS))) {
       this.#count('flood of valid calls');
       await this.#cluster.advance(FLOOD_LEAD_MS);
-      const isAnswered = await this.load.isAnsweredWithin(LIGHT_CALL_MS);
-      expectThat(isAnswered, () => `a light call waits behind the hostile client: limitMs=${LIGHT_CALL_MS}`);
+      const hasResponded = await this.load.respondsWithin(LIGHT_CALL_MS);
+      expectThat(hasResponded, () => `a light call waits behind the hostile client: limitMs=${LIGHT_CALL_MS}`);
     }
   }
 
@@ -159,8 +159,8 @@ export class Script {
       holdDown: this.#holdDown,
       takeOut: () => {
         this.#supervisor.held.add(node);
-        this.#supervisor.excuse(node);
-        this.#damaged.set(node, node.service);
+        this.#supervisor.allowFailure(node);
+        this.#corrupt.set(node, node.service);
       },
     });
     if (random.chance(0.5)) {
@@ -201,7 +201,7 @@ export class Script {
     const { random, nodes } = cluster;
     this.#rememberFiles();
     await cluster.advance(this.load.burst());
-    if (this.#plan.replacesMembers && this.#damaged.size === 0) {
+    if (this.#plan.replacesMembers && this.#corrupt.size === 0) {
       await this.#beginReplacement();
     }
     const faultCount = random.nextBetween(1, 3);
@@ -215,7 +215,7 @@ export class Script {
         isHealthy &&
         fault.isMasked &&
         nodes.length > 1 &&
-        this.#damaged.size === 0 &&
+        this.#corrupt.size === 0 &&
         random.chance(0.4)
       ) {
         await this.#expectService(`service despite ${kind}`);
@@ -232,7 +232,7 @@ export class Script {
     const { random, nodes } = cluster;
     const node = (random.chance(0.3) ? cluster.leader : undefined) ?? random.pick(nodes);
     this.#count('replacement');
-    this.#damaged.set(node, node.service);
+    this.#corrupt.set(node, node.service);
     this.#isRemovalOver = beginReplacement(cluster, node);
     await cluster.advance(skewed(random, 5000));
   }
@@ -287,32 +287,32 @@ export class Script {
     const cluster = this.#cluster;
     const fault: Fault = FAULTS[kind];
     this.#highestPosition = Math.max(this.#highestPosition, this.#commitPosition);
-    if (fault.isDamage) {
-      if (!this.#damaged.has(node) && 2 * (this.#damaged.size + 1) >= cluster.nodes.length) {
+    if (fault.isCorruption) {
+      if (!this.#corrupt.has(node) && 2 * (this.#corrupt.size + 1) >= cluster.nodes.length) {
         return this.#begin('power', node);
       }
-      this.#damaged.set(node, node.service);
+      this.#corrupt.set(node, node.service);
     }
     if (fault.mayEndNode) {
-      this.#supervisor.excuse(node);
+      this.#supervisor.allowFailure(node);
     }
     if (fault.cutsPower && this.#plan.properties[SYNC_LEVEL] === '0') {
       this.#supervisor.permitsLoss = true;
       cluster.permitLoss();
     }
-    if (fault.isDamage || cluster.random.chance(0.7)) {
+    if (fault.isCorruption || cluster.random.chance(0.7)) {
       this.#supervisor.held.add(node);
     }
     this.#count(kind);
-    const begin = (): unknown => fault.begin({ cluster, node, random: cluster.random, vandal: this.#vandal });
-    await (fault.isDamage && cluster.random.chance(0.4) ? this.#asLastWitness(node, begin) : begin());
+    const begin = (): unknown => fault.begin({ cluster, node, random: cluster.random, corrupter: this.#corrupter });
+    await (fault.isCorruption && cluster.random.chance(0.4) ? this.#asLastWitness(node, begin) : begin());
   }
 
   /**
    * Damage loses an entry only if the member then forms a quorum with members that lack the entry. Chance seldom does
    * that.
    */
-  async #asLastWitness(node: SimulatedNode, damage: () => unknown): Promise<void> {
+  async #asLastWitness(node: SimulatedNode, corrupt: () => unknown): Promise<void> {
     const cluster = this.#cluster;
     const { held } = this.#supervisor;
     const witnesses = cluster.random.shuffle(cluster.nodes.filter((other) => other !== node));
@@ -320,16 +320,16 @@ export class Script {
     lagging.forEach(this.#holdDown);
     const { sentCount } = this.load;
     const endMs = cluster.nowMs + WITNESS_MS;
-    await cluster.until(() => this.load.answeredIndex >= sentCount || cluster.nowMs > endMs);
+    await cluster.until(() => this.load.completedIndex >= sentCount || cluster.nowMs > endMs);
     this.#rememberFiles();
     await cluster.advance(this.load.burst());
     witnesses.forEach(this.#holdDown);
-    await damage();
+    await corrupt();
     await cluster.advance(REBOOT_MS);
     for (const other of [node, ...lagging]) {
       held.delete(other);
     }
-    this.#damaged.set(node, node.service);
+    this.#corrupt.set(node, node.service);
     this.#count('last witness');
     await cluster.advance(WITNESS_MS);
   }
@@ -342,7 +342,7 @@ export class Script {
   #rememberFiles(): void {
     const { faults } = this.#plan;
     for (const node of faults.includes('older-copy') || faults.includes('lost-write') ? this.#cluster.nodes : []) {
-      this.#vandal.remember(node);
+      this.#corrupter.remember(node);
     }
   }
 
@@ -375,7 +375,7 @@ export class Script {
     cluster.note('all faults have ended');
     await this.#expectService('service after the faults');
     await this.#awaitReplacement();
-    const index = this.load.answeredIndex;
+    const index = this.load.completedIndex;
     await this.#expect('all members to be ready', () =>
       nodes.every(
         (node) =>
@@ -384,9 +384,9 @@ export class Script {
           node.leadershipTermId === cluster.leader?.leadershipTermId,
       ),
     );
-    for (const [node, service] of this.#damaged) {
+    for (const [node, service] of this.#corrupt) {
       if (node.service !== service) {
-        this.#damaged.delete(node);
+        this.#corrupt.delete(node);
       }
     }
   }
@@ -409,7 +409,7 @@ export class Script {
 
   #expectService(what: string): Promise<void> {
     const index = this.load.sentCount;
-    return this.#expect(what, () => this.load.answeredIndex >= index);
+    return this.#expect(what, () => this.load.completedIndex >= index);
   }
 
   async #expect(what: string, condition: () => boolean): Promise<void> {

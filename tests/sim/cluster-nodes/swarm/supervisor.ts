@@ -6,7 +6,7 @@ const CHECK_INTERVAL_MS = 250;
 const RESTART_DELAY_MS = 2000;
 /** Errors that no fault explains: programming errors, and alarms about divergence. */
 const FORBIDDEN = /^(AssertionError|TypeError|ReferenceError)|diverged/;
-const REFUSAL = 'the leader lacks committed entries';
+const REJECTION = 'the leader lacks committed entries';
 
 export class Supervisor {
   /** Nodes that stay down. */
@@ -15,7 +15,7 @@ export class Supervisor {
   permitsLoss = false;
   readonly #cluster: SimulatedCluster;
   /** Nodes with a fault that may end them. After the fault, only the process that has met it is excused. */
-  readonly #excuses = new Map<SimulatedNode, 'any process' | 'this process'>();
+  readonly #allowedFailures = new Map<SimulatedNode, 'any process' | 'this process'>();
   readonly #startedMs = new Map<SimulatedNode, number>();
   #isOver = false;
 
@@ -23,14 +23,14 @@ export class Supervisor {
     this.#cluster = cluster;
   }
 
-  excuse(node: SimulatedNode): void {
-    this.#excuses.set(node, 'any process');
+  allowFailure(node: SimulatedNode): void {
+    this.#allowedFailures.set(node, 'any process');
   }
 
   onFaultsEnd(node: SimulatedNode): void {
     this.held.delete(node);
-    if (this.#excuses.has(node)) {
-      this.#excuses.set(node, 'this process');
+    if (this.#allowedFailures.has(node)) {
+      this.#allowedFailures.set(node, 'this process');
     }
     this.#start(node);
   }
@@ -55,8 +55,8 @@ export class Supervisor {
   #start(node: SimulatedNode): void {
     if (!node.isRunning) {
       this.#check(node);
-      if (this.#excuses.get(node) === 'this process') {
-        this.#excuses.delete(node);
+      if (this.#allowedFailures.get(node) === 'this process') {
+        this.#allowedFailures.delete(node);
       }
       if (node.disk.files().some((path) => path.endsWith('/removed.txt'))) {
         node.wipeDisk(); // it was removed, and joins again
@@ -68,15 +68,15 @@ export class Supervisor {
 
   #check(node: SimulatedNode): void {
     const errors = node.errors.splice(0);
-    const refusal = errors.find(({ message }) => message.includes(REFUSAL));
-    const forbidden = [...errors, node.failure].find(isForbidden) ?? (this.permitsLoss ? undefined : refusal);
+    const rejection = errors.find(({ message }) => message.includes(REJECTION));
+    const forbidden = [...errors, node.failure].find(isForbidden) ?? (this.permitsLoss ? undefined : rejection);
     if (forbidden !== undefined) {
       throw new Error(`member ${node.id} reports: ${forbidden.stack}`, { cause: forbidden });
     }
-    if (node.failure !== undefined && !this.#excuses.has(node)) {
+    if (node.failure !== undefined && !this.#allowedFailures.has(node)) {
       throw new Error(`member ${node.id} has failed: ${node.failure.message}`, { cause: node.failure });
     }
-    if (refusal !== undefined) {
+    if (rejection !== undefined) {
       node.kill();
     }
   }

@@ -6,9 +6,9 @@ import { type SimulatedCluster, SimulationFailure, simulate } from '@aeron/clust
 import { MemoryPool } from '@aeron/core/internal-testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import type { Properties } from '../../../settings/row.ts';
-import { expectNoVerdict, verdictsOn } from '../../advice/judge.ts';
+import { expectNoVerdict, verdictsOn } from '../../advice/check-output.ts';
 import { Attacker } from '../../attacker.ts';
-import { HOSTILE_PROPERTIES } from '../../hostile/hostile-scene.ts';
+import { HOSTILE_PROPERTIES } from '../../hostile/hostile-fixture.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
 import { createTally } from '../tally-service.ts';
@@ -91,7 +91,7 @@ export class SwarmRun implements SimulatedRun {
     return {
       steps: entryCount,
       virtualMs,
-      messages: load.answers.size,
+      messages: load.responses.size,
       checkedLength: load.sentLength,
       images: 0,
       actions: actions.set('back pressure', load.backPressureCount),

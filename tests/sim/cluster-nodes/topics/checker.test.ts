@@ -48,10 +48,10 @@ function healthyOf(history: History): Handling {
   return handlings.findLast(({ message }) => callOf(history, message).key === 'healthy') as Handling;
 }
 
-function repeatHealthy(history: History, laterMs: number, repeatReason: string | undefined): void {
+function repeatHealthy(history: History, laterMs: number, redeliveryReason: string | undefined): void {
   const first = healthyOf(history);
   const began = { step: 1e9, timeMs: first.began.timeMs + laterMs };
-  consumerOf(history, 'shared').handlings.push({ ...first, began, repeatReason });
+  consumerOf(history, 'shared').handlings.push({ ...first, began, redeliveryReason });
 }
 
 const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: History) => unknown])[] = [
@@ -155,7 +155,7 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
       consumerOf(history, 'shared').handlings.push({
         ...lastOfKey(history)[1],
         message: lastOfKey(history)[0].message,
-        repeatReason: undefined,
+        redeliveryReason: undefined,
       }),
   ],
   ['a healthy key that stands still', 'stalled', /key=healthy/, (history) => delete healthyOf(history).done],
@@ -170,8 +170,12 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
       const [first, second] = lastOfKey(history);
       const at = (step: number) => ({ step: 1e9 + step, timeMs: remainsOf(history).at.timeMs + history.deadlineMs });
       const { done: _, ...failed } = { ...second, program: first.program, began: at(1), failed: at(2) };
-      consumer.refusals.length = 0;
-      consumer.handlings.push({ ...first, began: at(0) }, failed, { ...second, began: at(3), repeatReason: 'order' });
+      consumer.rejections.length = 0;
+      consumer.handlings.push({ ...first, began: at(0) }, failed, {
+        ...second,
+        began: at(3),
+        redeliveryReason: 'order',
+      });
     },
   ],
   [
@@ -213,12 +217,12 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
   [
     'a gap that is announced without a cause',
     'false error',
-    /MESSAGES_GONE/,
+    /MESSAGES_DELETED/,
     (history) =>
       history.errors.push({
         topic: 'endless',
         consumer: 'plain',
-        code: 'MESSAGES_GONE',
+        code: 'MESSAGES_DELETED',
         text: '',
         at: remainsOf(history).at,
       }),

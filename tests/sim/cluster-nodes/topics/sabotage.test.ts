@@ -69,7 +69,9 @@ it('notices a stored message whose call is reported as not applied', () => {
 it('notices a read that leaves a batch out', () => {
   replace(TopicLink.prototype, 'query', async (query, name, input, ...args) => {
     const result: ReadResult = await query(name, input, ...args);
-    return name === 'aeron.read' && result.runs.length > 2 ? { ...result, runs: result.runs.toSpliced(1, 1) } : result;
+    return name === 'aeron.read' && result.batches.length > 2
+      ? { ...result, batches: result.batches.toSpliced(1, 1) }
+      : result;
   });
   return expectFinding(/^gap: .* has not got the next message/m);
 });
@@ -78,7 +80,7 @@ it('notices retention that is not asked for', () => {
   replace(
     Topics.prototype,
     'onProgress',
-    (_, { log }) => log.nextOffset > 100 && log.cut({ ...log.scalars, firstOffset: Math.max(50, log.firstOffset) }),
+    (_, { log }) => log.nextOffset > 100 && log.trim({ ...log.scalars, firstOffset: Math.max(50, log.firstOffset) }),
   );
   return expectFinding(/^lost: the topic lacks/m);
 });

@@ -14,7 +14,7 @@ import { requireCorrect } from '../../../support/topics/checker.ts';
 import type { History, TopicPlan } from '../../../support/topics/history.ts';
 import type { WorkloadClient } from '../../../support/topics/program.ts';
 import { TopicWorkload } from '../../../support/topics/workload.ts';
-import { expectNoVerdict, verdictsOn } from '../../advice/judge.ts';
+import { expectNoVerdict, verdictsOn } from '../../advice/check-output.ts';
 import { Gateways } from '../../gateway/gateways.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
@@ -122,7 +122,7 @@ export class TopicsRun implements SimulatedRun {
       this.world = cluster.world;
       this.history = workload.history;
       script = new TopicsScript(cluster, plan, workload);
-      script.strikeGateways = plan.hasGateways ? () => gateways.strike() : undefined;
+      script.faultGateways = plan.hasGateways ? () => gateways.strike() : undefined;
       return Promise.race([workload.failed, gateways.failed, script.run()]);
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;

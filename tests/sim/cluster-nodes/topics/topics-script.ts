@@ -5,24 +5,24 @@
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { Moment } from '../../../support/topics/history.ts';
 import type { TopicWorkload, WorkloadPlan } from '../../../support/topics/workload.ts';
-import { BACKUP, VAULT } from '../backup/backup-stage.ts';
+import { BACKUP, VAULT } from '../backup/backup-fixture.ts';
 import { forgeSources, type NetworkKind } from '../client-networks.ts';
 import { type Cluster, MemberMachine, runTool } from '../operator/machine.ts';
 import { FAULTS, type Fault, type FaultKind, skewed } from '../swarm/faults.ts';
+import { FileCorrupter } from '../swarm/file-corrupter.ts';
 import { Supervisor } from '../swarm/supervisor.ts';
 import { awaitTrigger } from '../swarm/triggers.ts';
-import { Vandal } from '../swarm/vandal.ts';
 
 /** Several timeouts of 10 s can follow each other: of an image, a request to an archive, a session. */
 const LIVENESS_LIMIT_MS = 60_000;
 /** A backup copies several MiB of log, at one window in two steps. */
 const BACKUP_LIMIT_MS = 120_000;
 const MAX_FAULT_MS = [100, 1000, 4000, 4000, 14_000];
-const CALM_STEP_MS = 48;
+const IDLE_STEP_MS = 48;
 /** The answers of the old members have arrived by then. */
 const RESTORE_PAUSE_MS = 500;
 /** Most damage hits the files of the topics. */
-const DAMAGED_ENDINGS = ['', '.seg.dat', '.seg.dat', '.seg.dat'];
+const CORRUPT_ENDINGS = ['', '.seg.dat', '.seg.dat', '.seg.dat'];
 
 export interface TopicsPlan extends WorkloadPlan {
   readonly nodes: number;
@@ -44,12 +44,12 @@ export class TopicsScript {
   /** How often each thing has happened. */
   readonly actions = new Map<string, number>();
   /** Causes a fault of the gateways. @returns its name. */
-  strikeGateways: (() => string) | undefined;
+  faultGateways: (() => string) | undefined;
   readonly #cluster: SimulatedCluster;
   readonly #plan: TopicsPlan;
   readonly #workload: TopicWorkload;
   readonly #supervisor: Supervisor;
-  readonly #vandal: Vandal;
+  readonly #corrupter: FileCorrupter;
   readonly #voters: readonly SimulatedNode[];
   /** The only voter whose disk may be damaged. A flipped bit can stay unnoticed until the end of the run. */
   readonly #unlucky: SimulatedNode | undefined;
@@ -59,14 +59,14 @@ export class TopicsScript {
     this.#plan = plan;
     this.#workload = workload;
     this.#supervisor = new Supervisor(cluster);
-    this.#vandal = new Vandal(cluster.random.fork(), DAMAGED_ENDINGS);
+    this.#corrupter = new FileCorrupter(cluster.random.fork(), CORRUPT_ENDINGS);
     this.#voters = cluster.nodes.slice(0, plan.nodes);
     const unlucky = cluster.random.chance(0.5) ? cluster.leader : cluster.random.pick(this.#voters);
     this.#unlucky = plan.nodes > 1 ? unlucky : undefined;
   }
 
   async run(): Promise<void> {
-    this.#cluster.setCalmStep(CALM_STEP_MS);
+    this.#cluster.setIdleStep(IDLE_STEP_MS);
     this.#endFaults();
     await this.#workload.start();
     await Promise.all([this.#supervisor.run(), this.#runRounds()]);
@@ -101,7 +101,7 @@ export class TopicsScript {
     const { random, nodes } = cluster;
     const { faults, stepMs } = this.#plan;
     for (const node of faults.includes('older-copy') || faults.includes('lost-write') ? nodes : []) {
-      this.#vandal.remember(node);
+      this.#corrupter.remember(node);
     }
     for (let count = random.nextBetween(1, 3); count > 0; count--) {
       if (random.chance(0.7) && cluster.requestSnapshot()) {
@@ -112,8 +112,8 @@ export class TopicsScript {
       }
       await this.#begin(random.pick(faults), (random.chance(0.4) ? cluster.leader : undefined) ?? random.pick(nodes));
       await cluster.advance(skewed(random, 3000));
-      while (this.strikeGateways !== undefined && random.chance(0.5)) {
-        this.count(this.strikeGateways());
+      while (this.faultGateways !== undefined && random.chance(0.5)) {
+        this.count(this.faultGateways());
         await cluster.advance(skewed(random, 3000));
       }
       if (this.#plan.network !== undefined && random.chance(0.3)) {
@@ -133,18 +133,18 @@ export class TopicsScript {
   async #begin(kind: FaultKind, chosen: SimulatedNode): Promise<void> {
     const cluster = this.#cluster;
     const fault: Fault = FAULTS[kind];
-    const node = fault.isDamage && this.#voters.includes(chosen) ? this.#unlucky : chosen;
+    const node = fault.isCorruption && this.#voters.includes(chosen) ? this.#unlucky : chosen;
     if (node === undefined) {
       return this.#begin('power', chosen);
     }
     if (fault.mayEndNode) {
-      this.#supervisor.excuse(node);
+      this.#supervisor.allowFailure(node);
     }
-    if (fault.isDamage || cluster.random.chance(0.7)) {
+    if (fault.isCorruption || cluster.random.chance(0.7)) {
       this.#supervisor.held.add(node);
     }
     this.count(kind);
-    await fault.begin({ cluster, node, random: cluster.random, vandal: this.#vandal });
+    await fault.begin({ cluster, node, random: cluster.random, corrupter: this.#corrupter });
   }
 
   async #backUp(): Promise<Moment> {

@@ -3,7 +3,7 @@
  * The states of one member as a graph. The rules can't be copied, so each new edge replays the events that led there.
  */
 import type { MemberConfiguration as Configuration } from '@aeron/cluster/consensus/addresses';
-import type { Heard } from '@aeron/cluster/consensus/choose-configuration';
+import type { ReceivedConfiguration } from '@aeron/cluster/consensus/choose-configuration';
 import type { MemberMessage } from '@aeron/cluster/consensus/messages';
 import type { LogEnd } from '@aeron/cluster/consensus/quorum';
 import type { ElectionState } from '@aeron/cluster/consensus/states';
@@ -52,7 +52,7 @@ export class LocalStates {
 
   readonly #memberCount: number;
   readonly #hasSlowSyncs: boolean;
-  readonly #heard = new WeakMap<Configuration, (MemberEvent & Heard)[]>();
+  readonly #heard = new WeakMap<Configuration, (MemberEvent & ReceivedConfiguration)[]>();
 
   constructor(memberCount: number, hasSlowSyncs: boolean) {
     this.#hasSlowSyncs = hasSlowSyncs;
@@ -66,12 +66,12 @@ export class LocalStates {
   }
 
   /** The event by which that member hears of the configuration. */
-  heard(configuration: Configuration, offset: number): MemberEvent & Heard {
+  heard(configuration: Configuration, offset: number): MemberEvent & ReceivedConfiguration {
     const events = cached(this.#heard, configuration, () => []);
-    const info = { type: 'heard', senderId: this.#idAt(0, offset), isCommitted: false, isProven: true };
+    const info = { type: 'heard', senderId: this.#idAt(0, offset), isCommitted: false, isVerified: true };
     events[offset] ??= this.#intern(
       JSON.stringify({ ...info, configuration: this.rotate(configuration, offset) }),
-    ) as MemberEvent & Heard;
+    ) as MemberEvent & ReceivedConfiguration;
     return events[offset];
   }
 
@@ -82,9 +82,9 @@ export class LocalStates {
   }
 
   /** The member after a wipe, once these members have answered it. Undefined if it waits for more answers. */
-  rejoin(answering: readonly LocalState[]): LocalState | undefined {
-    const key = answering.map(({ disk }) => this.start(disk).id).join();
-    const disk = cached(this.#wiped, key, () => diskAfterWipe(answering.map((state) => state.disk)));
+  rejoin(responding: readonly LocalState[]): LocalState | undefined {
+    const key = responding.map(({ disk }) => this.start(disk).id).join();
+    const disk = cached(this.#wiped, key, () => diskAfterWipe(responding.map((state) => state.disk)));
     return disk && this.start(disk);
   }
 

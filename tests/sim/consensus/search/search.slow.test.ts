@@ -4,7 +4,7 @@ import * as addresses from '@aeron/cluster/consensus/addresses';
 import { Member, Votes } from '@aeron/cluster/consensus/member';
 import * as rejoin from '@aeron/cluster/consensus/plan-rejoin';
 import * as roles from '@aeron/cluster/consensus/roles';
-import { forgetEmptyTerms } from '../forget-empty-terms.ts';
+import { removeEmptyTerms } from '../remove-empty-terms.ts';
 import { search } from './search.ts';
 
 afterEach(() => jest.restoreAllMocks());
@@ -25,12 +25,12 @@ it.each(BOUNDS)('finds every state safe: %s', (bounds) => {
 });
 
 it('finds the loss if a vote is no promise', () => {
-  jest.spyOn(Votes.prototype, 'promise').mockImplementation();
+  jest.spyOn(Votes.prototype, 'makeBinding').mockImplementation();
   expect(() => search('all,2,1')).toThrow('without a committed entry');
 });
 
 it('finds the loss if empty terms are forgotten', () => {
-  forgetEmptyTerms();
+  removeEmptyTerms();
   expect(() => search('pairs,4,1')).toThrow('without a committed entry');
 });
 
@@ -42,10 +42,10 @@ it('finds two quorums if a leader changes the members before a quorum has stored
 });
 
 it('finds a member that ends by an undone move, if addresses outlive their change', () => {
-  const { withMovesOf } = addresses;
+  const { mergeAddresses } = addresses;
   jest
-    .spyOn(addresses, 'withMovesOf')
-    .mockImplementation((base, other, id) => withMovesOf(base, { ...other, changeTermId: base.changeTermId }, id));
+    .spyOn(addresses, 'mergeAddresses')
+    .mockImplementation((base, other, id) => mergeAddresses(base, { ...other, changeTermId: base.changeTermId }, id));
   expect(() => search('pairs,3,0,vvv,moves')).toThrow('a member ends');
 });
 
@@ -64,7 +64,7 @@ it('finds two leaders if a wiped member does not learn in which term it may have
 });
 
 it('finds a commit without a quorum if learners count', () => {
-  const { Progress } = roles;
-  jest.spyOn(roles, 'Progress').mockImplementation((memberId) => new Progress(memberId, true));
+  const { FollowerProgress } = roles;
+  jest.spyOn(roles, 'FollowerProgress').mockImplementation((memberId) => new FollowerProgress(memberId, true));
   expect(() => search('pairs,1,1,vvl')).toThrow('on no quorum of voters');
 });

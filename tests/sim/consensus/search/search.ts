@@ -172,8 +172,8 @@ class Search {
       return;
     }
     const others = world.members.filter((_, otherId) => otherId !== id);
-    for (const answering of [others, ...others.map((other) => [other])]) {
-      const state = this.#local.rejoin(answering);
+    for (const responding of [others, ...others.map((other) => [other])]) {
+      const state = this.#local.rejoin(responding);
       if (state !== undefined) {
         this.#visit({ ...change(world, id, state, 'wipe'), hasLostDisk: true });
       }

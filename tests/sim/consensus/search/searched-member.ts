@@ -4,8 +4,12 @@
  * Each member calls itself 0, and the next ones in the ring 1, 2 and so on. So all share one graph of local states.
  */
 import type { MemberConfiguration } from '@aeron/cluster/consensus/addresses';
-import { withMovesOf } from '@aeron/cluster/consensus/addresses';
-import { type Choice, chooseConfiguration, type Heard } from '@aeron/cluster/consensus/choose-configuration';
+import { mergeAddresses } from '@aeron/cluster/consensus/addresses';
+import {
+  type ConfigurationDecision,
+  chooseConfiguration,
+  type ReceivedConfiguration,
+} from '@aeron/cluster/consensus/choose-configuration';
 import type { Configuration } from '@aeron/cluster/consensus/configuration';
 import { ConsensusRules } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect, Send } from '@aeron/cluster/consensus/effects';
@@ -31,7 +35,7 @@ export type MemberEvent =
   /** A member gets a message only if its configuration is from the same change as that of the sender. */
   | (MemberMessage & { readonly changeTermId?: number | undefined })
   | LogAppended
-  | (Heard & { readonly type: 'heard' })
+  | (ReceivedConfiguration & { readonly type: 'heard' })
   /** Removes a voter, or promotes a learner. */
   | { readonly type: 'change'; readonly memberId: number }
   /** Gives a member another address, at which it does not run. */
@@ -60,7 +64,11 @@ const TICK = { type: 'tick' } as const;
 export const HOME = 'home';
 
 /** What the member 0 with this disk makes of the configuration of another one. */
-export function choiceOf({ configuration, terms }: Disk, commitPosition: number, heard: Heard): Choice {
+export function choiceOf(
+  { configuration, terms }: Disk,
+  commitPosition: number,
+  heard: ReceivedConfiguration,
+): ConfigurationDecision {
   const committedTermId = terms.findLast((term) => term.termBaseLogPosition < commitPosition)?.leadershipTermId ?? -1;
   const isAt = (endpoints: string): boolean => endpoints === HOME;
   const own = { memberId: 0, configuration: configuration as MemberConfiguration, committedTermId, isAt };
@@ -71,8 +79,8 @@ export function choiceOf({ configuration, terms }: Disk, commitPosition: number,
  * The disk with which a wiped member starts, after the members with these disks have answered its recovery probe. It
  * has heard no leader, and has waited as long as it likes. Undefined if it waits for more answers.
  */
-export function diskAfterWipe(answering: readonly Disk[]): Disk | undefined {
-  const disks = answering.map(({ candidateTermId, entries, isRejoining, terms }) => {
+export function diskAfterWipe(responding: readonly Disk[]): Disk | undefined {
+  const disks = responding.map(({ candidateTermId, entries, isRejoining, terms }) => {
     const logLeadershipTermId = terms.at(-1)?.leadershipTermId ?? -1;
     return {
       candidateTermId: Math.max(candidateTermId, logLeadershipTermId),
@@ -85,7 +93,7 @@ export function diskAfterWipe(answering: readonly Disk[]): Disk | undefined {
     };
   });
   const waitedMs = Number.POSITIVE_INFINITY;
-  const plan = planRejoin(SETTINGS, { disks, waitedMs, leadershipTermId: -1, hasJavaMember: false });
+  const plan = planRejoin(SETTINGS, { probeReplies: disks, waitedMs, leadershipTermId: -1, hasJavaMember: false });
   return plan && { candidateTermId: plan.candidateTermId, terms: [], entries: '', isRejoining: plan.isRejoining };
 }
 
@@ -150,7 +158,7 @@ export class SearchedMember {
     }
     this.#reportProgress();
     const supporters = this.member.peers.voters.filter(({ vote }) => vote === true);
-    this.member.peers.forgetElection(); // only votes count, and a leader answers each canvass at once
+    this.member.peers.resetElection(); // only votes count, and a leader answers each canvass at once
     for (const peer of supporters) {
       peer.vote = true;
     }
@@ -182,7 +190,7 @@ export class SearchedMember {
     const old = this.disk.configuration as MemberConfiguration;
     if (old.members.some(({ id, moveCount }) => id === memberId && moveCount === 0)) {
       const members = old.members.map((each) =>
-        each.id === memberId ? { ...each, endpoints: 'away', moveCount: 1 } : each,
+        each.id === memberId ? { ...each, endpoints: 'unavailable', moveCount: 1 } : each,
       );
       const { leadershipTermId } = this.member;
       this.#step({ type: 'changeMembers', configuration: { ...old, members }, leadershipTermId, logPosition: 0 });
@@ -190,13 +198,13 @@ export class SearchedMember {
   }
 
   /** A member that would end goes on here, which allows more than can happen. The search checks each such end. */
-  #hear(heard: Heard): void {
+  #hear(heard: ReceivedConfiguration): void {
     const { action, configuration } = choiceOf(this.disk, this.member.log.quorumPosition, heard);
     if (action === 'fork') {
       throw new Error('a member asks for a repair, though no disk has gone back');
     }
     if (action === 'adopt') {
-      this.#step({ type: 'configurationHeard', configuration });
+      this.#step({ type: 'configurationReceived', configuration });
     } else if (action === 'keep' && JSON.stringify(configuration) !== JSON.stringify(this.disk.configuration)) {
       this.#write({ configuration });
     }
@@ -216,7 +224,7 @@ export class SearchedMember {
         syncMs: this.member.backoff.syncMs,
         intervalMs: 0,
         diskLevel: 0,
-        hasHeardClient: false,
+        hasClientContact: false,
         hasSnapshotAdvanced: false,
         publishedPosition: 0,
         receivesLiveLog: true,
@@ -225,8 +233,8 @@ export class SearchedMember {
   }
 
   #step(input: Input): void {
-    for (const answer of this.#rules.step(this.#nowMs, input).flatMap((effect) => this.#carryOut(effect))) {
-      this.#step(answer);
+    for (const response of this.#rules.step(this.#nowMs, input).flatMap((effect) => this.#carryOut(effect))) {
+      this.#step(response);
     }
   }
 
@@ -234,7 +242,7 @@ export class SearchedMember {
     const { configuration, entries, terms } = this.disk;
     // As `CurrentMembership.store` does it.
     const stored = (next: Configuration | undefined): MemberConfiguration | undefined =>
-      configuration && withMovesOf((next ?? configuration) as MemberConfiguration, configuration, 0);
+      configuration && mergeAddresses((next ?? configuration) as MemberConfiguration, configuration, 0);
     switch (effect.type) {
       case 'send':
         this.sent.push({ ...effect, changeTermId: this.disk.configuration?.changeTermId });

@@ -5,7 +5,7 @@
  */
 import type { Member, Votes } from '@aeron/cluster/consensus/member';
 import type { Peer, Peers } from '@aeron/cluster/consensus/peers';
-import type { Elector, Follower, Leader, Progress } from '@aeron/cluster/consensus/roles';
+import type { Elector, Follower, FollowerProgress, Leader } from '@aeron/cluster/consensus/roles';
 
 /** For each field, what it adds to the key, or the reason why it adds nothing. A private field has no `#` here. */
 type Fields<Owner> = Readonly<Record<string, string | ((owner: Owner, member: Member) => unknown)>>;
@@ -38,7 +38,7 @@ const MEMBER: Fields<Member> = {
 const VOTES: Fields<Votes> = {
   termId: ({ termId }) => termId,
   memberId: ({ memberId }) => memberId,
-  promisedTermId: ({ promisedTermId }) => promisedTermId,
+  bindingTermId: ({ bindingTermId }) => bindingTermId,
   latestTermId: ({ latestTermId }) => latestTermId,
   effects: WITHIN_EVENT,
 };
@@ -62,14 +62,14 @@ const PEER: Fields<Peer> = {
   log: 'The search clears it after each event, and gives a candidate any pre-vote that it wants.',
   memberId: CONFIGURED,
   isJava: JAVA,
-  lastHeardMs: TIMING,
+  lastContactMs: TIMING,
 };
 
 const ELECTOR: Fields<Elector> = {
   name: ({ name }) => name,
-  ...excuse(TIMING, 'sinceMs', 'randomDelayMs', 'departedLeaderId'),
+  ...excuse(TIMING, 'sinceMs', 'randomDelayMs', 'stoppedLeaderId'),
   skipped: JAVA,
-  refusal: 'A refusal fails the search.',
+  rejection: 'A refusal fails the search.',
 };
 
 const FOLLOWER: Fields<Follower> = {
@@ -81,7 +81,7 @@ const FOLLOWER: Fields<Follower> = {
   leaderPosition: ({ leaderPosition }, { electionState }) => electionState !== 'CLOSED' && leaderPosition,
   mergePosition: ({ mergePosition }, { electionState }) => electionState !== 'CLOSED' && mergePosition,
   isReplaying: WITHIN_EVENT,
-  ...excuse(CONSTANT, 'catchupEndpoint', 'hasHeardClient'),
+  ...excuse(CONSTANT, 'catchupEndpoint', 'hasClientContact'),
 };
 
 const LEADER: Fields<Leader> = {
@@ -92,14 +92,14 @@ const LEADER: Fields<Leader> = {
   pendingTransfer: ({ pendingTransfer }) => pendingTransfer?.configuration,
   voters: CONFIGURED,
   ...excuse(REPORTING, 'isStartup', 'reportedCommitPosition'),
-  ...excuse(TIMING, 'diskRace', 'missedClients', 'transferAtMs'),
+  ...excuse(TIMING, 'diskLatency', 'clientIsolation', 'transferAtMs'),
   ...excuse(WITHIN_EVENT, 'logSessionId', 'isReplaying', 'isAppendingTerm'),
 };
 
-const PROGRESS: Fields<Progress> = {
+const PROGRESS: Fields<FollowerProgress> = {
   // Once the term is committed, a position below the commit position can commit nothing.
-  confirmedPosition: ({ confirmedPosition }, { electionState, log }) =>
-    Math.max(confirmedPosition, electionState === 'CLOSED' ? log.quorumPosition : -1),
+  ackedPosition: ({ ackedPosition }, { electionState, log }) =>
+    Math.max(ackedPosition, electionState === 'CLOSED' ? log.quorumPosition : -1),
   ...excuse(CONFIGURED, 'memberId', 'isVoter'),
   ...excuse(TIMING, 'reportedPosition', 'hasJoined', 'isDegraded', 'diskLevel', 'isBusy'),
   ...excuse(TRANSPORT, 'isCatchingUp', 'announcedPosition', 'catchup'),

@@ -88,7 +88,7 @@ export const positionReport = message(
   {
     position: i64.at(16).about('The recorded or the durable position, as was asked for.'),
     stopPosition: i64.at(24).about('-1: the recording is active.'),
-    cutCount: i32.at(32).about('How often the recording has lost its end since the archive started.'),
+    truncationCount: i32.at(32).about('How often the recording has lost its end since the archive started.'),
     sessionId: i32.at(36).about('The publication that was recorded last.'),
   },
   { doc: 'The whole answer to an AwaitPositionRequest. All fields are of the same moment.' },
@@ -123,27 +123,27 @@ export const verifyRecordingRequest = message(
   RECORDING,
   { position: i64.at(24).about('Where a frame begins.') },
   {
-    doc: 'Verifies a part of a recording. Answered by a RecordingDamage if there is any, then OK with the next position or -1.',
+    doc: 'Verifies a part of a recording. Answered by a RecordingCorruption if there is any, then OK with the next position or -1.',
   },
 );
 
-export const listDamageRequest = message(
+export const listCorruptionRequest = message(
   archive,
   1112,
-  'ListDamageRequest',
+  'ListCorruptionRequest',
   SESSION,
   { maxCount: i32.at(16) },
-  { doc: 'Answered by a RecordingDamage for each recording that is known to be damaged, then OK.' },
+  { doc: 'Answered by a RecordingCorruption for each recording that is known to be damaged, then OK.' },
 );
 
-export const recordingDamage = message(
+export const recordingCorruption = message(
   archive,
   1113,
-  'RecordingDamage',
+  'RecordingCorruption',
   RECORDING,
   {
     intactPosition: i64.at(24).about('The first frame that is known to be damaged.'),
-    confirmedPosition: i64.at(32).about('Nothing beyond it was ever confirmed. -1: unknown.'),
+    ackedPosition: i64.at(32).about('Nothing beyond it was ever confirmed. -1: unknown.'),
     reason: ascii,
   },
   { doc: 'Confirmed data of a recording that is not intact any more.' },

@@ -18,14 +18,14 @@ export const serviceDigest = message(
     appVersion: i32.at(24),
     entryHash: i32.at(28),
     actionHash: i32.at(32).about('Of timers, messages to the log, and failed callbacks.'),
-    answerHash: i32.at(36).about('Of messages to clients, and closed sessions.'),
+    responseHash: i32.at(36).about('Of messages to clients, and closed sessions.'),
     roleHash: i32.at(40).about('Of the entries that the member has applied as leader.'),
     snapshotHash: i32.at(44),
     hasSnapshot: boolean32.at(48),
-    knowsRole: boolean32.at(52).about('The service has learnt the role of its member.'),
-    knowsMemberId: boolean32.at(56),
+    usesRole: boolean32.at(52).about('The service has learnt the role of its member.'),
+    usesMemberId: boolean32.at(56),
     isRebuilding: boolean32.at(60).about('The sender was outvoted, and has not been confirmed since.'),
-    isAnswer: boolean32.at(64).about('An answer is not answered.'),
+    isResponse: boolean32.at(64).about('An answer is not answered.'),
   },
   { doc: 'Hashes of what a service has done. It sends them to its consensus module, and that to the other members.' },
 );
@@ -38,10 +38,10 @@ export const noServiceDigest = message(
   { doc: 'Answers a ServiceDigest: the member has none for this position, and will have none.' },
 );
 
-export const releaseAnswers = message(
+export const releaseResponses = message(
   cluster,
   1132,
-  'ReleaseAnswers',
+  'ReleaseResponses',
   { logPosition: i64.at(0), serviceId: i32.at(8) },
   { doc: 'From the leading module to a service: no majority is against what it has done up to this position.' },
 );

@@ -25,10 +25,10 @@ export const leadershipTransfer = message(
   { doc: 'The leader ends its term and names a transferee.' },
 );
 
-export const diskQuery = message(
+export const logStateQuery = message(
   cluster,
   1001,
-  'DiskQuery',
+  'LogStateQuery',
   {
     correlationId: CORRELATION_ID.at(0),
     memberId: SENDER.at(8),
@@ -37,10 +37,10 @@ export const diskQuery = message(
   { doc: 'A member asks another one what it has on its disk.' },
 );
 
-export const diskReport = message(
+export const logStateReport = message(
   cluster,
   1002,
-  'DiskReport',
+  'LogStateReport',
   {
     correlationId: CORRELATION_ID.at(0),
     candidateTermId: i64.at(8).about('Latest term in which the sender has voted or taken part.'),
@@ -65,7 +65,7 @@ export const diskReport = message(
       diskId: i64.at(0).about('A disk that has begun the incarnation of the sender from that backup.'),
     }),
   },
-  { doc: 'Answers a DiskQuery. The snapshots are complete sets, from old to new.' },
+  { doc: 'Answers a LogStateQuery. The snapshots are complete sets, from old to new.' },
 );
 
 export const transferLeadershipRequest = message(
@@ -104,10 +104,10 @@ export const servicePosition = message(
   { doc: 'A service has applied the log up to here. The first one comes before its first acknowledgement.' },
 );
 
-export const moduleGreeting = message(
+export const moduleHello = message(
   cluster,
   1007,
-  'ModuleGreeting',
+  'ModuleHello',
   {
     incarnationId: INCARNATION_ID.at(0),
     memberId: SENDER.at(8),
@@ -169,10 +169,10 @@ export const rewriteRequest = message(
   { doc: 'No other member has delivered a damaged block. The member restarts if its log can write it again.' },
 );
 
-export const rewriteRefusal = message(
+export const rewriteRejection = message(
   cluster,
   1179,
-  'RewriteRefusal',
+  'RewriteRejection',
   { serviceId: i32.at(0), name: ascii.about('Of the file.') },
   { doc: 'The damage of a RewriteRequest is older than the log that the member keeps.' },
 );

@@ -106,7 +106,7 @@ export const serviceCosts = message(
     sessions: group({
       clusterSessionId: i64.at(0),
       durationNs: i64.at(8),
-      refusedLength: i64.at(16).about('Bytes of the log that the service has refused as invalid.'),
+      rejectedLength: i64.at(16).about('Bytes of the log that the service has refused as invalid.'),
     }),
   },
   { doc: 'What the messages and queries of each session have cost a service since its last report.' },
@@ -120,10 +120,10 @@ export const costsRequest = message(
   { doc: 'A message waits for admission. So the services send their next ServiceCosts as soon as they have any.' },
 );
 
-export const callPrice = message(
+export const callCost = message(
   cluster,
   1152,
-  'CallPrice',
+  'CallCost',
   { durationNs: i64.at(0), kind: i32.at(8).about('A hash of the name of the call.') },
   { doc: 'What a command or a query of a typed service has cost lately.' },
 );

@@ -14,7 +14,7 @@ const OF_CONNECTION = {
 
 export const relayCode = enumeration(
   'RelayCode',
-  { OPENED: 0, REFUSED: 1, FULL: 2, CLOSED: 3, HELD: 4, RELEASED: 5 },
+  { OPENED: 0, REJECTED: 1, FULL: 2, CLOSED: 3, HELD: 4, RELEASED: 5 },
   'What has happened to a relayed session. From HELD until RELEASED, the gateway sends nothing for the caller.',
 );
 

@@ -9,8 +9,8 @@ import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level
 import type { SettingsOptions } from '@aeron/core/internal';
 import { Expect } from '@aeron/core/internal';
 import { type ArchiveClientSettings, archiveClientSettings } from './archive-client-settings.ts';
-import { type ControlChannels, controlChannels, unansweredEndpoint } from './control-channels.ts';
-import { findOwnAddress } from './own-address.ts';
+import { type ControlChannels, controlChannels, endpointWithoutResponseChannel } from './control-channels.ts';
+import { findLocalAddress } from './local-address.ts';
 
 const CONNECT_OPTIONS = { signal: Expect.signal };
 
@@ -32,7 +32,7 @@ export function resolveArchiveClientOptions(options: ArchiveClientOptions): Arch
 }
 
 /** As `resolveArchiveClientOptions`, for the options of a `connect`, which also have a signal. */
-export function resolveConnecting(options: ArchiveClientOptions): ArchiveClientConfig {
+export function resolveArchiveConnect(options: ArchiveClientOptions): ArchiveClientConfig {
   return withChannels(resolveConnectOptions('archive', archiveClientSettings, options, CONNECT_OPTIONS));
 }
 
@@ -40,14 +40,14 @@ function withChannels(config: ConnectConfig<ArchiveClientSettings>): ArchiveClie
   return Object.freeze({ ...config, channels: controlChannels(config.settings) });
 }
 
-/** As `resolveConnecting`. It also finds a response channel for an archive on another machine. */
-export async function resolveWithOwnAddress(
+/** As `resolveArchiveConnect`. It also finds a response channel for an archive on another machine. */
+export async function resolveWithLocalAddress(
   options: ArchiveClientOptions & { readonly signal?: AbortSignal | undefined },
 ): Promise<ArchiveClientConfig> {
   const config = resolveConnectOptions('archive', archiveClientSettings, options, CONNECT_OPTIONS);
   const { signal } = options;
-  const endpoint = unansweredEndpoint(config.settings);
-  const address = endpoint === undefined ? undefined : await findOwnAddress(config.platform, endpoint, signal);
+  const endpoint = endpointWithoutResponseChannel(config.settings);
+  const address = endpoint === undefined ? undefined : await findLocalAddress(config.platform, endpoint, signal);
   const found = address !== undefined && { controlResponseChannel: `aeron:udp?endpoint=${address}:0` };
   return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...found }) });
 }

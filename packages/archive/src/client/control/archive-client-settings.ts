@@ -61,7 +61,7 @@ export const archiveClientSettings = settingsTable(
     reconnectTimeoutNs: duration({
       property: 'aeron.archive.client.reconnect.timeout',
       default: '30s',
-      doc: 'How long loops over messages, and calls without a timeout, wait for an archive or a media driver that has gone. Then they fail. `extendRecording` waits as long for its recording to stop. A publication with `resume` survives each outage that is shorter.',
+      doc: 'How long loops over messages, and calls without a timeout, wait for an archive or a media driver that has gone. Then they fail. `extendRecording` waits as long for its recording to stop. A publication with `autoRecover` survives each outage that is shorter.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',

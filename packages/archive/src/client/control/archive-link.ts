@@ -18,15 +18,15 @@ import type { ArchiveSession } from './archive-session.ts';
 import { AsyncConnect } from './async-connect.ts';
 
 /** After this much silence, the link sends a probe request. By default an archive pings its clients once a second. */
-const SILENCE_NS = 1_250_000_000;
+const IDLE_PROBE_NS = 1_250_000_000;
 /** How long the link waits for the answer to its probe request before it opens a second session. */
-const ANSWER_NS = 250_000_000;
+const PROBE_TIMEOUT_NS = 250_000_000;
 /**
  * How long the first attempt to reconnect waits for the answer to its connect request. Each further attempt waits twice
  * as long. The wait is short because the media driver of an archive that is shutting down may accept a connect request
  * that is never answered.
  */
-const FIRST_PATIENCE_NS = 1_000_000_000;
+const INITIAL_CONNECT_TIMEOUT_NS = 1_000_000_000;
 
 export interface ArchiveLinkListener {
   /** A session is open. Called before it is polled. */
@@ -46,10 +46,10 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
    */
   readonly #isOverNetwork: boolean;
   /** When the archive last sent something to the session. */
-  #heardNs = 0;
+  #lastContactNs = 0;
   /** When the link sent a probe request to the silent archive; Infinity if it has sent none. */
-  #askedNs = Number.POSITIVE_INFINITY;
-  #patienceNs = Number.POSITIVE_INFINITY;
+  #probeSentNs = Number.POSITIVE_INFINITY;
+  #connectTimeoutNs = Number.POSITIVE_INFINITY;
   #isClosed = false;
 
   constructor(aeron: Aeron, config: ArchiveClientConfig, listener: ArchiveLinkListener) {
@@ -71,8 +71,8 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     if (session === undefined || !this.#isOverNetwork) {
       return session?.nextPollNs ?? this.nextConnectNs;
     }
-    const isSilent = this.#askedNs !== Number.POSITIVE_INFINITY;
-    return isSilent ? RETRY_SOON : Math.min(session.nextPollNs, this.#heardNs + SILENCE_NS);
+    const isUnresponsive = this.#probeSentNs !== Number.POSITIVE_INFINITY;
+    return isUnresponsive ? RETRY_SOON : Math.min(session.nextPollNs, this.#lastContactNs + IDLE_PROBE_NS);
   }
 
   /** Polls the session, or connects. @returns the work count. */
@@ -83,7 +83,9 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     if (this.#session?.state === 'CONNECTED') {
       const session = this.#session;
       const workCount = session.poll();
-      return this.#isOverNetwork && session.state === 'CONNECTED' ? workCount + this.#watchSilence(session) : workCount;
+      return this.#isOverNetwork && session.state === 'CONNECTED'
+        ? workCount + this.#checkLiveness(session)
+        : workCount;
     }
     if (this.#session !== undefined) {
       this.lostAtNs = this.#config.platform.clock.nanoTime();
@@ -99,8 +101,8 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     this.#session?.close();
   }
 
-  protected beginAttempt(): AsyncConnect {
-    return new AsyncConnect(this.aeron, this.#config, this.#patienceNs);
+  protected startAttempt(): AsyncConnect {
+    return new AsyncConnect(this.aeron, this.#config, this.#connectTimeoutNs);
   }
 
   protected onOpened(session: ArchiveSession): void {
@@ -112,26 +114,26 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
       return;
     }
     this.#session = session;
-    this.#noteHeard(session);
-    this.#patienceNs = this.#isOverNetwork ? FIRST_PATIENCE_NS : Number.POSITIVE_INFINITY;
+    this.#recordContact(session);
+    this.#connectTimeoutNs = this.#isOverNetwork ? INITIAL_CONNECT_TIMEOUT_NS : Number.POSITIVE_INFINITY;
     this.lostAtNs = Number.POSITIVE_INFINITY;
     this.#listener.onConnected?.(session);
   }
 
   protected onAttemptFailed(error: Error): void {
-    this.#patienceNs *= 2;
+    this.#connectTimeoutNs *= 2;
     this.#listener.onConnectError(error);
   }
 
   /** @returns the work count. */
-  #watchSilence(session: ArchiveSession): number {
+  #checkLiveness(session: ArchiveSession): number {
     const nowNs = this.#config.platform.clock.nanoTime();
-    if (session.heardNs !== this.#heardNs) {
-      this.#noteHeard(session);
+    if (session.lastContactNs !== this.#lastContactNs) {
+      this.#recordContact(session);
       this.cancelAttempt();
-    } else if (nowNs >= this.#askedNs + ANSWER_NS) {
+    } else if (nowNs >= this.#probeSentNs + PROBE_TIMEOUT_NS) {
       return this.connect();
-    } else if (this.#askedNs === Number.POSITIVE_INFINITY && nowNs >= this.#heardNs + SILENCE_NS) {
+    } else if (this.#probeSentNs === Number.POSITIVE_INFINITY && nowNs >= this.#lastContactNs + IDLE_PROBE_NS) {
       // The archive may just be configured to ping less often, so send a probe request. Any answer shows that the
       // archive still has the session. The oldest archives don't know `ArchiveIdRequest`, so they get
       // `StopPositionRequest` instead.
@@ -140,13 +142,13 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
       } else {
         session.abandon(session.request('ArchiveIdRequest', {})); // a pending request would keep the process alive
       }
-      this.#askedNs = nowNs;
+      this.#probeSentNs = nowNs;
     }
     return 0;
   }
 
-  #noteHeard({ heardNs }: ArchiveSession): void {
-    this.#heardNs = heardNs;
-    this.#askedNs = Number.POSITIVE_INFINITY;
+  #recordContact({ lastContactNs }: ArchiveSession): void {
+    this.#lastContactNs = lastContactNs;
+    this.#probeSentNs = Number.POSITIVE_INFINITY;
   }
 }

@@ -13,7 +13,7 @@ import { AeronError, checkArgument, checkOptions, type Duration, Expect, INT32_M
 import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 import { checkNewRequest } from './archive-proxy.ts';
-import type { ArchiveRequest, RequestFollower } from './archive-request.ts';
+import type { ArchiveRequest, RequestObserver } from './archive-request.ts';
 import type { DescriptorOf } from './listing-requests.ts';
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './recording-descriptor.ts';
 import { REPLICATION_PARAMS, type ReplicationParams, replicationFields } from './replay-params.ts';
@@ -39,7 +39,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   abstract request<Name extends ArchiveRequestName>(
     name: Name,
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
-    options?: ArchiveWaitOptions & RequestFollower,
+    options?: ArchiveWaitOptions & RequestObserver,
   ): Promise<ArchiveRequest<DescriptorOf<Name>>>;
 
   /**
@@ -65,7 +65,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   tryStopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<boolean>;
   tryStopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<boolean>;
   async tryStopRecording(...given: StopRecordingArguments): Promise<boolean> {
-    return await succeedsUnless('UNKNOWN_SUBSCRIPTION', this.#stopRecording(given));
+    return await falseOnErrorCode('UNKNOWN_SUBSCRIPTION', this.#stopRecording(given));
   }
 
   /** Stops an active recording. @returns false if it was not active. @throws ArchiveError UNKNOWN_RECORDING. */
@@ -93,7 +93,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     recordCount: number,
     options?: ArchiveWaitOptions,
   ): Promise<RecordingDescriptor[]> {
-    const fields = { fromRecordingId, recordCount: countOf('recordCount', recordCount) };
+    const fields = { fromRecordingId, recordCount: clampCount('recordCount', recordCount) };
     return (await this.request('ListRecordingsRequest', fields, options)).descriptors;
   }
 
@@ -107,7 +107,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   ): Promise<RecordingDescriptor[]> {
     const fields = {
       fromRecordingId,
-      recordCount: countOf('recordCount', recordCount),
+      recordCount: clampCount('recordCount', recordCount),
       channel: channelFragment,
       streamId,
     };
@@ -135,7 +135,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   ): Promise<RecordingSubscriptionDescriptor[]> {
     const fields = {
       pseudoIndex,
-      subscriptionCount: countOf('subscriptionCount', subscriptionCount),
+      subscriptionCount: clampCount('subscriptionCount', subscriptionCount),
       channel: channelFragment,
       streamId: streamId === undefined ? 0 : streamId,
       applyStreamId: streamId !== undefined,
@@ -332,7 +332,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
 
   /** Like `stopReplication`. @returns false if the replication had already ended. @throws as `request`. */
   async tryStopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<boolean> {
-    return await succeedsUnless('UNKNOWN_REPLICATION', this.stopReplication(replicationId, options));
+    return await falseOnErrorCode('UNKNOWN_REPLICATION', this.stopReplication(replicationId, options));
   }
 
   /**
@@ -346,11 +346,11 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     options?: ArchiveWaitOptions,
   ): Promise<number> {
     checkNewRequest(name, fields);
-    const answer = this.request(name, fields, options);
+    const response = this.request(name, fields, options);
     const next = this.request('ArchiveIdRequest', {}, options).then(() => {
       throw new AeronError('ARCHIVE', `this request needs an archive of @aeron/archive: ${name}`);
     });
-    return (await Promise.race([answer, next])).relevantId;
+    return (await Promise.race([response, next])).relevantId;
   }
 
   async #stopRecording([target, second, third]: StopRecordingArguments): Promise<unknown> {
@@ -373,12 +373,12 @@ type StopRecordingArguments = [
 ];
 
 /** A request holds 32 bits, and no archive has more recordings than that. */
-function countOf(name: string, count: number): number {
+function clampCount(name: string, count: number): number {
   checkArgument(name, count, Expect.limit(0));
   return Math.min(count, INT32_MAX);
 }
 
-async function succeedsUnless(errorCode: ArchiveErrorCode, operation: Promise<unknown>): Promise<boolean> {
+async function falseOnErrorCode(errorCode: ArchiveErrorCode, operation: Promise<unknown>): Promise<boolean> {
   try {
     await operation;
     return true;

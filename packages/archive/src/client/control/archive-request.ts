@@ -10,23 +10,23 @@ import type { RecordingSignalEvent } from './recording-descriptor.ts';
  * Receives the signals and errors that follow a successful request, until `ArchiveSession.abandon` is called with the
  * request.
  */
-export interface RequestFollower {
+export interface RequestObserver {
   /** A recording or replication that the request started has changed its state. */
   readonly onSignal?: ((signal: RecordingSignalEvent) => void) | undefined;
   /** The operation that the request started has failed. */
-  readonly onLaterError?: ((error: ArchiveError) => void) | undefined;
+  readonly onAsyncError?: ((error: ArchiveError) => void) | undefined;
   /** The control session is lost, so no further signal or error will arrive. */
   readonly onDisconnected?: (() => void) | undefined;
 }
 
-export const FOLLOWER_OPTIONS: OptionKinds<RequestFollower> = {
+export const OBSERVER_OPTIONS: OptionKinds<RequestObserver> = {
   onSignal: Expect.function,
-  onLaterError: Expect.function,
+  onAsyncError: Expect.function,
   onDisconnected: Expect.function,
 };
 
 /** The options of a request. */
-export interface ArchiveRequestOptions extends RequestFollower {
+export interface ArchiveRequestOptions extends RequestObserver {
   /** The time to wait for the response. By default it is the message timeout of the client. */
   readonly timeoutNs?: number | undefined;
   /** A proxy that sends this request in place of the session's own proxy. */
@@ -36,7 +36,7 @@ export interface ArchiveRequestOptions extends RequestFollower {
 }
 
 export const SESSION_REQUEST_OPTIONS: OptionKinds<ArchiveRequestOptions> = {
-  ...FOLLOWER_OPTIONS,
+  ...OBSERVER_OPTIONS,
   timeoutNs: Expect.number(0, Number.POSITIVE_INFINITY),
   proxy: Expect.object('an ArchiveProxy', 'offer'),
   onDone: Expect.function,

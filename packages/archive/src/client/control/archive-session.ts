@@ -21,7 +21,7 @@ import {
   type ArchiveErrorCode,
   archiveErrorCode,
 } from '../../common/archive-error.ts';
-import { damageOf } from '../../common/recording-damage.ts';
+import { toCorruption } from '../../common/recording-damage.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 import type { ArchiveClientConfig } from './archive-client-options.ts';
 import type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
@@ -29,13 +29,13 @@ import { ControlStream, checkNewRequest } from './archive-proxy.ts';
 import {
   ArchiveRequest,
   type ArchiveRequestOptions,
-  type RequestFollower,
+  type RequestObserver,
   SESSION_REQUEST_OPTIONS,
 } from './archive-request.ts';
+import { ArchiveRequestQueue } from './archive-request-queue.ts';
+import { emulateForLegacyArchive, requiredVersion } from './legacy-archives.ts';
 import { type DescriptorOf, maxDescriptorCount } from './listing-requests.ts';
-import { neededVersion, settleForOlderArchive } from './older-archives.ts';
-import { PendingRequests } from './pending-requests.ts';
-import { descriptorOf, type RecordingSignalEvent, signalEventOf } from './recording-descriptor.ts';
+import { copyDescriptor, type RecordingSignalEvent, signalEventOf } from './recording-descriptor.ts';
 import { retentionResultOf } from './retention.ts';
 
 /** Receives what the archive sends without being asked. */
@@ -61,17 +61,17 @@ export class ArchiveSession {
   /** Semantic version of the archive's protocol. `AsyncConnect` sets it. */
   archiveVersion = 0;
   readonly #stream: ControlStream;
-  readonly #pending: PendingRequests;
+  readonly #pending: ArchiveRequestQueue;
   /**
    * Maps a replication id to the correlation id of the request that started the replication, if that request has a
    * follower. The signals and late errors of a replication carry only the replication id.
    */
   readonly #replications = new Map<number | bigint, number | bigint>();
   /** Keyed by correlation id. */
-  readonly #followers = new Map<number | bigint, RequestFollower>();
+  readonly #requestObservers = new Map<number | bigint, RequestObserver>();
   #space: StorageSpace | undefined;
   #sharesDriver: boolean | undefined;
-  #heardNs: number;
+  #lastContactNs: number;
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
 
   /**
@@ -84,22 +84,23 @@ export class ArchiveSession {
     { proxy, subscription }: { readonly proxy: ArchiveProxy; readonly subscription: Subscription },
   ) {
     this.aeron = aeron;
-    this.#heardNs = config.platform.clock.nanoTime();
+    this.#lastContactNs = config.platform.clock.nanoTime();
     this.config = config;
     this.proxy = proxy;
     const { messageRetryAttempts = Number.POSITIVE_INFINITY } = config.settings;
-    this.#pending = new PendingRequests(config.platform.clock, messageRetryAttempts);
+    this.#pending = new ArchiveRequestQueue(config.platform.clock, messageRetryAttempts);
     const isOwn = (message: { readonly controlSessionId: number }) =>
       message.controlSessionId === this.controlSessionId;
     this.#stream = new ControlStream(subscription, {
       ControlResponse: (message) => isOwn(message) && this.#onResponse(message),
       RecordingDescriptor: (message) =>
-        isOwn(message) && this.#onDescriptor(message.correlationId, descriptorOf(message)),
+        isOwn(message) && this.#onDescriptor(message.correlationId, copyDescriptor(message)),
       RecordingSubscriptionDescriptor: (message) =>
-        isOwn(message) && this.#onDescriptor(message.correlationId, descriptorOf(message)),
+        isOwn(message) && this.#onDescriptor(message.correlationId, copyDescriptor(message)),
       RetentionResult: (message) =>
         isOwn(message) && this.#onDescriptor(message.correlationId, retentionResultOf(message)),
-      RecordingDamage: (message) => isOwn(message) && this.#onDescriptor(message.correlationId, damageOf(message)),
+      RecordingCorruption: (message) =>
+        isOwn(message) && this.#onDescriptor(message.correlationId, toCorruption(message)),
       FileChunk: (message) =>
         isOwn(message) && this.#onDescriptor(message.correlationId, new Uint8Array(message.payload)),
       PositionReport: (message) => isOwn(message) && this.#onReport(message),
@@ -132,8 +133,8 @@ export class ArchiveSession {
   }
 
   /** @internal When the archive last sent something, such as a ping, by the monotonic clock. */
-  get heardNs(): number {
-    return this.#heardNs;
+  get lastContactNs(): number {
+    return this.#lastContactNs;
   }
 
   /** Whether any request is pending. @internal */
@@ -169,13 +170,13 @@ export class ArchiveSession {
     const request = new ArchiveRequest<DescriptorOf<Name>>(name, correlationId, options.onDone);
     const allFields = { ...fields, correlationId } as unknown as ArchiveRequestFields<Name>;
     const remainingCount = maxDescriptorCount(name, allFields);
-    if ((options.onLaterError ?? options.onSignal ?? options.onDisconnected) !== undefined) {
-      this.#followers.set(correlationId, options);
+    if ((options.onAsyncError ?? options.onSignal ?? options.onDisconnected) !== undefined) {
+      this.#requestObservers.set(correlationId, options);
     }
     if (this.#state !== 'CONNECTED') {
       request.fail(this.#disconnected(request));
-    } else if (this.archiveVersion < neededVersion(name, fields)) {
-      settleForOlderArchive(this, request, fields, options.timeoutNs);
+    } else if (this.archiveVersion < requiredVersion(name, fields)) {
+      emulateForLegacyArchive(this, request, fields, options.timeoutNs);
     } else if (remainingCount === 0) {
       request.succeed(0n); // an archive never answers a request to list zero entries
     } else {
@@ -196,7 +197,7 @@ export class ArchiveSession {
     const { correlationId } = request;
     checkArgument('correlationId', correlationId, Expect.safeInteger);
     this.#pending.remove(correlationId);
-    this.#followers.delete(correlationId);
+    this.#requestObservers.delete(correlationId);
     for (const [replicationId, requestId] of this.#replications) {
       if (requestId === correlationId) {
         this.#replications.delete(replicationId);
@@ -212,7 +213,7 @@ export class ArchiveSession {
     const sentCount = this.#pending.send();
     const fragmentCount = this.#stream.poll();
     if (fragmentCount > 0) {
-      this.#heardNs = this.config.platform.clock.nanoTime();
+      this.#lastContactNs = this.config.platform.clock.nanoTime();
     }
     if (!this.#stream.subscription.isConnected) {
       this.markLost();
@@ -224,7 +225,7 @@ export class ArchiveSession {
   /** @internal The archive no longer has this session. */
   markLost(): void {
     this.#state = 'DISCONNECTED';
-    for (const follower of this.#followers.values()) {
+    for (const follower of this.#requestObservers.values()) {
       follower.onDisconnected?.();
     }
     this.#pending.failAll((request) => this.#disconnected(request));
@@ -246,7 +247,7 @@ export class ArchiveSession {
   }
 
   #onSignal(signal: RecordingSignalEvent): void {
-    this.#followerOf(signal.correlationId)?.onSignal?.(signal);
+    this.#observerFor(signal.correlationId)?.onSignal?.(signal);
     this.listener.onRecordingSignal?.(signal);
   }
 
@@ -264,25 +265,31 @@ export class ArchiveSession {
     const pending = this.#pending.find(correlationId);
     if (pending === undefined) {
       if (code === ControlResponseCode.ERROR) {
-        const error = errorOf(message, archiveErrorCode(message.relevantId), 'a request failed after it had succeeded');
-        (this.#followerOf(correlationId)?.onLaterError ?? this.listener.onError)?.(error);
+        const error = toArchiveError(
+          message,
+          archiveErrorCode(message.relevantId),
+          'a request failed after it had succeeded',
+        );
+        (this.#observerFor(correlationId)?.onAsyncError ?? this.listener.onError)?.(error);
       }
       return; // anything else is ignored, such as a repeated response to the connect request
     }
     const { request, remainingCount } = pending;
     this.#pending.remove(correlationId);
     if (code === ControlResponseCode.OK) {
-      if (request.name.includes('ReplicateRequest') && this.#followers.has(correlationId)) {
+      if (request.name.includes('ReplicateRequest') && this.#requestObservers.has(correlationId)) {
         this.#replications.set(message.relevantId, correlationId);
       }
       request.succeed(message.relevantIdExact);
     } else if (code === ControlResponseCode.ERROR) {
-      request.fail(errorOf(message, archiveErrorCode(message.relevantId), request.operation));
+      request.fail(toArchiveError(message, archiveErrorCode(message.relevantId), request.operation));
     } else if (Number.isFinite(remainingCount)) {
       request.succeed(0n); // the end of a listing that found fewer than were asked for
     } else {
       const isRecording = code === ControlResponseCode.RECORDING_UNKNOWN;
-      request.fail(errorOf(message, isRecording ? 'UNKNOWN_RECORDING' : 'UNKNOWN_SUBSCRIPTION', request.operation));
+      request.fail(
+        toArchiveError(message, isRecording ? 'UNKNOWN_RECORDING' : 'UNKNOWN_SUBSCRIPTION', request.operation),
+      );
     }
   }
 
@@ -296,8 +303,8 @@ export class ArchiveSession {
     }
   }
 
-  #followerOf(id: number | bigint): RequestFollower | undefined {
-    return this.#followers.get(this.#replications.get(id) ?? id);
+  #observerFor(id: number | bigint): RequestObserver | undefined {
+    return this.#requestObservers.get(this.#replications.get(id) ?? id);
   }
 
   #onDescriptor(correlationId: number | bigint, descriptor: unknown): void {
@@ -329,7 +336,11 @@ export class ArchiveSession {
   }
 }
 
-function errorOf(message: ControlResponseFlyweight, errorCode: ArchiveErrorCode, operation: string): ArchiveError {
+function toArchiveError(
+  message: ControlResponseFlyweight,
+  errorCode: ArchiveErrorCode,
+  operation: string,
+): ArchiveError {
   const { correlationId, errorMessage, relevantId } = message;
   const text = errorMessage === '' ? `${errorCode} ${relevantId}` : errorMessage;
   const row = ARCHIVE_ERROR_CODES[errorCode];

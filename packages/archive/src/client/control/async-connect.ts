@@ -25,7 +25,7 @@ import {
   joinMessages,
   NS_PER_MS,
   VERSION,
-  widenTexts,
+  widenStrings,
   withFields,
 } from '@aeron/core/internal';
 import { ArchiveError, archiveErrorCode } from '../../common/archive-error.ts';
@@ -34,7 +34,7 @@ import type { ArchiveClientConfig } from './archive-client-options.ts';
 import { ArchiveProxy, ControlStream } from './archive-proxy.ts';
 import type { ArchiveRequest } from './archive-request.ts';
 import { ArchiveSession } from './archive-session.ts';
-import { neededVersion } from './older-archives.ts';
+import { requiredVersion } from './legacy-archives.ts';
 
 /** Opens a control session in steps that never block. Call `poll` until it returns the session. */
 export class AsyncConnect {
@@ -139,7 +139,7 @@ export class AsyncConnect {
   #openSession({ proxy, archiveVersion }: Handshake, subscription: Subscription): void {
     this.#session = new ArchiveSession(this.#aeron, this.#config, { proxy, subscription });
     this.#session.archiveVersion = archiveVersion;
-    if (archiveVersion >= neededVersion('ArchiveIdRequest', {})) {
+    if (archiveVersion >= requiredVersion('ArchiveIdRequest', {})) {
       this.#archiveId = this.#session.request('ArchiveIdRequest', {});
     } else {
       proxy.offer('KeepAliveRequest', { correlationId: NULL_VALUE });
@@ -166,8 +166,8 @@ export class AsyncConnect {
       withFields`controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`,
     ]);
     // An archive that can't call the client gives up first, so the advice belongs to a rejection too.
-    const isCalled = ChannelUri.parse(channels.response).containsKey('endpoint');
-    const natAdvice = step === 'AWAIT_CONNECT_RESPONSE' && isCalled ? NAT_ADVICE : '';
+    const hasResponseEndpoint = ChannelUri.parse(channels.response).containsKey('endpoint');
+    const natAdvice = step === 'AWAIT_CONNECT_RESPONSE' && hasResponseEndpoint ? NAT_ADVICE : '';
     const rejection = this.#streams.publication?.rejection;
     if (rejection !== undefined) {
       return new AeronError(
@@ -195,7 +195,7 @@ export class AsyncConnect {
  *
  * @source aeron-archive/AeronArchive.AsyncConnect
  */
-export const CONNECT_STEPS = /* @__PURE__ */ widenTexts({
+export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
   ADD_STREAMS: 'the media driver did not add the control streams',
   AWAIT_PUBLICATION_CONNECTED:
     'no archive accepts requests: is one running, and is controlRequestChannel the channel on which it accepts clients?',
@@ -302,7 +302,7 @@ class Handshake {
   /** Correlation id of the connect request, or of the last response to a challenge. */
   #correlationId = 0;
   #encodedCredentials: Uint8Array | undefined;
-  #refusal: ArchiveError | undefined;
+  #rejection: ArchiveError | undefined;
 
   constructor(config: ArchiveClientConfig, proxy: ArchiveProxy, subscription: Subscription) {
     this.#config = config;
@@ -333,8 +333,8 @@ class Handshake {
         return false;
       default:
         this.#responses.poll();
-        if (this.#refusal !== undefined) {
-          throw this.#refusal;
+        if (this.#rejection !== undefined) {
+          throw this.#rejection;
         }
         return this.step === 'DONE';
     }
@@ -389,7 +389,7 @@ class Handshake {
       this.archiveVersion = message.version;
       this.step = 'DONE';
     } else {
-      this.#refusal = new ArchiveError(archiveErrorCode(relevantId), `connect: ${errorMessage}`, { correlationId });
+      this.#rejection = new ArchiveError(archiveErrorCode(relevantId), `connect: ${errorMessage}`, { correlationId });
     }
     return ControlledAction.BREAK;
   }

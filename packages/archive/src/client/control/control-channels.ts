@@ -55,7 +55,7 @@ export function checkNotControlStream(
  * Returns the archive's endpoint if the archive is on another machine and the settings have no response channel.
  * Otherwise returns undefined.
  */
-export function unansweredEndpoint(settings: ArchiveClientSettings): string | undefined {
+export function endpointWithoutResponseChannel(settings: ArchiveClientSettings): string | undefined {
   const endpoint = ChannelUri.parse(settings.controlRequestChannel).get('endpoint');
   return settings.controlResponseChannel === undefined && !isLoopbackEndpoint(endpoint ?? '') ? endpoint : undefined;
 }

@@ -5,7 +5,7 @@
  */
 
 import type { PositionReport } from '../../common/position-report.ts';
-import type { RecordingDamage } from '../../common/recording-damage.ts';
+import type { RecordingCorruption } from '../../common/recording-damage.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './recording-descriptor.ts';
 import type { RetentionResult } from './retention.ts';
@@ -15,8 +15,8 @@ interface Descriptors {
   AwaitPositionRequest: PositionReport;
   ReadFileRequest: Uint8Array;
   ReadTimesRequest: Uint8Array;
-  ListDamageRequest: RecordingDamage;
-  VerifyRecordingRequest: RecordingDamage;
+  ListCorruptionRequest: RecordingCorruption;
+  VerifyRecordingRequest: RecordingCorruption;
   RetentionRequest: RetentionResult;
   ListRecordingRequest: RecordingDescriptor;
   ListRecordingsRequest: RecordingDescriptor;
@@ -27,7 +27,7 @@ interface Descriptors {
 /** The type that the archive sends for each match; `never` for a request that is not a listing. */
 export type DescriptorOf<Name extends ArchiveRequestName> = Name extends keyof Descriptors ? Descriptors[Name] : never;
 
-const MOST_DESCRIPTORS: {
+const MAX_DESCRIPTORS: {
   readonly [Name in ArchiveRequestName]?: (fields: ArchiveRequestFields<Name>) => number | undefined;
 } = {
   ListRecordingRequest: () => 1,
@@ -36,7 +36,7 @@ const MOST_DESCRIPTORS: {
   ListRecordingSubscriptionsRequest: ({ subscriptionCount }) => subscriptionCount,
   RetentionRequest: ({ maxAgeMs, maxBytes, maxCount }) =>
     Math.max(maxAgeMs, maxBytes, maxCount) < 0 ? undefined : Number.POSITIVE_INFINITY,
-  ListDamageRequest: ({ maxCount }) => (maxCount > 0 ? Number.POSITIVE_INFINITY : undefined),
+  ListCorruptionRequest: ({ maxCount }) => (maxCount > 0 ? Number.POSITIVE_INFINITY : undefined),
   VerifyRecordingRequest: () => Number.POSITIVE_INFINITY,
   ReadFileRequest: ({ length }) => Math.max(length, 1) + 1, // a chunk has at least one byte
   ReadTimesRequest: () => Number.POSITIVE_INFINITY,
@@ -51,5 +51,5 @@ export function maxDescriptorCount<Name extends ArchiveRequestName>(
   name: Name,
   fields: ArchiveRequestFields<Name>,
 ): number | undefined {
-  return MOST_DESCRIPTORS[name]?.(fields);
+  return MAX_DESCRIPTORS[name]?.(fields);
 }

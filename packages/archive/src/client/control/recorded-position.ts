@@ -7,7 +7,7 @@ import { NULL_VALUE } from '@aeron/client/low-level';
 import type { ArchiveRequest } from './archive-request.ts';
 import type { ArchiveSession } from './archive-session.ts';
 
-const FIRST_BACKOFF_NS = 8_000_000;
+const INITIAL_BACKOFF_NS = 8_000_000;
 const MAX_BACKOFF_NS = 500_000_000;
 
 export class RecordedPosition {
@@ -16,7 +16,7 @@ export class RecordedPosition {
   readonly #session: ArchiveSession;
   readonly #recordingId: number;
   #request: ArchiveRequest | undefined;
-  #backoffNs = FIRST_BACKOFF_NS;
+  #backoffNs = INITIAL_BACKOFF_NS;
   #nextRequestNs = 0;
 
   constructor(session: ArchiveSession, recordingId: number) {
@@ -50,7 +50,7 @@ export class RecordedPosition {
       this.#nextRequestNs = nowNs + this.#backoffNs;
       return false;
     }
-    this.#backoffNs = FIRST_BACKOFF_NS;
+    this.#backoffNs = INITIAL_BACKOFF_NS;
     this.position = relevantId;
     return true;
   }

@@ -31,9 +31,9 @@ export type RecordingDescriptor = Omit<RecordingDescriptorFields, RequestFields>
 export type RecordingSubscriptionDescriptor = Omit<RecordingSubscriptionDescriptorFields, RequestFields>;
 
 /** A copy of the message, without the ids of the request. */
-export function descriptorOf(message: RecordingDescriptorFlyweight): RecordingDescriptor;
-export function descriptorOf(message: RecordingSubscriptionDescriptorFlyweight): RecordingSubscriptionDescriptor;
-export function descriptorOf(
+export function copyDescriptor(message: RecordingDescriptorFlyweight): RecordingDescriptor;
+export function copyDescriptor(message: RecordingSubscriptionDescriptorFlyweight): RecordingSubscriptionDescriptor;
+export function copyDescriptor(
   message: RecordingDescriptorFlyweight | RecordingSubscriptionDescriptorFlyweight,
 ): RecordingDescriptor | RecordingSubscriptionDescriptor {
   const { controlSessionId, correlationId, ...descriptor } = message.toObject();

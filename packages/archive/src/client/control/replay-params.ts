@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Optional parameters of replay and replication requests, and the request fields that they become. */
 import { ChannelUri, MAX_POSITION, NULL_VALUE } from '@aeron/codecs/internal';
-import { bytesOf, Expect, INT32_MAX, type OptionKinds, parseDurationNs, type Size } from '@aeron/core/internal';
+import { Expect, INT32_MAX, type OptionKinds, parseDurationNs, type Size, toByteCount } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 
 /** Start position: the oldest message that the recording has. */
@@ -104,12 +104,12 @@ export function replayFields(
 ): ReplayFields {
   return {
     recordingId,
-    replayChannel: withPlainLinger(replayChannel),
+    replayChannel: withNumericLinger(replayChannel),
     replayStreamId,
     position: params.position ?? NULL_VALUE,
     length: params.length === undefined || params.length >= MAX_POSITION ? REPLAY_ALL_AND_FOLLOW : params.length,
     limitCounterId: params.boundingLimitCounterId ?? WITHOUT_LIMIT,
-    fileIoMaxLength: bytesOf('fileIoMaxLength', params.fileIoMaxLength) ?? NULL_VALUE,
+    fileIoMaxLength: toByteCount('fileIoMaxLength', params.fileIoMaxLength) ?? NULL_VALUE,
     replayToken: params.replayToken ?? BigInt(NULL_VALUE),
   };
 }
@@ -117,7 +117,7 @@ export function replayFields(
 /**
  * Rewrites the channel's `linger` as a number of nanoseconds, because the Java archive does not understand units there.
  */
-function withPlainLinger(replayChannel: string): string {
+function withNumericLinger(replayChannel: string): string {
   const uri = ChannelUri.parse(replayChannel);
   const lingerNs = parseDurationNs(uri.get('linger') ?? '');
   if (lingerNs === undefined) {
@@ -139,7 +139,7 @@ export function replicationFields(params: ReplicationParams) {
     stopPosition: params.stopPosition ?? NULL_VALUE,
     channelTagId: BigInt(params.channelTagId ?? NULL_VALUE),
     subscriptionTagId: BigInt(params.subscriptionTagId ?? NULL_VALUE),
-    fileIoMaxLength: bytesOf('fileIoMaxLength', params.fileIoMaxLength) ?? NULL_VALUE,
+    fileIoMaxLength: toByteCount('fileIoMaxLength', params.fileIoMaxLength) ?? NULL_VALUE,
     replicationSessionId: params.replicationSessionId ?? NULL_VALUE,
     liveDestination: params.liveDestination ?? '',
     replicationChannel: params.replicationChannel ?? '',

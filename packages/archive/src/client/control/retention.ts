@@ -4,14 +4,14 @@ import { NULL_VALUE } from '@aeron/client/low-level';
 import type { RetentionResultFlyweight } from '@aeron/codecs/internal-archive';
 import {
   AeronError,
-  bytesOf,
   checkArgument,
   checkOptions,
   type Duration,
   Expect,
-  millisecondsOf,
   type OptionKinds,
   type Size,
+  toByteCount,
+  toMilliseconds,
 } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 
@@ -47,7 +47,7 @@ const LIMITS = ['maxAgeMs', 'maxBytes', 'maxCount'] as const;
 const OPTIONS: OptionKinds<RetentionOptions> = {
   maxAgeMs: Expect.duration,
   maxBytes: Expect.size(),
-  maxCount: Expect.natural,
+  maxCount: Expect.nonNegativeInteger,
   streamId: Expect.int32,
   dryRun: Expect.boolean,
 };
@@ -66,8 +66,8 @@ export function retentionFields(
     throw new AeronError('INVALID_ARGUMENT', `applyRetention needs at least one of ${LIMITS.join(', ')}`);
   }
   return {
-    maxAgeMs: millisecondsOf('maxAgeMs', options.maxAgeMs) ?? NULL_VALUE,
-    maxBytes: bytesOf('maxBytes', options.maxBytes) ?? NULL_VALUE,
+    maxAgeMs: toMilliseconds('maxAgeMs', options.maxAgeMs) ?? NULL_VALUE,
+    maxBytes: toByteCount('maxBytes', options.maxBytes) ?? NULL_VALUE,
     maxCount: options.maxCount ?? NULL_VALUE,
     applyStreamId: options.streamId !== undefined,
     streamId: options.streamId ?? 0,

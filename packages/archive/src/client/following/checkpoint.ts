@@ -13,8 +13,8 @@ import {
   type OpenFile,
   type Platform,
   replaceFileInBackground,
-  storedForm,
-  syncNamesAbove,
+  storedCodec,
+  syncParentDirectories,
   withFields,
 } from '@aeron/core/internal';
 import type { Fingerprint } from './fingerprint.ts';
@@ -40,7 +40,7 @@ export interface Checkpoint {
   readonly fingerprint: Fingerprint;
 }
 
-const CHECKPOINT = storedForm<Checkpoint>({
+const CHECKPOINT = storedCodec<Checkpoint>({
   recordingId: 'recordingId',
   streamId: 'streamId',
   initialTermId: 'initialTermId',
@@ -49,7 +49,7 @@ const CHECKPOINT = storedForm<Checkpoint>({
   fingerprint: ['fingerprint', { sessionId: 'sessionId', spans: 'spans' }],
 });
 
-function fileNameOf(name: string): string {
+function checkpointFileName(name: string): string {
   // The escapes are lowercased first, so that only the name's own capital letters grow.
   return escapeCapitals(encodeURIComponent(name).replace(/%../g, (code) => code.toLowerCase()));
 }
@@ -69,7 +69,7 @@ export class CheckpointFile {
     this.#files = files;
     this.#name = name;
     this.#directory = files.canonical(directory);
-    this.path = `${this.#directory}/${fileNameOf(name)}.checkpoint`;
+    this.path = `${this.#directory}/${checkpointFileName(name)}.checkpoint`;
   }
 
   /**
@@ -125,7 +125,7 @@ export class CheckpointFile {
   #createDirectory(): void {
     if (this.#files.kind(this.#directory) !== 'directory') {
       this.#files.createDirectories(this.#directory);
-      syncNamesAbove(this.#files, this.#directory);
+      syncParentDirectories(this.#files, this.#directory);
     }
   }
 

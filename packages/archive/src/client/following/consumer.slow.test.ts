@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { variants } from '../../../../../tests/support/variants.ts';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordedPublication } from '../recording/recorded-publication.ts';
 import { type Checkpoint, CheckpointFile, MAX_CONCURRENT_SAVES } from './checkpoint.ts';
@@ -13,11 +13,11 @@ const NAME = 'billing';
 const SEEDS = variants([1, 2, 3, 4], (seed) => seed === 1);
 
 describe('a named consumer', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
   let archive: ArchiveClient;
 
   const open = async (seed = 1): Promise<void> => {
-    stage = await ArchiveStage.open({}, seed);
+    stage = await ArchiveFixture.open({}, seed);
     archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
   };
 
@@ -106,9 +106,9 @@ describe('a named consumer', () => {
     const platform = stage.platform();
     const other = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), platform }));
     await stage.settle(other.consume(0, { name: NAME })[Symbol.asyncIterator]().next());
-    const refusal = /another loop consumes under this name: name=billing .* use a topic/;
-    await expect(consume(1)).rejects.toThrow(refusal);
-    await expect(consume(1, { loadCheckpoint: () => undefined })).rejects.toThrow(refusal);
+    const rejection = /another loop consumes under this name: name=billing .* use a topic/;
+    await expect(consume(1)).rejects.toThrow(rejection);
+    await expect(consume(1, { loadCheckpoint: () => undefined })).rejects.toThrow(rejection);
     expect(await consume(1, { name: 'another' })).toEqual(['a']);
     platform.crash();
     expect(await consume(1)).toEqual(['a']);

@@ -12,10 +12,10 @@ import {
   type Duration,
   Expect,
   joinMessages,
-  millisecondsOf,
   NS_PER_MS,
   type OptionKinds,
   toError,
+  toMilliseconds,
   withFields,
 } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
@@ -219,7 +219,7 @@ export class Consumer implements AsyncIterable<Message> {
   #follow(start: Checkpoint): AsyncGenerator<Message, undefined> {
     const client = this.#client;
     const { live, signal, copy = false } = this.#options;
-    const saveIntervalMs = millisecondsOf('saveIntervalMs', this.#options.saveIntervalMs ?? DEFAULT_SAVE_INTERVAL_MS);
+    const saveIntervalMs = toMilliseconds('saveIntervalMs', this.#options.saveIntervalMs ?? DEFAULT_SAVE_INTERVAL_MS);
     const { recordingId, startTimestamp } = start;
     const stream = new MessageStream(start.position, start.fingerprint);
     this.#reading = { start, stream };

@@ -5,7 +5,7 @@ import {
   type AeronErrorOptions,
   isAeronError,
   type MessageText,
-  widenTexts,
+  widenStrings,
   withFields,
 } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
@@ -15,7 +15,7 @@ import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.
  *
  * @source aeron-archive/PersistentSubscriptionException.Reason
  */
-export const FOLLOW_FAILURES = /* @__PURE__ */ widenTexts({
+export const FOLLOW_FAILURES = /* @__PURE__ */ widenStrings({
   GENERIC: 'Everything that has no reason of its own. The message says what.',
   RECORDING_NOT_FOUND: 'The archive has no recording with this id.',
   STREAM_ID_MISMATCH: 'The recording is of another stream than the live one.',
@@ -71,7 +71,7 @@ export function recordingNotFound(recordingId: number, advice?: string): FollowE
  * @param advice tells the user how to go on if data is missing.
  * @returns the error as a FollowError; undefined if another attempt may help.
  */
-export function finalFailure(error: unknown, advice?: string): FollowError | undefined {
+export function fatalFailure(error: unknown, advice?: string): FollowError | undefined {
   if (error instanceof FollowError) {
     return error;
   }

@@ -21,7 +21,7 @@ import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { openReplay } from '../replay/open-replay.ts';
 import type { Replay } from '../replay/replay.ts';
 import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
-import { FollowError, finalFailure } from './follow-error.ts';
+import { FollowError, fatalFailure } from './follow-error.ts';
 import { ACTIVE, FollowedRecording, type FollowOptions, pause } from './followed-recording.ts';
 import { type LiveChannel, LiveStream } from './live-stream.ts';
 import { type SplicedStream, skipTo } from './spliced-stream.ts';
@@ -34,7 +34,7 @@ const RETRY_DELAY_MS = 100;
 /** Time between two checks of a stopped recording that may be extended. */
 const STOPPED_INTERVAL_MS = 1000;
 /** After this many failed replays from the same position, the recording counts as damaged. */
-const MAX_FUTILE_REPLAYS = 3;
+const MAX_EMPTY_REPLAYS = 3;
 /** The error handler is told of at most one retry per interval, because a refusal can repeat ten times a second. */
 const REPORT_INTERVAL_NS = 10_000_000_000;
 
@@ -74,7 +74,7 @@ export class RecordingFollower {
   #trustsDriverDefaults: boolean;
   /** Since when each attempt has failed, although the archive was connected. */
   #failingSinceNs: number | undefined;
-  #futileReplayCount = 0;
+  #emptyReplayCount = 0;
   #nextReportNs = Number.NEGATIVE_INFINITY;
   /** The position that the last replay reached. An incomplete message may lie between `#stream.position` and this. */
   #replayedPosition = FROM_LIVE;
@@ -88,7 +88,7 @@ export class RecordingFollower {
     this.#stream = stream;
     this.#listener = listener;
     this.#recording = new FollowedRecording(options, stream, (error) => this.#reportRetry(error));
-    this.#trustsDriverDefaults = options.keepsJavaContract === true;
+    this.#trustsDriverDefaults = options.isJavaCompatible === true;
   }
 
   /**
@@ -101,14 +101,14 @@ export class RecordingFollower {
       const session = yield* until('AWAIT_ARCHIVE_CONNECTION', () => this.#client.session);
       try {
         const descriptor = yield* this.#recording.awaitReadPosition(session);
-        this.#noteChanges(session, descriptor);
+        this.#detectChanges(session, descriptor);
         if (this.#hasEnded(descriptor)) {
           return;
         }
         yield* this.#continueReading(session, descriptor);
         this.#failingSinceNs = undefined;
       } catch (error) {
-        const failure = finalFailure(error, this.#options.advice) ?? this.#lastingFailure(session, toError(error));
+        const failure = fatalFailure(error, this.#options.advice) ?? this.#persistentFailure(session, toError(error));
         if (failure !== undefined) {
           throw failure;
         }
@@ -123,9 +123,9 @@ export class RecordingFollower {
   }
 
   /** Ends the retries if they keep failing although the archive is connected, and is not merely busy. */
-  #lastingFailure(session: ArchiveSession, cause: Error): FollowError | undefined {
-    const canPass = session !== this.#client.session || cause instanceof ArchiveError;
-    this.#failingSinceNs = canPass ? undefined : (this.#failingSinceNs ?? this.#nowNs);
+  #persistentFailure(session: ArchiveSession, cause: Error): FollowError | undefined {
+    const isTransient = session !== this.#client.session || cause instanceof ArchiveError;
+    this.#failingSinceNs = isTransient ? undefined : (this.#failingSinceNs ?? this.#nowNs);
     const deadlineNs = (this.#failingSinceNs ?? Number.POSITIVE_INFINITY) + session.config.settings.reconnectTimeoutNs;
     return this.#nowNs > deadlineNs ? new FollowError('GENERIC', cause.message, { cause }) : undefined;
   }
@@ -182,7 +182,7 @@ export class RecordingFollower {
   }
 
   /** Decides whether the fingerprint must be compared again before the reader goes on. */
-  #noteChanges(session: ArchiveSession, descriptor: RecordingDescriptor): void {
+  #detectChanges(session: ArchiveSession, descriptor: RecordingDescriptor): void {
     const known = this.#checked?.descriptor;
     // The recorded data can have changed only if another publication was recorded, or if the archive has restarted.
     const isUnchanged =
@@ -255,7 +255,7 @@ export class RecordingFollower {
    * replay may start at the end of an active recording, but not once that has stopped.
    */
   *#isRejectionStale(session: ArchiveSession, known: RecordingDescriptor, error: unknown): Task<boolean, FollowState> {
-    if (!(error instanceof ArchiveError) || finalFailure(error) === undefined) {
+    if (!(error instanceof ArchiveError) || fatalFailure(error) === undefined) {
       return false;
     }
     const { sessionId, startPosition, stopPosition } = yield* this.#recording.describe(session, 'REPLAY');
@@ -288,8 +288,8 @@ export class RecordingFollower {
     this.#stream.replay = replay.image;
     let live: LiveStream | undefined;
     try {
-      while (!this.#stream.hasReachedLive && !this.#isOver(replay, session)) {
-        this.#meetLive(live?.findImage());
+      while (!this.#stream.hasReachedLive && !this.#hasReplayEnded(replay, session)) {
+        this.#tryJoinLive(live?.findImage());
         if (this.#options.live !== undefined && live === undefined && this.#isNearEnd(recorded, descriptor)) {
           live = new LiveStream(session, this.#options.live, descriptor);
         }
@@ -314,7 +314,7 @@ export class RecordingFollower {
       }
     } finally {
       this.#stream.replay = undefined;
-      this.#meetLive(undefined);
+      this.#tryJoinLive(undefined);
       replay.close();
       live?.close();
     }
@@ -324,7 +324,7 @@ export class RecordingFollower {
    * Whether a replay has ended. A new control session ends the replay too, because after a restart of the archive the
    * old image stays open until it times out.
    */
-  #isOver({ image }: Replay, session: ArchiveSession): boolean {
+  #hasReplayEnded({ image }: Replay, session: ArchiveSession): boolean {
     return image.isClosed || image.isEndOfStream || (this.#client.session ?? session) !== session;
   }
 
@@ -336,8 +336,8 @@ export class RecordingFollower {
    */
   #checkProgress(replayPosition: number, failure: ArchiveError | undefined): void {
     if (this.#stream.position > replayPosition) {
-      this.#futileReplayCount = 0;
-    } else if (failure !== undefined && (isWithinFrame(failure) || ++this.#futileReplayCount >= MAX_FUTILE_REPLAYS)) {
+      this.#emptyReplayCount = 0;
+    } else if (failure !== undefined && (isWithinFrame(failure) || ++this.#emptyReplayCount >= MAX_EMPTY_REPLAYS)) {
       throw failure;
     }
     if (failure !== undefined) {
@@ -351,7 +351,7 @@ export class RecordingFollower {
     return isNear() && recorded.poll(this.#nowNs) && isNear();
   }
 
-  #meetLive(image: Image | undefined): void {
+  #tryJoinLive(image: Image | undefined): void {
     if (image !== this.#stream.live) {
       this.joinDifference = image && image.position - this.#stream.position;
       this.#stream.live = image;
@@ -371,11 +371,11 @@ export class RecordingFollower {
       livePosition = image.position;
       if (this.#stream.position === FROM_LIVE || this.#stream.position === livePosition) {
         this.#stream.position = livePosition;
-        this.#meetLive(image);
+        this.#tryJoinLive(image);
         return yield* this.#readLive();
       }
     } finally {
-      this.#meetLive(undefined);
+      this.#tryJoinLive(undefined);
       live.close();
     }
     yield* this.#recording.awaitExtension(session, descriptor, livePosition);
@@ -394,7 +394,7 @@ export class RecordingFollower {
       if (image !== undefined && skipTo(image, position)) {
         return image;
       }
-      const other = this.#options.keepsJavaContract ? live.findOtherImage() : undefined;
+      const other = this.#options.isJavaCompatible ? live.findOtherImage() : undefined;
       if (other !== undefined) {
         throw replacedError(descriptor, other, position);
       }
@@ -421,8 +421,8 @@ function replacedError({ recordingId }: RecordingDescriptor, other: Image, posit
     'another publisher has replaced the recorded one on the live channel, and does not extend its recording';
   const details = withFields`recordingId=${recordingId} position=${position} liveSessionId=${sessionId} livePosition=${joinPosition}`;
   // These words are those of Java Aeron, because applications look for them.
-  const asInJava = `. The live stream joined at position ${joinPosition} which is earlier than last seen position ${position}`;
-  return new FollowError('GENERIC', withFields`${problem}: ${details}${joinPosition < position ? asInJava : ''}`);
+  const javaMessage = `. The live stream joined at position ${joinPosition} which is earlier than last seen position ${position}`;
+  return new FollowError('GENERIC', withFields`${problem}: ${details}${joinPosition < position ? javaMessage : ''}`);
 }
 
 /** Whether the media driver recovers lost data of this image. Otherwise it fills the gaps with padding. */

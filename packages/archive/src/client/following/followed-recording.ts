@@ -25,13 +25,13 @@ import type { SplicedStream } from './spliced-stream.ts';
 /** Stop position of an active recording. */
 export const ACTIVE = -1;
 
-const ASKING = 'AWAIT_LIST_RECORDING_RESPONSE';
-type Asking<Result> = Task<Result, typeof ASKING>;
+const QUERY_STATE = 'AWAIT_LIST_RECORDING_RESPONSE';
+type QueryTask<Result> = Task<Result, typeof QUERY_STATE>;
 
-const ASK_INTERVAL_MS = 200;
+const QUERY_INTERVAL_MS = 200;
 /** A publisher that is connected to the archive extends its recording within this time. A longer wait is reported. */
 const EXTENSION_NS = 2_000_000_000;
-const READ_AGAIN = 'To go on, read the recording from its start, or from a time before that happened.';
+const REREAD_ADVICE = 'To go on, read the recording from its start, or from a time before that happened.';
 
 /** The recording to follow, and the range to read. */
 export interface FollowOptions {
@@ -53,7 +53,7 @@ export interface FollowOptions {
    * Whether the reader behaves as Java's PersistentSubscription does. It uses the replay channel as given. It fails if
    * another publisher takes over the live channel, and soon if a running archive has stopped recording the stream.
    */
-  readonly keepsJavaContract?: boolean | undefined;
+  readonly isJavaCompatible?: boolean | undefined;
 }
 
 /** A recording, and the position up to which it is written. */
@@ -69,16 +69,16 @@ export class FollowedRecording {
   recordedPosition = 0;
   readonly #options: FollowOptions;
   readonly #stream: SplicedStream;
-  readonly #onHeldUp: (error: Error) => void;
+  readonly #onStalled: (error: Error) => void;
   #startTimestamp: number | undefined;
   #firstSession: ArchiveSession | undefined;
   /** The last control session in which the recording had the reader's position. */
   #intactSession: ArchiveSession | undefined;
 
-  constructor(options: FollowOptions, stream: SplicedStream, onHeldUp: (error: Error) => void) {
+  constructor(options: FollowOptions, stream: SplicedStream, onStalled: (error: Error) => void) {
     this.#options = options;
     this.#stream = stream;
-    this.#onHeldUp = onHeldUp;
+    this.#onStalled = onStalled;
     this.#startTimestamp = options.startTimestamp;
   }
 
@@ -103,7 +103,7 @@ export class FollowedRecording {
   }
 
   /** Waits until the recording has the reader's position. @throws FollowError if it does not come to have it. */
-  *awaitReadPosition(session: ArchiveSession): Asking<RecordingDescriptor> {
+  *awaitReadPosition(session: ArchiveSession): QueryTask<RecordingDescriptor> {
     const stream = this.#stream;
     let extent = yield* this.#measure(session);
     if (stream.position === FROM_START) {
@@ -117,7 +117,7 @@ export class FollowedRecording {
       extent = isStart || isTruncated ? extent : yield* this.#awaitGrowth(session, extent, position);
     }
     if (extent.endPosition < position) {
-      throw this.#endsTooEarly(extent);
+      throw this.#prematureEndError(extent);
     }
     if (stream.position >= 0 && stream.position < extent.descriptor.startPosition) {
       throw this.#invalidPosition(extent, 'Retention or a purge may have deleted it');
@@ -128,7 +128,7 @@ export class FollowedRecording {
   }
 
   /** Waits until a stopped recording grows, whose live stream has gone on. @throws FollowError if it does not. */
-  *awaitExtension(session: ArchiveSession, descriptor: RecordingDescriptor, livePosition: number): Asking<void> {
+  *awaitExtension(session: ArchiveSession, descriptor: RecordingDescriptor, livePosition: number): QueryTask<void> {
     const { stopPosition } = descriptor;
     const extent = yield* this.#awaitGrowth(session, { descriptor, endPosition: stopPosition }, stopPosition + 1);
     if (extent.descriptor.stopPosition === stopPosition) {
@@ -137,63 +137,63 @@ export class FollowedRecording {
   }
 
   /** Ends when the recording has stopped, or was extended or truncated. */
-  *awaitChange(session: ArchiveSession, known: RecordingDescriptor): Asking<void> {
+  *awaitChange(session: ArchiveSession, known: RecordingDescriptor): QueryTask<void> {
     for (let last = known; last.sessionId === known.sessionId && last.stopPosition === known.stopPosition; ) {
-      yield* pause(session.config.platform.clock, ASKING, ASK_INTERVAL_MS);
-      last = yield* this.describe(session, ASKING);
+      yield* pause(session.config.platform.clock, QUERY_STATE, QUERY_INTERVAL_MS);
+      last = yield* this.describe(session, QUERY_STATE);
     }
   }
 
   rewritten(details: MessageText): FollowError {
-    const { recordingId, advice = READ_AGAIN } = this.#options;
+    const { recordingId, advice = REREAD_ADVICE } = this.#options;
     return recordingRewritten(
       withFields`recordingId=${recordingId} position=${this.#stream.position} ${details}`,
       advice,
     );
   }
 
-  *#measure(session: ArchiveSession): Asking<Extent> {
-    const descriptor = yield* this.describe(session, ASKING);
+  *#measure(session: ArchiveSession): QueryTask<Extent> {
+    const descriptor = yield* this.describe(session, QUERY_STATE);
     if (descriptor.stopPosition !== ACTIVE) {
       return { descriptor, endPosition: descriptor.stopPosition };
     }
     const recorded = new RecordedPosition(session, descriptor.recordingId);
-    yield* until(ASKING, () => recorded.poll(session.config.platform.clock.nanoTime()) || undefined);
+    yield* until(QUERY_STATE, () => recorded.poll(session.config.platform.clock.nanoTime()) || undefined);
     return { descriptor, endPosition: recorded.position };
   }
 
   /** Waits until the recording reaches `position`, or has not changed for too long. */
-  *#awaitGrowth(session: ArchiveSession, first: Extent, position: number): Asking<Extent> {
+  *#awaitGrowth(session: ArchiveSession, first: Extent, position: number): QueryTask<Extent> {
     const { clock } = session.config.platform;
     let extent = first;
     let changedNs = clock.nanoTime();
     let isReported = false;
-    for (let idleNs = 0; extent.endPosition < position && idleNs < this.#patienceNs(session, extent); ) {
+    for (let idleNs = 0; extent.endPosition < position && idleNs < this.#maxWaitNs(session, extent); ) {
       if (idleNs >= EXTENSION_NS && !isReported) {
         isReported = true;
         const text = 'the recording ends too early, so the reader waits for the publisher to send the rest again';
-        this.#onHeldUp(new AeronError('READER_AHEAD', withFields`${text}: ${this.#details(extent)}`));
+        this.#onStalled(new AeronError('READER_AHEAD', withFields`${text}: ${this.#details(extent)}`));
       }
-      yield* pause(clock, ASKING, ASK_INTERVAL_MS);
-      const askedNs = clock.nanoTime();
+      yield* pause(clock, QUERY_STATE, QUERY_INTERVAL_MS);
+      const requestedNs = clock.nanoTime();
       const next = yield* this.#measure(session);
       if (next.endPosition !== extent.endPosition || next.descriptor.stopPosition !== extent.descriptor.stopPosition) {
-        changedNs = askedNs;
+        changedNs = requestedNs;
       }
-      idleNs = askedNs - changedNs;
+      idleNs = requestedNs - changedNs;
       extent = next;
     }
     return extent;
   }
 
-  #patienceNs(session: ArchiveSession, { descriptor }: Extent): number {
+  #maxWaitNs(session: ArchiveSession, { descriptor }: Extent): number {
     const hasStoppedWithoutRestart = descriptor.stopPosition !== ACTIVE && session === this.#firstSession;
-    return this.#options.keepsJavaContract && hasStoppedWithoutRestart
+    return this.#options.isJavaCompatible && hasStoppedWithoutRestart
       ? EXTENSION_NS
       : session.config.settings.reconnectTimeoutNs;
   }
 
-  #endsTooEarly(extent: Extent): FollowError {
+  #prematureEndError(extent: Extent): FollowError {
     const { fingerprint, position } = this.#stream;
     // A stored fingerprint has the recorded session id if its last message came from the live stream.
     const wasLive = this.hasReadLive || fingerprint.sessionId === extent.descriptor.sessionId;

@@ -73,10 +73,10 @@ export class LiveStream {
     this.#otherSinceNs = hasOnlyOthers ? (this.#otherSinceNs ?? nowNs) : undefined;
     // Another publication with the recording's initial term id may be a resuming one that is about to extend the
     // recording. So the reader waits longer before it calls that publication a replacement.
-    const patienceNs = images.some((image) => this.#hasRecordedPositions(image))
+    const maxWaitNs = images.some((image) => this.#hasRecordedPositions(image))
       ? this.#reconnectTimeoutNs
       : TAKEOVER_NS;
-    return nowNs - (this.#otherSinceNs ?? nowNs) >= patienceNs ? images[0] : undefined;
+    return nowNs - (this.#otherSinceNs ?? nowNs) >= maxWaitNs ? images[0] : undefined;
   }
 
   ignoreOthers(): void {

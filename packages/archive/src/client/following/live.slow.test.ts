@@ -2,7 +2,7 @@
 import type { ExclusivePublication } from '@aeron/client';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { variants } from '../../../../../tests/support/variants.ts';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import { FROM_START } from '../control/replay-params.ts';
 import { FROM_LIVE } from './follow-recording.ts';
@@ -19,13 +19,13 @@ const MAX_PAUSE_MS = 15_000;
 const SEEDS = variants([2, 3], (seed) => seed === 2);
 
 describe('a recording with its live stream', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
   let publication: ExclusivePublication;
   let recordingId: number;
   let liveLeftCount = 0;
 
   const open = async (seed: number): Promise<ArchiveClient> => {
-    stage = await ArchiveStage.open({}, seed);
+    stage = await ArchiveFixture.open({}, seed);
     liveLeftCount = 0;
     const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
     const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));

@@ -3,7 +3,7 @@
 import { ARCHIVE_COUNTERS, ChannelUri, DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import type { MediaDriverOptions } from '@aeron/driver';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import { FROM_LIVE } from './follow-recording.ts';
 import { PersistentSubscription, type PersistentSubscriptionOptions } from './persistent-subscription.ts';
@@ -16,7 +16,7 @@ const END = 64 * OLD.length;
 
 /** An active recording with the messages OLD. Its publication can outlive it. */
 async function open(options: Partial<PersistentSubscriptionOptions> = {}, driverOptions: MediaDriverOptions = {}) {
-  const stage = new ArchiveStage(new SimulatedWorld(1), driverOptions);
+  const stage = new ArchiveFixture(new SimulatedWorld(1), driverOptions);
   await stage.startDriver();
   await stage.startArchive();
   const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));

@@ -40,7 +40,7 @@ import {
 } from '../control/archive-client-options.ts';
 import { ArchiveLink } from '../control/archive-link.ts';
 import { FROM_START } from '../control/replay-params.ts';
-import { FollowError, finalFailure } from './follow-error.ts';
+import { FollowError, fatalFailure } from './follow-error.ts';
 import {
   FOLLOW_STATES,
   type FollowListener,
@@ -73,7 +73,7 @@ export class PersistentSubscription {
   #state: FollowState = 'AWAIT_ARCHIVE_CONNECTION';
   #failure: FollowError | undefined;
   #joinDifference: number | undefined;
-  #isAtWork = false;
+  #isPolling = false;
   #isClosed = false;
 
   private constructor(options: PersistentSubscriptionOptions, aeron: Aeron, config: ArchiveClientConfig) {
@@ -108,7 +108,7 @@ export class PersistentSubscription {
     };
     this.#follower = new RecordingFollower(
       client,
-      { ...recording, live: { channel: liveChannel, streamId: liveStreamId }, keepsJavaContract: true },
+      { ...recording, live: { channel: liveChannel, streamId: liveStreamId }, isJavaCompatible: true },
       this.#stream,
       this.#counting(listener),
     );
@@ -193,7 +193,7 @@ export class PersistentSubscription {
   close(): void {
     if (!this.#isClosed) {
       this.#isClosed = true;
-      if (!this.#isAtWork) {
+      if (!this.#isPolling) {
         this.#release();
       }
     }
@@ -205,15 +205,15 @@ export class PersistentSubscription {
   }
 
   #work(): void {
-    this.#isAtWork = true;
+    this.#isPolling = true;
     try {
       this.#pollConnections();
       this.#setState(this.#task.next().value ?? 'FAILED');
       this.#countJoinDifference();
     } catch (error) {
-      this.#fail(finalFailure(error) ?? new FollowError('GENERIC', toError(error).message, { cause: error }));
+      this.#fail(fatalFailure(error) ?? new FollowError('GENERIC', toError(error).message, { cause: error }));
     } finally {
-      this.#isAtWork = false;
+      this.#isPolling = false;
       if (this.#isClosed) {
         this.#release(); // The listener has closed the subscription during this call, so release its resources now.
       }
@@ -365,7 +365,7 @@ export interface PersistentSubscriptionOptions {
 
 const PERSISTENT_OPTIONS: OptionKinds<PersistentSubscriptionOptions> = {
   archive: Expect.required(Expect.record),
-  recordingId: Expect.required(Expect.natural),
+  recordingId: Expect.required(Expect.nonNegativeInteger),
   startPosition: Expect.integer(FROM_LIVE, MAX_POSITION),
   liveChannel: Expect.required(Expect.ascii),
   liveStreamId: Expect.required(Expect.int32),

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Message } from '@aeron/client';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import { type MessageSource, pullMessages } from './pull-messages.ts';
 
 it('does not wait between the reads of a long message', async () => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
   const message = {} as Message;
   let readsLeft = 10_000;

@@ -14,8 +14,8 @@ import { SplicedStream } from './spliced-stream.ts';
  * the source's timers and promises don't wake it. This rarely delays messages, since the source seldom waits for a
  * timer or promise while messages arrive.
  */
-const FIRST_PAUSE_NS = 1_000_000;
-const LONGEST_PAUSE_NS = 20_000_000;
+const INITIAL_BACKOFF_NS = 1_000_000;
+const MAX_BACKOFF_NS = 20_000_000;
 
 export interface MessageSource {
   /** Returns the next message, if there is one. The previous message then counts as processed. */
@@ -38,13 +38,13 @@ export async function* pullMessages(
   source: MessageSource,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Message, undefined> {
-  const waiter = new Waiter(client.aeron.waits.anything);
+  const waiter = new Waiter(client.aeron.waitSchedule.anyEventSource);
   const { platform } = client.config;
-  let pauseNs = FIRST_PAUSE_NS;
+  let pauseNs = INITIAL_BACKOFF_NS;
   let pauseEndNs = platform.clock.nanoTime() + pauseNs;
   const removeListener = onAbort(signal, () => waiter.wake());
   try {
-    await client.aeron.waits.turns.due();
+    await client.aeron.waitSchedule.yielder.yieldIfDue();
     for (;;) {
       signal?.throwIfAborted();
       const message = source.read();
@@ -54,9 +54,9 @@ export async function* pullMessages(
       }
       const isIdle = fragmentsRead === 0;
       if (!isIdle) {
-        waiter.worked(fragmentsRead);
+        waiter.recordWork(fragmentsRead);
       }
-      if (isIdle || waiter.isTurnOver) {
+      if (isIdle || waiter.isSliceOver) {
         client.poll();
         const { isClosed, failure } = client;
         if (failure !== undefined && !isClosed && !source.isLive) {
@@ -67,12 +67,12 @@ export async function* pullMessages(
         }
         const nowNs = platform.clock.nanoTime();
         if (nowNs >= pauseEndNs) {
-          pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+          pauseNs = Math.min(2 * pauseNs, MAX_BACKOFF_NS);
           pauseEndNs = nowNs + pauseNs;
         }
-        waiter.source = client.aeron.waits.anything;
+        waiter.source = client.aeron.waitSchedule.anyEventSource;
         waiter.wakeAt(pauseEndNs);
-        await nextTurn(
+        await nextIteration(
           waiter,
           isIdle,
           !client.isConnected || client.session?.isAwaited === true || hasInvokedAgents(client.aeron, client.config),
@@ -86,11 +86,11 @@ export async function* pullMessages(
   }
 }
 
-function nextTurn(waiter: Waiter, wasIdle: boolean, mustPoll: boolean): Promise<void> {
+function nextIteration(waiter: Waiter, wasIdle: boolean, mustPoll: boolean): Promise<void> {
   return new Promise((resolve) => {
     if (!wasIdle) {
-      waiter.yieldTurn(resolve);
-    } else if (waiter.idled(resolve, mustPoll)) {
+      waiter.yieldToEventLoop(resolve);
+    } else if (waiter.onIdle(resolve, mustPoll)) {
       resolve();
     }
   });

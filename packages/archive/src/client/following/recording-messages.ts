@@ -99,7 +99,7 @@ export async function* recordingMessages(
   // Only a replay can end at a given position.
   const live = typeof options.end === 'number' || options.end === 'now' ? undefined : options.live;
   const stream = new MessageStream(await startPosition(client, recordingId, { ...options, live }));
-  const end = await endOf(client, recordingId, options);
+  const end = await resolveEndPosition(client, recordingId, options);
   const target = { recordingId, ...address, live, end };
   const task = new RecordingFollower(client, target, stream, options).run();
   const source = {
@@ -144,7 +144,7 @@ async function startPosition(
   return from === 'start' ? FROM_START : from;
 }
 
-async function endOf(
+async function resolveEndPosition(
   client: ArchiveAccess,
   recordingId: number,
   { from, live, end = live !== undefined || from === 'live' ? 'never' : 'now', signal }: RecordingMessagesOptions,

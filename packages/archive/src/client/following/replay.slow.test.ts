@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ExclusivePublication } from '@aeron/client';
-import { ARCHIVE_DIRECTORY, ArchiveStage } from '../../testing/archive-stage.ts';
+import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordingMessagesOptions } from './recording-messages.ts';
 
@@ -12,14 +12,14 @@ const MESSAGE_LENGTH = 3000;
 const SEGMENT_LENGTH = 2 ** 18;
 
 describe('the messages of a recording', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
   let archive: ArchiveClient;
   let publication: ExclusivePublication;
   let recordingId: number;
   let published = 0;
 
   beforeEach(async () => {
-    stage = await ArchiveStage.open();
+    stage = await ArchiveFixture.open();
     archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), messageTimeoutNs: '2s' }));
     published = 0;
     const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));

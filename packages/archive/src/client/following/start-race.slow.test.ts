@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A recording can change between a reader's look at it and the start of the replay. */
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
@@ -10,10 +10,12 @@ const READER_COUNT = 20;
 it.each(['live', 'a position'])(
   'readers that start from %s while the publisher closes get the next message',
   async (start) => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
     const publish = async (text: string) => {
-      const { publication } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID, { extend: true }));
+      const { publication } = await stage.settle(
+        archive.addRecordedPublication(CHANNEL, STREAM_ID, { extendLatest: true }),
+      );
       await stage.settle(archive.awaitRecorded(0, await stage.settle(publication.offerAsync(text))));
       return publication;
     };

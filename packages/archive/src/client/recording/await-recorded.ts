@@ -6,41 +6,43 @@
 
 import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_VALUE } from '@aeron/client/low-level';
-import { AeronError, type MessageText, millisecondsOf, NS_PER_MS, withFields } from '@aeron/core/internal';
+import { AeronError, type MessageText, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
 import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 
 /** An archive answers `AwaitPositionRequest` within about a second, even if the position has not been reached. */
-const LONGEST_HOLD_MS = 1200;
-/** The first pause before the archive is asked again after an unsatisfying answer. It doubles up to `MAX_PAUSE_MS`. */
-const FIRST_PAUSE_MS = 1;
-const MAX_PAUSE_MS = 50;
+const MAX_LONG_POLL_MS = 1200;
+/**
+ * The first pause before the archive is asked again after an unsatisfying answer. It doubles up to `MAX_BACKOFF_MS`.
+ */
+const INITIAL_BACKOFF_MS = 1;
+const MAX_BACKOFF_MS = 50;
 
 /** An archive's answer about a position. A Java archive reports only `position` and `stopPosition`. */
-export type Confirmation = Pick<PositionReport, 'position' | 'stopPosition'> & Partial<PositionReport>;
+export type PositionAck = Pick<PositionReport, 'position' | 'stopPosition'> & Partial<PositionReport>;
 
-export type Stage = 'recorded' | 'durable';
+export type DurabilityLevel = 'recorded' | 'durable';
 
 interface Waiter extends PendingCall {
   readonly position: number;
   readonly options: ArchiveWaitOptions;
-  /** The recording's `cutCount` in the first answer to this wait. If it changes, the recording was truncated. */
-  cutCount: number | undefined;
-  resolve(confirmation: Confirmation): void;
+  /** The recording's `truncationCount` in the first answer to this wait. If it changes, the recording was truncated. */
+  truncationCount: number | undefined;
+  resolve(ack: PositionAck): void;
 }
 
 /** Whether the archive of a session knows `AwaitPositionRequest`. */
 const support = new WeakMap<ArchiveSession, boolean>();
 
 /** The last stage that an archive confirms. It is `durable` until a wait has shown that the archive can't report it. */
-export function safestStage(session: ArchiveSession | undefined): Stage {
+export function strongestStage(session: ArchiveSession | undefined): DurabilityLevel {
   return session !== undefined && support.get(session) === false ? 'recorded' : 'durable';
 }
 
-export function notInTime(
-  stage: Stage,
+export function positionTimeoutError(
+  stage: DurabilityLevel,
   recordingId: number,
   position: number,
   options: ArchiveWaitOptions,
@@ -50,21 +52,21 @@ export function notInTime(
 }
 
 /**
- * Tracks the callers that wait for positions of one recording to reach the same `Stage`. All these waits belong to one
- * control session.
+ * Tracks the callers that wait for positions of one recording to reach the same `DurabilityLevel`. All these waits
+ * belong to one control session.
  */
-export class AskedRecording {
+export class QueriedRecording {
   readonly #client: ArchiveAccess;
   readonly #recordingId: number;
-  readonly #stage: Stage;
+  readonly #stage: DurabilityLevel;
   readonly #onIdle: () => void;
   readonly #waiters: PendingCalls<Waiter>;
   /** The positions of the requests that are under way, oldest first. Each position is lower than the one before it. */
-  readonly #asked: number[] = [];
+  readonly #queried: number[] = [];
   /** Ends the requests when nobody waits any more, so that they don't keep the process alive. */
   readonly #idle = new AbortController();
   #session: ArchiveSession | undefined;
-  #pauseMs = FIRST_PAUSE_MS;
+  #backoffMs = INITIAL_BACKOFF_MS;
 
   /**
    * @param session the control session to which the waits belong. If it is undefined, they belong to the next session.
@@ -74,7 +76,7 @@ export class AskedRecording {
     client: ArchiveAccess,
     session: ArchiveSession | undefined,
     recordingId: number,
-    stage: Stage,
+    stage: DurabilityLevel,
     onIdle: () => void,
   ) {
     this.#client = client;
@@ -83,25 +85,34 @@ export class AskedRecording {
     this.#stage = stage;
     this.#onIdle = onIdle;
     const { clock, scheduler } = client.config.platform;
-    const timeoutError = ({ position, options }: Waiter) => notInTime(stage, recordingId, position, options);
-    this.#waiters = new PendingCalls({ clock, scheduler, timeoutError, onRemoved: () => this.#endIfIdle() });
+    const timeoutError = ({ position, options }: Waiter) => positionTimeoutError(stage, recordingId, position, options);
+    this.#waiters = new PendingCalls({ clock, scheduler, timeoutError, onRemoved: () => this.#cancelIfIdle() });
   }
 
   /** Waits until the archive confirms a position. `options.signal` must not be aborted yet. */
-  wait(position: number, options: ArchiveWaitOptions): Promise<Confirmation> {
+  wait(position: number, options: ArchiveWaitOptions): Promise<PositionAck> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
       const deadlineNs =
-        this.#client.config.platform.clock.nanoTime() + millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
-      this.#waiters.add({ key: resolve, position, options, deadlineNs, signal, cutCount: undefined, resolve, reject });
-      this.#askFor(requestable(position));
+        this.#client.config.platform.clock.nanoTime() + toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
+      this.#waiters.add({
+        key: resolve,
+        position,
+        options,
+        deadlineNs,
+        signal,
+        truncationCount: undefined,
+        resolve,
+        reject,
+      });
+      this.#requestPosition(toWirePosition(position));
     });
   }
 
-  #endIfIdle(): void {
+  #cancelIfIdle(): void {
     if (this.#waiters.size === 0) {
       this.#onIdle();
-      if (this.#asked.length > 0) {
+      if (this.#queried.length > 0) {
         this.#idle.abort();
       }
     }
@@ -111,9 +122,9 @@ export class AskedRecording {
    * Asks for a position, unless a request for the same or a lower position is under way. That request is answered first
    * anyway, and its answer triggers the next request.
    */
-  #askFor(position: number): void {
-    if (position < (this.#asked.at(-1) ?? Number.POSITIVE_INFINITY)) {
-      void this.#ask(position);
+  #requestPosition(position: number): void {
+    if (position < (this.#queried.at(-1) ?? Number.POSITIVE_INFINITY)) {
+      void this.#sendRequest(position);
     }
   }
 
@@ -121,30 +132,35 @@ export class AskedRecording {
    * Sends one request, and settles waits with its answer. Only waits that began before the request are settled, because
    * the answer may describe the recording as it was before the later waits began.
    */
-  async #ask(position: number): Promise<void> {
+  async #sendRequest(position: number): Promise<void> {
     const waiters = this.#waiters.all();
-    const outcome = await this.#whileAsked(position, this.#query(position));
+    const outcome = await this.#whileRequested(position, this.#query(position));
     const count = this.#waiters.size;
     for (const waiter of waiters) {
       this.#settle(waiter, outcome);
     }
     if (count > 0 && this.#waiters.size === count) {
-      await this.#whileAsked(position, delay(this.#client.config.platform.scheduler, this.#pauseMs, this.#idle.signal));
-      this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
+      await this.#whileRequested(
+        position,
+        delay(this.#client.config.platform.scheduler, this.#backoffMs, this.#idle.signal),
+      );
+      this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS);
     } else {
-      this.#pauseMs = FIRST_PAUSE_MS;
+      this.#backoffMs = INITIAL_BACKOFF_MS;
     }
-    this.#askFor(this.#waiters.all().reduce((lowest, each) => Math.min(lowest, requestable(each.position)), Infinity));
+    this.#requestPosition(
+      this.#waiters.all().reduce((lowest, each) => Math.min(lowest, toWirePosition(each.position)), Infinity),
+    );
   }
 
-  async #whileAsked<T>(position: number, step: Promise<T>): Promise<PromiseSettledResult<T>> {
-    this.#asked.push(position);
+  async #whileRequested<T>(position: number, step: Promise<T>): Promise<PromiseSettledResult<T>> {
+    this.#queried.push(position);
     const [outcome] = await Promise.allSettled([step]);
-    this.#asked.splice(this.#asked.indexOf(position), 1);
+    this.#queried.splice(this.#queried.indexOf(position), 1);
     return outcome;
   }
 
-  #settle(waiter: Waiter, outcome: PromiseSettledResult<Confirmation>): void {
+  #settle(waiter: Waiter, outcome: PromiseSettledResult<PositionAck>): void {
     const problem = this.#problemOf(waiter, outcome);
     if (problem !== undefined) {
       this.#waiters.fail(waiter, problem);
@@ -153,7 +169,7 @@ export class AskedRecording {
     }
   }
 
-  #problemOf(waiter: Waiter, outcome: PromiseSettledResult<Confirmation>): unknown {
+  #problemOf(waiter: Waiter, outcome: PromiseSettledResult<PositionAck>): unknown {
     const details = (): MessageText => withFields`recordingId=${this.#recordingId} position=${waiter.position}`;
     // A wait fails when its session is lost. The archive may have restarted, lost the message, and recorded another
     // message at the same position.
@@ -166,9 +182,9 @@ export class AskedRecording {
     if (outcome.status === 'rejected') {
       return outcome.reason;
     }
-    const { stopPosition, cutCount } = outcome.value;
-    waiter.cutCount ??= cutCount;
-    if (waiter.cutCount !== cutCount) {
+    const { stopPosition, truncationCount } = outcome.value;
+    waiter.truncationCount ??= truncationCount;
+    if (waiter.truncationCount !== truncationCount) {
       return new AeronError('ARCHIVE', withFields`${TRUNCATED}: ${details()}`);
     }
     if (stopPosition !== NULL_VALUE && stopPosition < waiter.position) {
@@ -183,7 +199,7 @@ export class AskedRecording {
     return this.#session !== this.#client.session && !this.#client.isClosed;
   }
 
-  async #query(position: number): Promise<Confirmation> {
+  async #query(position: number): Promise<PositionAck> {
     const client = this.#client;
     const recordingId = this.#recordingId;
     const { signal } = this.#idle;
@@ -191,7 +207,7 @@ export class AskedRecording {
       throw new AeronError('ARCHIVE_DISCONNECTED', 'lost the connection to the archive');
     }
     if ((this.#session && support.get(this.#session)) ?? (await this.#probe())) {
-      const timeoutMs = LONGEST_HOLD_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
+      const timeoutMs = MAX_LONG_POLL_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
       const fields = { recordingId, position, isDurable: this.#stage === 'durable' };
       return (await client.request('AwaitPositionRequest', fields, { signal, timeoutMs }))
         .descriptors[0] as PositionReport;
@@ -213,8 +229,8 @@ export class AskedRecording {
    */
   async #probe(): Promise<boolean> {
     const client = this.#client;
-    const answered = new AbortController();
-    const signal = AbortSignal.any([answered.signal, this.#idle.signal]);
+    const completed = new AbortController();
+    const signal = AbortSignal.any([completed.signal, this.#idle.signal]);
     const fields = { recordingId: this.#recordingId, position: 0, isDurable: false };
     try {
       const isKnown = await Promise.race([
@@ -226,13 +242,13 @@ export class AskedRecording {
       }
       return isKnown;
     } finally {
-      answered.abort();
+      completed.abort();
     }
   }
 }
 
 /** Converts a position to a whole number that a request can carry. NaN becomes a position that is never reached. */
-function requestable(position: number): number {
+function toWirePosition(position: number): number {
   return position < Number.MAX_SAFE_INTEGER ? Math.max(Math.ceil(position), 0) : Number.MAX_SAFE_INTEGER;
 }
 
@@ -244,21 +260,21 @@ function requestable(position: number): number {
  */
 export async function queryUntil<T>(
   { config }: ArchiveAccess,
-  query: (leftMs: number) => Promise<T | undefined>,
+  query: (remainingMs: number) => Promise<T | undefined>,
   { signal, timeoutMs = Number.POSITIVE_INFINITY }: ArchiveWaitOptions,
   timeoutError: () => Error,
 ): Promise<T> {
   const { clock, scheduler } = config.platform;
-  const deadlineNs = clock.nanoTime() + millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
-  for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+  const deadlineNs = clock.nanoTime() + toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
+  for (let backoffMs = INITIAL_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
     signal?.throwIfAborted();
-    const answer = await query(Math.max(deadlineNs - clock.nanoTime(), 0) / NS_PER_MS);
-    if (answer !== undefined) {
-      return answer;
+    const response = await query(Math.max(deadlineNs - clock.nanoTime(), 0) / NS_PER_MS);
+    if (response !== undefined) {
+      return response;
     }
     if (clock.nanoTime() >= deadlineNs) {
       throw timeoutError();
     }
-    await delay(scheduler, pauseMs, signal);
+    await delay(scheduler, backoffMs, signal);
   }
 }

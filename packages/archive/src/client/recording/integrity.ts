@@ -5,7 +5,7 @@
  * report damage.
  */
 import { type Task, until } from '@aeron/core/internal';
-import type { RecordingDamage } from '../../common/recording-damage.ts';
+import type { RecordingCorruption } from '../../common/recording-damage.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 
@@ -27,9 +27,9 @@ export function* protectRecordings(session: ArchiveSession): Task<number | undef
  * Lists the damage that the archive has found so far: at start-up, during replays, during verifications, or in its
  * background scrub. The newest recordings come first.
  */
-export function* listDamage(session: ArchiveSession): Task<readonly RecordingDamage[]> {
+export function* listCorruption(session: ArchiveSession): Task<readonly RecordingCorruption[]> {
   return (yield* canVerify(session))
-    ? (yield* answered(session.request('ListDamageRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors
+    ? (yield* completed(session.request('ListCorruptionRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors
     : [];
 }
 
@@ -43,9 +43,9 @@ export function* verifyRecording(
   session: ArchiveSession,
   recordingId: number,
   fromPosition = 0,
-): Task<RecordingDamage | undefined> {
+): Task<RecordingCorruption | undefined> {
   for (let position = fromPosition; position >= 0 && (yield* canVerify(session)); ) {
-    const { descriptors, relevantId } = yield* answered(
+    const { descriptors, relevantId } = yield* completed(
       session.request('VerifyRecordingRequest', { recordingId, position }),
     );
     if (descriptors.length > 0) {
@@ -59,7 +59,7 @@ export function* verifyRecording(
 /** Whether the archive verifies recordings. A Java archive does not. */
 export function* canVerify(session: ArchiveSession): Task<boolean> {
   if (!support.has(session)) {
-    yield* probe(session, () => session.request('ListDamageRequest', { maxCount: 0 }));
+    yield* probe(session, () => session.request('ListCorruptionRequest', { maxCount: 0 }));
   }
   return support.get(session) === true;
 }
@@ -75,7 +75,7 @@ function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<
     return undefined; // the archive is too old even for `ArchiveIdRequest`
   }
   const request = send();
-  yield* answered(session.request('ArchiveIdRequest', {}));
+  yield* completed(session.request('ArchiveIdRequest', {}));
   session.abandon(request);
   if (request.error !== undefined) {
     throw request.error;
@@ -84,7 +84,7 @@ function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<
   return request.isDone ? request.relevantId : undefined;
 }
 
-function* answered<Descriptor>(request: ArchiveRequest<Descriptor>): Task<ArchiveRequest<Descriptor>> {
+function* completed<Descriptor>(request: ArchiveRequest<Descriptor>): Task<ArchiveRequest<Descriptor>> {
   yield* until('AWAIT_ARCHIVE', () => request.isDone || undefined);
   if (request.error !== undefined) {
     throw request.error;

@@ -9,7 +9,7 @@ const PAGE_LENGTH = 100;
 
 export const RECORDING_FILTER: OptionKinds<RecordingFilter> = {
   ...WAIT_OPTIONS,
-  fromRecordingId: Expect.natural,
+  fromRecordingId: Expect.nonNegativeInteger,
   streamId: Expect.int32,
   channel: Expect.ascii,
   sessionId: Expect.int32,

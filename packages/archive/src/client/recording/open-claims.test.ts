@@ -2,7 +2,7 @@
 import { BufferClaim } from '@aeron/client/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { OpenClaims } from './open-claims.ts';
-import { UnconfirmedMessages } from './unconfirmed-messages.ts';
+import { UnackedMessages } from './unacked-messages.ts';
 
 const NONE = Number.POSITIVE_INFINITY;
 const HEADER_LENGTH = 32;
@@ -28,7 +28,7 @@ function start(count: number) {
       return this.position;
     },
   };
-  const claims = new OpenClaims(new UnconfirmedMessages(0));
+  const claims = new OpenClaims(new UnackedMessages(0));
   const tryClaim = (claim: BufferClaim) =>
     claims.tryClaim(publication as never, publication.position, FRAME_LENGTH - HEADER_LENGTH, claim);
   const open = Array.from({ length: count }, () => new BufferClaim());
@@ -47,7 +47,7 @@ it.each([
     open[a].commit();
     open[b].commit();
     expect([claims.hasOpen, claims.unsentPosition]).toEqual([false, 0]);
-    claims.forgetLate();
+    claims.discardLate();
     expect(claims.unsentPosition).toBe(NONE);
   },
 );

@@ -9,18 +9,18 @@
 import { BufferClaim, type ExclusivePublication } from '@aeron/client/internal';
 import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_TYPE_OFFSET, PADDING_FRAME_TYPE } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { commitFrame, type UnconfirmedMessages } from './unconfirmed-messages.ts';
+import { commitFrame, type UnackedMessages } from './unacked-messages.ts';
 
 const NONE = Number.POSITIVE_INFINITY;
 
 export class OpenClaims {
   /** The start of the first message that was committed when its log was gone. */
   latePosition = NONE;
-  readonly #messages: UnconfirmedMessages;
+  readonly #messages: UnackedMessages;
   /** As many as were ever open at once. They are used again, so that a claim allocates nothing. */
   readonly #slots: ClaimSlot[] = [];
 
-  constructor(messages: UnconfirmedMessages) {
+  constructor(messages: UnackedMessages) {
     this.#messages = messages;
   }
 
@@ -51,7 +51,7 @@ export class OpenClaims {
   }
 
   /** Call it when the recording is known to end before `latePosition`, so that the late messages are sent again. */
-  forgetLate(): void {
+  discardLate(): void {
     this.latePosition = NONE;
   }
 

@@ -4,7 +4,7 @@
 import type { ExclusivePublication } from '@aeron/client';
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { ChannelUri, composeVersion } from '@aeron/codecs/internal';
-import { AeronError, NS_PER_MS, waitOptionsOf, withFields } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, pickWaitOptions, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
@@ -38,7 +38,7 @@ export interface RecordedPublicationOptions extends ArchiveWaitOptions {
    * Extends the newest recording of this stream, and begins a recording only if there is none. A recording belongs to
    * the stream if it has the same stream id, and its channel has the same media, `endpoint`, `control` and `alias`.
    */
-  readonly extend?: boolean | undefined;
+  readonly extendLatest?: boolean | undefined;
 }
 
 export interface ExtendOptions extends ArchiveWaitOptions {
@@ -47,24 +47,24 @@ export interface ExtendOptions extends ArchiveWaitOptions {
 }
 
 /** Parameters of a channel that belong to one publication, not to the stream. */
-const OWN_PARAMETERS = ['session-id', 'init-term-id', 'term-id', 'term-offset'] as const;
+const PUBLICATION_PARAMETERS = ['session-id', 'init-term-id', 'term-id', 'term-offset'] as const;
 
 /** Parameters of a channel that tell one stream from another. The others only tune it. */
-const NAMING_PARAMETERS = ['endpoint', 'control', 'alias'] as const;
+const STREAM_PARAMETERS = ['endpoint', 'control', 'alias'] as const;
 
 /** The group tag by which a publication tells the archive from its other receivers. It is "arch" in ASCII. */
 const ARCHIVE_GROUP_TAG = 0x61726368;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 
 /** The error of a publication whose recording has ended. */
-export function notRecorded(
+export function notRecordedError(
   recordingId: number,
-  confirmedPosition: number,
+  ackedPosition: number,
   position: number,
   cause: Error,
 ): AeronError {
-  const problem = 'a recorded publication is closed, and its messages after confirmedPosition may not be recorded';
-  const details = withFields`recordingId=${recordingId} confirmedPosition=${confirmedPosition} position=${position}`;
+  const problem = 'a recorded publication is closed, and its messages after ackedPosition may not be recorded';
+  const details = withFields`recordingId=${recordingId} ackedPosition=${ackedPosition} position=${position}`;
   return new AeronError('NOT_RECORDED', withFields`${problem}: ${details}: ${cause.message}`, { cause });
 }
 
@@ -92,7 +92,7 @@ export async function addRecordedPublication(
     const ended = new Promise<RecordingEnd>((resolve) => {
       onEnd = resolve;
     });
-    const recording = await startRecording(client, target, { ...waitOptionsOf(options), autoStop: true }, onEnd);
+    const recording = await startRecording(client, target, { ...pickWaitOptions(options), autoStop: true }, onEnd);
     return { publication, recording, ended };
   } catch (error) {
     publication.close();
@@ -142,7 +142,7 @@ export async function findRecordingOf(
   let newestId: number | undefined;
   for await (const { recordingId, originalChannel } of listRecordings(client, { ...options, streamId })) {
     const uri = ChannelUri.parse(originalChannel);
-    if (uri.isIpc === wanted.isIpc && NAMING_PARAMETERS.every((name) => uri.get(name) === wanted.get(name))) {
+    if (uri.isIpc === wanted.isIpc && STREAM_PARAMETERS.every((name) => uri.get(name) === wanted.get(name))) {
       newestId = recordingId;
     }
   }
@@ -160,7 +160,7 @@ export async function addExtendingPublication(
 ): Promise<AddedPublication> {
   const { recordingId, streamId, sessionId } = descriptor;
   const uri = ChannelUri.parse(options.channel ?? descriptor.originalChannel);
-  for (const name of OWN_PARAMETERS) {
+  for (const name of PUBLICATION_PARAMETERS) {
     uri.remove(name);
   }
   uri.put('mtu', String(descriptor.mtuLength));
@@ -179,8 +179,8 @@ export async function awaitStopped(
   recordingId: number,
   options: ArchiveWaitOptions,
 ): Promise<RecordingDescriptor> {
-  const query = async (leftMs: number): Promise<RecordingDescriptor | undefined> => {
-    await client.awaitSession({ ...options, timeoutMs: leftMs });
+  const query = async (remainingMs: number): Promise<RecordingDescriptor | undefined> => {
+    await client.awaitSession({ ...options, timeoutMs: remainingMs });
     const descriptor = await client.listRecording(recordingId, options);
     if (descriptor === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', withFields`no such recording: recordingId=${recordingId}`);

@@ -6,11 +6,11 @@
 
 import { type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_COUNTER_ID } from '@aeron/core';
-import { counterWaitQueue, millisecondsOf, NS_PER_MS, type Watch } from '@aeron/core/internal';
+import { counterWaitQueue, NS_PER_MS, toMilliseconds, type Watch } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { AskedRecording, type Confirmation, notInTime, type Stage } from './await-recorded.ts';
+import { type DurabilityLevel, type PositionAck, positionTimeoutError, QueriedRecording } from './await-recorded.ts';
 import { RecordingPos } from './recording-pos.ts';
 
 export class RecordedWaits {
@@ -19,12 +19,12 @@ export class RecordedWaits {
   readonly #client: ArchiveAccess;
   readonly #pollSoon: () => void;
   /** Keyed by recording id. All belong to `#session`. */
-  readonly #recordings = new Map<number, CountedRecording>();
+  readonly #recordings = new Map<number, CounterRecording>();
   /**
    * The recordings whose positions the archive is asked for, keyed by stage and recording id. All entries belong to
    * `#session`.
    */
-  #asked = new Map<string, AskedRecording>();
+  #queried = new Map<string, QueriedRecording>();
   #session: ArchiveSession | undefined;
 
   constructor(client: ArchiveAccess, pollSoon: () => void) {
@@ -37,21 +37,21 @@ export class RecordedWaits {
    * @returns the position in the recording's counter, or the archive's answer if the archive had to be asked.
    */
   wait(
-    stage: Stage,
+    stage: DurabilityLevel,
     recordingId: number,
     position: number,
     options: ArchiveWaitOptions,
-  ): Promise<number | Confirmation> {
+  ): Promise<number | PositionAck> {
     if (this.#session !== this.#client.session) {
       this.close();
-      this.#asked = new Map();
+      this.#queried = new Map();
       this.#session = this.#client.session;
     }
     const recording = stage === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
     // Ask the archive if there is no counter. Also ask it for a position that is negative or NaN, because NaN can't be
     // sorted into the list of waiters.
     if (recording === undefined || !(position >= 0)) {
-      return this.#ask(stage, recordingId, position, options);
+      return this.#sendRequest(stage, recordingId, position, options);
     }
     this.isAwaited = true;
     this.#pollSoon();
@@ -81,19 +81,25 @@ export class RecordedWaits {
     this.#recordings.clear();
   }
 
-  #ask(stage: Stage, recordingId: number, position: number, options: ArchiveWaitOptions): Promise<Confirmation> {
+  #sendRequest(
+    stage: DurabilityLevel,
+    recordingId: number,
+    position: number,
+    options: ArchiveWaitOptions,
+  ): Promise<PositionAck> {
     if (options.signal?.aborted) {
       return Promise.reject(options.signal.reason);
     }
-    const asked = this.#asked;
+    const queried = this.#queried;
     const key = `${stage} ${recordingId}`;
     const recording =
-      asked.get(key) ?? new AskedRecording(this.#client, this.#session, recordingId, stage, () => asked.delete(key));
-    asked.set(key, recording);
+      queried.get(key) ??
+      new QueriedRecording(this.#client, this.#session, recordingId, stage, () => queried.delete(key));
+    queried.set(key, recording);
     return recording.wait(position, options);
   }
 
-  #find(recordingId: number): CountedRecording | undefined {
+  #find(recordingId: number): CounterRecording | undefined {
     const session = this.#session;
     if (session === undefined || session.aeron.isClosed || this.#client.isClosed || !session.sharesDriver) {
       return undefined;
@@ -104,8 +110,12 @@ export class RecordedWaits {
       session.archiveId,
     );
     if (counterId !== NULL_COUNTER_ID) {
-      const ask: Ask = (position, options) => this.#ask('recorded', recordingId, position, options);
-      this.#recordings.set(recordingId, new CountedRecording(this.#client, session, { recordingId, counterId }, ask));
+      const sendRequest: PositionQuery = (position, options) =>
+        this.#sendRequest('recorded', recordingId, position, options);
+      this.#recordings.set(
+        recordingId,
+        new CounterRecording(this.#client, session, { recordingId, counterId }, sendRequest),
+      );
     }
     return this.#recordings.get(recordingId);
   }
@@ -119,17 +129,17 @@ interface Waiter extends PendingCall {
   readonly options: ArchiveWaitOptions;
   /** Whether it is still in the sorted list. */
   isListed: boolean;
-  resolve(position: number | Promise<Confirmation>): void;
+  resolve(position: number | Promise<PositionAck>): void;
 }
 
-type Ask = (position: number, options: ArchiveWaitOptions) => Promise<Confirmation>;
+type PositionQuery = (position: number, options: ArchiveWaitOptions) => Promise<PositionAck>;
 
-class CountedRecording {
+class CounterRecording {
   readonly #client: ArchiveAccess;
   readonly #session: ArchiveSession;
   readonly #recordingId: number;
   readonly #counterId: number;
-  readonly #ask: Ask;
+  readonly #sendRequest: PositionQuery;
   readonly #watch: Watch;
   readonly #pending: PendingCalls<Waiter>;
   /** Sorted by position. */
@@ -139,17 +149,18 @@ class CountedRecording {
     client: ArchiveAccess,
     session: ArchiveSession,
     { recordingId, counterId }: { recordingId: number; counterId: number },
-    ask: Ask,
+    sendRequest: PositionQuery,
   ) {
-    this.#ask = ask;
-    const { waits, countersReader } = session.aeron;
+    this.#sendRequest = sendRequest;
+    const { waitSchedule: waits, countersReader } = session.aeron;
     this.#client = client;
     this.#session = session;
     this.#recordingId = recordingId;
     this.#counterId = counterId;
-    this.#watch = waits.anything.watch(counterWaitQueue(waits.file, countersReader, counterId), 'on-demand');
+    this.#watch = waits.anyEventSource.watch(counterWaitQueue(waits.file, countersReader, counterId), 'on-demand');
     const { clock, scheduler } = client.config.platform;
-    const timeoutError = ({ position, options }: Waiter) => notInTime('recorded', recordingId, position, options);
+    const timeoutError = ({ position, options }: Waiter) =>
+      positionTimeoutError('recorded', recordingId, position, options);
     const onRemoved = (waiter: Waiter): void => {
       const index = waiter.isListed ? this.#waiters.indexOf(waiter) : -1;
       if (index >= 0) {
@@ -164,7 +175,7 @@ class CountedRecording {
   }
 
   /** @returns the recorded position, at least `position`. */
-  wait(position: number, options: ArchiveWaitOptions): Promise<number | Confirmation> {
+  wait(position: number, options: ArchiveWaitOptions): Promise<number | PositionAck> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs } = options;
       signal?.throwIfAborted();
@@ -172,7 +183,7 @@ class CountedRecording {
       const deadlineNs =
         timeoutMs === undefined
           ? Number.POSITIVE_INFINITY
-          : clock.nanoTime() + millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
+          : clock.nanoTime() + toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
       const waiter: Waiter = { key: resolve, position, options, deadlineNs, signal, isListed: true, resolve, reject };
       const waiters = this.#waiters;
       let index = waiters.length;
@@ -206,7 +217,7 @@ class CountedRecording {
     }
     this.#waiters.splice(0, count);
     if (this.isAwaited) {
-      this.#watch.want();
+      this.#watch.requestArm();
     }
     return count;
   }
@@ -219,7 +230,7 @@ class CountedRecording {
       const timeoutMs = Math.max(Math.ceil((deadlineNs - nowNs) / NS_PER_MS), 0);
       const rest = Number.isFinite(timeoutMs) ? { ...options, timeoutMs } : options;
       this.#pending.take(key);
-      resolve(this.#ask(position, rest));
+      resolve(this.#sendRequest(position, rest));
     }
   }
 }

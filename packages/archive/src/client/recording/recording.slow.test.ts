@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ExclusivePublication } from '@aeron/client';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordingFilter } from '../control/archive-access.ts';
 
@@ -10,11 +10,11 @@ const STREAM_ID = 1001;
 const HEADER_LENGTH = 32;
 
 describe('recording with an ArchiveClient', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
   let archive: ArchiveClient;
 
   beforeEach(async () => {
-    stage = await ArchiveStage.open();
+    stage = await ArchiveFixture.open();
     archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
   });
 
@@ -56,16 +56,16 @@ describe('recording with an ArchiveClient', () => {
 
   it('refuses the streams on which clients and archive talk', async () => {
     for (const streamId of [10, 20]) {
-      const refusal = { code: 'INVALID_ARGUMENT', message: expect.stringContaining('use another stream id') };
-      await expect(archive.addRecordedPublication(CHANNEL, streamId)).rejects.toMatchObject(refusal);
-      await expect(archive.startRecording(CHANNEL, streamId)).rejects.toMatchObject(refusal);
+      const rejection = { code: 'INVALID_ARGUMENT', message: expect.stringContaining('use another stream id') };
+      await expect(archive.addRecordedPublication(CHANNEL, streamId)).rejects.toMatchObject(rejection);
+      await expect(archive.startRecording(CHANNEL, streamId)).rejects.toMatchObject(rejection);
     }
   });
 
   it('with extend, continues the newest recording of the same stream, or begins one', async () => {
     const append = async (channel: string, streamId: number, text: string, extend = true): Promise<number> => {
       const { publication, recording } = await stage.settle(
-        archive.addRecordedPublication(channel, streamId, { extend }),
+        archive.addRecordedPublication(channel, streamId, { extendLatest: extend }),
       );
       await stage.settle(archive.awaitRecorded(recording.recordingId, await publish(publication, text)));
       publication.close();
@@ -87,8 +87,8 @@ describe('recording with an ArchiveClient', () => {
     expect(await stage.settle(readAll(3))).toEqual(['first', 'second', 'third']);
     expect(await append(CHANNEL, STREAM_ID, 'apart', false)).toBe(streams.length);
     expect(await append(CHANNEL, STREAM_ID, 'newest')).toBe(streams.length);
-    await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID, { extend: true, resume: true }));
-    const second = archive.addRecordedPublication(CHANNEL, STREAM_ID, { extend: true, timeoutMs: 100 });
+    await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID, { extendLatest: true, autoRecover: true }));
+    const second = archive.addRecordedPublication(CHANNEL, STREAM_ID, { extendLatest: true, timeoutMs: 100 });
     await expect(stage.settle(second)).rejects.toMatchObject({ errorCode: 'ACTIVE_RECORDING' });
   });
 
@@ -141,7 +141,7 @@ describe('recording with an ArchiveClient', () => {
   });
 
   it('waits until what is recorded would survive a power failure', async () => {
-    stage = await ArchiveStage.open({ fileSyncIntervalNs: '5s' });
+    stage = await ArchiveFixture.open({ fileSyncIntervalNs: '5s' });
     archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
     const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     const { recordingId } = recording;

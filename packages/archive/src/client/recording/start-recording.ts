@@ -7,9 +7,9 @@ import {
   AeronError,
   checkArgument,
   Expect,
-  millisecondsOf,
   NS_PER_MS,
   type OptionKinds,
+  toMilliseconds,
   WAIT_OPTIONS,
   withFields,
 } from '@aeron/core/internal';
@@ -61,13 +61,13 @@ export async function startRecording(
   const { config } = client;
   checkNotControlStream(config, target.channel, target.streamId);
   const { clock } = config.platform;
-  const timeoutMs = millisecondsOf('timeoutMs', options.timeoutMs) ?? config.settings.messageTimeoutNs / NS_PER_MS;
+  const timeoutMs = toMilliseconds('timeoutMs', options.timeoutMs) ?? config.settings.messageTimeoutNs / NS_PER_MS;
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
   let start: RecordingSignalEvent | undefined;
   let failure: Error | undefined;
-  let hasBegun = false;
+  let hasStarted = false;
   const session = await client.awaitSession(options);
-  const { sourceLocation = ownLocation(session, target.channel) } = target;
+  const { sourceLocation = chooseSourceLocation(session, target.channel) } = target;
   const request = await requestRecording(
     client,
     { ...target, sourceLocation },
@@ -81,9 +81,9 @@ export async function startRecording(
           onEnd?.({ cause, stopPosition: signal.position });
         }
       },
-      onLaterError: (error) => {
+      onAsyncError: (error) => {
         failure = error;
-        if (hasBegun) {
+        if (hasStarted) {
           client.session?.listener.onError?.(error);
         }
       },
@@ -102,20 +102,20 @@ export async function startRecording(
           throw failure;
         }
         if (client.session !== asked) {
-          throw notStarted(client, false, target, timeoutMs);
+          throw notStartedError(client, false, target, timeoutMs);
         }
         return start;
       },
       { signal: options.signal, timeoutMs: (deadlineNs - clock.nanoTime()) / NS_PER_MS },
-      () => notStarted(client, client.isConnected, target, timeoutMs),
+      () => notStartedError(client, client.isConnected, target, timeoutMs),
     );
-    hasBegun = true;
+    hasStarted = true;
     return { recordingId, subscriptionId, position };
   } catch (error) {
     await client.tryStopRecording(subscriptionId).catch(config.errorHandler);
     throw error;
   } finally {
-    if (!hasBegun || onEnd === undefined) {
+    if (!hasStarted || onEnd === undefined) {
       asked.abandon(request);
     }
   }
@@ -136,11 +136,11 @@ function requestRecording(
  * Chooses the source location for a publication of this client. With LOCAL, the archive reads the publication from its
  * own media driver. With REMOTE, it receives the publication at the channel's endpoint.
  */
-function ownLocation(session: ArchiveSession, channel: string): SourceLocationName {
+function chooseSourceLocation(session: ArchiveSession, channel: string): SourceLocationName {
   return session.sharesDriver || !ChannelUri.parse(channel).isUdp ? 'LOCAL' : 'REMOTE';
 }
 
-function notStarted(
+function notStartedError(
   client: ArchiveAccess,
   isConnected: boolean,
   { channel, streamId }: RecordTarget,

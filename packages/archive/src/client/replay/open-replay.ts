@@ -66,7 +66,7 @@ class ReplayOpening {
   #requestStream: ArchiveProxy | undefined;
   /** Set once the replay is open. */
   #onReplayError: ((error: ArchiveError) => void) | undefined;
-  #laterError: AeronError | undefined;
+  #asyncError: AeronError | undefined;
 
   constructor(session: ArchiveSession, target: ReplayTarget) {
     this.#session = session;
@@ -116,8 +116,8 @@ class ReplayOpening {
     const fields = replayFields(recordingId, replayChannel, replayStreamId, params);
     const request = this.#session.request(replayRequestName(fields), fields, {
       proxy: this.#requestStream,
-      onLaterError: (error) => {
-        this.#laterError = error;
+      onAsyncError: (error) => {
+        this.#asyncError = error;
         this.#onReplayError?.(error);
       },
     });
@@ -129,8 +129,8 @@ class ReplayOpening {
     const { clock } = this.#session.config.platform;
     const deadlineNs = clock.nanoTime() + this.#session.config.settings.messageTimeoutNs;
     const image = yield* until('REPLAY', () => {
-      if (this.#laterError !== undefined) {
-        throw this.#laterError;
+      if (this.#asyncError !== undefined) {
+        throw this.#asyncError;
       }
       if (this.#session.state !== 'CONNECTED') {
         const details = withFields`recordingId=${this.#target.recordingId}`;

@@ -3,7 +3,7 @@
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import { FragmentAssembler } from '@aeron/client';
 import { ARCHIVE_COUNTERS } from '@aeron/codecs/internal';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { FROM_START, replayFields } from '../control/replay-params.ts';
@@ -17,14 +17,14 @@ const MESSAGE_LENGTH = 2000;
 const REPLAY_STREAM_ID = 2000;
 
 describe('a ReplayMerge', () => {
-  let stage: ArchiveStage;
+  let stage: ArchiveFixture;
   let archive: ArchiveClient;
   let publication: ExclusivePublication;
   let recordingId: number;
   let published = 0;
 
   beforeEach(async () => {
-    stage = await ArchiveStage.open({ maxConcurrentReplays: MERGE_COUNT });
+    stage = await ArchiveFixture.open({ maxConcurrentReplays: MERGE_COUNT });
     archive = await stage.settle(
       ArchiveClient.connect({ aeron: stage.connect(), errorHandler: (error) => stage.errors.push(error) }),
     );
@@ -128,17 +128,17 @@ describe('a ReplayMerge', () => {
   });
 
   it('fails if the archive refuses the replay, and can be closed then', async () => {
-    const refused = merge(await subscribe(), { startPosition: 31 });
+    const rejected = merge(await subscribe(), { startPosition: 31 });
     await expect(
       stage.until(() => {
-        refused.doWork();
+        rejected.doWork();
         return false;
       }),
     ).rejects.toMatchObject({ code: 'ARCHIVE' });
-    expect(refused.hasFailed).toBe(true);
-    refused.close();
-    refused.close();
-    expect(refused.doWork()).toBe(0);
+    expect(rejected.hasFailed).toBe(true);
+    rejected.close();
+    rejected.close();
+    expect(rejected.doWork()).toBe(0);
   });
 
   it('fails if the archive replays too much already, and can be closed then', async () => {
@@ -147,15 +147,15 @@ describe('a ReplayMerge', () => {
     for (let i = 0; i < MERGE_COUNT; i++) {
       await stage.settle(archive.request('ReplayRequest', fields));
     }
-    const refused = merge(await subscribe());
+    const rejected = merge(await subscribe());
     await expect(
       stage.until(() => {
-        refused.doWork();
+        rejected.doWork();
         return false;
       }),
     ).rejects.toMatchObject({ errorCode: 'MAX_REPLAYS' });
-    refused.close();
-    expect(refused.state).toBe('CLOSED');
+    rejected.close();
+    expect(rejected.state).toBe('CLOSED');
   });
 
   it('can be closed at any time, and leaves no replay behind', async () => {

@@ -68,7 +68,7 @@ const MERGE_OPTIONS: OptionKinds<ReplayMergeOptions> = {
   replayChannel: Expect.required(Expect.ascii),
   replayDestination: Expect.required(Expect.ascii),
   liveDestination: Expect.required(Expect.ascii),
-  recordingId: Expect.required(Expect.natural),
+  recordingId: Expect.required(Expect.nonNegativeInteger),
   startPosition: Expect.required(OPTIONAL_POSITION),
   fileIoMaxLength: Expect.int32,
   mergeProgressTimeoutMs: Expect.number(0, Number.POSITIVE_INFINITY),
@@ -265,7 +265,7 @@ export class ReplayMerge {
       fileIoMaxLength,
     });
     this.#replay = session.request('ReplayRequest', fields, {
-      onLaterError: (error) => {
+      onAsyncError: (error) => {
         this.#replayError = error;
       },
     });

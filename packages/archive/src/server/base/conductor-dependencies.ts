@@ -30,7 +30,7 @@ export interface ConductorDependencies {
   readonly store: SegmentStore;
   readonly durability: Durability;
   /** Tells the operator once which explicit settings weaken protected recordings. */
-  readonly nameWeakSettings: () => void;
+  readonly warnWeakSettings: () => void;
   readonly pendingChanges: PendingChanges;
   readonly recorder: AgentOutbox<RecorderCommand>;
   readonly replayer: AgentOutbox<ReplayerCommand>;

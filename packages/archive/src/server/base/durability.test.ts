@@ -6,7 +6,7 @@ import { Catalog } from '../../storage/catalog.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { FAILED_SYNC_BOOT } from '../../storage/recovery-mark.ts';
 import { SegmentStore } from '../../storage/segment-store.ts';
-import { StorageStage } from '../../testing/storage-stage.ts';
+import { StorageFixture } from '../../testing/storage-fixture.ts';
 import { TEST_TERM_LENGTH } from '../../testing/test-stream.ts';
 import { Durability } from './durability.ts';
 
@@ -19,7 +19,7 @@ const END = SEGMENT_LENGTH + 4 * FRAME_LENGTH;
 function start() {
   const world = new SimulatedWorld(1);
   const platform = world.platform('archive');
-  const stage = new StorageStage(platform, DIRECTORY);
+  const stage = new StorageFixture(platform, DIRECTORY);
   const catalog = new Catalog(
     { archiveDirectoryName: DIRECTORY, catalogCapacity: 1024, catalogFileSyncLevel: 0 },
     platform,
@@ -30,7 +30,8 @@ function start() {
   const recorder = {
     send: (command: RecorderCommand) => commands.push(command),
   } as unknown as AgentOutbox<RecorderCommand>;
-  const restart = () => new Durability({ catalog, recorder, store, sessions: { takeSyncTurn: () => turns.areFree } });
+  const restart = () =>
+    new Durability({ catalog, recorder, store, sessions: { tryAcquireSyncPermit: () => turns.areFree } });
   const durability = restart();
   const recording = () => catalog.describe(0) as RecordingDescriptor;
   catalog.add({
@@ -113,8 +114,8 @@ it('does not let a sync from before a truncation confirm the data that is writte
   reply(4096);
   confirmed();
   catalog.setDurablePosition(0, 1024);
-  durability.onCut(0);
-  expect(durability.lastAnswer(recording())).toBe(0);
+  durability.onTruncated(0);
+  expect(durability.lastResult(recording())).toBe(0);
   reply(8192, 0);
   expect(confirmed()).toBe(1024);
   reply(2048, durability.describe(recording()).revision);
@@ -142,12 +143,12 @@ it('confirms nothing more after a failed sync, even if another sync succeeds', (
 
 it('forgets a purged recording', () => {
   const { confirmed, durability, recording, reply } = start();
-  durability.onCut(0);
+  durability.onTruncated(0);
   reply(2048, 1);
   confirmed();
   durability.onSyncFailed(0);
   durability.onPurged(0);
-  const state = [durability.revisionOf(0), durability.lastAnswer(recording()), durability.pollExtendable(recording())];
+  const state = [durability.revisionOf(0), durability.lastResult(recording()), durability.pollExtendable(recording())];
   expect(state).toEqual([0, 0, true]);
 });
 
@@ -172,7 +173,7 @@ describe('an extension', () => {
   it('waits until a truncation is on the disk: first in the catalog, and then in the segments', () => {
     const { durability, hasOldFrames, recording, segments, settled, turns } = truncated();
     const isExtendable = () => durability.pollExtendable(recording());
-    durability.onCut(0);
+    durability.onTruncated(0);
     expect([isExtendable(), hasOldFrames()]).toEqual([false, true]);
     turns.areFree = false;
     expect([settled(isExtendable), hasOldFrames()]).toEqual([false, true]);

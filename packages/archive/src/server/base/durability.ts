@@ -17,7 +17,7 @@ interface DurabilityDependencies {
   readonly catalog: Catalog;
   readonly recorder: AgentOutbox<RecorderCommand>;
   readonly store: SegmentStore;
-  readonly sessions: Pick<Sessions, 'takeSyncTurn'>;
+  readonly sessions: Pick<Sessions, 'tryAcquireSyncPermit'>;
 }
 
 export class Durability {
@@ -88,14 +88,14 @@ export class Durability {
       );
     }
     if (catalog.pollDurable(recordingId)) {
-      assert(position >= this.lastAnswer(recording), 'only a truncation takes a confirmed position back');
+      assert(position >= this.lastResult(recording), 'only a truncation takes a confirmed position back');
       this.#confirmed.set(recordingId, position);
     }
-    return this.lastAnswer(recording);
+    return this.lastResult(recording);
   }
 
   /** The position that `poll` has last returned. */
-  lastAnswer({ recordingId, startPosition }: RecordingDescriptor): number {
+  lastResult({ recordingId, startPosition }: RecordingDescriptor): number {
     return Math.max(startPosition, this.#confirmed.get(recordingId) ?? 0);
   }
 
@@ -119,7 +119,7 @@ export class Durability {
   }
 
   /** The recording was truncated. Other data may be written at the removed positions. */
-  onCut(recordingId: number): void {
+  onTruncated(recordingId: number): void {
     this.#revisions.set(recordingId, this.revisionOf(recordingId) + 1);
     this.#truncated.add(recordingId);
     this.#confirmed.delete(recordingId);
@@ -152,11 +152,11 @@ export class Durability {
     }
     // Recovery has dealt with the truncations before the start. A later one may have failed to sync the catalog, which
     // must come before any change of the files, or to delete a file.
-    const wasCut = this.revisionOf(recordingId) > 0;
-    if ((wasCut && !catalog.pollDurable(recordingId)) || !sessions.takeSyncTurn()) {
+    const wasTruncated = this.revisionOf(recordingId) > 0;
+    if ((wasTruncated && !catalog.pollDurable(recordingId)) || !sessions.tryAcquireSyncPermit()) {
       return false;
     }
-    if (wasCut) {
+    if (wasTruncated) {
       store.removeTruncated(recording, stopPosition);
     }
     try {
@@ -180,7 +180,7 @@ export class Durability {
     const { recordingId, stopPosition } = recording;
     const hasFailed = this.#failed.has(recordingId);
     const isDurable = catalog.durablePosition(recordingId) >= stopPosition;
-    if ((isDurable && !hasFailed) || !sessions.takeSyncTurn()) {
+    if ((isDurable && !hasFailed) || !sessions.tryAcquireSyncPermit()) {
       return isDurable && !hasFailed;
     }
     if (isDurable) {

@@ -12,7 +12,7 @@ export class Heartbeat {
   readonly #platform: Platform;
   readonly #counter: AtomicCounter;
   #hasSyncEnded = true;
-  #diskWorkedNs = 0;
+  #lastDiskProgressNs = 0;
 
   constructor(platform: Platform, { valuesBuffer }: CountersReader, counterId: number) {
     this.#platform = platform;
@@ -23,7 +23,7 @@ export class Heartbeat {
   }
 
   /** Adds a job that beats, for an agent that has no regular tick. */
-  beatIn(schedule: Schedule): void {
+  addBeatJob(schedule: Schedule): void {
     let dueNs = 0;
     const doWork = ({ ns }: CycleTime): number => {
       if (ns >= dueNs) {
@@ -40,9 +40,9 @@ export class Heartbeat {
     const { clock, files } = this.#platform;
     if (this.#hasSyncEnded || files.pendingSyncCount === 0) {
       this.#hasSyncEnded = false;
-      this.#diskWorkedNs = nowNs;
+      this.#lastDiskProgressNs = nowNs;
     }
-    if (nowNs - this.#diskWorkedNs <= SYNC_WAIT_MAX_NS) {
+    if (nowNs - this.#lastDiskProgressNs <= SYNC_WAIT_MAX_NS) {
       this.#counter.set(Math.floor(clock.epochMs()));
     }
   }

@@ -13,7 +13,7 @@ import {
   isAeronError,
   type MessageText,
   replaceFileInBackground,
-  storedForm,
+  storedCodec,
   type Task,
   toError,
   withFields,
@@ -40,7 +40,7 @@ interface BackgroundWrite {
 }
 
 const FILE_NAME = 'archive-pending.dat';
-const CHANGE = storedForm<PendingChange>({
+const CHANGE = storedCodec<PendingChange>({
   type: 'type',
   fileNames: 'fileNames',
   renames: 'renames',
@@ -134,7 +134,7 @@ export class PendingChanges {
         throw error;
       }
       logger.log(
-        'FILE_DAMAGED',
+        'FILE_CORRUPT',
         withFields`unfinished changes of segment files can't be read: path=${this.#path}: ${toError(error).message}`,
       );
       return [];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SourceLocation } from '@aeron/codecs/internal-archive';
 import { RecordingEventsAdapter } from '../../client/recording/recording-events-adapter.ts';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { messagesFrom, publish, RECORDED_CHANNEL, recordStream } from '../../testing/recorded-streams.ts';
 
@@ -12,7 +12,7 @@ const STREAM_ID = 1000;
 type Event = readonly [kind: 'start' | 'progress' | 'stop', recordingId: number, position: number];
 
 /** Keeps every event that it is polled for. */
-async function subscribe(stage: ArchiveStage): Promise<{ readonly events: Event[]; poll(): number }> {
+async function subscribe(stage: ArchiveFixture): Promise<{ readonly events: Event[]; poll(): number }> {
   const subscription = await stage.settle(stage.connect().addSubscription(EVENTS_CHANNEL, EVENTS_STREAM_ID));
   const events: Event[] = [];
   const adapter = new RecordingEventsAdapter(
@@ -31,7 +31,7 @@ describe('recording events', () => {
   const options = { recordingEventsEnabled: true, recordingEventsChannel: EVENTS_CHANNEL };
 
   it('tell subscribers of each recording from start to stop', async () => {
-    const stage = await ArchiveStage.open(options);
+    const stage = await ArchiveFixture.open(options);
     const client = await RawArchiveClient.connect(stage);
     const subscriber = await subscribe(stage);
     const { recordingId, stopPosition } = await recordStream(stage, client);
@@ -46,7 +46,7 @@ describe('recording events', () => {
   });
 
   it('keep starts and stops for a subscriber that is slow, and hold up no recording', async () => {
-    const stage = await ArchiveStage.open(options);
+    const stage = await ArchiveFixture.open(options);
     const client = await RawArchiveClient.connect(stage);
     const subscriber = await subscribe(stage);
     // The events of a few recordings fill the log.

@@ -24,7 +24,7 @@ export class Sessions {
   job: Job | undefined;
   readonly #sessions: Session[] = [];
   readonly #onError: ErrorHandler;
-  #isSyncTurnFree = true;
+  #hasSyncPermit = true;
 
   /** @param onError takes what a session throws. */
   constructor(onError: ErrorHandler) {
@@ -44,15 +44,15 @@ export class Sessions {
    * Asks for the right to block for up to two syncs. Only one session gets it in each duty cycle, so that the agents
    * that share the thread run between the syncs of a slow disk.
    */
-  takeSyncTurn(): boolean {
-    const isFree = this.#isSyncTurnFree;
-    this.#isSyncTurnFree = false;
+  tryAcquireSyncPermit(): boolean {
+    const isFree = this.#hasSyncPermit;
+    this.#hasSyncPermit = false;
     return isFree;
   }
 
-  /** Ends when `takeSyncTurn` has succeeded. */
-  *awaitSyncTurn(): Task<void> {
-    yield* until('AWAIT_SYNC_TURN', () => this.takeSyncTurn() || undefined);
+  /** Ends when `tryAcquireSyncPermit` has succeeded. */
+  *acquireSyncPermit(): Task<void> {
+    yield* until('AWAIT_SYNC_TURN', () => this.tryAcquireSyncPermit() || undefined);
   }
 
   /** Runs a task as a session. If the archive closes first, neither callback is called. */
@@ -73,7 +73,7 @@ export class Sessions {
   }
 
   doWork(nowNs: number): number {
-    this.#isSyncTurnFree = true;
+    this.#hasSyncPermit = true;
     let workCount = 0;
     // Iterate backwards, since sessions are added and removed meanwhile.
     for (let i = this.#sessions.length - 1; i >= 0; i--) {

@@ -8,7 +8,6 @@ import type { Agent, CountersReader, ErrorHandler } from '@aeron/core';
 import {
   AgentOutbox,
   type AgentQueues,
-  announcedCounterWaitQueue,
   CompositeAgent,
   type DutyCycleTracker,
   NO_WAIT_QUEUE,
@@ -16,6 +15,7 @@ import {
   type RingQueueMemory,
   RingQueues,
   Schedule,
+  signallingCounterWaitQueue,
   type WaitQueue,
   type WakeFile,
 } from '@aeron/core/internal';
@@ -58,11 +58,11 @@ export interface AgentDependencies {
   readonly onError: ErrorHandler;
 }
 
-/** @param hasThreadToItself returns whether the recorder's thread has no other urgent work. */
-export function createRecorder(dependencies: AgentDependencies, hasThreadToItself: () => boolean): Recorder {
+/** @param hasDedicatedThread returns whether the recorder's thread has no other urgent work. */
+export function createRecorder(dependencies: AgentDependencies, hasDedicatedThread: () => boolean): Recorder {
   const { queues, onError } = dependencies;
   const ends = { commands: queues.inbox('to-recorder'), replies: new AgentOutbox(queues.proxy('from-recorder')) };
-  return new Recorder({ ...storageDependencies(dependencies, 'recorder'), hasThreadToItself }, ends, onError);
+  return new Recorder({ ...storageDependencies(dependencies, 'recorder'), hasDedicatedThread }, ends, onError);
 }
 
 export function createReplayer(dependencies: AgentDependencies): Replayer {
@@ -111,7 +111,7 @@ export function threadQueues(
   };
   const waitQueueOf = (name: keyof ArchiveQueueContents): WaitQueue => {
     const counterId = receivers[name]?.maxCycleTime;
-    return counterId === undefined ? NO_WAIT_QUEUE : announcedCounterWaitQueue(wakeFile, counters, counterId);
+    return counterId === undefined ? NO_WAIT_QUEUE : signallingCounterWaitQueue(wakeFile, counters, counterId);
   };
   return new RingQueues<ArchiveQueueContents>(memory, waitQueueOf);
 }

@@ -10,8 +10,8 @@
  * @source aeron-archive/ArchiveConductor
  */
 import { type Agent, AgentTerminationError } from '@aeron/core';
-import { type AgentInbox, type AgentQueues, type Job, Schedule, type ThreadUse } from '@aeron/core/internal';
-import { longestParkNs } from '../../config/idle-strategies.ts';
+import { type AgentInbox, type AgentQueues, type Job, Schedule, type ThreadSharing } from '@aeron/core/internal';
+import { maxParkNs } from '../../config/idle-strategies.ts';
 import { conductorThreadName } from '../../config/thread-names.ts';
 import type { RecorderReply } from '../../recorder/recorder-commands.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
@@ -50,12 +50,12 @@ export class ArchiveConductor implements Agent {
     archive: ServerOperations,
     controlSessions: ControlSessions,
     queues: Pick<AgentQueues<ArchiveQueueContents>, 'inbox'>,
-    threadUse: ThreadUse | undefined,
+    threadUse: ThreadSharing | undefined,
   ) {
     const { config, counters, aeron, platform, sessions, recorder, replayer } = archive.dependencies;
     this.roleName = conductorThreadName(config);
     this.#ownsThread = threadUse === 'owner' && config.threadingMode === 'SHARED';
-    this.#tickSlackNs = longestParkNs(aeron.waits.file !== undefined);
+    this.#tickSlackNs = maxParkNs(aeron.waitSchedule.file !== undefined);
     this.#archive = archive;
     this.#controlSessions = controlSessions;
     this.#recorderReplies = queues.inbox('from-recorder');
@@ -66,12 +66,12 @@ export class ArchiveConductor implements Agent {
     const job = this.schedule.add({ doWork: ({ ns }) => this.#visit(ns) }, { stage: 1, needsWakeUps: true });
     this.#job = job;
     sessions.job = job;
-    aeron.waits.anything.wakes(job);
+    aeron.waitSchedule.anyEventSource.registerJob(job);
     controlSessions.wakes(job);
-    this.#recorderReplies.wakes(job);
-    this.#replayerReplies.wakes(job);
-    recorder.retriesIn(job);
-    replayer.retriesIn(job);
+    this.#recorderReplies.registerJob(job);
+    this.#replayerReplies.registerJob(job);
+    recorder.registerRetryJob(job);
+    replayer.registerRetryJob(job);
   }
 
   /** @throws AgentTerminationError when the archive has lost its media driver. */

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { testLogger } from '@aeron/core/internal-testing';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 
-const messagesOf = (stage: ArchiveStage): string[] => stage.errors.map(({ message }) => message);
+const messagesOf = (stage: ArchiveFixture): string[] => stage.errors.map(({ message }) => message);
 
 describe('an archive that starts', () => {
   it.each(['unknown-host', '203.0.113.7'])('warns that it cannot receive a replication at %s', async (host) => {
     const replicationChannel = `aeron:udp?endpoint=${host}:9000`;
-    const stage = await ArchiveStage.open({ replicationChannel });
+    const stage = await ArchiveFixture.open({ replicationChannel });
     await stage.until(() => stage.errors.length > 0);
     await stage.throughout(20, () =>
       expect(messagesOf(stage)).toEqual([
@@ -19,7 +19,7 @@ describe('an archive that starts', () => {
 
   it('accepts the name of its machine, and points out a response channel that others cannot reach', async () => {
     const notices: string[] = [];
-    const stage = await ArchiveStage.open({
+    const stage = await ArchiveFixture.open({
       controlChannel: 'aeron:udp?endpoint=0.0.0.0:8010',
       replicationChannel: 'aeron:udp?endpoint=archive-host:0',
       replicationResponseChannel: 'aeron:udp?endpoint=localhost:0',
@@ -32,7 +32,7 @@ describe('an archive that starts', () => {
   });
 
   it('reports a running archive with the same id, but not its killed predecessor', async () => {
-    const stage = await ArchiveStage.open({ archiveId: '7' });
+    const stage = await ArchiveFixture.open({ archiveId: '7' });
     stage.killArchive();
     await stage.startArchive();
     await stage.throughout(61_000, () => expect(stage.errors).toEqual([]), 250);

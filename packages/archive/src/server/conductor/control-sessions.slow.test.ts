@@ -9,7 +9,7 @@ import {
 import { ARCHIVE_SCHEMA, ControlResponseCode } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
 import { archiveErrorCode } from '../../common/archive-error.ts';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { recordStream } from '../../testing/recorded-streams.ts';
 import { REQUESTS, type RequestName } from './request-table.ts';
@@ -24,7 +24,7 @@ function fail(): never {
 
 /** Asks everybody one question. */
 class Questioner implements Authenticator {
-  readonly #answered = new Map<number, string>();
+  readonly #completed = new Map<number, string>();
 
   onConnectRequest(): void {}
 
@@ -33,14 +33,14 @@ class Questioner implements Authenticator {
   }
 
   onChallengeResponse(sessionId: number, encodedCredentials: Uint8Array): void {
-    this.#answered.set(sessionId, textOf(encodedCredentials));
+    this.#completed.set(sessionId, textOf(encodedCredentials));
   }
 
   onChallengedSession(session: SessionProxy): void {
-    const answer = this.#answered.get(session.sessionId);
-    if (answer === 'answer') {
+    const response = this.#completed.get(session.sessionId);
+    if (response === 'answer') {
       session.authenticate(bytes('somebody'));
-    } else if (answer !== undefined) {
+    } else if (response !== undefined) {
       session.reject();
     }
   }
@@ -52,7 +52,7 @@ describe('authentication', () => {
   ]);
 
   it('accepts known credentials and rejects others', async () => {
-    const stage = await ArchiveStage.open({ authenticator });
+    const stage = await ArchiveFixture.open({ authenticator });
     const admin = await RawArchiveClient.connect(stage, { encodedCredentials: bytes('admin:secret') });
     expect(BigInt(await admin.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
     const stranger = await RawArchiveClient.open(stage);
@@ -62,7 +62,7 @@ describe('authentication', () => {
   });
 
   it('ends the session of a rejected client, and nobody else hears of it', async () => {
-    const stage = await ArchiveStage.open({ authenticator });
+    const stage = await ArchiveFixture.open({ authenticator });
     const admin = await RawArchiveClient.connect(stage, { encodedCredentials: bytes('admin:secret') });
     const stranger = await RawArchiveClient.open(stage);
     await stranger.sendConnect();
@@ -74,18 +74,18 @@ describe('authentication', () => {
   it.each([
     ['answer', ControlResponseCode.OK],
     ['guess', ControlResponseCode.ERROR],
-  ])('challenges a client: the response %s', async (answer, expected) => {
-    const stage = await ArchiveStage.open({ authenticator: new Questioner() });
+  ])('challenges a client: the response %s', async (response, expected) => {
+    const stage = await ArchiveFixture.open({ authenticator: new Questioner() });
     const client = await RawArchiveClient.open(stage);
     const challenge = await client.challengeTo(client.offerConnect());
     expect(textOf(challenge.encodedChallenge)).toBe('question');
     client.controlSessionId = Number(challenge.controlSessionId);
-    const { code } = await client.request('ChallengeResponse', { encodedCredentials: bytes(answer) });
+    const { code } = await client.request('ChallengeResponse', { encodedCredentials: bytes(response) });
     expect(code).toBe(expected);
   });
 
   it('does not ask the authenticator about a client that has not answered its challenge', async () => {
-    const stage = await ArchiveStage.open({
+    const stage = await ArchiveFixture.open({
       authenticator: { ...ALLOW_ALL_AUTHENTICATOR, onConnectedSession: (s) => s.challenge(bytes('question')) },
     });
     const client = await RawArchiveClient.open(stage);
@@ -97,11 +97,11 @@ describe('authentication', () => {
   });
 
   it('takes one answer for each challenge', async () => {
-    const stage = await ArchiveStage.open({ authenticator: new Questioner() });
+    const stage = await ArchiveFixture.open({ authenticator: new Questioner() });
     const client = await RawArchiveClient.open(stage);
     client.controlSessionId = Number((await client.challengeTo(client.offerConnect())).controlSessionId);
-    for (const answer of ['guess', 'answer']) {
-      client.send('ChallengeResponse', { encodedCredentials: bytes(answer) });
+    for (const response of ['guess', 'answer']) {
+      client.send('ChallengeResponse', { encodedCredentials: bytes(response) });
     }
     await stage.until(() => client.poll() === 0 && client.received.some(({ name }) => name === 'ControlResponse'));
     expect(client.received.find(({ name }) => name === 'ControlResponse')).toMatchObject({
@@ -110,11 +110,11 @@ describe('authentication', () => {
   });
 
   it('passes the old connect request through the authenticator', async () => {
-    const client = await RawArchiveClient.open(await ArchiveStage.open({ authenticator }));
+    const client = await RawArchiveClient.open(await ArchiveFixture.open({ authenticator }));
     expect(await client.sendPlainConnect(1)).toMatchObject({ errorMessage: 'authentication rejected' });
   });
 
-  it.each<[string, (stage: () => ArchiveStage) => Partial<Authenticator>]>([
+  it.each<[string, (stage: () => ArchiveFixture) => Partial<Authenticator>]>([
     ['throws', () => ({ onConnectRequest: fail })],
     ['rejects its promise late', (stage) => ({ onConnectRequest: () => stage().advance(500).then(fail) })],
     ['throws after it accepted', () => ({ onConnectedSession: (s) => s.authenticate(bytes('a')) && fail() })],
@@ -128,7 +128,7 @@ describe('authentication', () => {
     ['resolves with an error', () => ({ onConnectRequest: async () => new Error('unknown user') })],
     ['lacks a method', () => ({ onConnectRequest: undefined as never })],
   ])('refuses the client if the authenticator %s', async (_name, methods) => {
-    const stage: ArchiveStage = await ArchiveStage.open({
+    const stage: ArchiveFixture = await ArchiveFixture.open({
       authenticator: { ...ALLOW_ALL_AUTHENTICATOR, ...methods(() => stage) },
     });
     const client = await RawArchiveClient.open(stage);
@@ -137,12 +137,12 @@ describe('authentication', () => {
 
   it('accepts a client when the promise of the authenticator resolves', async () => {
     const onConnectedSession = async (session: SessionProxy) => session.authenticate(await Promise.resolve(bytes('a')));
-    const stage = await ArchiveStage.open({ authenticator: { ...ALLOW_ALL_AUTHENTICATOR, onConnectedSession } });
+    const stage = await ArchiveFixture.open({ authenticator: { ...ALLOW_ALL_AUTHENTICATOR, onConnectedSession } });
     expect(await (await RawArchiveClient.open(stage)).sendConnect()).toMatchObject({ code: ControlResponseCode.OK });
   });
 
   it('serves nobody before the client was accepted', async () => {
-    const stage = await ArchiveStage.open({ authenticator: new Questioner() });
+    const stage = await ArchiveFixture.open({ authenticator: new Questioner() });
     const client = await RawArchiveClient.open(stage);
     const challenge = await client.challengeTo(client.offerConnect());
     client.controlSessionId = Number(challenge.controlSessionId);
@@ -154,7 +154,7 @@ describe('authentication', () => {
   });
 
   it('tells a client with another major version which one is needed', async () => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const client = await RawArchiveClient.open(stage);
     const { code, errorMessage } = await client.sendConnect({ version: 0x20000 });
     expect(code).toBe(ControlResponseCode.ERROR);
@@ -166,19 +166,19 @@ describe('authorisation', () => {
   const { ListRecordingsRequest } = ARCHIVE_SCHEMA.messages;
 
   it('refuses single actions', async () => {
-    const stage = await ArchiveStage.open({
+    const stage = await ArchiveFixture.open({
       authorisationService: {
         isAuthorised: (_protocolId, actionId) => actionId !== ListRecordingsRequest.templateId,
       },
     });
     const client = await RawArchiveClient.connect(stage);
-    const refused = await client.request('ListRecordingsRequest', { fromRecordingId: 0, recordCount: 10 });
-    expect(archiveErrorCode(Number(refused.relevantId))).toBe('UNAUTHORISED_ACTION');
+    const rejected = await client.request('ListRecordingsRequest', { fromRecordingId: 0, recordCount: 10 });
+    expect(archiveErrorCode(Number(rejected.relevantId))).toBe('UNAUTHORISED_ACTION');
     expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
   it.each([fail, async () => fail(), async () => false, () => 'no'])('takes %s as a refusal', async (isAuthorised) => {
-    const stage = await ArchiveStage.open({ authorisationService: { isAuthorised: isAuthorised as never } });
+    const stage = await ArchiveFixture.open({ authorisationService: { isAuthorised: isAuthorised as never } });
     const client = await RawArchiveClient.connect(stage);
     expect(await client.request('ArchiveIdRequest', {})).toMatchObject({ errorMessage: 'unauthorised action' });
   });
@@ -186,10 +186,10 @@ describe('authorisation', () => {
   it.each([
     ['denies', true],
     ['allows', false],
-  ])("a policy that %s exactly Java's actions decides each of our own requests alike", async (_, isRefused) => {
+  ])("a policy that %s exactly Java's actions decides each of our own requests alike", async (_, isRejected) => {
     const isOwn = (templateId: number) => templateId >= 1000;
-    const stage = await ArchiveStage.open({
-      authorisationService: { isAuthorised: (_protocolId, actionId) => isOwn(actionId) === isRefused },
+    const stage = await ArchiveFixture.open({
+      authorisationService: { isAuthorised: (_protocolId, actionId) => isOwn(actionId) === isRejected },
     });
     const client = await RawArchiveClient.connect(stage);
     const names = (Object.keys(REQUESTS) as RequestName[]).filter((name) =>
@@ -200,21 +200,21 @@ describe('authorisation', () => {
       const blank = new ARCHIVE_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(AtomicBuffer.allocate(256), 0);
       const { controlSessionId, correlationId, ...fields } = blank.toObject();
       const { errorMessage } = await client.request(name, fields);
-      expect({ name, isRefused: errorMessage === 'unauthorised action' }).toEqual({ name, isRefused });
+      expect({ name, isRejected: errorMessage === 'unauthorised action' }).toEqual({ name, isRejected });
     }
   });
 
   it('lets a client connect that may do nothing', async () => {
-    const stage = await ArchiveStage.open({ authorisationService: DENY_ALL });
+    const stage = await ArchiveFixture.open({ authorisationService: DENY_ALL });
     const client = await RawArchiveClient.connect(stage);
-    const refused = await client.request('ArchiveIdRequest', {});
-    expect(archiveErrorCode(Number(refused.relevantId))).toBe('UNAUTHORISED_ACTION');
+    const rejected = await client.request('ArchiveIdRequest', {});
+    expect(archiveErrorCode(Number(rejected.relevantId))).toBe('UNAUTHORISED_ACTION');
   });
 });
 
 describe('a client that misbehaves', () => {
   it('can neither use nor close the session of another', async () => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const honest = await RawArchiveClient.connect(stage);
     const thief = await RawArchiveClient.connect(stage);
     thief.controlSessionId = honest.controlSessionId;
@@ -230,14 +230,14 @@ describe('a client that misbehaves', () => {
     ['an unknown template', () => withHeader({ blockLength: 0, templateId: 9999, schemaId: ARCHIVE_SCHEMA.id })],
     ['a message that is cut off', () => withHeader({ blockLength: 500, templateId: 4, schemaId: ARCHIVE_SCHEMA.id })],
   ])('sends %s', async (_name, message) => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const client = await RawArchiveClient.connect(stage);
     client.sendBytes(message());
     expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
   it('sends a request of a newer release: it is refused by name, and the session goes on', async () => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const client = await RawArchiveClient.connect(stage);
     const message = AtomicBuffer.allocate(32);
     message.bytes.set(new Uint8Array(Uint16Array.of(24, 1999, ARCHIVE_SCHEMA.id, ARCHIVE_SCHEMA.version).buffer));
@@ -249,7 +249,7 @@ describe('a client that misbehaves', () => {
   });
 
   it('reads no responses: its requests wait, then its session ends, and others are served', async () => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const honest = await RawArchiveClient.connect(stage);
     const lazy = await RawArchiveClient.connect(stage);
     const ROUNDS = 2000;
@@ -269,7 +269,7 @@ describe('a client that misbehaves', () => {
 
   it('opens one session after the other', async () => {
     const MANY = 20;
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const client = await RawArchiveClient.connect(stage);
     for (let i = 0; i < MANY; i++) {
       client.offerConnect();
@@ -283,7 +283,7 @@ describe('a client that misbehaves', () => {
 it.each([2n ** 53n + 1n, 2n ** 63n - 1n, 1n - 2n ** 63n])(
   'answers with the correlation id %s',
   async (correlationId) => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const client = await RawArchiveClient.open(stage);
     client.controlSessionId = (await client.sendPlainConnect(correlationId)).controlSessionId;
     const { recordingId } = await recordStream(stage, client, { messageCount: 1 });
@@ -297,7 +297,7 @@ it.each([2n ** 53n + 1n, 2n ** 63n - 1n, 1n - 2n ** 63n])(
 
 it('serves a hundred clients', async () => {
   const CLIENTS = 100;
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const clients = [];
   for (let i = 0; i < CLIENTS; i++) {
     clients.push(await RawArchiveClient.connect(stage));

@@ -13,7 +13,7 @@ import {
   ChannelUri,
   hasTransportSecurity,
   MAX_CLIENT_INFO_LENGTH,
-  newerMessage,
+  newerMessageError,
   PeerQuotas,
   uriParameter,
 } from '@aeron/codecs/internal';
@@ -35,9 +35,9 @@ import { ControlRequest } from '../control/control-request.ts';
 import { ControlSession } from '../control/control-session.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
 import { requesterParameters, strippedChannel } from '../rules/channels.ts';
-import { Rights } from '../rules/rights.ts';
-import { actionIdsOf, checkRights, type NamingFields, NEEDS, subjectsOf } from './request-rights.ts';
-import { ANSWERED_LATER, REQUESTS, type RequestName } from './request-table.ts';
+import { Permissions } from '../rules/permissions.ts';
+import { actionIdsOf, checkPermissions, REQUIREMENTS, subjectsOf, type TargetFields } from './request-permissions.ts';
+import { DEFERRED, REQUESTS, type RequestName } from './request-table.ts';
 import type { ServerOperations } from './server-operations.ts';
 
 type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
@@ -54,7 +54,7 @@ const MAX_SESSIONS_PER_IMAGE = 10;
 /** The requests that delete, move or copy recorded data. They are logged. */
 const CHANGE_REQUESTS = /Truncate|Purge|Segments|Replicate|Retention/;
 /** A client that is over a session limit gets a session just to be told so. A peer may have this many such sessions. */
-const REFUSED_SESSIONS_MAX = 16;
+const REJECTED_SESSIONS_MAX = 16;
 
 /**
  * The length of a request is limited, because listings and replications keep the texts of their requests in memory. The
@@ -73,7 +73,7 @@ const STOP_REQUESTS: ReadonlySet<number> = new Set(
 );
 
 /** Fields that requests have in common. */
-interface SessionMessage extends SbeFlyweight, NamingFields {
+interface SessionMessage extends SbeFlyweight, TargetFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
   /** Only replay requests have this field. */
@@ -94,7 +94,7 @@ export class ControlSessions {
    * Counts the sessions that exist only to deliver a refusal. They don't count towards the normal session limit,
    * because otherwise a client that retries would lock itself out.
    */
-  readonly #refused: PeerQuotas;
+  readonly #rejected: PeerQuotas;
 
   /** @param subscriptions the subscriptions to which clients send their requests. */
   constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
@@ -102,10 +102,10 @@ export class ControlSessions {
     this.#hasKeys = hasTransportSecurity(archive.dependencies.aeron.countersReader);
     this.#router = new SbeRouter(ARCHIVE_SCHEMA, this.#handlers());
     const { config, counters, onError } = archive.dependencies;
-    const bounds = { each: config.peerMaxSessions, all: config.allPeersMaxSessions };
+    const bounds = { perPeer: config.peerMaxSessions, allPeers: config.allPeersMaxSessions };
     this.#quotas = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, bounds);
-    const refusedBounds = { each: REFUSED_SESSIONS_MAX, all: config.allPeersMaxSessions };
-    this.#refused = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, refusedBounds);
+    const rejectedBounds = { perPeer: REJECTED_SESSIONS_MAX, allPeers: config.allPeersMaxSessions };
+    this.#rejected = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, rejectedBounds);
     const assembly = new PeerQuotas('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY);
     this.#inputs = subscriptions.map((subscription) => ({
       subscription,
@@ -124,7 +124,7 @@ export class ControlSessions {
   /** Makes requests wake the job that polls. */
   wakes(job: Job): void {
     for (const { subscription, reader } of this.#inputs) {
-      reader.wakes(job, subscription);
+      reader.registerJob(job, subscription);
     }
   }
 
@@ -185,7 +185,7 @@ export class ControlSessions {
    * a request of a newer release can be read as one, and be answered with an error.
    */
   #onUnknown(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
-    const error = newerMessage(ARCHIVE_SCHEMA, buffer, offset, length);
+    const error = newerMessageError(ARCHIVE_SCHEMA, buffer, offset, length);
     if (error === undefined) {
       return ControlledAction.CONTINUE;
     }
@@ -214,7 +214,7 @@ export class ControlSessions {
     }
     logRequest(this.#archive.dependencies.events, message);
     if (session === undefined) {
-      this.#refuseUnknown(message, image, templateId);
+      this.#rejectUnknown(message, image, templateId);
       return ControlledAction.CONTINUE;
     }
     if (name !== 'KeepAliveRequest') {
@@ -230,13 +230,13 @@ export class ControlSessions {
       }
       this.#authorise(session, message, name);
       session.activate();
-      checkRights(NEEDS[name], message, request.rights, this.#archive.dependencies.catalog);
+      checkPermissions(REQUIREMENTS[name], message, request.permissions, this.#archive.dependencies.catalog);
       const result = handle(message, this.#archive, request);
       // A member of a cluster logs its retention and its repairs itself.
       if (!session.protectsRecordings && CHANGE_REQUESTS.test(name)) {
         this.#logChange(name, message, image);
       }
-      if (result !== ANSWERED_LATER) {
+      if (result !== DEFERRED) {
         request.ok((result as number | bigint | undefined) ?? NO_RESULT);
       }
     } catch (error) {
@@ -246,7 +246,7 @@ export class ControlSessions {
         this.#archive.dependencies.warn(image.identity, () => toError(error));
       } else if (error.errorCode === 'UNAUTHORISED_ACTION') {
         const details = withFields`action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;
-        const warning = () => new AeronError('REQUEST_REFUSED', withFields`unauthorised archive ${details}`);
+        const warning = () => new AeronError('REQUEST_REJECTED', withFields`unauthorised archive ${details}`);
         this.#archive.dependencies.warn(image.identity, warning);
       }
     }
@@ -262,10 +262,12 @@ export class ControlSessions {
   #sessionOf({ controlSessionId }: SessionMessage, image: Image, templateId: number): ControlSession | undefined {
     const session = this.#sessions.get(controlSessionId) ?? this.#lastEnded.get(image);
     const isOwn = session?.sessionId === controlSessionId && session.info.image === image;
-    return isOwn && (session.isAccepted || (session.hasLeft && STOP_REQUESTS.has(templateId))) ? session : undefined;
+    return isOwn && (session.isAccepted || (session.isClosedByClient && STOP_REQUESTS.has(templateId)))
+      ? session
+      : undefined;
   }
 
-  #refuseUnknown(message: SessionMessage, image: Image, templateId: number): void {
+  #rejectUnknown(message: SessionMessage, image: Image, templateId: number): void {
     const { controlSessionId, correlationId } = message;
     const token = tokenOf(message);
     if (token === undefined) {
@@ -300,10 +302,10 @@ export class ControlSessions {
       return ControlledAction.CONTINUE;
     }
     const { identity } = image;
-    const refusalBy = (each: PeerQuotas) => each.refusal(identity, each.heldBy(identity) + 1, each.total + 1);
-    const refusal = refusalBy(this.#quotas);
-    const quotas = refusal === undefined ? this.#quotas : this.#refused;
-    if (refusal !== undefined && refusalBy(quotas) !== undefined) {
+    const rejectionBy = (each: PeerQuotas) => each.rejection(identity, each.usedBy(identity) + 1, each.total + 1);
+    const rejection = rejectionBy(this.#quotas);
+    const quotas = rejection === undefined ? this.#quotas : this.#rejected;
+    if (rejection !== undefined && rejectionBy(quotas) !== undefined) {
       return ControlledAction.CONTINUE;
     }
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
@@ -312,7 +314,7 @@ export class ControlSessions {
       this.#warn(`the clientInfo of a connect request has more than ${MAX_CLIENT_INFO_LENGTH} characters`, image);
       return ControlledAction.CONTINUE;
     }
-    const rights = new Rights(identity, this.#hasKeys, dependencies.config.grants);
+    const permissions = new Permissions(identity, this.#hasKeys, dependencies.config.grants);
     const controlSessionId = dependencies.nextSessionId();
     const session = new ControlSession(
       dependencies,
@@ -320,11 +322,11 @@ export class ControlSessions {
         controlSessionId,
         correlationId,
         image,
-        rights,
-        responseChannel: this.#responseChannel(message.responseChannel, image, rights),
+        permissions,
+        responseChannel: this.#responseChannel(message.responseChannel, image, permissions),
         responseStreamId,
         clientInfo,
-        problem: versionProblem(version) ?? refusal,
+        problem: versionProblem(version) ?? rejection,
       },
       (closed) => {
         this.#sessions.delete(closed.sessionId);
@@ -333,17 +335,17 @@ export class ControlSessions {
       },
     );
     this.#sessions.set(controlSessionId, session);
-    quotas.take(identity);
+    quotas.forceAcquire(identity);
     dependencies.sessions.add(session);
     session.authentication.onConnectRequest(encodedCredentials);
     return ControlledAction.CONTINUE;
   }
 
   /** @throws AeronError INVALID_URI. @throws ArchiveError UNAUTHORISED_ACTION. */
-  #responseChannel(channel: string, image: Image, rights: Rights): string {
+  #responseChannel(channel: string, image: Image, permissions: Permissions): string {
     const { controlTermBufferLength, controlTermBufferSparse, controlMtuLength } = this.#archive.dependencies.config;
     const uri = ChannelUri.parse(channel);
-    rights.confine(uri);
+    permissions.restrictChannel(uri);
     const { owner, sparse = controlTermBufferSparse } = requesterParameters(uri, image.identity);
     return strippedChannel(uri, {
       owner,
@@ -373,7 +375,7 @@ export class ControlSessions {
 
   #warn(text: MessageText, { sourceIdentity, sessionId, identity }: Image): void {
     const message = withFields`${text}: sourceIdentity=${sourceIdentity} sessionId=${sessionId}`;
-    this.#archive.dependencies.warn(identity, () => new AeronError('REQUEST_REFUSED', message));
+    this.#archive.dependencies.warn(identity, () => new AeronError('REQUEST_REJECTED', message));
   }
 }
 

@@ -29,8 +29,8 @@ import type { RequestedRecording } from '../recording/recordings.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
 import type { RequestedReplay } from '../replay/replays.ts';
 import { NO_REPLICATION_OPTIONS, type RequestedReplication } from '../replication/replication-plan.ts';
-import { checkDescribable, strippedChannel } from '../rules/channels.ts';
-import { knownRecording, possibleId } from '../rules/recording-rules.ts';
+import { checkDescriptorFits, strippedChannel } from '../rules/channels.ts';
+import { checkIdRange, requireRecording } from '../rules/recording-rules.ts';
 import { startRetention } from './retention.ts';
 import type { ServerOperations } from './server-operations.ts';
 
@@ -43,62 +43,62 @@ type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
  * A handler returns this value if no response is to be sent now. The request is either answered when its work is done,
  * or needs no answer.
  */
-export const ANSWERED_LATER = Symbol('answered later');
+export const DEFERRED = Symbol('answered later');
 
 /** Serves one kind of request. The message is valid only during the call. */
 type RequestHandler<Message, Result> = (message: Message, archive: ServerOperations, request: ControlRequest) => Result;
 
 type RequestTable = {
   readonly [Name in keyof Messages]?:
-    | RequestHandler<SbeMessageOf<Messages, Name>, number | bigint | typeof ANSWERED_LATER>
+    | RequestHandler<SbeMessageOf<Messages, Name>, number | bigint | typeof DEFERRED>
     | RequestHandler<SbeMessageOf<Messages, Name>, void>;
 };
 
 export type RequestName = keyof typeof REQUESTS;
 
-/** The handler of each request. request-rights.ts says which rights each request needs. */
+/** The handler of each request. request-permissions.ts says which rights each request needs. */
 export const REQUESTS = {
-  KeepAliveRequest: answeredLater(() => undefined),
+  KeepAliveRequest: deferredResponses(() => undefined),
   ArchiveIdRequest: (_message, { dependencies }) => dependencies.archiveId,
 
-  StartRecordingRequest: answeredInOrder((message, { recordings }, request) =>
+  StartRecordingRequest: respondInOrder((message, { recordings }, request) =>
     recordings.start(request, requestedRecording(message)),
   ),
-  StartRecordingRequest2: answeredInOrder((message, { recordings }, request) =>
+  StartRecordingRequest2: respondInOrder((message, { recordings }, request) =>
     recordings.start(request, { ...requestedRecording(message), isAutoStop: message.autoStop }),
   ),
-  ExtendRecordingRequest: answeredInOrder((message, { recordings }, request) =>
+  ExtendRecordingRequest: respondInOrder((message, { recordings }, request) =>
     recordings.start(request, { ...requestedRecording(message), extendedRecordingId: message.recordingId }),
   ),
-  ExtendRecordingRequest2: answeredInOrder((message, { recordings }, request) =>
+  ExtendRecordingRequest2: respondInOrder((message, { recordings }, request) =>
     recordings.start(request, {
       ...requestedRecording(message),
       isAutoStop: message.autoStop,
       extendedRecordingId: message.recordingId,
     }),
   ),
-  StopRecordingRequest: answeredLater(({ channel, streamId }, { recordings }, request) =>
+  StopRecordingRequest: deferredResponses(({ channel, streamId }, { recordings }, request) =>
     request.okWhen(recordings.stopChannel(request, channel, streamId)),
   ),
-  StopRecordingSubscriptionRequest: answeredLater(({ subscriptionId }, { recordings }, request) =>
+  StopRecordingSubscriptionRequest: deferredResponses(({ subscriptionId }, { recordings }, request) =>
     request.okWhen(recordings.stopSubscription(request, subscriptionId)),
   ),
-  StopRecordingByIdentityRequest: answeredLater(({ recordingId }, { recordings }, request) => {
-    const id = possibleId(recordingId);
+  StopRecordingByIdentityRequest: deferredResponses(({ recordingId }, { recordings }, request) => {
+    const id = checkIdRange(recordingId);
     const hadSubscription = recordings.stopRecording(id);
     request.okWhen(() => recordings.find(id) === undefined, Number(hadSubscription));
   }),
 
-  ReplayRequest: answeredLater((message, { replays }, request) =>
+  ReplayRequest: deferredResponses((message, { replays }, request) =>
     replays.start(request, requestedReplay(message, request)),
   ),
-  BoundedReplayRequest: answeredLater((message, { replays }, request) =>
+  BoundedReplayRequest: deferredResponses((message, { replays }, request) =>
     replays.start(request, { ...requestedReplay(message, request), limitCounterId: message.limitCounterId }),
   ),
-  StopReplayRequest: answeredLater(({ replaySessionIdExact }, { replays }, request) =>
+  StopReplayRequest: deferredResponses(({ replaySessionIdExact }, { replays }, request) =>
     request.okWhen(replays.stop(request, replaySessionIdExact)),
   ),
-  StopAllReplaysRequest: answeredLater(({ recordingId }, { replays }, request) =>
+  StopAllReplaysRequest: deferredResponses(({ recordingId }, { replays }, request) =>
     request.okWhen(replays.stopAll(request, recordingId)),
   ),
   ReplayTokenRequest: ({ recordingId }, { replayTokens }, { session }) => replayTokens.issue(session, recordingId),
@@ -108,73 +108,73 @@ export const REQUESTS = {
     replications.start(request, { ...requestedReplication(message), ...tagsOf(message) }),
   ReplicateRequest2: (message, { replications }, request) =>
     replications.start(request, { ...message.toObject(), encodedCredentials: message.encodedCredentials.slice() }),
-  StopReplicationRequest: answeredLater(({ replicationId }, { replications }, request) =>
+  StopReplicationRequest: deferredResponses(({ replicationId }, { replications }, request) =>
     request.okWhen(replications.stop(replicationId)),
   ),
 
-  ListRecordingsRequest: answeredLater(({ fromRecordingId, recordCount }, { listings }, request) =>
+  ListRecordingsRequest: deferredResponses(({ fromRecordingId, recordCount }, { listings }, request) =>
     listings.listRecordings(request, fromRecordingId, recordCount),
   ),
-  ListRecordingsForUriRequest: answeredLater((message, { listings }, request) => {
+  ListRecordingsForUriRequest: deferredResponses((message, { listings }, request) => {
     const { fromRecordingId, recordCount, streamId, channel } = message;
     listings.listRecordings(request, fromRecordingId, recordCount, { streamId, channelFragment: channel });
   }),
-  ListRecordingRequest: answeredLater(({ recordingId }, { listings }, request) =>
+  ListRecordingRequest: deferredResponses(({ recordingId }, { listings }, request) =>
     listings.listRecording(request, recordingId),
   ),
-  ListRecordingSubscriptionsRequest: answeredLater((message, { listings }, request) => {
+  ListRecordingSubscriptionsRequest: deferredResponses((message, { listings }, request) => {
     const { pseudoIndex, subscriptionCount, applyStreamId, streamId, channel } = message;
     const filter = { streamId: applyStreamId ? streamId : undefined, channelFragment: channel };
     listings.listSubscriptions(request, pseudoIndex, subscriptionCount, filter);
   }),
   FindLastMatchingRecordingRequest: findLastMatching,
 
-  TruncateRecordingRequest: answeredInOrder(({ recordingId, position }, { segments }, request) =>
-    segments.truncate(request, possibleId(recordingId), position),
+  TruncateRecordingRequest: respondInOrder(({ recordingId, position }, { segments }, request) =>
+    segments.truncate(request, checkIdRange(recordingId), position),
   ),
-  RetentionRequest: answeredLater(startRetention),
-  PurgeRecordingRequest: answeredInOrder(({ recordingId }, { segments }, request) =>
-    segments.purge(request, possibleId(recordingId)),
+  RetentionRequest: deferredResponses(startRetention),
+  PurgeRecordingRequest: respondInOrder(({ recordingId }, { segments }, request) =>
+    segments.purge(request, checkIdRange(recordingId)),
   ),
-  DetachSegmentsRequest: answeredInOrder(({ recordingId, newStartPosition }, { segments }, request) =>
-    segments.detach(request, possibleId(recordingId), newStartPosition),
+  DetachSegmentsRequest: respondInOrder(({ recordingId, newStartPosition }, { segments }, request) =>
+    segments.detach(request, checkIdRange(recordingId), newStartPosition),
   ),
-  DeleteDetachedSegmentsRequest: answeredInOrder(({ recordingId }, { segments }, request) =>
-    segments.deleteDetached(request, possibleId(recordingId)),
+  DeleteDetachedSegmentsRequest: respondInOrder(({ recordingId }, { segments }, request) =>
+    segments.deleteDetached(request, checkIdRange(recordingId)),
   ),
-  PurgeSegmentsRequest: answeredInOrder(({ recordingId, newStartPosition }, { segments }, request) =>
-    segments.purgeSegments(request, possibleId(recordingId), newStartPosition),
+  PurgeSegmentsRequest: respondInOrder(({ recordingId, newStartPosition }, { segments }, request) =>
+    segments.purgeSegments(request, checkIdRange(recordingId), newStartPosition),
   ),
-  AttachSegmentsRequest: answeredInOrder(({ recordingId }, { segments }, request) =>
-    segments.attach(request, possibleId(recordingId)),
+  AttachSegmentsRequest: respondInOrder(({ recordingId }, { segments }, request) =>
+    segments.attach(request, checkIdRange(recordingId)),
   ),
-  MigrateSegmentsRequest: answeredInOrder(({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) =>
+  MigrateSegmentsRequest: respondInOrder(({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) =>
     segments.migrate(
       request,
-      knownRecording(dependencies.catalog, srcRecordingId).recordingId,
-      possibleId(dstRecordingId),
+      requireRecording(dependencies.catalog, srcRecordingId).recordingId,
+      checkIdRange(dstRecordingId),
     ),
   ),
-  UpdateChannelRequest: answeredLater(updateChannel),
+  UpdateChannelRequest: deferredResponses(updateChannel),
 
   StartPositionRequest: ({ recordingId }, { dependencies }) =>
-    knownRecording(dependencies.catalog, recordingId).startPosition,
+    requireRecording(dependencies.catalog, recordingId).startPosition,
   StopPositionRequest: ({ recordingId }, { dependencies }) =>
-    knownRecording(dependencies.catalog, recordingId).stopPosition,
+    requireRecording(dependencies.catalog, recordingId).stopPosition,
   RecordingPositionRequest: ({ recordingId }, { dependencies, recordings }) => {
-    knownRecording(dependencies.catalog, recordingId);
-    return recordings.find(possibleId(recordingId))?.position ?? NULL_POSITION;
+    requireRecording(dependencies.catalog, recordingId);
+    return recordings.find(checkIdRange(recordingId))?.position ?? NULL_POSITION;
   },
   MaxRecordedPositionRequest: ({ recordingId }, { dependencies, recordings }) => {
-    const { stopPosition } = knownRecording(dependencies.catalog, recordingId);
-    return recordings.find(possibleId(recordingId))?.position ?? stopPosition;
+    const { stopPosition } = requireRecording(dependencies.catalog, recordingId);
+    return recordings.find(checkIdRange(recordingId))?.position ?? stopPosition;
   },
   DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
-  AwaitPositionRequest: answeredLater(({ recordingId, position, isDurable }, { positionWaits }, request) =>
+  AwaitPositionRequest: deferredResponses(({ recordingId, position, isDurable }, { positionWaits }, request) =>
     positionWaits.add(request, recordingId, position, isDurable),
   ),
   ReadTimesRequest: ({ recordingId, position }, { dependencies }, { session, correlationId }) => {
-    knownRecording(dependencies.catalog, recordingId);
+    requireRecording(dependencies.catalog, recordingId);
     session.responses.fileChunk(correlationId, readTimes(dependencies.store, recordingId, position));
   },
   ProtectRecordingsRequest: (_message, { dependencies }, { session }) => {
@@ -184,14 +184,14 @@ export const REQUESTS = {
       throw new ArchiveError('GENERIC', problem);
     }
     session.protectsRecordings = true;
-    dependencies.nameWeakSettings();
+    dependencies.warnWeakSettings();
     return dependencies.config.protectedSyncLevel;
   },
   VerifyRecordingRequest: ({ recordingId, position }, { integrity }, request) =>
     integrity.verifyFor(request, recordingId, position),
-  ListDamageRequest: ({ maxCount }, { integrity }, request) => integrity.list(request, maxCount),
+  ListCorruptionRequest: ({ maxCount }, { integrity }, request) => integrity.list(request, maxCount),
   PositionAtTimeRequest: ({ recordingId, timestamp }, { dependencies, recordings }) => {
-    const recording = knownRecording(dependencies.catalog, recordingId);
+    const recording = requireRecording(dependencies.catalog, recordingId);
     const endPosition = recordings.find(recordingId)?.position ?? recording.stopPosition;
     return positionAtTime(dependencies.store, recording, endPosition, timestamp);
   },
@@ -201,20 +201,18 @@ export const REQUESTS = {
   ReadFileRequest: (message, { sharedFiles }, request) => sharedFiles.read(request, message.toObject()),
 } satisfies RequestTable;
 
-function answeredLater<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof ANSWERED_LATER> {
+function deferredResponses<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof DEFERRED> {
   return (message, archive, request) => {
     handle(message, archive, request);
-    return ANSWERED_LATER;
+    return DEFERRED;
   };
 }
 
-/** Like `answeredLater`, but the next request of the client waits for the answer. */
-function answeredInOrder<Message>(
-  handle: RequestHandler<Message, void>,
-): RequestHandler<Message, typeof ANSWERED_LATER> {
-  return answeredLater((message, archive, request) => {
+/** Like `deferredResponses`, but the next request of the client waits for the answer. */
+function respondInOrder<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof DEFERRED> {
+  return deferredResponses((message, archive, request) => {
     handle(message, archive, request);
-    request.session.order.waitFor(() => request.isAnswered);
+    request.session.order.waitFor(() => request.hasResponded);
   });
 }
 
@@ -267,14 +265,14 @@ function tagsOf({ channelTagId, subscriptionTagId }: TaggedReplicateRequestFlywe
 function findLastMatching(
   message: FindLastMatchingRecordingRequestFlyweight,
   { dependencies }: ServerOperations,
-  { rights }: ControlRequest,
+  { permissions }: ControlRequest,
 ): number {
   const { minRecordingId, sessionId, streamId, channel } = message;
   if (minRecordingId < 0) {
     throw new ArchiveError('UNKNOWN_RECORDING', withFields`minRecordingId=${minRecordingId} < 0`);
   }
   const filter = { fromRecordingId: Number(minRecordingId), sessionId, streamId, channelFragment: channel };
-  return dependencies.catalog.findLast({ ...filter, isVisible: rights.mayRead })?.recordingId ?? NO_RECORDING_ID;
+  return dependencies.catalog.findLast({ ...filter, isVisible: permissions.mayRead })?.recordingId ?? NO_RECORDING_ID;
 }
 
 function updateChannel(
@@ -288,9 +286,9 @@ function updateChannel(
     return;
   }
   const stripped = strippedChannel(ChannelUri.parse(channel));
-  checkDescribable(stripped, channel);
+  checkDescriptorFits(stripped, channel);
   function* change(id: number): Task<void> {
-    yield* sessions.awaitSyncTurn(); // The catalog is written anew if the entry has no room for the channel.
+    yield* sessions.acquireSyncPermit(); // The catalog is written anew if the entry has no room for the channel.
     catalog.updateWithoutSync(id, { originalChannel: channel, strippedChannel: stripped });
     yield* catalog.awaitDurable(id);
   }
@@ -299,5 +297,5 @@ function updateChannel(
     () => request.ok(),
     (error) => request.fail(error),
   );
-  request.session.order.waitFor(() => request.isAnswered);
+  request.session.order.waitFor(() => request.hasResponded);
 }

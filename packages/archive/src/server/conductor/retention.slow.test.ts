@@ -2,7 +2,7 @@
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { testLogger } from '@aeron/core/internal-testing';
 import { ArchiveClient } from '../../client/archive-client.ts';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { messagesFrom, recordStream, replayMessages } from '../../testing/recorded-streams.ts';
 import type { ArchiveOptions } from '../archive-options.ts';
@@ -17,7 +17,7 @@ const ALL = ['0-0.rec', '0-262144.rec', '0-524288.rec', '0-786432.rec'];
 
 async function open(options: ArchiveOptions) {
   const notices: string[] = [];
-  const stage = await ArchiveStage.open({
+  const stage = await ArchiveFixture.open({
     segmentFileLength: SEGMENT_LENGTH,
     retentionIntervalNs: '1s',
     logger: testLogger((_, { code, message }) => code.startsWith('RETENTION') && notices.push(message)),

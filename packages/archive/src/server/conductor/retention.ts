@@ -22,7 +22,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import {
   planRetention,
   type RetainedRecording,
-  type RetentionCut,
+  type RetentionDeletion,
   type RetentionLimits,
   retainedRecording,
 } from '../../storage/retention-plan.ts';
@@ -30,8 +30,8 @@ import { positionInIndex } from '../../storage/time-index.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { DeletionClient } from '../recording/deletions.ts';
-import { ownedOf, subjectOf } from '../rules/rights.ts';
-import { actionIdsOf } from './request-rights.ts';
+import { subjectOf, toOwnedResource } from '../rules/permissions.ts';
+import { actionIdsOf } from './request-permissions.ts';
 import type { ServerOperations } from './server-operations.ts';
 
 const result = new RetentionResultFlyweight();
@@ -44,7 +44,7 @@ interface RetentionRules extends RetentionLimits {
   readonly mayDelete?: (recording: RecordingDescriptor) => boolean;
 }
 
-interface RetentionOutcome extends RetentionCut {
+interface RetentionOutcome extends RetentionDeletion {
   readonly isDeleted: boolean;
   /** The reason why the archive could not delete the data. */
   readonly problem?: string;
@@ -78,17 +78,19 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
     yield;
   }
   const retained = [...recordings.values()];
-  for (const cut of planRetention(retained, limitsInForce(archive, rules, retained), segmentTimes.nowMs)) {
+  for (const deletion of planRetention(retained, effectiveLimits(archive, rules, retained), segmentTimes.nowMs)) {
     // Skip a cut that is out of date. Clients were served between the steps, and one of them may have extended,
     // truncated or purged the recording.
-    if (recordings.get(cut.recordingId)?.descriptor.stopPosition === catalog.find(cut.recordingId)?.stopPosition) {
-      yield rules.isDryRun ? { ...cut, isDeleted: false } : yield* carryOut(archive, cut);
+    if (
+      recordings.get(deletion.recordingId)?.descriptor.stopPosition === catalog.find(deletion.recordingId)?.stopPosition
+    ) {
+      yield rules.isDryRun ? { ...deletion, isDeleted: false } : yield* applyDeletion(archive, deletion);
     }
   }
 }
 
 /** Leaves out the age limit for an hour after a start at which the wall clock may have been far ahead. */
-function limitsInForce(
+function effectiveLimits(
   { dependencies, segmentTimes }: ServerOperations,
   limits: RetentionLimits,
   recordings: readonly RetainedRecording[],
@@ -112,22 +114,25 @@ function limitsInForce(
  * Deletes the data that one cut names. The generator ends when the changed catalog is on the disk. The files are
  * deleted after that, and errors in deleting them are reported to the operator.
  */
-function* carryOut({ segments }: ServerOperations, cut: RetentionCut): Generator<typeof WAITING, RetentionOutcome> {
+function* applyDeletion(
+  { segments }: ServerOperations,
+  deletion: RetentionDeletion,
+): Generator<typeof WAITING, RetentionOutcome> {
   let outcome: RetentionOutcome | undefined;
   const client: DeletionClient = {
     ok: () => {
-      outcome ??= { ...cut, isDeleted: true };
+      outcome ??= { ...deletion, isDeleted: true };
     },
     fail: (error) => {
-      outcome ??= { ...cut, isDeleted: false, problem: toError(error).message };
+      outcome ??= { ...deletion, isDeleted: false, problem: toError(error).message };
     },
     signal: () => undefined,
   };
   try {
-    if (cut.newStartPosition === undefined) {
-      segments.purge(client, cut.recordingId);
+    if (deletion.newStartPosition === undefined) {
+      segments.purge(client, deletion.recordingId);
     } else {
-      segments.purgeSegments(client, cut.recordingId, cut.newStartPosition);
+      segments.purgeSegments(client, deletion.recordingId, deletion.newStartPosition);
     }
   } catch (error) {
     client.fail(error);
@@ -171,7 +176,7 @@ export class Retention implements Session {
     if (this.#pass === undefined && nowNs < this.#nextNs) {
       return 0;
     }
-    this.#pass ??= retentionPass(this.#archive, rulesOf(this.#archive.dependencies.config));
+    this.#pass ??= retentionPass(this.#archive, retentionRules(this.#archive.dependencies.config));
     try {
       const { value, done } = this.#pass.next();
       if (value === WAITING) {
@@ -181,13 +186,13 @@ export class Retention implements Session {
         this.#notify(
           value.recordingId,
           value.problem === undefined ? 'RETENTION' : 'RETENTION_DELAYED',
-          noticeOf(value),
+          formatNotice(value),
         );
       }
       if (done !== true) {
         return 1;
       }
-      this.#nameSlowStreams();
+      this.#warnSlowStreams();
     } catch (error) {
       // an error ends only this pass, and the next pass runs as usual
       this.#archive.dependencies.onError(toError(error));
@@ -205,9 +210,9 @@ export class Retention implements Session {
    * Tells the operator about active recordings that have data older than the age limit. This happens to slow streams,
    * because the last segment of an active recording can't be deleted. See docs/internals/archive.md#retention.
    */
-  #nameSlowStreams(): void {
+  #warnSlowStreams(): void {
     const { config, catalog, store, platform } = this.#archive.dependencies;
-    const { maxAgeMs, streamIds } = rulesOf(config);
+    const { maxAgeMs, streamIds } = retentionRules(config);
     if (maxAgeMs === undefined) {
       return;
     }
@@ -234,7 +239,7 @@ export class Retention implements Session {
   }
 }
 
-function rulesOf(config: ArchiveConfig): RetentionRules {
+function retentionRules(config: ArchiveConfig): RetentionRules {
   return {
     maxAgeMs: config.retentionMaxAgeNs === undefined ? undefined : config.retentionMaxAgeNs / NS_PER_MS,
     maxBytes: config.retentionMaxBytes,
@@ -244,7 +249,13 @@ function rulesOf(config: ArchiveConfig): RetentionRules {
   };
 }
 
-function noticeOf({ recordingId, newStartPosition, deletedBytes, isDeleted, problem }: RetentionOutcome): MessageText {
+function formatNotice({
+  recordingId,
+  newStartPosition,
+  deletedBytes,
+  isDeleted,
+  problem,
+}: RetentionOutcome): MessageText {
   const part = newStartPosition === undefined ? 'all' : `before position ${newStartPosition}`;
   const what = withFields`recordingId=${recordingId} part=${part} bytes=${deletedBytes}`;
   if (problem !== undefined) {
@@ -272,7 +283,7 @@ export function startRetention(
   const [maxAgeMs, maxBytes, maxCount] = limits;
   const streamIds = message.applyStreamId ? [message.streamId] : undefined;
   const mayDelete = (recording: RecordingDescriptor): boolean =>
-    request.rights.mayChange(ownedOf(recording)) &&
+    request.permissions.mayChange(toOwnedResource(recording)) &&
     actionIdsOf('RetentionRequest').every((actionId) => request.session.isAuthorised(actionId, subjectOf(recording)));
   const pass = retentionPass(archive, {
     maxAgeMs,

@@ -2,7 +2,7 @@
 import { ChannelUri } from '@aeron/codecs';
 import { RecordingSignal } from '@aeron/codecs/internal-archive';
 import { ARCHIVE_ERROR_CODES } from '../../common/archive-error.ts';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import {
   messagesFrom,
@@ -16,7 +16,7 @@ const SEGMENT_LENGTH = 256 * 1024;
 const ARCHIVE_DIRECTORY = '/data/archive';
 
 async function open(segmentFileLength = SEGMENT_LENGTH) {
-  const stage = await ArchiveStage.open({ segmentFileLength });
+  const stage = await ArchiveFixture.open({ segmentFileLength });
   const client = await RawArchiveClient.connect(stage);
   const { files } = stage.platform();
   const segmentNames = (): string[] => files.list(ARCHIVE_DIRECTORY).filter((name) => name.includes('.rec'));
@@ -102,8 +102,8 @@ describe('the beginning of a recording', () => {
       replayToken: -1n,
       replayChannel: 'aeron:ipc',
     });
-    const refusal = await purge(3);
-    expect(refusal.errorMessage).toContain(`replaySessionId=${replaySessionId}`);
+    const rejection = await purge(3);
+    expect(rejection.errorMessage).toContain(`replaySessionId=${replaySessionId}`);
     expect((await purge(1)).relevantId).toBe(1);
     await stage.until(() => segmentNames().length === 3);
     replay.close();
@@ -134,7 +134,7 @@ describe('the beginning of a recording', () => {
   });
 
   it('can be purged although somebody is stuck there, if replays must get on', async () => {
-    const stage = await ArchiveStage.open({ segmentFileLength: SEGMENT_LENGTH, replayStallTimeoutNs: '10s' });
+    const stage = await ArchiveFixture.open({ segmentFileLength: SEGMENT_LENGTH, replayStallTimeoutNs: '10s' });
     const client = await RawArchiveClient.connect(stage);
     const { recordingId } = await recordStream(stage, client, LONG);
     await stage.settle(client.aeron.addSubscription('aeron:ipc', 3000)); // never polled

@@ -9,7 +9,7 @@ import { RecordingState } from '@aeron/codecs/internal-archive';
 import {
   AtomicBuffer,
   type Clock,
-  DELETION_PAUSE_MS,
+  DELETION_DELAY_MS,
   elapsedNs,
   LARGE_STEP_MS,
   type MessageText,
@@ -35,7 +35,7 @@ import type { DeletionClient, Deletions } from '../recording/deletions.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import type { ActiveReplay } from '../replay/active-replay.ts';
 import type { Replays } from '../replay/replays.ts';
-import { knownRecording } from '../rules/recording-rules.ts';
+import { requireRecording } from '../rules/recording-rules.ts';
 import { checkMigration, checkNewStart, checkStopped, checkTruncate } from '../rules/segment-rules.ts';
 
 export interface SegmentsDependencies {
@@ -61,15 +61,15 @@ export class Segments {
   truncate(request: ControlRequest, recordingId: number, position: number): void {
     const { replays, deletions } = this.#operations;
     const { catalog, durability, sessions, store } = this.#dependencies;
-    const recording = knownRecording(catalog, recordingId);
+    const recording = requireRecording(catalog, recordingId);
     checkTruncate(recording, position);
     deletions.checkIdle(recordingId);
     const { startPosition, stopPosition } = recording;
     const basePosition = segmentBasePosition(recording, position);
     const keepsSegment = position !== startPosition && position !== basePosition;
-    const isAtDamage = position === catalog.commitRecords.get(recordingId)?.damage?.position;
-    const cutsSegment = keepsSegment && (position !== stopPosition || isAtDamage);
-    if (cutsSegment && !isAtDamage && frameProblem(store, recording, position) !== undefined) {
+    const isAtCorruption = position === catalog.commitRecords.get(recordingId)?.corruption?.position;
+    const truncatesSegment = keepsSegment && (position !== stopPosition || isAtCorruption);
+    if (truncatesSegment && !isAtCorruption && frameProblem(store, recording, position) !== undefined) {
       throw new ArchiveError('GENERIC', `${position} position not aligned to a data header`);
     }
     const fileNames = this.#fileNames(
@@ -83,19 +83,19 @@ export class Segments {
       isAtEnd: true,
       fileNames,
       count: fileNames.length,
-      check: () => checkTruncate(knownRecording(catalog, recordingId), position),
+      check: () => checkTruncate(requireRecording(catalog, recordingId), position),
       apply: () => {
         stopped = replays.of(recordingId);
         for (const replay of stopped) {
           replay.stop('stop all replays');
         }
         catalog.updateWithoutSync(recordingId, { stopPosition: position });
-        durability.onCut(recordingId);
+        durability.onTruncated(recordingId);
       },
       *finish() {
         yield* until('AWAIT_REPLAYS', () => stopped.every((replay) => replay.isDone) || undefined);
-        if (cutsSegment) {
-          yield* sessions.awaitSyncTurn();
+        if (truncatesSegment) {
+          yield* sessions.acquireSyncPermit();
           clearTail();
         }
       },
@@ -110,9 +110,9 @@ export class Segments {
   purge(request: DeletionClient, recordingId: number): void {
     const { replays, deletions } = this.#operations;
     const { catalog, durability, store } = this.#dependencies;
-    const { stopPosition } = knownRecording(catalog, recordingId);
+    const { stopPosition } = requireRecording(catalog, recordingId);
     const check = (): void => {
-      const recording = knownRecording(catalog, recordingId);
+      const recording = requireRecording(catalog, recordingId);
       if (replays.of(recordingId).length > 0) {
         throw new ArchiveError('ACTIVE_RECORDING', `cannot purge recording with active replay ${recordingId}`);
       }
@@ -147,7 +147,7 @@ export class Segments {
   /** Takes the segments before a position out of the recording. Their files stay. @throws ArchiveError. */
   detach(request: ControlRequest, recordingId: number, newStartPosition: number): void {
     this.#checkNewStart(recordingId, newStartPosition);
-    this.#operations.deletions.checkUnchanging(recordingId);
+    this.#operations.deletions.checkNoPendingChange(recordingId);
     this.#moveStart(request, recordingId, newStartPosition, 0);
   }
 
@@ -157,7 +157,7 @@ export class Segments {
    * @throws ArchiveError UNKNOWN_RECORDING, GENERIC.
    */
   deleteDetached(request: ControlRequest, recordingId: number): void {
-    const recording = knownRecording(this.#dependencies.catalog, recordingId);
+    const recording = requireRecording(this.#dependencies.catalog, recordingId);
     this.#operations.deletions.checkIdle(recordingId);
     const firstBase = segmentBasePosition(recording, recording.startPosition);
     const fileNames = this.#fileNames(recordingId, (base) => base < firstBase);
@@ -190,7 +190,7 @@ export class Segments {
    */
   attach(request: ControlRequest, recordingId: number): void {
     const { catalog, store } = this.#dependencies;
-    const recording = knownRecording(catalog, recordingId);
+    const recording = requireRecording(catalog, recordingId);
     this.#operations.deletions.checkIdle(recordingId);
     const { startPosition, segmentCount } = findDetached(store, recording);
     this.#moveStart(request, recordingId, startPosition, segmentCount);
@@ -204,7 +204,7 @@ export class Segments {
    */
   migrate(request: ControlRequest, sourceId: number, destinationId: number): void {
     const { deletions } = this.#operations;
-    const { stopPosition } = knownRecording(this.#dependencies.catalog, sourceId);
+    const { stopPosition } = requireRecording(this.#dependencies.catalog, sourceId);
     const recordingIds = [sourceId, destinationId];
     recordingIds.forEach((recordingId) => void deletions.checkIdle(recordingId));
     const migration = this.#checkMigration(sourceId, destinationId);
@@ -224,10 +224,10 @@ export class Segments {
 
   #checkMigration(sourceId: number, destinationId: number): PendingMigration {
     const { catalog, store } = this.#dependencies;
-    const source = knownRecording(catalog, sourceId);
-    const destination = knownRecording(catalog, destinationId);
+    const source = requireRecording(catalog, sourceId);
+    const destination = requireRecording(catalog, destinationId);
     checkMigration(source, destination);
-    checkNotNeeded(this.#operations.replays.of(sourceId), 'invalid migrate: replay in progress');
+    checkNotInUse(this.#operations.replays.of(sourceId), 'invalid migrate: replay in progress');
     const migration = planMigration(source, destination);
     checkFiles(migration, store);
     return migration;
@@ -235,20 +235,20 @@ export class Segments {
 
   *#migrate(migration: PendingMigration, sourceId: number, destinationId: number): Task<void> {
     const { catalog, durability, pendingChanges, sessions, store } = this.#dependencies;
-    const source = knownRecording(catalog, sourceId);
+    const source = requireRecording(catalog, sourceId);
     yield* until('REWRITE_SOURCE', () => durability.pollRewritten(source) || undefined);
-    yield* sessions.awaitSyncTurn();
-    adoptEpochs(catalog, source, knownRecording(catalog, destinationId));
+    yield* sessions.acquireSyncPermit();
+    adoptEpochs(catalog, source, requireRecording(catalog, destinationId));
     yield* catalog.awaitDurable(destinationId);
     yield* pendingChanges.add(migration);
-    yield* sessions.awaitSyncTurn();
+    yield* sessions.acquireSyncPermit();
     try {
       this.#checkMigration(sourceId, destinationId); // A replay may have begun meanwhile.
     } catch (error) {
       yield* pendingChanges.remove(migration);
       throw error;
     }
-    durability.onCut(sourceId);
+    durability.onTruncated(sourceId);
     try {
       applyMigration(migration, { store, catalog });
     } catch (error) {
@@ -268,12 +268,12 @@ export class Segments {
     yield* pendingChanges.remove(migration);
   }
 
-  #moveStart(request: ControlRequest, recordingId: number, startPosition: number, answer: number): void {
+  #moveStart(request: ControlRequest, recordingId: number, startPosition: number, response: number): void {
     const { catalog, sessions } = this.#dependencies;
     catalog.updateWithoutSync(recordingId, { startPosition });
     sessions.run(
       catalog.awaitDurable(recordingId),
-      () => request.ok(answer),
+      () => request.ok(response),
       (error) => request.fail(error),
     );
   }
@@ -298,7 +298,7 @@ export class Segments {
     const { catalog, sessions } = this.#dependencies;
     try {
       if (catalog.needsCompaction) {
-        yield* sessions.awaitSyncTurn();
+        yield* sessions.acquireSyncPermit();
         catalog.compact();
       }
     } catch (error) {
@@ -308,11 +308,11 @@ export class Segments {
 
   /** @throws ArchiveError unless the start of the recording may be moved to `newStartPosition`. */
   #checkNewStart(recordingId: number, newStartPosition: number): RecordingDescriptor {
-    const recording = knownRecording(this.#dependencies.catalog, recordingId);
+    const recording = requireRecording(this.#dependencies.catalog, recordingId);
     const endPosition = this.#operations.recordings.find(recordingId)?.position ?? recording.stopPosition;
     checkNewStart(recording, newStartPosition, endPosition);
     const replays = this.#operations.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
-    checkNotNeeded(replays, withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
+    checkNotInUse(replays, withFields`invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
     return recording;
   }
 
@@ -328,7 +328,7 @@ export class Segments {
 }
 
 /** @throws ArchiveError that names the replays. */
-function checkNotNeeded(replays: readonly ActiveReplay[], problem: MessageText): void {
+function checkNotInUse(replays: readonly ActiveReplay[], problem: MessageText): void {
   if (replays.length > 0) {
     throw new ArchiveError('GENERIC', withFields`${problem}: ${replays.join('; ')}`);
   }
@@ -341,7 +341,7 @@ function checkNotNeeded(replays: readonly ActiveReplay[], problem: MessageText):
 // Files that were already there at the start have no earlier check. Their age rests on the wall clock alone, so it must
 // hold by the clock of the start and by the present one.
 
-interface Sighting {
+interface SegmentObservation {
   /** When the file was last looked at. Any change that is not noted here has happened later. */
   seenMs: number;
   /** The time of the file by the wall clock, and the range of the monotonic clock in which it was written. */
@@ -352,7 +352,7 @@ export class SegmentTimes {
   readonly #store: SegmentStore;
   readonly #clock: Clock;
   readonly #startOffsetMs: number;
-  #sightings = new Map<string, Sighting>();
+  #observations = new Map<string, SegmentObservation>();
   #listedMs = Number.NEGATIVE_INFINITY;
   readonly #startMs: number;
   /** Whether the operator was told that deletions by age wait. */
@@ -379,11 +379,11 @@ export class SegmentTimes {
    */
   suspectGapMs(writtenMs: readonly number[]): number {
     const startMs = this.#startMs;
-    if (this.nowMs >= startMs + DELETION_PAUSE_MS) {
+    if (this.nowMs >= startMs + DELETION_DELAY_MS) {
       return 0;
     }
     const lastOldMs = writtenMs.reduce(
-      (last, each) => (each < startMs - DELETION_PAUSE_MS ? Math.max(last, each) : last),
+      (last, each) => (each < startMs - DELETION_DELAY_MS ? Math.max(last, each) : last),
       Number.NEGATIVE_INFINITY,
     );
     const gapMs = Math.round(startMs - lastOldMs);
@@ -395,7 +395,9 @@ export class SegmentTimes {
     const { nowMs } = this;
     const segments = this.#store.list();
     const names = [...segments].flatMap(([recordingId, bases]) => bases.map((base) => `${recordingId}-${base}`));
-    this.#sightings = new Map(names.map((name) => [name, this.#sightings.get(name) ?? { seenMs: this.#listedMs }]));
+    this.#observations = new Map(
+      names.map((name) => [name, this.#observations.get(name) ?? { seenMs: this.#listedMs }]),
+    );
     this.#listedMs = nowMs;
     return segments;
   }
@@ -425,15 +427,15 @@ export class SegmentTimes {
   writtenMs(recordingId: number, basePosition: number, notBeforeMs = 0): number {
     const { nowMs } = this;
     const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
-    const sighting = this.#sightings.get(`${recordingId}-${basePosition}`) ?? { seenMs: nowMs };
-    if (sighting.write?.modifiedMs !== modifiedMs) {
-      sighting.write = { modifiedMs, earliestMs: sighting.seenMs, latestMs: nowMs };
+    const observation = this.#observations.get(`${recordingId}-${basePosition}`) ?? { seenMs: nowMs };
+    if (observation.write?.modifiedMs !== modifiedMs) {
+      observation.write = { modifiedMs, earliestMs: observation.seenMs, latestMs: nowMs };
     }
-    sighting.seenMs = nowMs;
+    observation.seenMs = nowMs;
     // If the wall clock has jumped since the start, use whichever offset makes the data look younger.
     const offsetMs = Math.min(this.#startOffsetMs, this.#clock.epochMs() - nowMs);
     const wallMs = Math.max(modifiedMs, notBeforeMs);
-    return Math.min(Math.max(wallMs - offsetMs, sighting.write.earliestMs), sighting.write.latestMs);
+    return Math.min(Math.max(wallMs - offsetMs, observation.write.earliestMs), observation.write.latestMs);
   }
 }
 

@@ -3,7 +3,7 @@
 import { PeerQuotas } from '@aeron/codecs/internal';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { Deletions } from '../recording/deletions.ts';
-import { Integrity } from '../recording/integrity.ts';
+import { IntegrityChecker } from '../recording/integrity-checker.ts';
 import { Listings } from '../recording/listings.ts';
 import { PositionWaits } from '../recording/position-waits.ts';
 import { Recordings } from '../recording/recordings.ts';
@@ -17,7 +17,7 @@ export interface ServerOperations {
   readonly dependencies: ConductorDependencies;
   readonly recordings: Recordings;
   readonly positionWaits: PositionWaits;
-  readonly integrity: Integrity;
+  readonly integrity: IntegrityChecker;
   readonly replays: Replays;
   readonly replayTokens: ReplayTokens;
   readonly replications: Replications;
@@ -31,7 +31,7 @@ export function createOperations(dependencies: ConductorDependencies): ServerOpe
   const { platform, config } = dependencies;
   const deletions = new Deletions(dependencies);
   const recordings = new Recordings(dependencies, deletions);
-  const integrity = new Integrity(dependencies, recordings);
+  const integrity = new IntegrityChecker(dependencies, recordings);
   const replays = new Replays(dependencies, recordings, integrity);
   return Object.freeze({
     dependencies,

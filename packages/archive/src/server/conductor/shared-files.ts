@@ -22,7 +22,7 @@ const FILE_NAME = /^[\w.+-]{1,200}\.dat$/;
  * The name of a file that lies beside the files of a service. It has one line `FILE_NAME POSITION` for each damage that
  * readers have found.
  */
-export const DAMAGE_REPORTS_NAME = 'reported';
+export const CORRUPTION_REPORTS_NAME = 'reported';
 
 export class SharedFiles {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
@@ -94,7 +94,7 @@ export class SharedFiles {
     try {
       const path = `${share.directory}/${serviceId}/${fileName}`;
       if (files.kind(path) !== 'none' && length === 0) {
-        this.#report(`${share.directory}/${serviceId}/${DAMAGE_REPORTS_NAME}`, fileName, position);
+        this.#report(`${share.directory}/${serviceId}/${CORRUPTION_REPORTS_NAME}`, fileName, position);
       } else if (files.kind(path) !== 'none') {
         readLength = withOpenFile(files, path, 'read', (file) => readAroundBadSectors(file, position, bytes));
       }

@@ -2,7 +2,7 @@
 /** Every request gets one answer, and the answer tells the truth when it arrives. */
 import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/internal-archive';
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { ARCHIVE_DIRECTORY, ArchiveStage } from '../../testing/archive-stage.ts';
+import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { RECORDED_CHANNEL, recordStream } from '../../testing/recorded-streams.ts';
 import type { ArchiveOptions } from '../archive-options.ts';
@@ -11,7 +11,7 @@ const STREAM = { streamId: 1000, channel: RECORDED_CHANNEL };
 const REPLAY = { position: -1, length: -1, replayStreamId: 2000, replayToken: -1n, replayChannel: 'aeron:ipc' };
 
 async function recording(options: ArchiveOptions = {}) {
-  const stage = await ArchiveStage.open(options);
+  const stage = await ArchiveFixture.open(options);
   const client = await RawArchiveClient.connect(stage);
   const publication = await stage.settle(client.aeron.addExclusivePublication(STREAM.channel, STREAM.streamId));
   const startId = client.send('StartRecordingRequest', STREAM);
@@ -59,7 +59,7 @@ it('a stop request is served although its client has closed the response channel
 });
 
 it('truncating to the start deletes detached segments, too', async () => {
-  const stage = await ArchiveStage.open({ segmentFileLength: '64k' });
+  const stage = await ArchiveFixture.open({ segmentFileLength: '64k' });
   const client = await RawArchiveClient.connect(stage);
   await recordStream(stage, client, { messageCount: 200 });
   await client.ask('DetachSegmentsRequest', { newStartPosition: 65_536 });
@@ -73,7 +73,7 @@ it('truncating to the start deletes detached segments, too', async () => {
 });
 
 it('a source channel may have the session id of another client', async () => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const client = await RawArchiveClient.connect(stage);
   await recordStream(stage, client, { messageCount: 1 });
   const srcControlChannel = 'aeron:ipc?term-length=64k|session-id=4711';

@@ -4,7 +4,7 @@
 import type { Image } from '@aeron/client';
 import type { Identity } from '@aeron/codecs/internal';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import type { Rights } from '../rules/rights.ts';
+import type { Permissions } from '../rules/permissions.ts';
 import type { RecordingSignalInfo } from './control-responses.ts';
 import type { Completion, ControlSession } from './control-session.ts';
 
@@ -18,7 +18,7 @@ export class ControlRequest {
    * source's timestamps to the recording that this request has started.
    */
   timeSource: Pick<RecordingDescriptor, 'stopPosition' | 'stopTimestamp'> | undefined;
-  #isAnswered = false;
+  #hasResponded = false;
 
   constructor(session: ControlSession, correlationId: number | bigint, image: Image = session.info.image) {
     this.session = session;
@@ -31,17 +31,17 @@ export class ControlRequest {
     return this.session.info.image.identity;
   }
 
-  get rights(): Rights {
-    return this.session.info.rights;
+  get permissions(): Permissions {
+    return this.session.info.permissions;
   }
 
-  get isAnswered(): boolean {
-    return this.#isAnswered;
+  get hasResponded(): boolean {
+    return this.#hasResponded;
   }
 
   /** The request succeeded. @param relevantId its result. */
   ok(relevantId: number | bigint = 0): void {
-    this.#isAnswered = true;
+    this.#hasResponded = true;
     this.session.responses.ok(this.correlationId, relevantId);
   }
 
@@ -56,7 +56,7 @@ export class ControlRequest {
 
   /** Sends the client an error for this request. This is allowed even after the request was answered with success. */
   fail(error: unknown): void {
-    this.#isAnswered = true;
+    this.#hasResponded = true;
     this.session.order.afterWait(() => this.session.responses.error(this.correlationId, error));
   }
 

@@ -31,9 +31,9 @@ import type { StorageSpace } from '../../common/storage-space.ts';
 const SEND_ATTEMPTS = 3;
 
 /** The reason why a client can't be reached any more. */
-export type ChannelLoss = 'not connected' | 'closed' | 'max position exceeded';
+export type DisconnectReason = 'not connected' | 'closed' | 'max position exceeded';
 
-const LOSSES: ReadonlyMap<number, ChannelLoss> = new Map([
+const DISCONNECT_REASONS: ReadonlyMap<number, DisconnectReason> = new Map([
   [NOT_CONNECTED, 'not connected'],
   [CLOSED, 'closed'],
   [MAX_POSITION_EXCEEDED, 'max position exceeded'],
@@ -42,14 +42,14 @@ const LOSSES: ReadonlyMap<number, ChannelLoss> = new Map([
 class ResponseChannel {
   readonly #publication: ExclusivePublication;
   readonly #waiting: Uint8Array[] = [];
-  #loss: ChannelLoss | undefined;
+  #loss: DisconnectReason | undefined;
 
   constructor(publication: ExclusivePublication) {
     this.#publication = publication;
   }
 
   /** Undefined while the client can be reached. */
-  get loss(): ChannelLoss | undefined {
+  get loss(): DisconnectReason | undefined {
     return this.#loss;
   }
 
@@ -59,7 +59,7 @@ class ResponseChannel {
   }
 
   /** Whether a quarter of the shortest term could be sent at once. */
-  get hasAmpleRoom(): boolean {
+  get hasSpareCapacity(): boolean {
     return this.#publication.availableWindow > TERM_MIN_LENGTH / 4;
   }
 
@@ -108,7 +108,7 @@ class ResponseChannel {
       if (result > 0) {
         return true;
       }
-      this.#loss = LOSSES.get(result);
+      this.#loss = DISCONNECT_REASONS.get(result);
     }
     return this.#loss !== undefined;
   }
@@ -227,7 +227,7 @@ export class ControlResponses extends ResponseChannel {
    * client that rarely polls would then be disconnected for not reading them.
    */
   ping(): void {
-    if (this.hasAmpleRoom) {
+    if (this.hasSpareCapacity) {
       pingMessage.wrapAndApplyHeader(buffer, 0).set({ controlSessionId: this.#controlSessionId });
       this.offer(buffer, pingMessage.encodedLength);
     }
@@ -238,7 +238,7 @@ export class ControlResponses extends ResponseChannel {
    * terminates when it gets an error about space. Like a ping, it is skipped while the response channel is filling up.
    */
   storageSpace(space: StorageSpace): void {
-    if (this.hasAmpleRoom) {
+    if (this.hasSpareCapacity) {
       spaceEvent.wrapAndApplyHeader(buffer, 0).set({ controlSessionId: this.#controlSessionId, ...space });
       this.offer(buffer, spaceEvent.encodedLength);
     }

@@ -33,7 +33,7 @@ import { controlSessionCounter } from '../../common/archive-counters.ts';
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../common/archive-error.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
-import type { Rights } from '../rules/rights.ts';
+import type { Permissions } from '../rules/permissions.ts';
 import { ControlResponses } from './control-responses.ts';
 
 type State = 'INIT' | 'CONNECTING' | 'CONNECTED' | 'CHALLENGED' | 'AUTHENTICATED' | 'ACTIVE' | 'REJECTED' | 'DONE';
@@ -66,7 +66,7 @@ export class ControlSession implements Session, SessionProxy {
   /** Whether the client has asked for frame checksums and syncs. */
   protectsRecordings = false;
   /** Whether the session has ended because the client closed the response channel after it had been accepted. */
-  hasLeft = false;
+  isClosedByClient = false;
   readonly #dependencies: ConductorDependencies;
   readonly #link: ClientLink;
   readonly #onClosed: (session: ControlSession) => void;
@@ -79,7 +79,7 @@ export class ControlSession implements Session, SessionProxy {
   #nextSendNs = 0;
   #endReason: MessageText = '';
   /** Whether the session ends because the client did something wrong. */
-  #isClientAtFault = false;
+  #isClientError = false;
 
   constructor(
     dependencies: ConductorDependencies,
@@ -165,13 +165,13 @@ export class ControlSession implements Session, SessionProxy {
   /**
    * Ends the session.
    *
-   * @param isClientAtFault if true, the client's requests are rejected, and the error log gets the reason.
+   * @param isClientError if true, the client's requests are rejected, and the error log gets the reason.
    */
-  end(reason: MessageText, isClientAtFault = false): void {
+  end(reason: MessageText, isClientError = false): void {
     if (!this.isDone) {
-      this.hasLeft = this.isAccepted && reason === NOT_CONNECTED;
+      this.isClosedByClient = this.isAccepted && reason === NOT_CONNECTED;
       this.#endReason = reason;
-      this.#isClientAtFault = isClientAtFault;
+      this.#isClientError = isClientError;
       this.#state.transition('DONE');
     }
   }
@@ -210,7 +210,7 @@ export class ControlSession implements Session, SessionProxy {
       case 'ACTIVE':
         return sent + this.#checkLiveness(nowNs);
       default:
-        return sent + this.#answerConnectRequest(nowNs);
+        return sent + this.#respondToConnectRequest(nowNs);
     }
   }
 
@@ -242,7 +242,7 @@ export class ControlSession implements Session, SessionProxy {
     this.order.end();
     this.#link.close();
     this.#onClosed(this);
-    if (this.#isClientAtFault) {
+    if (this.#isClientError) {
       this.#reportFault();
     }
   }
@@ -265,7 +265,7 @@ export class ControlSession implements Session, SessionProxy {
     return 1;
   }
 
-  #answerConnectRequest(nowNs: number): number {
+  #respondToConnectRequest(nowNs: number): number {
     const state = this.#state.current;
     if (state === 'CHALLENGED') {
       this.authentication.poll();
@@ -327,7 +327,7 @@ export class ControlSession implements Session, SessionProxy {
     const details = withFields`controlSessionId=${this.sessionId} (controlResponseStreamId=${responseStreamId} controlResponseChannel=${responseChannel})`;
     warn(
       image.identity,
-      () => new AeronError('CONTROL_SESSION_ENDED', withFields`${details} terminated: ${this.#endReason}`),
+      () => new AeronError('CONTROL_SESSION_CLOSED', withFields`${details} terminated: ${this.#endReason}`),
     );
   }
 }
@@ -342,7 +342,7 @@ export interface ControlSessionInfo {
   readonly correlationId: number | bigint;
   /** The image on which the client's requests arrive. */
   readonly image: Image;
-  readonly rights: Rights;
+  readonly permissions: Permissions;
   readonly responseChannel: string;
   readonly responseStreamId: number;
   readonly clientInfo: string;

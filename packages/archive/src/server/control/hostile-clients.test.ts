@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isAeronError } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
-import { damagedRequest, senselessRequest } from '../../testing/hostile-requests.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
+import { corruptRequest, randomRequest } from '../../testing/hostile-requests.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { messagesFrom, recordStream, replayMessages } from '../../testing/recorded-streams.ts';
 
@@ -11,10 +11,10 @@ const CLIENTS = 20;
 
 describe('an archive', () => {
   it.each([
-    ['senseless', senselessRequest],
-    ['damaged', damagedRequest],
+    ['senseless', randomRequest],
+    ['corrupt', corruptRequest],
   ])('survives %s requests of every kind, and serves others meanwhile', async (_name, createRequest) => {
-    const stage = await ArchiveStage.open({ maxConcurrentRecordings: 100_000, maxConcurrentReplays: 100 });
+    const stage = await ArchiveFixture.open({ maxConcurrentRecordings: 100_000, maxConcurrentReplays: 100 });
     const honest = await RawArchiveClient.connect(stage);
     let hostile = await RawArchiveClient.connect(stage);
     const random = new SeededRandom(1);
@@ -33,7 +33,7 @@ describe('an archive', () => {
   });
 
   it('forgets clients that connect and leave, one after the other', async () => {
-    const stage = await ArchiveStage.open();
+    const stage = await ArchiveFixture.open();
     const honest = await RawArchiveClient.connect(stage);
     for (let count = 0; count < CLIENTS; count++) {
       const client = await RawArchiveClient.open(stage);

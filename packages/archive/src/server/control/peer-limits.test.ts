@@ -5,16 +5,16 @@ import { type LimitName, limitLabel } from '@aeron/codecs/internal';
 import { ControlResponseCode, SourceLocation } from '@aeron/codecs/internal-archive';
 import { wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
-import { AERON_DIRECTORY, ArchiveStage } from '../../testing/archive-stage.ts';
+import { AERON_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { recordStream } from '../../testing/recorded-streams.ts';
 
 const OK = { code: ControlResponseCode.OK };
-const refusal = (text: string) => ({ code: ControlResponseCode.ERROR, errorMessage: expect.stringContaining(text) });
+const rejection = (text: string) => ({ code: ControlResponseCode.ERROR, errorMessage: expect.stringContaining(text) });
 
 /** An archive, and two other hosts. Each is an identity. */
-async function openScene(options: Parameters<typeof ArchiveStage.open>[0]) {
-  const stage = await ArchiveStage.open({ controlChannel: 'aeron:udp?endpoint=archive-host:8010', ...options });
+async function openFixture(options: Parameters<typeof ArchiveFixture.open>[0]) {
+  const stage = await ArchiveFixture.open({ controlChannel: 'aeron:udp?endpoint=archive-host:8010', ...options });
   const local = await RawArchiveClient.connect(stage);
   const routeFrom = async (host: string) => {
     const place = { aeronDirectoryName: AERON_DIRECTORY, platform: stage.world.platform(host) };
@@ -34,7 +34,7 @@ async function openScene(options: Parameters<typeof ArchiveStage.open>[0]) {
       responseChannel: `aeron:udp?endpoint=${host}:8020|term-length=64k`,
     };
   };
-  const refusalCount = (name: LimitName): number => {
+  const rejectionCount = (name: LimitName): number => {
     const { countersReader } = local.aeron;
     let count = 0;
     countersReader.forEachMetadata((id, _typeId, _key, label) => {
@@ -44,15 +44,15 @@ async function openScene(options: Parameters<typeof ArchiveStage.open>[0]) {
   };
   const [greedyRoute, otherRoute] = [await routeFrom('greedy'), await routeFrom('other')];
   const greedy = await RawArchiveClient.connect(stage, { route: greedyRoute });
-  return { stage, local, greedy, greedyRoute, otherRoute, refusalCount };
+  return { stage, local, greedy, greedyRoute, otherRoute, rejectionCount };
 }
 
 describe('a peer at its limit is refused, and another one is served', () => {
   it('for control sessions, until it closes one', async () => {
-    const { stage, greedy, greedyRoute, otherRoute, refusalCount } = await openScene({ peerMaxSessions: 1 });
+    const { stage, greedy, greedyRoute, otherRoute, rejectionCount } = await openFixture({ peerMaxSessions: 1 });
     const second = await RawArchiveClient.open(stage, undefined, greedyRoute);
-    expect(await second.sendConnect()).toMatchObject(refusal('aeron.archive.peer.max.sessions'));
-    expect(refusalCount('CONTROL_SESSIONS')).toBe(1);
+    expect(await second.sendConnect()).toMatchObject(rejection('aeron.archive.peer.max.sessions'));
+    expect(rejectionCount('CONTROL_SESSIONS')).toBe(1);
     await RawArchiveClient.connect(stage, { route: otherRoute });
     greedy.send('CloseSessionRequest', {});
     await stage.advance(50);
@@ -60,8 +60,8 @@ describe('a peer at its limit is refused, and another one is served', () => {
   });
 
   it('for recordings and replays, until it stops one', async () => {
-    const scene = await openScene({ peerMaxRecordings: 1, peerMaxReplays: 1 });
-    const { stage, greedy, refusalCount } = scene;
+    const scene = await openFixture({ peerMaxRecordings: 1, peerMaxReplays: 1 });
+    const { stage, greedy, rejectionCount } = scene;
     const other = await RawArchiveClient.connect(stage, { route: scene.otherRoute });
     const { recordingId } = await recordStream(stage, scene.local, { messageCount: 1 });
     const record = (client: RawArchiveClient, streamId: number) =>
@@ -71,7 +71,7 @@ describe('a peer at its limit is refused, and another one is served', () => {
         channel: 'aeron:ipc',
       });
     const { relevantId: subscriptionId } = await record(greedy, 1);
-    expect(await record(greedy, 2)).toMatchObject(refusal('aeron.archive.peer.max.recordings'));
+    expect(await record(greedy, 2)).toMatchObject(rejection('aeron.archive.peer.max.recordings'));
     expect(await record(other, 3)).toMatchObject(OK);
     await greedy.ask('StopRecordingSubscriptionRequest', { subscriptionId: Number(subscriptionId) });
     expect(await record(greedy, 2)).toMatchObject(OK);
@@ -80,15 +80,15 @@ describe('a peer at its limit is refused, and another one is served', () => {
     const replay = (client: RawArchiveClient) =>
       client.request('ReplayRequest', { recordingId, length: -1, replayStreamId: 9, replayToken: -1n, replayChannel });
     expect(await replay(greedy)).toMatchObject(OK);
-    expect(await replay(greedy)).toMatchObject(refusal('aeron.archive.peer.max.replays'));
+    expect(await replay(greedy)).toMatchObject(rejection('aeron.archive.peer.max.replays'));
     expect(await replay(other)).toMatchObject(OK);
     await greedy.ask('StopAllReplaysRequest', { recordingId });
     expect(await replay(greedy)).toMatchObject(OK);
-    expect([refusalCount('RECORDINGS'), refusalCount('REPLAYS')]).toEqual([1, 1]);
+    expect([rejectionCount('RECORDINGS'), rejectionCount('REPLAYS')]).toEqual([1, 1]);
   });
 
   it('for replay tokens and warnings, until their period ends', async () => {
-    const { stage, greedy, otherRoute, refusalCount } = await openScene({});
+    const { stage, greedy, otherRoute, rejectionCount } = await openFixture({});
     const other = await RawArchiveClient.connect(stage, { route: otherRoute });
     let sentCount = 0;
     await stage.until(() => {
@@ -98,7 +98,7 @@ describe('a peer at its limit is refused, and another one is served', () => {
       greedy.poll();
       return greedy.received.length >= 1000;
     });
-    expect(await greedy.request('ReplayTokenRequest', {})).toMatchObject(refusal('too many replay tokens'));
+    expect(await greedy.request('ReplayTokenRequest', {})).toMatchObject(rejection('too many replay tokens'));
     expect(await other.request('ReplayTokenRequest', {})).toMatchObject(OK);
     await stage.advance(1000, 50); // the tokens expire
     expect(await greedy.request('ReplayTokenRequest', {})).toMatchObject(OK);
@@ -107,9 +107,9 @@ describe('a peer at its limit is refused, and another one is served', () => {
     for (const client of [...Array<RawArchiveClient>(30).fill(greedy), other]) {
       await stage.until(() => client.trySend('KeepAliveRequest', { controlSessionId: -5 }));
     }
-    await stage.until(() => stage.errors.length - errorCount >= 21 && refusalCount('ARCHIVE_WARNINGS') >= 10);
+    await stage.until(() => stage.errors.length - errorCount >= 21 && rejectionCount('ARCHIVE_WARNINGS') >= 10);
     await stage.throughout(50, () =>
-      expect([stage.errors.length - errorCount, refusalCount('ARCHIVE_WARNINGS')]).toEqual([21, 10]),
+      expect([stage.errors.length - errorCount, rejectionCount('ARCHIVE_WARNINGS')]).toEqual([21, 10]),
     );
   });
 });

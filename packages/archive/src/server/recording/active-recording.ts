@@ -18,7 +18,7 @@ import { TimeIndexWriter, timeIndexFileName } from '../../storage/time-index.ts'
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { knownRecording } from '../rules/recording-rules.ts';
+import { requireRecording } from '../rules/recording-rules.ts';
 
 type State = 'INIT' | 'RECORDING' | 'INACTIVE' | 'STOPPED';
 
@@ -58,7 +58,7 @@ export class ActiveRecording implements Session {
   #announcedPosition: number;
   #reason = '';
   #elapsedMs = (): number => 0;
-  #isStopWanted = false;
+  #isStopRequested = false;
   #isDraining = false;
 
   constructor(dependencies: ConductorDependencies, request: ControlRequest, info: ActiveRecordingInfo) {
@@ -105,7 +105,7 @@ export class ActiveRecording implements Session {
     this.#reason = reason;
     if (this.#state.current === 'INIT') {
       // Let the recording start first, so that the client gets the start signal as well as the stop signal.
-      this.#isStopWanted = true;
+      this.#isStopRequested = true;
     } else if (this.#state.current === 'RECORDING') {
       this.#state.transition('INACTIVE');
       this.#dependencies.recorder.send({ type: 'stopRecording', recordingId: this.recordingId });
@@ -160,7 +160,7 @@ export class ActiveRecording implements Session {
       return 0;
     }
     this.#start(this.#counter, this.#policy);
-    if (this.#isStopWanted) {
+    if (this.#isStopRequested) {
       this.stop(this.#reason);
     }
     return 1;
@@ -191,7 +191,7 @@ export class ActiveRecording implements Session {
       this.#signal('STOP', stopPosition);
       const details = withFields`recordingId=${this.recordingId} stopPosition=${stopPosition} durationMs=${this.#elapsedMs()}`;
       logger.log(
-        'RECORDING_ENDED',
+        'RECORDING_FINISHED',
         withFields`a recording has ended: ${details}${this.#reason && `: ${this.#reason}`}`,
       );
       recordingEvents?.stopped(this.recordingId, this.#info.image.joinPosition, stopPosition);
@@ -208,12 +208,12 @@ export class ActiveRecording implements Session {
   #prepare(): SyncPolicy | undefined {
     const { catalog, config, durability, platform, replayer, sessions } = this.#dependencies;
     const { recordingId, position } = this;
-    const recording = knownRecording(catalog, recordingId);
+    const recording = requireRecording(catalog, recordingId);
     const isProtected =
       config.protectRecordings ||
       this.#request.session.protectsRecordings ||
       catalog.commitRecords.get(recordingId) !== undefined;
-    if (isProtected && hasUnprotectedFrames(catalog, recording, position) && !sessions.takeSyncTurn()) {
+    if (isProtected && hasUnprotectedFrames(catalog, recording, position) && !sessions.tryAcquireSyncPermit()) {
       return undefined;
     }
     const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
@@ -229,7 +229,7 @@ export class ActiveRecording implements Session {
       return { syncLevel };
     }
     const { spans, epoch } = beginEpoch(catalog, recording, position);
-    replayer.send({ type: 'epochBegun', recordingId, spans });
+    replayer.send({ type: 'epochStarted', recordingId, spans });
     return { syncLevel, protection: { epoch, boot: bootTag(platform.host.bootId) } };
   }
 
@@ -344,19 +344,19 @@ class TimeIndexSession implements Session {
       return 0;
     }
     this.#nextNs = nowNs + INTERVAL_NS;
-    return this.#note();
+    return this.#recordTime();
   }
 
   close(): void {
     try {
-      this.#note();
+      this.#recordTime();
     } finally {
       this.#index?.close();
     }
   }
 
   /** @returns the work count. */
-  #note(): number {
+  #recordTime(): number {
     const { platform, config } = this.#dependencies;
     // Read the position before the time, so that the data before the position is never newer than the entry's time.
     const { position, recordingId } = this.#recording;
@@ -369,6 +369,6 @@ class TimeIndexSession implements Session {
     }
     const path = `${config.archiveDirectoryName}/${timeIndexFileName(recordingId)}`;
     this.#index ??= new TimeIndexWriter(platform.files, path, this.#joinPosition);
-    return this.#index.note(position, platform.clock.epochMs()) ? 1 : 0;
+    return this.#index.recordPosition(position, platform.clock.epochMs()) ? 1 : 0;
   }
 }

@@ -46,7 +46,7 @@ export class Deletions {
   readonly #changing = new Set<number>();
   #nowNs = 0;
   /** Duty cycle in which a file was deleted last. */
-  #lastTurnNs = Number.NEGATIVE_INFINITY;
+  #lastPermitNs = Number.NEGATIVE_INFINITY;
   /**
    * The deletion of a file that was started last. Only one runs at a time, because deletions use the same background
    * threads as the syncs of recordings.
@@ -78,7 +78,7 @@ export class Deletions {
   }
 
   /** @throws ArchiveError until a truncation or a migration of the recording is answered. */
-  checkUnchanging(recordingId: number): void {
+  checkNoPendingChange(recordingId: number): void {
     if (this.#changing.has(recordingId)) {
       throw busyError(recordingId);
     }
@@ -102,7 +102,7 @@ export class Deletions {
    */
   start(request: DeletionClient, plan: DeletionPlan): void {
     const unreserve = plan.isAtEnd ? this.reserve(plan.recordingId) : () => undefined;
-    const task = this.#carryOut(request, plan, unreserve);
+    const task = this.#applyDeletion(request, plan, unreserve);
     const session = {
       isDone: false,
       doWork: (nowNs: number): number => {
@@ -152,7 +152,7 @@ export class Deletions {
     return true;
   }
 
-  *#carryOut(request: DeletionClient, plan: DeletionPlan, unreserve: () => void): Task<void> {
+  *#applyDeletion(request: DeletionClient, plan: DeletionPlan, unreserve: () => void): Task<void> {
     const change = { type: 'delete', fileNames: plan.fileNames } as const;
     if (!(yield* this.#changeCatalog(request, plan, change))) {
       return;
@@ -161,9 +161,9 @@ export class Deletions {
     unreserve();
     request.ok(plan.count);
     for (const fileName of plan.fileNames) {
-      const hasTurn = (): boolean => this.#nowNs !== this.#lastTurnNs && this.#lastDeletion?.state !== 'pending';
-      yield* until('AWAIT_TURN', () => hasTurn() || undefined);
-      this.#lastTurnNs = this.#nowNs;
+      const hasPermit = (): boolean => this.#nowNs !== this.#lastPermitNs && this.#lastDeletion?.state !== 'pending';
+      yield* until('AWAIT_TURN', () => hasPermit() || undefined);
+      this.#lastPermitNs = this.#nowNs;
       yield* this.#delete(request, fileName);
       if (fileName !== plan.fileNames.at(-1)) {
         yield WORKED;

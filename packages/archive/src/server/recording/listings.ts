@@ -7,7 +7,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { ownedOf } from '../rules/rights.ts';
+import { toOwnedResource } from '../rules/permissions.ts';
 import type { RecordingSubscription } from './recording-subscription.ts';
 import type { Recordings } from './recordings.ts';
 
@@ -39,7 +39,7 @@ export class Listings {
   listRecordings(request: ControlRequest, fromId: number | bigint, count: number, filter: CatalogFilter = {}): void {
     const { catalog, sessions } = this.#dependencies;
     const fromRecordingId = Number(fromId);
-    const isVisible = request.rights.mayRead;
+    const isVisible = request.permissions.mayRead;
     const recordings = catalog.matching({ ...filter, fromRecordingId, isVisible });
     const nextItem = (): EncodeItem | undefined => {
       const { value: recording } = recordings.next();
@@ -60,7 +60,9 @@ export class Listings {
     const { catalog, sessions } = this.#dependencies;
     const nextItem = (): EncodeItem | undefined => {
       const recording = catalog.find(Number(recordingId));
-      return recording && request.rights.mayRead(ownedOf(recording)) ? recordingItem(request, recording) : undefined;
+      return recording && request.permissions.mayRead(toOwnedResource(recording))
+        ? recordingItem(request, recording)
+        : undefined;
     };
     const onEnd = (): void => request.session.responses.recordingUnknown(request.correlationId, recordingId);
     request.session.checkNotListing();
@@ -85,7 +87,7 @@ export class Listings {
   ): void {
     const onEnd = (): void => request.session.responses.subscriptionUnknown(request.correlationId);
     request.session.checkNotListing();
-    const visible = this.#recordings.subscriptions.filter(({ info }) => request.rights.mayRead(info));
+    const visible = this.#recordings.subscriptions.filter(({ info }) => request.permissions.mayRead(info));
     if (pseudoIndex < 0 || pseudoIndex >= visible.length || count <= 0) {
       onEnd();
       return;

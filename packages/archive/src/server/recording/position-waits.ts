@@ -13,14 +13,14 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { ControlSession } from '../control/control-session.ts';
-import { knownRecording } from '../rules/recording-rules.ts';
+import { requireRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
 /**
  * After this time all waits of a recording are answered, and clients that still wait ask again. A client that gives up
  * does not tell the archive, so this is how its wait is removed.
  */
-const HOLD_NS = 1_000_000_000;
+const LONG_POLL_NS = 1_000_000_000;
 /**
  * The most waits for one recording and kind of position. The limit also applies to members and local clients. Further
  * requests are answered at once.
@@ -30,12 +30,12 @@ const MAX_WAIT_COUNT = 10_000;
 interface Wait {
   readonly request: ControlRequest;
   readonly position: number;
-  /** The recording's `cutCount` when the request arrived. */
-  readonly cutCount: number;
+  /** The recording's `truncationCount` when the request arrived. */
+  readonly truncationCount: number;
 }
 
 /** The recording that is waited for, and the kind of position. */
-interface Awaited {
+interface WaitTarget {
   readonly recordingId: number;
   readonly isDurable: boolean;
 }
@@ -43,38 +43,38 @@ interface Awaited {
 export class PositionWaits {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
-  readonly #byAwaited = new Map<string, RecordingWaits>();
-  readonly #places: Places;
+  readonly #byTarget = new Map<string, RecordingWaits>();
+  readonly #quota: WaitQuota;
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings) {
     this.#dependencies = dependencies;
     this.#recordings = recordings;
-    this.#places = new Places(new PeerQuotas('POSITION_WAITS', dependencies.counters.limits.POSITION_WAITS));
+    this.#quota = new WaitQuota(new PeerQuotas('POSITION_WAITS', dependencies.counters.limits.POSITION_WAITS));
   }
 
   /** Reports the position, now or later. @throws ArchiveError UNKNOWN_RECORDING. */
   add(request: ControlRequest, recordingId: number, position: number, isDurable: boolean): void {
     const awaited = { recordingId, isDurable };
-    const report = reportOf(this.#dependencies, this.#recordings, awaited);
+    const report = positionReport(this.#dependencies, this.#recordings, awaited);
     if (report.position < position) {
       const waits = this.#waitsFor(awaited);
-      if (!waits.isFull && this.#places.tryTake(request)) {
-        waits.add({ request, position, cutCount: report.cutCount });
+      if (!waits.isFull && this.#quota.tryTake(request)) {
+        waits.add({ request, position, truncationCount: report.truncationCount });
         return;
       }
     }
     const needsSync = isDurable && report.position < position;
-    const answer = needsSync ? reportOf(this.#dependencies, this.#recordings, awaited, true) : report;
-    request.session.responses.positionReport(request.correlationId, answer);
+    const response = needsSync ? positionReport(this.#dependencies, this.#recordings, awaited, true) : report;
+    request.session.responses.positionReport(request.correlationId, response);
   }
 
-  #waitsFor(awaited: Awaited): RecordingWaits {
+  #waitsFor(awaited: WaitTarget): RecordingWaits {
     const key = `${awaited.recordingId} ${awaited.isDurable}`;
-    let waits = this.#byAwaited.get(key);
+    let waits = this.#byTarget.get(key);
     if (waits === undefined) {
-      const onClosed = (): void => void this.#byAwaited.delete(key);
-      waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#places, awaited, onClosed);
-      this.#byAwaited.set(key, waits);
+      const onClosed = (): void => void this.#byTarget.delete(key);
+      waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#quota, awaited, onClosed);
+      this.#byTarget.set(key, waits);
       this.#dependencies.sessions.add(waits);
     }
     return waits;
@@ -82,24 +82,24 @@ export class PositionWaits {
 }
 
 /** @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if a durable position is asked for after a sync has failed. */
-function reportOf(
+function positionReport(
   { catalog, durability }: ConductorDependencies,
   recordings: Recordings,
-  { recordingId, isDurable }: Awaited,
+  { recordingId, isDurable }: WaitTarget,
   startsSync = false,
 ): PositionReport {
-  const { stopPosition, sessionId } = knownRecording(catalog, recordingId);
+  const { stopPosition, sessionId } = requireRecording(catalog, recordingId);
   const position = isDurable
     ? recordings.durablePosition(recordingId, startsSync)
     : (recordings.find(recordingId)?.position ?? stopPosition);
-  return { position, stopPosition, cutCount: durability.revisionOf(recordingId), sessionId };
+  return { position, stopPosition, truncationCount: durability.revisionOf(recordingId), sessionId };
 }
 
 /**
  * Counts the waits of each client against the client's quota. A wait still counts while its answer is queued because
  * the client's response stream is back pressured. A queued answer takes as much memory as the wait did.
  */
-class Places {
+class WaitQuota {
   readonly #quotas: PeerQuotas;
   /** For each session, the number of waits whose answers were queued because the session had no room to send them. */
   readonly #unsentCounts = new Map<ControlSession, number>();
@@ -115,7 +115,7 @@ class Places {
         this.#unsentCounts.delete(session);
       }
     }
-    return this.#quotas.tryTake(identity) === undefined;
+    return this.#quotas.tryAcquire(identity) === undefined;
   }
 
   /** Stops counting a wait, or defers that if its answer is still queued. Call it after sending the answer. */
@@ -136,8 +136,8 @@ class RecordingWaits implements Session {
   readonly isDormant = true;
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
-  readonly #places: Places;
-  readonly #awaited: Awaited;
+  readonly #quota: WaitQuota;
+  readonly #awaited: WaitTarget;
   readonly #onClosed: () => void;
   readonly #deadlineNs: number;
   readonly #stopListening: () => void;
@@ -150,16 +150,16 @@ class RecordingWaits implements Session {
   constructor(
     dependencies: ConductorDependencies,
     recordings: Recordings,
-    places: Places,
-    awaited: Awaited,
+    quota: WaitQuota,
+    awaited: WaitTarget,
     onClosed: () => void,
   ) {
-    this.#places = places;
+    this.#quota = quota;
     this.#dependencies = dependencies;
     this.#recordings = recordings;
     this.#awaited = awaited;
     this.#onClosed = onClosed;
-    this.#deadlineNs = dependencies.platform.clock.nanoTime() + HOLD_NS;
+    this.#deadlineNs = dependencies.platform.clock.nanoTime() + LONG_POLL_NS;
     this.#counterWatch = new CounterWatch(dependencies.aeron, dependencies.sessions.job);
     this.#stopListening = dependencies.platform.files.onSyncEnd(() => dependencies.sessions.job?.wake());
   }
@@ -193,18 +193,18 @@ class RecordingWaits implements Session {
     const { recordingId, isDurable } = this.#awaited;
     const active = this.#recordings.find(recordingId);
     this.#counterWatch.follow(active?.positionCounter?.id);
-    const recorded = active?.position ?? knownRecording(this.#dependencies.catalog, recordingId).stopPosition;
+    const recorded = active?.position ?? requireRecording(this.#dependencies.catalog, recordingId).stopPosition;
     const needsSync = isDurable && recorded >= this.#lowestPosition && this.#requestedPosition < this.#lowestPosition;
     if (needsSync) {
       this.#requestedPosition = recorded;
     }
-    const report = reportOf(this.#dependencies, this.#recordings, this.#awaited, needsSync);
+    const report = positionReport(this.#dependencies, this.#recordings, this.#awaited, needsSync);
     const isOver = nowNs >= this.#deadlineNs;
     if (!isOver && active !== undefined && report.position < this.#lowestPosition) {
       return needsSync ? 1 : 0;
     }
     const endPosition = active === undefined ? recorded : Number.POSITIVE_INFINITY;
-    return this.#answer(report, isOver ? report.position : endPosition) + (needsSync ? 1 : 0);
+    return this.#respond(report, isOver ? report.position : endPosition) + (needsSync ? 1 : 0);
   }
 
   fail(error: Error): void {
@@ -212,7 +212,7 @@ class RecordingWaits implements Session {
       if (!request.session.isDone) {
         request.fail(error);
       }
-      this.#places.release(request);
+      this.#quota.release(request);
     }
   }
 
@@ -228,7 +228,7 @@ class RecordingWaits implements Session {
    *
    * @returns the number of waits that were answered.
    */
-  #answer(report: PositionReport, endPosition: number): number {
+  #respond(report: PositionReport, endPosition: number): number {
     const waits = this.#waits;
     this.#waits = [];
     this.#lowestPosition = Number.POSITIVE_INFINITY;
@@ -237,17 +237,17 @@ class RecordingWaits implements Session {
         this.add(wait);
       } else {
         this.#send(wait, report);
-        this.#places.release(wait.request);
+        this.#quota.release(wait.request);
       }
     }
     return waits.length - this.#waits.length;
   }
 
-  #send({ request, cutCount }: Wait, report: PositionReport): void {
+  #send({ request, truncationCount }: Wait, report: PositionReport): void {
     if (request.session.isDone) {
       return;
     }
-    if (cutCount === report.cutCount) {
+    if (truncationCount === report.truncationCount) {
       request.session.responses.positionReport(request.correlationId, report);
     } else {
       request.fail(new ArchiveError('GENERIC', withFields`${TRUNCATED}: recordingId=${this.#awaited.recordingId}`));

@@ -10,7 +10,7 @@ import { withOwner } from '../../storage/recording-owner.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { checkExtension, knownRecording } from '../rules/recording-rules.ts';
+import { checkExtension, requireRecording } from '../rules/recording-rules.ts';
 import { ActiveRecording } from './active-recording.ts';
 
 export interface RecordingSubscriptionInfo {
@@ -147,7 +147,7 @@ export class RecordingSubscription implements Session {
   }
 
   close(): void {
-    if (!this.#request.isAnswered) {
+    if (!this.#request.hasResponded) {
       this.#request.fail(
         new ArchiveError('GENERIC', withFields`recording was stopped before it began: channel=${this.info.channel}`),
       );
@@ -201,7 +201,7 @@ export class RecordingSubscription implements Session {
     const { extendedRecordingId, strippedChannel, originalChannel, streamId } = this.info;
     const { sessionId, initialTermId, termBufferLength, mtuLength, sourceIdentity } = image;
     if (extendedRecordingId !== undefined) {
-      const recording = knownRecording(catalog, extendedRecordingId);
+      const recording = requireRecording(catalog, extendedRecordingId);
       checkExtension(recording, image);
       this.info.checkEndIdle(extendedRecordingId);
       if (!this.#dependencies.durability.pollExtendable(recording)) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { RecordingSignal, SourceLocation } from '@aeron/codecs/internal-archive';
 import { archiveErrorCode } from '../../common/archive-error.ts';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { RECORDED_CHANNEL } from '../../testing/recorded-streams.ts';
 
@@ -10,7 +10,7 @@ const START = { ...STREAM, sourceLocation: SourceLocation.LOCAL };
 
 describe('the limit of recordings', () => {
   it('does not count what was stopped before anybody published', async () => {
-    const stage = await ArchiveStage.open({ maxConcurrentRecordings: 3 });
+    const stage = await ArchiveFixture.open({ maxConcurrentRecordings: 3 });
     const client = await RawArchiveClient.connect(stage);
     for (let count = 0; count < 50; count++) {
       await client.ask('StartRecordingRequest2', START);
@@ -19,7 +19,7 @@ describe('the limit of recordings', () => {
   });
 
   it('holds, however many publishers have come and gone', async () => {
-    const stage = await ArchiveStage.open({ maxConcurrentRecordings: 3 });
+    const stage = await ArchiveFixture.open({ maxConcurrentRecordings: 3 });
     const client = await RawArchiveClient.connect(stage);
     const signals = (count: number): Promise<void> =>
       stage.until(
@@ -30,8 +30,8 @@ describe('the limit of recordings', () => {
     );
     await client.ask('StartRecordingRequest2', START);
     await signals(3);
-    const refused = await client.request('StartRecordingRequest2', { ...START, streamId: 1001 });
-    expect(archiveErrorCode(Number(refused.relevantId))).toBe('MAX_RECORDINGS');
+    const rejected = await client.request('StartRecordingRequest2', { ...START, streamId: 1001 });
+    expect(archiveErrorCode(Number(rejected.relevantId))).toBe('MAX_RECORDINGS');
     for (const publisher of publishers) {
       publisher.close();
     }
@@ -46,7 +46,7 @@ describe('the limit of recordings', () => {
 });
 
 it.each([0, 1, 2, 3, 4, 6, 8])('a recording can be stopped %i ms after its publisher has come', async (delayMs) => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   const client = await RawArchiveClient.connect(stage);
   const request = client.send('StartRecordingRequest2', START);
   const publishing = client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000);

@@ -3,17 +3,17 @@
 
 import { ChannelUri, type Identity, PeerQuotas, quotaBoundsOf } from '@aeron/codecs/internal';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
-import { OpenProblems, withFields } from '@aeron/core/internal';
+import { ActiveProblems, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { losslessChannel } from '../../common/lossless-channel.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 import { type RecorderReply, type RecordingWarning, warningText } from '../../recorder/recorder-commands.ts';
-import { damageText } from '../../storage/commit-file.ts';
+import { corruptionText } from '../../storage/commit-file.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/control-session.ts';
-import { checkDescribable, recordingKey, strippedChannel } from '../rules/channels.ts';
-import { knownRecording, possibleId } from '../rules/recording-rules.ts';
+import { checkDescriptorFits, recordingKey, strippedChannel } from '../rules/channels.ts';
+import { checkIdRange, requireRecording } from '../rules/recording-rules.ts';
 import type { ActiveRecording } from './active-recording.ts';
 import type { Deletions } from './deletions.ts';
 import { RecordingSubscription } from './recording-subscription.ts';
@@ -40,7 +40,7 @@ export interface RequestedRecording {
 export class Recordings {
   /** The state of the disk. Each change makes a new object. Undefined as long as there has always been enough space. */
   storageSpace: StorageSpace | undefined;
-  readonly #problems = new OpenProblems<'lowSpace'>();
+  readonly #problems = new ActiveProblems<'lowSpace'>();
   readonly #dependencies: ConductorDependencies;
   readonly #owners = new WeakMap<RecordingSubscription, Identity>();
   readonly #quotas: PeerQuotas;
@@ -84,17 +84,17 @@ export class Recordings {
     const { channel, streamId, isLocal, isAutoStop } = requested;
     this.#checkLimit(request.identity, requested.extendedRecordingId === undefined ? 'reached' : 'reached at');
     const extendedRecordingId =
-      requested.extendedRecordingId === undefined ? undefined : possibleId(requested.extendedRecordingId);
+      requested.extendedRecordingId === undefined ? undefined : checkIdRange(requested.extendedRecordingId);
     if (extendedRecordingId !== undefined) {
       this.#checkExtendable(extendedRecordingId, streamId);
     }
     this.#checkSpace(request.session.protectsRecordings);
     const uri = ChannelUri.parse(channel);
-    const { rights, identity } = request;
-    const owner = rights.name;
-    rights.confine(uri);
-    if (isLocal && !rights.isUnlimited) {
-      rights.refuse(
+    const { permissions, identity } = request;
+    const owner = permissions.name;
+    permissions.restrictChannel(uri);
+    if (isLocal && !permissions.isUnlimited) {
+      permissions.reject(
         withFields`it can't spy on the archive's driver. Record with the source location REMOTE: channel=${channel}`,
       );
     }
@@ -108,8 +108,8 @@ export class Recordings {
       );
     }
     const stripped = strippedChannel(uri);
-    checkDescribable(stripped, channel);
-    const subscribed = rights.isUnlimited ? stripped : strippedChannel(uri, { owner: identity });
+    checkDescriptorFits(stripped, channel);
+    const subscribed = permissions.isUnlimited ? stripped : strippedChannel(uri, { owner: identity });
     const source = isLocal && uri.isUdp ? `aeron-spy:${stripped}` : subscribed;
     // Replications and the recordings of a cluster must not skip lost data. Only a replication sets `requested.key`.
     const isExact = requested.key !== undefined || request.session.protectsRecordings;
@@ -135,8 +135,8 @@ export class Recordings {
   /** @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
   stopChannel(request: ControlRequest, channel: string, streamId: number): Completion {
     const key = recordingKey(streamId, ChannelUri.parse(channel));
-    const matching = this.subscriptions.filter(({ info }) => info.key === key && request.rights.mayChange(info));
-    const subscription = matching.find(({ info }) => info.owner === request.rights.name) ?? matching[0];
+    const matching = this.subscriptions.filter(({ info }) => info.key === key && request.permissions.mayChange(info));
+    const subscription = matching.find(({ info }) => info.owner === request.permissions.name) ?? matching[0];
     if (subscription === undefined) {
       throw new ArchiveError(
         'UNKNOWN_SUBSCRIPTION',
@@ -167,7 +167,7 @@ export class Recordings {
    * @throws ArchiveError UNKNOWN_RECORDING.
    */
   stopRecording(recordingId: number): boolean {
-    knownRecording(this.#dependencies.catalog, recordingId);
+    requireRecording(this.#dependencies.catalog, recordingId);
     const subscription = this.subscriptions.find(({ recordings }) => hasRecording(recordings, recordingId));
     subscription?.retire();
     this.find(recordingId)?.stop('stop recording by identity');
@@ -194,7 +194,7 @@ export class Recordings {
    */
   durablePosition(recordingId: number, mayStartSync = true): number {
     const { catalog, durability } = this.#dependencies;
-    const recording = knownRecording(catalog, recordingId);
+    const recording = requireRecording(catalog, recordingId);
     const active = this.find(recordingId);
     if (active?.isPositionDurable) {
       return active.position;
@@ -206,7 +206,7 @@ export class Recordings {
     // If the recorder has just stopped, repeat the last answer instead of reporting a newer position. The catalog
     // learns of the stop only at the end of this duty cycle. Until then no file holds the newer durable position, so a
     // power failure would lose it.
-    return active?.isDone ? durability.lastAnswer(recording) : durability.poll(recording, position);
+    return active?.isDone ? durability.lastResult(recording) : durability.poll(recording, position);
   }
 
   onReply(reply: RecorderReply): void {
@@ -257,15 +257,15 @@ export class Recordings {
       subscriptions.reduce((sum, each) => sum + (each.awaitsFirstImage ? 1 : each.recordings.size), 0);
     const all = [...this.#subscriptions];
     if (countOf(all) >= maxConcurrentRecordings) {
-      this.#quotas.count();
+      this.#quotas.countRejection();
       throw new ArchiveError('MAX_RECORDINGS', `max concurrent recordings ${reached} ${maxConcurrentRecordings}`);
     }
-    const refusal = this.#quotas.refusal(
+    const rejection = this.#quotas.rejection(
       identity,
       countOf(all.filter((each) => this.#owners.get(each) === identity)) + 1,
     );
-    if (refusal !== undefined) {
-      throw new ArchiveError('MAX_RECORDINGS', refusal);
+    if (rejection !== undefined) {
+      throw new ArchiveError('MAX_RECORDINGS', rejection);
     }
   }
 
@@ -275,7 +275,7 @@ export class Recordings {
   }
 
   #checkExtendable(recordingId: number, streamId: number): void {
-    const recording = knownRecording(this.#dependencies.catalog, recordingId);
+    const recording = requireRecording(this.#dependencies.catalog, recordingId);
     if (recording.streamId !== streamId) {
       const details = withFields`with streamId=${streamId} for existing streamId=${recording.streamId}`;
       throw new ArchiveError('UNKNOWN_RECORDING', withFields`cannot extend recording ${recordingId} ${details}`);
@@ -283,11 +283,11 @@ export class Recordings {
     if (this.find(recordingId) !== undefined) {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
     }
-    const damage = this.#dependencies.catalog.commitRecords.get(recordingId)?.damage;
-    if (damage !== undefined && damage.end !== 'intact') {
+    const corruption = this.#dependencies.catalog.commitRecords.get(recordingId)?.corruption;
+    if (corruption !== undefined && corruption.end !== 'intact') {
       throw new ArchiveError(
         'GENERIC',
-        withFields`cannot extend before it is truncated: ${damageText(recordingId, damage)}`,
+        withFields`cannot extend before it is truncated: ${corruptionText(recordingId, corruption)}`,
       );
     }
     this.#deletions.checkEndIdle(recordingId);
@@ -320,10 +320,10 @@ function hasRecording(recordings: ReadonlySet<ActiveRecording>, recordingId: num
  * Whether a client may stop a subscription. The request names only an id, so the authorisation service is asked again
  * here, with the subscription's stream and channel.
  */
-function mayStop({ rights, session }: ControlRequest, { info }: RecordingSubscription): boolean {
+function mayStop({ permissions, session }: ControlRequest, { info }: RecordingSubscription): boolean {
   const { templateId } = ARCHIVE_SCHEMA.messages.StopRecordingSubscriptionRequest;
   return (
-    rights.mayChange(info) &&
+    permissions.mayChange(info) &&
     session.isAuthorised(templateId, { streamId: info.streamId, channel: info.originalChannel })
   );
 }

@@ -15,7 +15,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { verifiedSpans } from '../recording/integrity.ts';
+import { verifiedSpans } from '../recording/integrity-checker.ts';
 import type { ReplayRange } from '../rules/replay-range.ts';
 
 type State = 'INIT' | 'REPLAY' | 'INACTIVE' | 'DONE';
@@ -155,7 +155,7 @@ export class ActiveReplay implements Session {
     // If the replay ends only because the archive closes, send no answer. The client would take an error as final,
     // whereas it repeats the request after a lost connection.
     const hasOwnEnd = this.#reason !== '' || this.#isComplete;
-    if (hasOwnEnd && !this.#request.isAnswered) {
+    if (hasOwnEnd && !this.#request.hasResponded) {
       const { recordingId } = this.info.recording;
       this.#request.fail(
         new ArchiveError('GENERIC', withFields`replay was stopped before it began: recordingId=${recordingId}`),

@@ -46,7 +46,7 @@ export class ReplayTokens {
   issue(session: ControlSession, recordingId: number | bigint): bigint {
     const nowNs = this.#platform.clock.nanoTime();
     const { identity } = session.info.image;
-    if (!this.#quotas.spend(identity, nowNs / NS_PER_MS)) {
+    if (!this.#quotas.consume(identity, nowNs / NS_PER_MS)) {
       throw new ArchiveError(
         'GENERIC',
         withFields`too many replay tokens in one second: identity=${identity}: ask again later`,

@@ -18,12 +18,12 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/control-session.ts';
-import type { Integrity } from '../recording/integrity.ts';
+import type { IntegrityChecker } from '../recording/integrity-checker.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { requesterParameters, strippedChannel } from '../rules/channels.ts';
-import { knownRecording } from '../rules/recording-rules.ts';
+import { subjectOf, toOwnedResource } from '../rules/permissions.ts';
+import { requireRecording } from '../rules/recording-rules.ts';
 import { replayRange } from '../rules/replay-range.ts';
-import { ownedOf, subjectOf } from '../rules/rights.ts';
 import { ActiveReplay, type ActiveReplayInfo } from './active-replay.ts';
 
 /** A part of a recording that a client wants. */
@@ -51,13 +51,13 @@ const ALL_RECORDINGS = -1;
 export class Replays {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
-  readonly #integrity: Integrity;
+  readonly #integrity: IntegrityChecker;
   readonly #sessions = new Set<ActiveReplay>();
   readonly #owners = new WeakMap<ActiveReplay, Identity>();
   readonly #quotas: PeerQuotas;
   #nextReplayId = 1;
 
-  constructor(dependencies: ConductorDependencies, recordings: Recordings, integrity: Integrity) {
+  constructor(dependencies: ConductorDependencies, recordings: Recordings, integrity: IntegrityChecker) {
     const { config, counters } = dependencies;
     this.#quotas = new PeerQuotas(
       'REPLAYS',
@@ -91,7 +91,7 @@ export class Replays {
   start(request: ControlRequest, requested: RequestedReplay): void {
     const bound = requested.limitCounterId === undefined ? undefined : this.#boundOf(requested.limitCounterId);
     this.#checkLimit(request.identity);
-    const recording = knownRecording(this.#dependencies.catalog, requested.recordingId);
+    const recording = requireRecording(this.#dependencies.catalog, requested.recordingId);
     const limitPosition = (bound ?? this.#recordings.find(recording.recordingId))?.position;
     const range = replayRange(recording, requested, limitPosition);
     const session = new ActiveReplay(this.#dependencies, request, {
@@ -117,7 +117,7 @@ export class Replays {
   stop(request: ControlRequest, replaySessionId: bigint): Completion {
     const session = this.#find(replaySessionId);
     if (session !== undefined && !this.#mayStop(request, 'StopReplayRequest', session)) {
-      request.rights.refuse(withFields`it may not stop this replay: replaySessionId=${replaySessionId}`);
+      request.permissions.reject(withFields`it may not stop this replay: replaySessionId=${replaySessionId}`);
     }
     session?.stop('stop replay');
     return () => session?.isDone !== false;
@@ -146,13 +146,13 @@ export class Replays {
    * right to change the recording, because it has to end the replays before it can purge the recording.
    */
   #mayStop(
-    { rights, session }: ControlRequest,
+    { permissions, session }: ControlRequest,
     name: 'StopReplayRequest' | 'StopAllReplaysRequest',
     replay: ActiveReplay,
   ): boolean {
     const { recording, channel } = replay.info;
     return (
-      (rights.mayStopFor(this.#owners.get(replay)) || rights.mayChange(ownedOf(recording))) &&
+      (permissions.mayStopFor(this.#owners.get(replay)) || permissions.mayChange(toOwnedResource(recording))) &&
       session.isAuthorised(ARCHIVE_SCHEMA.messages[name].templateId, subjectOf(recording, channel))
     );
   }
@@ -160,13 +160,13 @@ export class Replays {
   #checkLimit(identity: Identity): void {
     const { maxConcurrentReplays } = this.#dependencies.config;
     if (this.activeCount >= maxConcurrentReplays) {
-      this.#quotas.count();
+      this.#quotas.countRejection();
       throw new ArchiveError('MAX_REPLAYS', `max concurrent replays reached ${maxConcurrentReplays}`);
     }
     const own = [...this.#sessions].filter((session) => !session.isDone && this.#owners.get(session) === identity);
-    const refusal = this.#quotas.refusal(identity, own.length + 1);
-    if (refusal !== undefined) {
-      throw new ArchiveError('MAX_REPLAYS', refusal);
+    const rejection = this.#quotas.rejection(identity, own.length + 1);
+    if (rejection !== undefined) {
+      throw new ArchiveError('MAX_REPLAYS', rejection);
     }
   }
 
@@ -191,7 +191,7 @@ export class Replays {
   #readLimit(recordingId: number): number | CounterReference {
     const counter = this.#recordings.find(recordingId)?.positionCounter;
     return counter === undefined
-      ? knownRecording(this.#dependencies.catalog, recordingId).stopPosition
+      ? requireRecording(this.#dependencies.catalog, recordingId).stopPosition
       : counterReference(this.#dependencies.aeron.countersReader, counter.id);
   }
 
@@ -205,12 +205,12 @@ export class Replays {
     requested: RequestedReplay,
     recording: RecordingDescriptor,
     position: number,
-    { identity, rights }: ControlRequest,
+    { identity, permissions }: ControlRequest,
   ): Pick<ActiveReplayInfo, 'channel' | 'signalsEndOfStream'> {
     const { initialTermId, termBufferLength, mtuLength } = recording;
     try {
       const uri = ChannelUri.parse(requested.channel);
-      rights.confine(uri);
+      permissions.restrictChannel(uri);
       const eos = uriParameter(uri, 'eos');
       const { owner, sparse } = requesterParameters(uri, identity);
       const channel = strippedChannel(uri, {

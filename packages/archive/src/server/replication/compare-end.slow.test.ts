@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ExclusivePublication } from '@aeron/client';
 import { ArchiveClient } from '../../client/archive-client.ts';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 
 /** The copy is longer than the 64 KiB that are compared, and ends at 64 * 2047. */
 const COPIED_COUNT = 2047;
@@ -13,7 +13,7 @@ it.each([
   // One of these frames ends where the copy ends, but none begins 64 KiB before that.
   ['other frame boundaries', 130, 'x'.repeat(1024), 'does not continue recording 0'],
 ])('a long copy is continued only from a matching source, which was rewritten with %s', async (_, count, text, end) => {
-  const stage = await ArchiveStage.open();
+  const stage = await ArchiveFixture.open();
   await stage.startOtherArchive({ controlChannel: 'aeron:udp?endpoint=localhost:8110', localControlStreamId: 110 });
   const source = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
   const copy = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), controlRequestStreamId: 110 }));

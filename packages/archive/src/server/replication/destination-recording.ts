@@ -8,7 +8,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
-import { knownRecording } from '../rules/recording-rules.ts';
+import { requireRecording } from '../rules/recording-rules.ts';
 
 /** Fields that must be equal before one recording can continue the other. */
 const SHARED_INFO = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;
@@ -36,12 +36,12 @@ export function prepareDestination(
   if (dstRecordingId === NULL_VALUE) {
     return catalog.add(empty);
   }
-  const destination = knownRecording(catalog, dstRecordingId);
+  const destination = requireRecording(catalog, dstRecordingId);
   if (destination.stopPosition === NULL_POSITION) {
     throw new ArchiveError('ACTIVE_RECORDING', `cannot replicate to active recording ${dstRecordingId}`);
   }
   if (destination.startPosition === destination.stopPosition) {
-    const changes = isOfMember ? { ...empty, ...beginningOf(destination) } : empty;
+    const changes = isOfMember ? { ...empty, ...recordingStart(destination) } : empty;
     checkContinuation({ ...destination, ...changes }, source);
     deleteEmptySegment(dependencies, destination);
     // The entry describes no data yet, and is synced before any data of the copy counts as durable.
@@ -51,7 +51,7 @@ export function prepareDestination(
   return destination;
 }
 
-function beginningOf(empty: RecordingDescriptor): Partial<RecordingDescriptor> {
+function recordingStart(empty: RecordingDescriptor): Partial<RecordingDescriptor> {
   const { startPosition, stopPosition, startTimestamp, stopTimestamp, originalChannel } = empty;
   return { startPosition, stopPosition, startTimestamp, stopTimestamp, originalChannel };
 }

@@ -27,7 +27,6 @@ import { ControlRequest } from '../control/control-request.ts';
 import type { RecordingSubscription } from '../recording/recording-subscription.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { compareEnd } from './compare-end.ts';
-import { CopiedTimes } from './copied-times.ts';
 import { prepareDestination } from './destination-recording.ts';
 import {
   type ReplicationPlan,
@@ -43,6 +42,7 @@ import {
   type ReplicationTask,
   replayFromSource,
 } from './source-archive.ts';
+import { TimeIndexCopier } from './time-index-copier.ts';
 
 export class ReplicationSession implements Session {
   readonly #dependencies: ConductorDependencies;
@@ -58,7 +58,7 @@ export class ReplicationSession implements Session {
   #recording: RecordingSubscription | undefined;
   #replay: ArchiveRequest | undefined;
   #merge: ReplayMerge | undefined;
-  #times: CopiedTimes | undefined;
+  #times: TimeIndexCopier | undefined;
   #replayError: AeronError | undefined;
 
   constructor(
@@ -181,7 +181,7 @@ export class ReplicationSession implements Session {
         dstRecordingId: recordingId,
         position: () => this.#position,
       };
-      this.#times = yield* CopiedTimes.open(this.#dependencies, source, copy, 'REPLICATE_DESCRIPTOR');
+      this.#times = yield* TimeIndexCopier.open(this.#dependencies, source, copy, 'REPLICATE_DESCRIPTOR');
       this.#request.timeSource = this.#times && recording;
     }
     if (stopPosition === recording.stopPosition) {
@@ -206,7 +206,7 @@ export class ReplicationSession implements Session {
       position: stopPosition,
       subscription,
       hasArrived: () => this.#recording?.isDone === true || this.#recording?.recordings.size !== 0,
-      onLaterError: (error) => {
+      onAsyncError: (error) => {
         this.#replayError = error;
       },
       onRequest: (request) => {
@@ -346,7 +346,7 @@ class ReplicationRequest extends ControlRequest {
   #hasEnded = false;
 
   /** Always true, because the client's request was answered at once with the replication id. */
-  override get isAnswered(): boolean {
+  override get hasResponded(): boolean {
     return true;
   }
 

@@ -9,7 +9,7 @@ import {
   SourceLocation,
 } from '@aeron/codecs/internal-archive';
 import { archiveErrorCode } from '../../common/archive-error.ts';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import {
   messagesFrom,
@@ -27,7 +27,7 @@ const sourceLocation = SourceLocation.LOCAL;
 
 /** Two archives: the one of the stage is the destination. */
 async function openStage(options = {}, destinationOptions = {}) {
-  const stage = await ArchiveStage.open(destinationOptions);
+  const stage = await ArchiveFixture.open(destinationOptions);
   await stage.startOtherArchive({ controlChannel: SOURCE_CHANNEL, localControlStreamId: SOURCE_STREAM_ID, ...options });
   const destination = await RawArchiveClient.connect(stage);
   const source = await RawArchiveClient.connect(stage, { controlStreamId: SOURCE_STREAM_ID });

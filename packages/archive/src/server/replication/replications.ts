@@ -34,13 +34,13 @@ export class Replications {
     const { catalog, config, nextSessionId, sessions } = this.#dependencies;
     const { identity } = request;
     const quotas = this.#quotas;
-    if (quotas.total >= quotas.all) {
-      quotas.count();
-      throw new ArchiveError('MAX_RECORDINGS', `max concurrent replications reached: ${quotas.all}`);
+    if (quotas.total >= quotas.allPeers) {
+      quotas.countRejection();
+      throw new ArchiveError('MAX_RECORDINGS', `max concurrent replications reached: ${quotas.allPeers}`);
     }
-    const refusal = quotas.refusal(identity, quotas.heldBy(identity) + 1);
-    if (refusal !== undefined) {
-      throw new ArchiveError('MAX_RECORDINGS', refusal);
+    const rejection = quotas.rejection(identity, quotas.usedBy(identity) + 1);
+    if (rejection !== undefined) {
+      throw new ArchiveError('MAX_RECORDINGS', rejection);
     }
     const replicationChannel = requested.replicationChannel || config.replicationChannel;
     const plan = planReplication({ ...requested, replicationChannel }, nextSessionId());
@@ -60,7 +60,7 @@ export class Replications {
     };
     const session = new ReplicationSession(this.#dependencies, this.#recordings, request, { plan, onClosed });
     this.#active.set(replicationId, session);
-    quotas.take(identity);
+    quotas.forceAcquire(identity);
     sessions.add(session);
     return replicationId;
   }

@@ -88,7 +88,7 @@ export interface ReplicationReplay {
   /** Whether the replay has arrived. */
   readonly hasArrived: () => boolean;
   /** Told if the replay fails after it has begun. */
-  readonly onLaterError: (error: AeronError) => void;
+  readonly onAsyncError: (error: AeronError) => void;
   /** Called with the replay request as soon as it is made, so that the caller can stop the replay later. */
   readonly onRequest: (request: ArchiveRequest) => void;
 }
@@ -103,7 +103,7 @@ export function* replayFromSource(
   plan: ReplicationPlan,
   replay: ReplicationReplay,
 ): ReplicationTask<void> {
-  const { recording, sessionId, position, subscription, hasArrived, onLaterError, onRequest } = replay;
+  const { recording, sessionId, position, subscription, hasArrived, onAsyncError, onRequest } = replay;
   const { stopPosition, fileIoMaxLength, replicationChannel } = plan;
   const { recordingId, streamId } = recording;
   const uri = ChannelUri.parse(replicationChannel);
@@ -127,7 +127,7 @@ export function* replayFromSource(
       fileIoMaxLength,
       replayToken,
     });
-    const request = source.request('ReplayRequest', fields, { proxy: requestStream, onLaterError });
+    const request = source.request('ReplayRequest', fields, { proxy: requestStream, onAsyncError });
     onRequest(request);
     yield* settled('REPLAY', request);
     const notArrived = withFields`replay does not arrive: can the source archive reach this channel? channel=${channel}`;

@@ -77,7 +77,7 @@ export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<P
  *
  * @throws ArchiveError if the two channels together are too long.
  */
-export function checkDescribable(stripped: string, original: string): void {
+export function checkDescriptorFits(stripped: string, original: string): void {
   const length = stripped.length + original.length;
   if (length > MAX_CHANNELS_LENGTH) {
     throw new ArchiveError(

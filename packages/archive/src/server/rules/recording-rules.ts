@@ -10,7 +10,7 @@ import type { Catalog } from '../../storage/catalog.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
 /** @throws ArchiveError UNKNOWN_RECORDING for an id beyond 2^53, which no recording has. */
-export function possibleId(recordingId: number | bigint): number {
+export function checkIdRange(recordingId: number | bigint): number {
   if (typeof recordingId === 'bigint') {
     throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
   }
@@ -18,7 +18,7 @@ export function possibleId(recordingId: number | bigint): number {
 }
 
 /** @throws ArchiveError UNKNOWN_RECORDING. */
-export function knownRecording(catalog: Pick<Catalog, 'find'>, recordingId: number | bigint): RecordingDescriptor {
+export function requireRecording(catalog: Pick<Catalog, 'find'>, recordingId: number | bigint): RecordingDescriptor {
   const recording = catalog.find(Number(recordingId));
   if (recording === undefined) {
     throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);

@@ -50,12 +50,12 @@ export function replayRange(
   // A replay may start at the end of a live recording, because more data may come. It may not start at the end of a
   // stopped recording. The value FROM_START always passes this check, so it is the only way to replay an empty stopped
   // recording.
-  const isBehindStop = stopPosition !== NULL_POSITION && position >= stopPosition;
-  if (!isBehindStop && fileIoMaxLength > 0 && fileIoMaxLength < mtuLength) {
+  const isAtOrAfterStop = stopPosition !== NULL_POSITION && position >= stopPosition;
+  if (!isAtOrAfterStop && fileIoMaxLength > 0 && fileIoMaxLength < mtuLength) {
     throw new ArchiveError('GENERIC', withFields`fileIoMaxLength=${fileIoMaxLength} < mtuLength=${mtuLength}`);
   }
-  if (isBehindStop || replayPosition > endPosition) {
-    const text = withFields`must be less than the limit position=${isBehindStop ? stopPosition : endPosition} for recording ${recordingId}`;
+  if (isAtOrAfterStop || replayPosition > endPosition) {
+    const text = withFields`must be less than the limit position=${isAtOrAfterStop ? stopPosition : endPosition} for recording ${recordingId}`;
     throw new ArchiveError('INVALID_POSITION', withFields`${requested} ${text}`);
   }
   if (length === REPLAY_ALL_AND_STOP && endPosition === replayPosition) {

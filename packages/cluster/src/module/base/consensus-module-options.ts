@@ -22,7 +22,7 @@ import {
   SERVER_DEPENDENCIES,
   splitOptions,
   standardLogger,
-  type ThreadUse,
+  type ThreadSharing,
   withFields,
 } from '@aeron/core/internal';
 import {
@@ -39,11 +39,11 @@ import type { ConsensusModuleExtension } from './consensus-module-extension.ts';
 /** The options that are code, not data. */
 export interface ConsensusModuleDependencies extends ServerDependencies {
   /**
-   * How the module runs in the calling thread. As `guest` (the default), it shares the thread's event loop. As `owner`,
-   * it is faster but blocks the event loop. As `invoked`, it runs only when the application calls
+   * How the module runs in the calling thread. As `cooperative` (the default), it shares the thread's event loop. As
+   * `owner`, it is faster but blocks the event loop. As `invoked`, it runs only when the application calls
    * `module.invoker.invoke()`.
    */
-  readonly callingThread?: ThreadUse | 'invoked';
+  readonly callingThread?: ThreadSharing | 'invoked';
   /** Decides which clients may connect. Replaces the setting `authenticatorSupplier`. */
   readonly authenticator?: Authenticator;
   /** Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. */
@@ -58,7 +58,7 @@ export interface ConsensusModuleDependencies extends ServerDependencies {
 
 const DEPENDENCIES: OptionKinds<ConsensusModuleDependencies> = {
   ...SERVER_DEPENDENCIES,
-  callingThread: Expect.oneOf('guest', 'owner', 'invoked'),
+  callingThread: Expect.oneOf('cooperative', 'owner', 'invoked'),
   authenticator: ExpectObject.authenticator,
   authorisationService: ExpectObject.authorisationService,
   clusterClock: Expect.object('a cluster clock', 'time'),
@@ -75,7 +75,7 @@ export interface ConsensusModulePlan {
   readonly platform: Platform;
   readonly onError: ErrorHandler;
   readonly logger: ComponentLogger;
-  readonly callingThread: ThreadUse | 'invoked';
+  readonly callingThread: ThreadSharing | 'invoked';
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
   readonly policy: MemberPolicy;
@@ -107,7 +107,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
   const { settings } = splitOptions(options, consensusModuleSettings, DEPENDENCIES);
   const {
     logger: target = standardLogger({ logLevel: 'info' }),
-    callingThread = 'guest',
+    callingThread = 'cooperative',
     authenticator,
     authorisationService,
     clusterClock,

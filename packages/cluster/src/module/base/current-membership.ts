@@ -6,8 +6,8 @@
 
 import { AeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
-import { type ClusterMember, memberWith } from '../../config/cluster-members.ts';
-import { type MemberConfiguration, type StoredMembership, withMovesOf } from '../../consensus/addresses.ts';
+import { type ClusterMember, memberFromEndpoints } from '../../config/cluster-members.ts';
+import { type MemberConfiguration, mergeAddresses, type StoredMembership } from '../../consensus/addresses.ts';
 import { type Voters, votersOf } from '../../consensus/configuration.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 
@@ -27,7 +27,7 @@ export class CurrentMembership {
     this.memberId = memberId;
     this.configuration = configuration;
     this.voters = votersOf(configuration, memberId);
-    this.members = configuration.members.map(memberWith);
+    this.members = configuration.members.map(memberFromEndpoints);
   }
 
   get others(): readonly ClusterMember[] {
@@ -69,15 +69,16 @@ export class CurrentMembership {
   }
 
   /**
-   * Stores a configuration. Addresses that are newer in the present configuration are kept; see `withMovesOf`.
+   * Stores a configuration. Addresses that are newer in the present configuration are kept; see `mergeAddresses`.
    *
    * @param addTerm adds a term to the recording log in the same step. That step blocks for one sync.
    */
   store(next: MemberConfiguration, addTerm?: () => void): void {
     const old = this.configuration;
-    const configuration = withMovesOf(next, old, this.memberId);
-    const textOf = ({ changeTermId, members }: MemberConfiguration): string => JSON.stringify([changeTermId, members]);
-    const hasChanged = textOf(configuration) !== textOf(old);
+    const configuration = mergeAddresses(next, old, this.memberId);
+    const configurationKey = ({ changeTermId, members }: MemberConfiguration): string =>
+      JSON.stringify([changeTermId, members]);
+    const hasChanged = configurationKey(configuration) !== configurationKey(old);
     if (hasChanged || configuration.termId !== old.termId || addTerm !== undefined) {
       // Ending an earlier change blocks for a sync too, so two more would make a chain.
       if (addTerm === undefined && !this.#memberFiles.isStoring) {
@@ -89,7 +90,7 @@ export class CurrentMembership {
     }
     if (hasChanged) {
       this.voters = votersOf(configuration, this.memberId);
-      this.members = configuration.members.map(memberWith);
+      this.members = configuration.members.map(memberFromEndpoints);
       for (const listener of this.#listeners) {
         listener();
       }

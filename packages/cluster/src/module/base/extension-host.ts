@@ -18,11 +18,11 @@ import {
   AgentTerminationError,
   type AtomicBuffer,
   assert,
+  awaitPromise,
   type ComponentLogger,
   type ErrorHandler,
   type Platform,
-  settledPromise,
-  synchronous,
+  requireSyncResult,
   type Task,
   toError,
   until,
@@ -71,14 +71,14 @@ export class ExtensionHost {
     this.#dependencies = dependencies;
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, number>(CLUSTER_SCHEMA, {
       SessionOpenEvent: ({ clusterSessionId }) =>
-        synchronous('onSessionOpened', extension.onSessionOpened?.(clusterSessionId)),
+        requireSyncResult('onSessionOpened', extension.onSessionOpened?.(clusterSessionId)),
       SessionCloseEvent: ({ clusterSessionId, closeReason }) =>
-        synchronous(
+        requireSyncResult(
           'onSessionClosed',
           extension.onSessionClosed?.(clusterSessionId, closeReasonName(closeReason) ?? 'SERVICE_ACTION'),
         ),
       NewLeadershipTermEvent: ({ leadershipTermId }) =>
-        synchronous('onNewLeadershipTerm', extension.onNewLeadershipTerm?.(leadershipTermId)),
+        requireSyncResult('onNewLeadershipTerm', extension.onNewLeadershipTerm?.(leadershipTermId)),
       ClusterActionRequest: ({ action, flags }, position) => {
         if (action === ClusterAction.SNAPSHOT && flags === 0) {
           this.#ackPosition = position;
@@ -89,9 +89,9 @@ export class ExtensionHost {
     this.onLogFragment = new ImageFragmentAssembler((buffer, offset, length, header) => {
       try {
         if (isForeignMessage(buffer, offset, length)) {
-          synchronous(
+          requireSyncResult(
             'onLogMessage',
-            extension.onLogMessage(buffers.copyOf(buffer, offset, length), 0, length, buffers.copyOfHeader(header)),
+            extension.onLogMessage(buffers.copyRange(buffer, offset, length), 0, length, buffers.copyHeader(header)),
           );
         } else {
           router.route(buffer, offset, length, header.position);
@@ -120,7 +120,7 @@ export class ExtensionHost {
       controlResponseStreamId: controlResponseStreamId + 1,
       clientName: `${clientName} extension`,
     });
-    this.#archive = yield* settledPromise('CONNECT_EXTENSION', connecting);
+    this.#archive = yield* awaitPromise('CONNECT_EXTENSION', connecting);
   }
 
   /** @throws AeronError CLUSTER_APP_VERSION if the snapshot is too new for the extension. */
@@ -131,7 +131,7 @@ export class ExtensionHost {
 
   start(control: Omit<ConsensusModuleControl, 'archive'>): void {
     assert(this.#archive !== undefined, 'the extension has no archive client');
-    synchronous('onStart', this.#extension.onStart?.({ ...control, archive: this.#archive }, this.#snapshot));
+    requireSyncResult('onStart', this.#extension.onStart?.({ ...control, archive: this.#archive }, this.#snapshot));
     this.#snapshot = undefined;
     this.snapshotVersions(); // An invalid declaration must fail the deployment, and not only the next snapshot.
   }
@@ -155,7 +155,7 @@ export class ExtensionHost {
   /** Call it before the effect is carried out. */
   onEffect(effect: Effect): void {
     if (effect.type === 'electionCompleted') {
-      synchronous('onElectionComplete', this.#extension.onElectionComplete?.(effect.role));
+      requireSyncResult('onElectionComplete', this.#extension.onElectionComplete?.(effect.role));
     } else if (effect.type === 'terminateServices') {
       this.#ackPosition = effect.logPosition;
     } else if (effect.type === 'closeLog') {
@@ -170,7 +170,7 @@ export class ExtensionHost {
       this.#subscription?.cancel();
       this.#subscription = undefined;
       this.#ownLog = undefined;
-      synchronous('onPrepareForNewLeadership', this.#extension.onPrepareForNewLeadership?.());
+      requireSyncResult('onPrepareForNewLeadership', this.#extension.onPrepareForNewLeadership?.());
     }
   }
 
@@ -180,7 +180,8 @@ export class ExtensionHost {
    */
   onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     try {
-      return synchronous('onIngressMessage', this.#extension.onIngressMessage(buffer, offset, length, header)) === false
+      return requireSyncResult('onIngressMessage', this.#extension.onIngressMessage(buffer, offset, length, header)) ===
+        false
         ? ControlledAction.ABORT
         : ControlledAction.CONTINUE;
     } catch (error) {
@@ -208,7 +209,7 @@ export class ExtensionHost {
 
   slowWork(nowNs: number): void {
     try {
-      synchronous('slowTickWork', this.#extension.slowTickWork?.(nowNs));
+      requireSyncResult('slowTickWork', this.#extension.slowTickWork?.(nowNs));
     } catch (error) {
       throw failure(error);
     }
@@ -220,12 +221,12 @@ export class ExtensionHost {
   }
 
   takeSnapshot(): Iterable<Uint8Array> {
-    return synchronous('onTakeSnapshot', this.#extension.onTakeSnapshot?.()) ?? [];
+    return requireSyncResult('onTakeSnapshot', this.#extension.onTakeSnapshot?.()) ?? [];
   }
 
   close(): void {
     try {
-      synchronous('close', this.#extension.close?.());
+      requireSyncResult('close', this.#extension.close?.());
     } finally {
       this.#archive?.close().catch(this.#dependencies.onError);
     }

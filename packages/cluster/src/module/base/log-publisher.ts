@@ -7,7 +7,7 @@
  */
 
 import { ADMIN_ACTION, BufferClaim, type ExclusivePublication, MAX_POSITION_EXCEEDED } from '@aeron/client';
-import type { MessageRun } from '@aeron/client/internal';
+import type { MessageBatchScanner } from '@aeron/client/internal';
 import {
   ClusterAction,
   ClusterActionRequestFlyweight,
@@ -75,7 +75,7 @@ export class LogPublisher {
    *
    * @returns how many of the first `count` messages the log has taken.
    */
-  appendRun(buffer: AtomicBuffer, { offsets, lengths }: MessageRun, count: number): number {
+  appendBatch(buffer: AtomicBuffer, { offsets, lengths }: MessageBatchScanner, count: number): number {
     const { publication } = this;
     if (publication === undefined) {
       return 0;

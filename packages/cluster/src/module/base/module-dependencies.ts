@@ -12,7 +12,7 @@ import type { RecordingLog } from '../../files/recording-log.ts';
 import { serviceFilesRoot } from '../../files/service-file-list.ts';
 import type { ClusterTime } from '../../state/cluster-clock.ts';
 import type { ModuleCounters } from '../../status/component-counters.ts';
-import type { Pauses } from '../../status/pauses.ts';
+import type { PauseMonitor } from '../../status/pause-monitor.ts';
 import type { Readiness } from '../../status/readiness.ts';
 import type { CurrentMembership } from './current-membership.ts';
 import type { ExtensionHost } from './extension-host.ts';
@@ -30,8 +30,8 @@ export interface ModuleDependencies {
   readonly membership: CurrentMembership;
   readonly counters: ModuleCounters;
   readonly readiness: Readiness;
-  readonly addresses: Readonly<Pick<AddressCheck, 'mistake'>>;
-  readonly pauses: Pauses;
+  readonly addresses: Readonly<Pick<AddressCheck, 'firstError'>>;
+  readonly pauses: PauseMonitor;
   readonly events: ClusterEvents;
   /** Set if and only if there are no services. */
   readonly extension?: ExtensionHost | undefined;
@@ -41,7 +41,7 @@ export interface ModuleDependencies {
 }
 
 /** The free bytes for the archive or for the files of the services, whichever are fewer. */
-export function usableBytesOf({ config, platform: { files } }: ModuleDependencies): number {
+export function usableDiskBytes({ config, platform: { files } }: ModuleDependencies): number {
   const filesRoot = serviceFilesRoot(config.servicesDirectoryName);
   return Math.min(
     files.usableSpace(config.storageDirectoryName ?? config.clusterDirectoryName),

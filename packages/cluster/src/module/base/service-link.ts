@@ -20,7 +20,7 @@ import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer, Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { Role } from '../../consensus/states.ts';
-import { copyOf } from '../../protocol/copy-of.ts';
+import { cloneMessage } from '../../protocol/clone-message.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import { isReaderId } from '../../state/session-owner.ts';
@@ -81,9 +81,9 @@ export class ServiceLink {
    * The capabilities of the service. If there are several services, both stay false, because a client's message does
    * not say which service it is for.
    */
-  traits = { validates: false, hasTypedCalls: false };
+  capabilities = { validates: false, hasTypedCalls: false };
   /** What each kind of typed call has cost lately, in ns. */
-  readonly prices = new Map<number, number>();
+  readonly callCosts = new Map<number, number>();
   /**
    * For each service id, the log position of the oldest deletion whose file stays on the disk until the module sends
    * `ReleaseFiles`.
@@ -146,7 +146,7 @@ export class ServiceLink {
         },
         AcceptAdmission: ({ serviceId, validates, hasTypedCalls }) => {
           this.reportsCosts = this.#costServiceIds.add(serviceId).size === this.#serviceCount;
-          this.traits = this.#serviceCount === 1 ? { validates, hasTypedCalls } : this.traits;
+          this.capabilities = this.#serviceCount === 1 ? { validates, hasTypedCalls } : this.capabilities;
         },
         RewriteRequest: (request) => void this.rewriteRequests.push(request.toObject()),
         DeletedFiles: ({ serviceId, logPosition }) => {
@@ -157,7 +157,7 @@ export class ServiceLink {
           }
         },
         ServiceCosts: (costs) => clients?.costListener.onCosts(costs.toObject()),
-        CallPrice: ({ kind, durationNs }) => void this.prices.set(kind, Math.max(durationNs, 0)),
+        CallCost: ({ kind, durationNs }) => void this.callCosts.set(kind, Math.max(durationNs, 0)),
         ValidationResult: ({ clusterSessionId, queryId, isAdmitted }) =>
           clients?.costListener.onValidated(clusterSessionId, queryId, isAdmitted),
         CloseSession: (request) =>
@@ -218,10 +218,10 @@ export class ServiceLink {
 
   /** Like `send`, but it fails while posted messages are waiting, and it leaves some room in the stream free. */
   sendForReader<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
-    return this.#hasRoomForReader() && this.send(name, fields);
+    return this.#hasCapacityForReader() && this.send(name, fields);
   }
 
-  #hasRoomForReader(): boolean {
+  #hasCapacityForReader(): boolean {
     return this.isFlushed && this.#publication.availableWindow >= 2 * CHUNK_LENGTH;
   }
 
@@ -230,7 +230,7 @@ export class ServiceLink {
     if (query.payload.length <= CHUNK_LENGTH) {
       return this.sendForReader('ReaderQuery', { ...query, isLast: true });
     }
-    if (!this.#hasRoomForReader()) {
+    if (!this.#hasCapacityForReader()) {
       return false;
     }
     for (const chunk of chunksOf(query.payload)) {
@@ -246,7 +246,7 @@ export class ServiceLink {
 
   /** Makes the requests of the services wake the job that polls. */
   wakes(job: Job): void {
-    this.#subscription.wakeSource.wakes(job);
+    this.#subscription.wakeSource.registerJob(job);
   }
 
   /** Sends the posted messages, and reads requests. @returns the number of fragments read. */
@@ -272,7 +272,7 @@ export class ServiceLink {
 function* chunksOf(bytes: Uint8Array): Generator<{ readonly payload: Uint8Array; readonly isLast: boolean }> {
   for (let start = 0; start < bytes.length; start += CHUNK_LENGTH) {
     yield {
-      payload: copyOf(bytes.subarray(start, start + CHUNK_LENGTH)),
+      payload: cloneMessage(bytes.subarray(start, start + CHUNK_LENGTH)),
       isLast: start + CHUNK_LENGTH >= bytes.length,
     };
   }

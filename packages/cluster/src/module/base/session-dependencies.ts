@@ -64,7 +64,7 @@ export function ownIncarnationId({ memberFiles }: Pick<HostDependencies, 'member
  * The text that tells a client the ingress endpoints of the voters, and the incarnation id. A Java client gets only the
  * endpoints, because it can't parse more.
  */
-export function introduction(dependencies: HostDependencies, correlationId: number | bigint): string {
+export function clusterInfo(dependencies: HostDependencies, correlationId: number | bigint): string {
   const endpoints = formatIngressEndpoints(dependencies.membership.votingMembers);
   return isSessionSecret(correlationId) ? withIncarnationId(endpoints, ownIncarnationId(dependencies)) : endpoints;
 }
@@ -79,7 +79,7 @@ const MIN_PLANNED_SESSIONS = 100;
  * How many images one peer may have, and how many connect requests it may send at once. The allowance is two for each
  * session, because a client that has gone still counts for some seconds after its successor has connected.
  */
-export function peerAllowance({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
+export function peerLimits({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
   return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);
 }
 

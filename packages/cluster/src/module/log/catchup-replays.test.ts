@@ -15,7 +15,7 @@ it.each([
   const replays = new CatchupReplays(dependencies as never, { archive: { request } as never, inbox }, onFailed);
   const effect = { type: 'startCatchupReplay', memberId: 1, position: 0, catchupEndpoint: 'b:9005' } as const;
   replays.start(effect, { recordingId: 0, logSessionId: 7 });
-  request.mock.calls[0][2].onLaterError(new Error('no connection established for replay'));
+  request.mock.calls[0][2].onAsyncError(new Error('no connection established for replay'));
   expect(onError).toHaveBeenCalledTimes(errorCount);
   expect(onFailed).toHaveBeenCalledWith(1);
 });

@@ -67,7 +67,7 @@ export class CatchupReplays {
         replayToken: BigInt(NULL_VALUE),
       },
       {
-        onLaterError: onFailure,
+        onAsyncError: onFailure,
         onDone: ({ error }) => {
           if (error !== undefined) {
             onFailure(error);

@@ -28,7 +28,7 @@ export function consensusSettings(
     electionTimeoutMs: config.electionTimeoutNs / NS_PER_MS,
     electionStatusIntervalMs: config.electionStatusIntervalNs / NS_PER_MS,
     leaderHeartbeatTimeoutMs: config.leaderHeartbeatTimeoutNs / NS_PER_MS,
-    shortestLeaderTimeoutMs: config.shortestLeaderTimeoutNs / NS_PER_MS,
+    minLeaderTimeoutMs: config.minLeaderTimeoutNs / NS_PER_MS,
     leaderHeartbeatIntervalMs: config.leaderHeartbeatIntervalNs / NS_PER_MS,
     terminationTimeoutMs: config.terminationTimeoutNs / NS_PER_MS,
     logCopyTimeoutMs: Math.max(config.leaderHeartbeatTimeoutNs / NS_PER_MS, MIN_LOG_COPY_TIMEOUT_MS),

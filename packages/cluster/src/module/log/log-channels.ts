@@ -8,7 +8,7 @@
 
 import type { Subscription } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
+import { awaitPromise, type Clock, type Task, until } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
@@ -165,7 +165,7 @@ export class LogDestinations {
     for (;;) {
       try {
         this.#channels.add(channel);
-        yield* settledPromise('ADD_LOG_DESTINATION', subscription.addDestination(channel));
+        yield* awaitPromise('ADD_LOG_DESTINATION', subscription.addDestination(channel));
         return;
       } catch (error) {
         this.#channels.delete(channel);

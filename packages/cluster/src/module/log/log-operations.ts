@@ -36,7 +36,7 @@ import type { LogDependencies } from './log-dependencies.ts';
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 /** A replay that has data left sends a heartbeat every 100 ms, so it gives an image within this time. */
-const REPLAY_HEARD_NS = 350_000_000;
+const REPLAY_IMAGE_WAIT_NS = 350_000_000;
 /** A replay that has sent everything gives no image. Java's driver keeps it for two ticks of a timer of 1 s. */
 const REPLAY_LINGER_NS = 2_300_000_000;
 /** Only a replay that the follower has received this recently is likely to have sent everything and to linger. */
@@ -134,13 +134,13 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
 function checkFormat(image: Image, { format, position }: LogDependencies['recording']): void {
   const [leaders, own] = [image, format].map((each) => `term-length=${each.termBufferLength}|mtu=${each.mtuLength}`);
   if (leaders !== own) {
-    const remedy =
+    const fix =
       position === 0
         ? '. The log of this member is empty, so correct its setting, and start it with empty directories'
         : '';
     throw new AeronError(
       'CONFIGURATION',
-      `the leader's log has ${leaders}, but that of this member has ${own}. All members need the same values in aeron.cluster.log.channel${remedy}`,
+      `the leader's log has ${leaders}, but that of this member has ${own}. All members need the same values in aeron.cluster.log.channel${fix}`,
     );
   }
 }
@@ -176,7 +176,7 @@ function* listenAfterEarlierReplay(
     const mayLinger = dependencies.streams.destinations.wasOpenWithin(destination, REPLAY_RECENT_NS);
     yield* until('AWAIT_EARLIER_REPLAY', () => {
       subscription.poll(() => undefined, DISCARD_FRAGMENT_LIMIT);
-      const waitNs = mayLinger && subscription.imageCount === 0 ? REPLAY_LINGER_NS : REPLAY_HEARD_NS;
+      const waitNs = mayLinger && subscription.imageCount === 0 ? REPLAY_LINGER_NS : REPLAY_IMAGE_WAIT_NS;
       return clock.nanoTime() - startNs >= waitNs || undefined;
     });
     if (subscription.imageCount === 0 || startNs >= limitNs) {

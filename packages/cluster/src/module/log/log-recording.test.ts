@@ -21,7 +21,7 @@ it('a start that was given up before the archive has answered is stopped, too', 
     },
     abandon: () => undefined,
   };
-  const answer = (relevantId: number): void =>
+  const respond = (relevantId: number): void =>
     void Object.assign(requests.at(-1) as Request, { isDone: true, relevantId });
   const recording = new LogRecording(archive as unknown as ArchiveSession, 5, FORMAT, 0);
   const starting = recording.start({ channel: 'aeron:ipc', streamId: 100, sourceLocation: 'LOCAL' });
@@ -30,12 +30,12 @@ it('a start that was given up before the archive has answered is stopped, too', 
 
   const stopping = recording.stop();
   stopping.next();
-  answer(77);
+  respond(77);
   stopping.next();
   expect(requests.at(-1)).toMatchObject({ name: 'StopRecordingSubscriptionRequest', fields: { subscriptionId: 77 } });
-  answer(0);
+  respond(0);
   stopping.next();
-  answer(640);
+  respond(640);
   expect(stopping.next().done).toBe(true);
   expect(recording.position).toBe(640);
 });

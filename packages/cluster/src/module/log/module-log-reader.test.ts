@@ -15,8 +15,8 @@ function imageWith(flags: number): Image {
   const buffer = AtomicBuffer.allocate(32);
   new CLUSTER_SCHEMA.messages.TimerEvent.Flyweight().wrapAndApplyHeader(buffer, 0);
   const header = { flags, termOffset: COMMIT_POSITION, position: END_POSITION } as Header;
-  const pollRuns = (handler: ControlledFragmentHandler) => handler(buffer, 0, buffer.capacity, header);
-  return { position: COMMIT_POSITION, pollRuns } as unknown as Image;
+  const pollBatched = (handler: ControlledFragmentHandler) => handler(buffer, 0, buffer.capacity, header);
+  return { position: COMMIT_POSITION, pollBatched } as unknown as Image;
 }
 
 describe('a former leader whose commit position lies inside a message of its service', () => {
@@ -30,7 +30,7 @@ describe('a former leader whose commit position lies inside a message of its ser
     messages.rollBack(COMMIT_POSITION);
     const reader = new ModuleLogReader(
       { TimerEvent: () => undefined },
-      (position) => messages.onRestLogged(position),
+      (position) => messages.onRemainingLogged(position),
       10,
     );
     reader.image = imageWith(flags);

@@ -10,7 +10,7 @@ import {
   type ControlledFragmentHandler,
   ImageControlledFragmentAssembler,
 } from '@aeron/client/low-level';
-import { DATA_HEADER_BEGIN_FLAG, DATA_HEADER_END_FLAG, newerMessage } from '@aeron/codecs/internal';
+import { DATA_HEADER_BEGIN_FLAG, DATA_HEADER_END_FLAG, newerMessageError } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterAction } from '@aeron/codecs/internal-cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AgentTerminationError, withFields } from '@aeron/core/internal';
@@ -18,7 +18,7 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
-import { newSessionRun } from '../../protocol/session-batch.ts';
+import { newSessionBatchReader } from '../../protocol/session-batch.ts';
 import { isSessionMessage, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { ClusterTime } from '../../state/cluster-clock.ts';
 import { serviceIdOf } from '../../state/pending-service-messages.ts';
@@ -40,26 +40,26 @@ export class ModuleLogReader {
   readonly #onFragment: ControlledFragmentHandler;
 
   /**
-   * @param onRest called with the end position of an entry if only its last fragments were read. That happens if this
-   * member appended the first fragments itself, as leader.
+   * @param onRemaining called with the end position of an entry if only its last fragments were read. That happens if
+   * this member appended the first fragments itself, as leader.
    * @param toExtension the extension's assembler, which also gets each fragment. Entries of other schemas than the
    * cluster's are handled only by that assembler.
    */
   constructor(
     handlers: LogEntryHandlers,
-    onRest: (logPosition: number) => void,
+    onRemaining: (logPosition: number) => void,
     fragmentLimit: number,
     toExtension?: FragmentHandler,
   ) {
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
-    const run = newSessionRun();
+    const run = newSessionBatchReader();
     let isWhole = false;
     let skipsPayload = false;
     // One assembler serves all images, so that it keeps a partial entry from one image to the next. The next image
     // begins at the commit position, which may lie between two fragments.
     const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
       isWhole = true;
-      const cause = skipsPayload ? undefined : newerMessage(CLUSTER_SCHEMA, buffer, offset, length);
+      const cause = skipsPayload ? undefined : newerMessageError(CLUSTER_SCHEMA, buffer, offset, length);
       if (cause !== undefined) {
         throw new AgentTerminationError(
           withFields`an entry can't be applied: logPosition=${header.position}: ${cause.message}`,
@@ -81,7 +81,7 @@ export class ModuleLogReader {
       skipsPayload = isFirst ? isSessionMessage(buffer, offset, length) : skipsPayload;
       const action = onFragment(buffer, offset, skipsPayload ? (isFirst ? SESSION_HEADER_LENGTH : 0) : length, header);
       if (!isWhole && (flags & DATA_HEADER_END_FLAG) !== 0) {
-        onRest(header.position);
+        onRemaining(header.position);
       }
       if (toExtension !== undefined) {
         toExtension(buffer, offset, length, header);
@@ -104,7 +104,7 @@ export class ModuleLogReader {
     if (image === undefined || !this.isBehind) {
       return 0;
     }
-    const fragmentCount = image.pollRuns(this.#onFragment, this.#fragmentLimit, limitPosition);
+    const fragmentCount = image.pollBatched(this.#onFragment, this.#fragmentLimit, limitPosition);
     this.isBehind = image.position < limitPosition;
     return fragmentCount;
   }

@@ -15,7 +15,7 @@ import { readCounters, type Task } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { SnapshotVersions } from '../../config/snapshot-versions.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
-import { type ReplayPlace, readReplay } from '../../recordings/read-recording.ts';
+import { type ReplaySource, readReplay } from '../../recordings/read-recording.ts';
 import { openSnapshot, type SnapshotEntry } from '../../recordings/snapshot-format.ts';
 import type { PendingServiceMessage } from '../../state/pending-service-messages.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
@@ -70,7 +70,7 @@ export function moduleEntries(state: ReplicatedState, leadershipTermId: number, 
  */
 export function* loadModuleSnapshot(
   archive: ArchiveSession,
-  place: ReplayPlace & EntryFormat,
+  place: ReplaySource & EntryFormat,
   target: { readonly state: ReplicatedState; readonly nowMs: number; readonly logPosition: number },
 ): Task<{ readonly body: readonly Buffer[]; readonly versions: SnapshotVersions }> {
   const { state, nowMs, logPosition } = target;

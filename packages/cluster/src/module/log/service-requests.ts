@@ -25,7 +25,7 @@ export interface ServiceRequestTargets
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
   readonly digests: DigestExchange;
-  readonly progresses: MemberProgresses;
+  readonly memberPositions: MemberPositions;
   /** Undefined until the member takes part in elections. */
   readonly view: ConsensusView | undefined;
 }
@@ -46,14 +46,18 @@ export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceR
       serviceAcks.add({ serviceId, ackId, logPosition, relevantId });
     },
     ServiceDigest: (digest) => targets.digests.onOwnDigest(digest.toObject()),
-    ClusterMembersQuery: ({ correlationId, extended }) => answerQuery(targets, correlationId, extended),
+    ClusterMembersQuery: ({ correlationId, extended }) => respondToMembersQuery(targets, correlationId, extended),
     onServiceMessage: (serviceId, buffer, offset, length) =>
       state.serviceMessages[serviceId]?.enqueue(buffer.subarray(offset, length)),
   };
 }
 
-function answerQuery(targets: ServiceRequestTargets, correlationId: number | bigint, isExtended: boolean): void {
-  const { platform, progresses, membership, serviceLink, view } = targets;
+function respondToMembersQuery(
+  targets: ServiceRequestTargets,
+  correlationId: number | bigint,
+  isExtended: boolean,
+): void {
+  const { platform, memberPositions, membership, serviceLink, view } = targets;
   const { memberId, votingMembers: members } = membership;
   const standbys = membership.members.filter((member) => !members.includes(member));
   const leaderMemberId = view?.leaderMemberId ?? -1;
@@ -74,7 +78,7 @@ function answerQuery(targets: ServiceRequestTargets, correlationId: number | big
     timeNs: currentTimeNs,
   };
   const statusOf = ({ id, archiveResponseEndpoint: _, egressResponseEndpoint: __, ...endpoints }: ClusterMember) => {
-    const { timeNs: timeOfLastAppendNs, ...progress } = id === memberId ? own : progresses.get(id);
+    const { timeNs: timeOfLastAppendNs, ...progress } = id === memberId ? own : memberPositions.get(id);
     return { memberId: id, timeOfLastAppendNs, ...progress, ...endpoints };
   };
   serviceLink.post('ClusterMembersExtendedResponse', {
@@ -100,7 +104,7 @@ const UNKNOWN: MemberProgress = { leadershipTermId: -1, logPosition: -1, timeNs:
  * The log positions that the other members have reported. Only tools use them. The consensus rules track the positions
  * separately.
  */
-export class MemberProgresses {
+export class MemberPositions {
   readonly #byMember = new Map<number, MemberProgress>();
 
   onMessage(message: MemberMessage, timeNs: number): void {
@@ -119,7 +123,7 @@ export class MemberProgresses {
 }
 
 /** Appends the entries that come from the leader itself: expired timers, and messages from its services. */
-export class LeaderWork {
+export class LeaderAppender {
   readonly #dependencies: SessionDependencies;
 
   constructor(dependencies: SessionDependencies) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { BlockedLogWatch, type LogRoom } from './blocked-log.ts';
+import { BlockedLogDetector, type LogCapacity } from './blocked-log.ts';
 
-const OPEN: LogRoom = { position: 64, availableWindow: 1, isShortOfMemory: false };
+const OPEN: LogCapacity = { position: 64, availableWindow: 1, isMemoryStarved: false };
 const UNREAD = { ...OPEN, availableWindow: 0 };
-const SHORT = { ...OPEN, isShortOfMemory: true };
+const SHORT = { ...OPEN, isMemoryStarved: true };
 
 it.each([
   ['has room', [OPEN, OPEN, OPEN], undefined],
@@ -13,7 +13,7 @@ it.each([
   ['moves with little memory', [SHORT, SHORT, { ...SHORT, position: 128 }], undefined],
   ['has ended with the leadership', [UNREAD, UNREAD, undefined], undefined],
 ])('a log that %s', (_, logs, reason) => {
-  const watch = new BlockedLogWatch(2);
+  const watch = new BlockedLogDetector(2);
   const reasons = logs.map((log, nowNs) => watch.poll(log, nowNs));
   expect(reasons).toEqual([undefined, undefined, reason && expect.stringContaining(reason)]);
 });

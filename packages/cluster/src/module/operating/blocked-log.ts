@@ -5,13 +5,13 @@
  */
 
 /** What the publication of the leader's log shows. */
-export interface LogRoom {
+export interface LogCapacity {
   readonly position: number;
   readonly availableWindow: number;
-  readonly isShortOfMemory: boolean;
+  readonly isMemoryStarved: boolean;
 }
 
-export class BlockedLogWatch {
+export class BlockedLogDetector {
   readonly #timeoutNs: number;
   #position: number | undefined;
   #sinceNs = 0;
@@ -24,8 +24,8 @@ export class BlockedLogWatch {
    * @param log undefined unless the member leads.
    * @returns the reason, if the log has had no room and has not moved for the whole timeout.
    */
-  poll(log: LogRoom | undefined, nowNs: number): string | undefined {
-    const position = log !== undefined && (log.availableWindow <= 0 || log.isShortOfMemory) ? log.position : undefined;
+  poll(log: LogCapacity | undefined, nowNs: number): string | undefined {
+    const position = log !== undefined && (log.availableWindow <= 0 || log.isMemoryStarved) ? log.position : undefined;
     if (position !== this.#position) {
       this.#position = position;
       this.#sinceNs = nowNs;
@@ -33,7 +33,7 @@ export class BlockedLogWatch {
     if (position === undefined || nowNs - this.#sinceNs < this.#timeoutNs) {
       return undefined;
     }
-    const cause = log?.isShortOfMemory
+    const cause = log?.isMemoryStarved
       ? 'its media driver has no shared memory for it. Increase the file system of aeron.dir, or the memory limit'
       : 'a service, the archive or the followers do not read it';
     return `the leader can't append to its log: ${cause}`;

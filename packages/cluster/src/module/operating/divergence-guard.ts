@@ -10,7 +10,7 @@ import { NS_PER_MS, type Task, toError, until, withFields } from '@aeron/core/in
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Comparison, DigestExchange, DigestMessage, MemberDigest } from '../../divergence/digest-exchange.ts';
 import { divergenceError } from '../../divergence/divergence-error.ts';
-import { DIFFERENCES, type Difference, disputeOf, findMajorityAgainst } from '../../divergence/service-digest.ts';
+import { DIFFERENCES, type Difference, findMismatch, findOpposingMajority } from '../../divergence/service-digest.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
@@ -31,7 +31,7 @@ const SNAPSHOT_INTERVAL_NS = 10e9;
  * the channel.
  */
 const SEND_INTERVAL_NS = 5e6;
-const LONGEST_PAUSE_S = 30;
+const MAX_PAUSE_S = 30;
 
 interface GuardedMember {
   readonly view: ConsensusView;
@@ -41,7 +41,7 @@ interface GuardedMember {
   /** @returns false if the member is busy. */
   trySnapshot(): boolean;
   transferLeadership(): void;
-  releaseAnswers(serviceId: number, logPosition: number): void;
+  releaseResponses(serviceId: number, logPosition: number): void;
 }
 
 /**
@@ -62,7 +62,7 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
   const { code, message, fields } = divergenceError(finding, config.appVersion, otherVersion ?? config.appVersion);
   // With equal versions the advice is left out, because this start may be the one that undoes the deployment.
   readiness.report(SUBJECT, code, otherVersion === undefined ? finding : { text: message, fields });
-  const pauseMs = Math.min(2 ** count - 2, LONGEST_PAUSE_S) * 1000;
+  const pauseMs = Math.min(2 ** count - 2, MAX_PAUSE_S) * 1000;
   if (pauseMs > 0) {
     logger.log('WAITING', withFields`the member pauses before it rebuilds its state again: pauseMs=${pauseMs}`);
   }
@@ -101,19 +101,19 @@ export class DivergenceGuard {
     }
     const { own, others } = comparison;
     const all = [own, ...others];
-    const vote = findMajorityAgainst(own, all, digests.quorum);
+    const vote = findOpposingMajority(own, all, digests.quorum);
     if (vote !== undefined) {
       this.#termination ??= this.#rebuild(own, vote.difference, vote.majority);
       throw this.#termination;
     }
-    this.#releaseAnswers(comparison);
+    this.#releaseResponses(comparison);
     for (const other of others) {
-      const against = findMajorityAgainst(other, all, digests.quorum);
+      const against = findOpposingMajority(other, all, digests.quorum);
       // The snapshot is only for a member that will copy it. Needless ones would make retention delete the log, which
       // the earlier version needs for the way back.
       this.#wantsSnapshot ||=
         against !== undefined && other.isRebuilding && otherVersionIn(against.majority, other) === undefined;
-      this.#report(own, other, against?.difference ?? disputeOf(own, other));
+      this.#report(own, other, against?.difference ?? findMismatch(own, other));
     }
   }
 
@@ -137,9 +137,9 @@ export class DivergenceGuard {
     }
     const { digests, links, view } = this.#member;
     const { current } = digests;
-    digests.ask(current, nowNs, links);
+    digests.requestMissing(current, nowNs, links);
     for (const comparison of current) {
-      this.#releaseAnswers(comparison);
+      this.#releaseResponses(comparison);
     }
     const divergedPosition = this.#dependencies.memberFiles.record.divergence?.logPosition;
     if (
@@ -160,7 +160,7 @@ export class DivergenceGuard {
       digests.isRebuilding &&
       view.isAppending &&
       !this.#hasRequestedTransfer &&
-      current.some((each) => each.isDisputed)
+      current.some((each) => each.isMismatched)
     ) {
       this.#hasRequestedTransfer = true;
       this.#member.transferLeadership();
@@ -182,17 +182,17 @@ export class DivergenceGuard {
     const { digests, links } = this.#member;
     const { clock } = this.#dependencies.platform;
     const startNs = clock.nanoTime();
-    const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
-      !isDisputed && !digests.isRebuilding && (isLast() || hasAbstention || this.#member.hasJavaPeer());
+    const needsNoVote = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
+      !isMismatched && !digests.isRebuilding && (isLast() || hasInconclusive || this.#member.hasJavaPeer());
     // The timeout does not apply if the vote only waits for slow members, because a running quorum will reach this
     // position eventually. If this member gave up its snapshots whenever it was ahead of the others, its disk would
     // fill up.
-    const awaitsSlowMember = ({ isDisputed, hasAbstention }: Comparison): boolean =>
-      !isDisputed && !hasAbstention && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
+    const awaitsSlowMember = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
+      !isMismatched && !hasInconclusive && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
     let open = digests.at(logPosition);
     while (this.#termination === undefined) {
       const nowNs = clock.nanoTime();
-      digests.ask(open, nowNs, links);
+      digests.requestMissing(open, nowNs, links);
       open = open.filter((each) => !each.isDecided && !(nowNs - startNs >= SHORT_VOTE_TIMEOUT_NS && needsNoVote(each)));
       const isLate = nowNs - startNs >= (isLast() ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS);
       if (open.length === 0 || (isLate && !open.every(awaitsSlowMember))) {
@@ -207,11 +207,11 @@ export class DivergenceGuard {
    * Lets the leader's service send the answers that waited for this vote. In a cluster with Java members, the answers
    * are released at once, because the vote may never reach a majority.
    */
-  #releaseAnswers({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
+  #releaseResponses({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
     const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
     if (isNew && (isConfirmed || isComplete || this.#member.hasJavaPeer())) {
       this.#releasedPositions.set(serviceId, logPosition);
-      this.#member.releaseAnswers(serviceId, logPosition);
+      this.#member.releaseResponses(serviceId, logPosition);
     }
   }
 
@@ -230,7 +230,7 @@ export class DivergenceGuard {
     const { memberFiles, onError, readiness, recordingLog } = this.#dependencies;
     const { digests } = this.#member;
     const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
-    const details = withFields`fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
+    const details = withFields`fromPosition=${digests.lastAgreedPosition(own)} toPosition=${own.logPosition}`;
     const finding = withFields`${who}: ${DIFFERENCES[difference]}: ${details}`;
     const otherVersion = otherVersionIn(majority, own);
     const { code, message: reason, fields } = divergenceError(finding, own.appVersion, otherVersion ?? own.appVersion);
@@ -246,9 +246,9 @@ export class DivergenceGuard {
       // A member that is outvoted again discards its log and copies the state of the others. It does so only if none of
       // the members that outvoted it is rebuilding too. A majority of the members must never discard their logs
       // together. Only votes among members of one version count for this.
-      const isDamaged = digests.isRebuilding && otherVersion === undefined && previous?.otherVersion === undefined;
-      if (isDamaged && !majority.some(({ isRebuilding }) => isRebuilding)) {
-        return requestInstall(this.#dependencies, { kind: 'DAMAGED', reason: finding.text });
+      const isCorrupt = digests.isRebuilding && otherVersion === undefined && previous?.otherVersion === undefined;
+      if (isCorrupt && !majority.some(({ isRebuilding }) => isRebuilding)) {
+        return requestInstall(this.#dependencies, { kind: 'CORRUPT', reason: finding.text });
       }
     } catch (error) {
       onError(toError(error));

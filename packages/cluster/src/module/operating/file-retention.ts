@@ -26,7 +26,7 @@ export class FileRetention {
    * The current wait for a snapshot. `snapshotPosition` is the position of the newest snapshot. `sinceNs` is when this
    * member first saw deleted files that need a later snapshot, or when it last asked for such a snapshot.
    */
-  #waiting: { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasAsked: boolean } | undefined;
+  #waiting: { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasRequested: boolean } | undefined;
 
   /** @param trySnapshot returns false if the member does not lead, or is busy. */
   constructor(dependencies: LogDependencies, trySnapshot: () => boolean) {
@@ -51,19 +51,19 @@ export class FileRetention {
     if (positions.length > 0 && oldestPosition >= deletedPosition) {
       serviceLink.send('ReleaseFiles', { logPosition: oldestPosition }); // if the send fails, the next check repeats it
     } else if (positions.filter((position) => position >= deletedPosition).length < config.retentionSnapshotCount) {
-      this.#askForSnapshot(nowNs, Math.max(0, ...positions), reserve);
+      this.#requestSnapshot(nowNs, Math.max(0, ...positions), reserve);
     }
   }
 
-  #askForSnapshot(nowNs: number, snapshotPosition: number, reserve: StorageReserve): void {
+  #requestSnapshot(nowNs: number, snapshotPosition: number, reserve: StorageReserve): void {
     if (this.#waiting?.snapshotPosition !== snapshotPosition) {
-      this.#waiting = { snapshotPosition, sinceNs: nowNs, hasAsked: false };
+      this.#waiting = { snapshotPosition, sinceNs: nowNs, hasRequested: false };
     }
-    const lowDiskWaitNs = this.#waiting.hasAsked ? LOW_DISK_RETRY_NS : 0;
+    const lowDiskWaitNs = this.#waiting.hasRequested ? LOW_DISK_RETRY_NS : 0;
     const usualWaitNs = reserve.lowMemberIds.length > 0 ? LOW_DISK_RETRY_NS : SNAPSHOT_INTERVAL_NS;
     const isDiskLow = reserve.isNear || reserve.clusterLevel !== DISK_OK;
     if (nowNs - this.#waiting.sinceNs >= (isDiskLow ? lowDiskWaitNs : usualWaitNs) && this.#trySnapshot()) {
-      this.#waiting = { snapshotPosition, sinceNs: nowNs, hasAsked: true };
+      this.#waiting = { snapshotPosition, sinceNs: nowNs, hasRequested: true };
     }
   }
 }

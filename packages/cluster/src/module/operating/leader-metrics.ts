@@ -7,13 +7,13 @@ import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { clusterCounter } from '../../status/cluster-counter-details.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import type { MemberProgresses } from '../log/service-requests.ts';
+import type { MemberPositions } from '../log/service-requests.ts';
 
 const PUBLISH_INTERVAL_NS = 250 * NS_PER_MS;
 
-interface Follower {
+interface FollowerCounters {
   readonly lag: PendingResource<Counter>;
-  readonly silence: PendingResource<Counter>;
+  readonly contactAge: PendingResource<Counter>;
   /** When and where this leader began to watch the follower. They stand in until the follower is heard. */
   readonly sinceMs: number;
   readonly sincePosition: number;
@@ -21,14 +21,14 @@ interface Follower {
 
 interface MetricSources {
   readonly view: ConsensusView;
-  readonly progresses: MemberProgresses;
+  readonly progresses: MemberPositions;
   readonly queries: { readonly count: number };
 }
 
 export class LeaderMetrics {
   readonly #dependencies: LogDependencies;
   readonly #sources: MetricSources;
-  readonly #followers = new Map<number, Follower>();
+  readonly #followers = new Map<number, FollowerCounters>();
   #publishAtNs = 0;
   #endPosition = 0;
   /** The end of the entry whose commit is being timed; 0 if there is none. */
@@ -70,11 +70,11 @@ export class LeaderMetrics {
     counters.requests.set(publisher.entryCount - publisher.eventCount + queries.count);
     const leads = view.role === 'LEADER' && view.electionState === 'CLOSED';
     const followerIds = leads ? membership.others.map(({ id }) => id) : [];
-    for (const [id, { lag, silence }] of this.#followers) {
+    for (const [id, { lag, contactAge }] of this.#followers) {
       if (!followerIds.includes(id)) {
         this.#followers.delete(id);
         lag.cancel();
-        silence.cancel();
+        contactAge.cancel();
       }
     }
     for (const id of followerIds) {
@@ -87,7 +87,7 @@ export class LeaderMetrics {
     const nowMs = nowNs / NS_PER_MS;
     const follower = this.#followers.get(memberId) ?? {
       lag: this.#addCounter('FOLLOWER_LAG', memberId),
-      silence: this.#addCounter('FOLLOWER_SILENCE', memberId),
+      contactAge: this.#addCounter('FOLLOWER_LAST_CONTACT', memberId),
       sinceMs: nowMs,
       sincePosition: view.commitPosition,
     };
@@ -95,12 +95,12 @@ export class LeaderMetrics {
     const { logPosition, timeNs } = progresses.get(memberId);
     const isCurrent = logPosition >= 0 && timeNs / NS_PER_MS >= follower.sinceMs;
     const lagBytes = view.commitPosition - (isCurrent ? logPosition : follower.sincePosition);
-    const silentMs = nowMs - Math.max(view.lastHeardMs(memberId), follower.sinceMs);
+    const lastContactAgeMs = nowMs - Math.max(view.lastContactMs(memberId), follower.sinceMs);
     follower.lag.poll(nowNs)?.set(Math.max(0, lagBytes));
-    follower.silence.poll(nowNs)?.set(Math.max(0, Math.round(silentMs)));
+    follower.contactAge.poll(nowNs)?.set(Math.max(0, Math.round(lastContactAgeMs)));
   }
 
-  #addCounter(name: 'FOLLOWER_LAG' | 'FOLLOWER_SILENCE', memberId: number): PendingResource<Counter> {
+  #addCounter(name: 'FOLLOWER_LAG' | 'FOLLOWER_LAST_CONTACT', memberId: number): PendingResource<Counter> {
     const { aeron, config } = this.#dependencies;
     const label = `${CLUSTER_COUNTERS[name].label}: followerId=${memberId}`;
     return addCounter(aeron, clusterCounter(name, config.clusterId, label));

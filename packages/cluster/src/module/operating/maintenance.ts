@@ -18,14 +18,14 @@ import {
 import type { Configuration } from '../../consensus/configuration.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { serviceFilesRoot } from '../../files/service-file-list.ts';
-import type { MemberAnswer, MemberRequest } from '../../protocol/member-request.ts';
-import { requestOf } from '../../protocol/member-request.ts';
+import type { MemberRequest, MemberResult } from '../../protocol/member-request.ts';
+import { decodeMemberRequest } from '../../protocol/member-request.ts';
 import { shareFiles } from '../../recordings/file-sources.ts';
 import { logCommand } from '../base/module-dependencies.ts';
 import type { ServiceLink, ToolRequestHandlers } from '../base/service-link.ts';
 import { type Outcome, TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import { RecoveryWatch } from '../recovery/recovery-watch.ts';
+import { RecoveryMonitor } from '../recovery/recovery-monitor.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
 
@@ -35,7 +35,7 @@ import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.
  */
 const COPY_PAUSE_MS = 5000;
 /** The longest time for which retention waits for copies. Otherwise a series of copies could block it for ever. */
-const LONGEST_COPY_HOLD_NS = 600e9;
+const MAX_COPY_HOLD_NS = 600e9;
 const LOW_DISK_RETENTION_INTERVAL_NS = 1e9;
 /** The most syncs in a row between a request for a transfer and the new term. */
 const TRANSFER_SYNC_COUNT = 12;
@@ -43,7 +43,7 @@ const TRANSFER_SYNC_COUNT = 12;
 export class Maintenance {
   /** While true, retention runs soon after each snapshot, and does not wait for copies of the services' files. */
   isDiskLow = false;
-  readonly recovery: RecoveryWatch;
+  readonly recovery: RecoveryMonitor;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
   readonly #started: StartedMember;
@@ -60,7 +60,7 @@ export class Maintenance {
     this.#dependencies = dependencies;
     this.#view = view;
     this.#started = started;
-    this.recovery = new RecoveryWatch(dependencies, view, started.recoveryProbe, started.isGreeted);
+    this.recovery = new RecoveryMonitor(dependencies, view, started.recoveryProbe, started.isHelloSent);
   }
 
   get isLeader(): boolean {
@@ -144,7 +144,7 @@ export class Maintenance {
     submit({ type: 'transferLeadership', transfereeId, logPosition: streams.publication?.position ?? 0 });
     const hasNewLeader = (): boolean => view.leadershipTermId > leadershipTermId && view.electionState === 'CLOSED';
     yield* this.#awaitTransfer(startNs, 'AWAIT_LEADER', () => {
-      if (this.#started.inbox.isQuorumStoppedOrUnheard(view.voters)) {
+      if (this.#started.inbox.isQuorumUnreachable(view.voters)) {
         this.#transferFailure ??= 'the other members have stopped';
       }
       return hasNewLeader() || this.#transferFailure !== undefined;
@@ -220,7 +220,7 @@ export class Maintenance {
     ) {
       run();
     } else {
-      this.#diskTasks.add(this.#unlessCopied(nowNs, run), { reject: this.#report });
+      this.#diskTasks.add(this.#unlessBeingCopied(nowNs, run), { reject: this.#report });
     }
   }
 
@@ -228,11 +228,11 @@ export class Maintenance {
    * Calls `run` unless the files of a snapshot are being copied from this member. The copier needs those files until it
    * has finished, and then needs the log after that snapshot.
    */
-  *#unlessCopied(nowNs: number, run: () => void): Task<void> {
+  *#unlessBeingCopied(nowNs: number, run: () => void): Task<void> {
     const { archive, config } = this.#dependencies;
     const { relevantId: pauseMs } = yield* settled('ASK_FOR_COPIES', shareFiles(archive, config));
     this.#heldSinceNs ??= nowNs;
-    if (pauseMs < 0 || pauseMs >= COPY_PAUSE_MS || nowNs - this.#heldSinceNs >= LONGEST_COPY_HOLD_NS) {
+    if (pauseMs < 0 || pauseMs >= COPY_PAUSE_MS || nowNs - this.#heldSinceNs >= MAX_COPY_HOLD_NS) {
       this.#heldSinceNs = undefined;
       run();
     }
@@ -247,11 +247,13 @@ export class Maintenance {
 
 interface RunningMember {
   readonly maintenance: Maintenance;
-  readonly changes: { runForTool(request: MemberRequest, toolId: number, onEnd: (answer: MemberAnswer) => void): void };
+  readonly changes: {
+    runForTool(request: MemberRequest, toolId: number, onEnd: (response: MemberResult) => void): void;
+  };
 }
 
 /** Takes requests to transfer leadership, to purge or to change the members, from the application and from tools. */
-export class Operator {
+export class OperatorRequests {
   readonly #member: () => RunningMember | undefined;
 
   /** @param member returns undefined while the member starts. */
@@ -289,20 +291,24 @@ export class Operator {
           'TRANSFER_LEADERSHIP',
           withFields`to=${transfereeMemberId < 0 ? 'any' : transfereeMemberId}`,
         );
-        const outcome = answer(link, correlationId, (leaderId: number) => `member ${leaderId} leads`);
+        const outcome = respond(link, correlationId, (leaderId: number) => `member ${leaderId} leads`);
         this.#started(outcome.reject)?.transferLeadership(transfereeMemberId, outcome);
       },
       PurgeRequest: ({ correlationId, isDryRun, snapshotCount }) => {
         logCommand({ logger }, 'PURGE', withFields`isDryRun=${isDryRun}`);
-        const outcome = answer(link, correlationId, (result: PurgeResult) => purgeLines(result, isDryRun).join('\n'));
+        const outcome = respond(link, correlationId, (result: PurgeResult) => purgeLines(result, isDryRun).join('\n'));
         this.#started(outcome.reject)?.purge({ isDryRun, snapshotCount: snapshotCount || undefined }, outcome);
       },
       MemberRequest: (message) => {
-        const { resolve, reject } = answer(link, Number(message.correlationId), (text: string) => text);
-        const onEnd = ({ code, text }: MemberAnswer) => (code === 'DONE' ? resolve?.(text) : reject(new Error(text)));
+        const { resolve, reject } = respond(link, Number(message.correlationId), (text: string) => text);
+        const onEnd = ({ code, text }: MemberResult) => (code === 'DONE' ? resolve?.(text) : reject(new Error(text)));
         try {
           if (this.#started(reject)) {
-            this.#member()?.changes.runForTool(requestOf(message.toObject()), Number(message.correlationId), onEnd);
+            this.#member()?.changes.runForTool(
+              decodeMemberRequest(message.toObject()),
+              Number(message.correlationId),
+              onEnd,
+            );
           }
         } catch (error) {
           reject(toError(error));
@@ -320,7 +326,11 @@ export class Operator {
   }
 }
 
-function answer<Result>(link: ServiceLink, correlationId: number, textOf: (result: Result) => string): Outcome<Result> {
+function respond<Result>(
+  link: ServiceLink,
+  correlationId: number,
+  textOf: (result: Result) => string,
+): Outcome<Result> {
   const post = (isDone: boolean, text: string): void =>
     link.post('OperatorResponse', { correlationId, isDone, text: text.replace(/\P{ASCII}/gu, '?') });
   return { resolve: (result) => post(true, textOf(result)), reject: ({ message }) => post(false, message) };

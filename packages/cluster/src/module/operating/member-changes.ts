@@ -14,28 +14,28 @@ import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import type { Identity } from '@aeron/codecs/internal';
 import type { MemberJoinRequestFields } from '@aeron/codecs/internal-cluster';
 import { AeronError, NS_PER_MS, withFields } from '@aeron/core/internal';
-import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
+import { addressOf, type ClusterMember, memberFromEndpoints } from '../../config/cluster-members.ts';
 import { SUPPORTED_LEVELS } from '../../config/feature-levels.ts';
 import { policyDifference } from '../../config/member-policy.ts';
-import { memberLike } from '../../consensus/addresses.ts';
+import { findByEndpoint } from '../../consensus/addresses.ts';
 import { MISSED_HEARTBEATS_MAX } from '../../consensus/leadership-transfer.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { isSecure } from '../../protocol/client-security.ts';
 import {
-  ANSWER_CODES,
   type ClusterMemberInfo,
   checkLength,
-  type MemberAnswer,
+  decodeMemberRequest,
   type MemberRequest,
+  type MemberResult,
   type MemberState,
   memberRequestFields,
-  requestOf,
+  RESPONSE_CODES,
 } from '../../protocol/member-request.ts';
 import { CONSENSUS_SUBJECT } from '../../status/readiness.ts';
 import { mayRequest } from '../base/request-actions.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
-import type { MemberProgresses } from '../log/service-requests.ts';
+import type { MemberPositions } from '../log/service-requests.ts';
 import type { ConfigurationExchange } from '../peers/configuration-exchange.ts';
 import type { ChangeMessage, Origin } from '../peers/member-inbox.ts';
 import { settingsDifference } from '../peers/peer-gate.ts';
@@ -64,12 +64,12 @@ const UNKNOWN_BUILD = { build: '', newestLevel: 0, appVersion: 0 };
 const ELECTING = 'the cluster elects a leader';
 const NEEDS_LEADER =
   'A change needs a leader. Start the members that are down. The troubleshooting guide has further steps';
-const NO_LEADER = { leaderId: NULL_VALUE, idsInStep: [] };
+const NO_LEADER = { leaderId: NULL_VALUE, inSyncIds: [] };
 
-interface PendingRequest {
+interface PendingChange {
   readonly request: MemberRequest;
   readonly deadlineNs: number;
-  readonly onEnd: (answer: MemberAnswer) => void;
+  readonly onEnd: (response: MemberResult) => void;
   /** The correlation id of the tool's request. Undefined if the request comes from a new member that wants to join. */
   readonly toolId: number | undefined;
   lastText: string;
@@ -77,8 +77,8 @@ interface PendingRequest {
    * The number of times that the request was sent to a leader without an answer. Each of these messages can still begin
    * the change.
    */
-  unansweredCount: number;
-  isBegun: boolean;
+  unackedCount: number;
+  isStarted: boolean;
   /** Set when this member has stopped asking. */
   stop?: { readonly cause: string; readonly untilNs: number };
 }
@@ -88,7 +88,7 @@ interface Attempt {
   readonly firstNs: number;
   readonly lastNs: number;
   /** The latest time at which the leader had heard from a follower before the request first arrived. */
-  readonly heardMs: number;
+  readonly lastContactMs: number;
 }
 
 interface ChangePeers extends Pick<Peers, 'inbox' | 'links'> {
@@ -99,21 +99,21 @@ export class MemberChanges {
   readonly #dependencies: SessionDependencies;
   readonly #peers: ChangePeers;
   readonly #maintenance: Maintenance;
-  readonly #progresses: MemberProgresses;
+  readonly #progresses: MemberPositions;
   /** The requests that this member repeats for tools and new members, by correlation id. */
-  readonly #pending = new Map<number, PendingRequest>();
+  readonly #pending = new Map<number, PendingChange>();
   /** The requests that the leader can't carry out yet, because it is waiting for followers. */
   readonly #attempts = new Map<string, Attempt>();
   readonly #builds = new Map<number, typeof UNKNOWN_BUILD>();
   /** When this member last told a leader its build. */
-  #told = { leadershipTermId: NULL_VALUE, atNs: 0 };
+  #buildSent = { leadershipTermId: NULL_VALUE, atNs: 0 };
   #retryAtNs = 0;
 
   constructor(
     dependencies: SessionDependencies,
     peers: ChangePeers,
     maintenance: Maintenance,
-    progresses: MemberProgresses,
+    progresses: MemberPositions,
   ) {
     this.#progresses = progresses;
     this.#dependencies = dependencies;
@@ -128,7 +128,7 @@ export class MemberChanges {
 
   /** Call it every few milliseconds. */
   poll(nowNs: number): void {
-    this.#tellBuild(nowNs);
+    this.#sendBuild(nowNs);
     if (nowNs < this.#retryAtNs) {
       return;
     }
@@ -141,19 +141,19 @@ export class MemberChanges {
       if (outcome !== undefined) {
         this.#end(correlationId, outcome);
       } else if (pending.stop === undefined) {
-        this.#onAnswer(correlationId, this.#ask(pending, correlationId));
+        this.#onResponse(correlationId, this.#ask(pending, correlationId));
       }
     }
     const { membership, view } = this.#dependencies;
     for (const { id, role } of membership.configuration.members) {
-      if (role === 'learner' && view.followerIdsInStep.includes(id)) {
+      if (role === 'learner' && view.inSyncFollowerIds.includes(id)) {
         this.decide({ action: 'promote', target: String(id), address: '' });
       }
     }
   }
 
   /** Repeats the request of a tool until it is done, refused or withdrawn. The text of the answer to `list` is JSON. */
-  runForTool(request: MemberRequest, toolId: number, onEnd: PendingRequest['onEnd']): void {
+  runForTool(request: MemberRequest, toolId: number, onEnd: PendingChange['onEnd']): void {
     if (request.action === 'withdraw') {
       for (const pending of this.#pending.values()) {
         if (pending.toolId === toolId) {
@@ -161,7 +161,7 @@ export class MemberChanges {
         }
       }
     } else if (request.action === 'list') {
-      const onList = ({ states }: MemberAnswer): void =>
+      const onList = ({ states }: MemberResult): void =>
         onEnd({ code: 'DONE', text: JSON.stringify(this.#membersWith(states ?? this.#states())) });
       this.#run(request, onList, LIST_TIMEOUT_NS, toolId);
     } else if (request.action === 'remove') {
@@ -172,27 +172,27 @@ export class MemberChanges {
   }
 
   /** Takes the next step towards the goal of the request, if this member leads. */
-  decide(request: MemberRequest): MemberAnswer {
+  decide(request: MemberRequest): MemberResult {
     const { config, membership, view } = this.#dependencies;
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
       const problem = this.#dependencies.readiness.textOf(CONSENSUS_SUBJECT);
-      return { code: 'ASK_AGAIN', text: problem === undefined ? ELECTING : `${problem}. ${NEEDS_LEADER}` };
+      return { code: 'RETRY', text: problem === undefined ? ELECTING : `${problem}. ${NEEDS_LEADER}` };
     }
-    const info = { leaderId: membership.memberId, idsInStep: view.followerIdsInStep };
+    const info = { leaderId: membership.memberId, inSyncIds: view.inSyncFollowerIds };
     const plan = planChange(membership.configuration, request, info);
     if (plan.type === 'done') {
       return { ...plan, code: 'DONE', ...(request.action === 'list' && { states: this.#states() }) };
     }
-    const obstacle = this.#obstacle() ?? this.#keyObstacle(request);
-    if (obstacle !== undefined || plan.type === 'invalid') {
-      return { code: 'REFUSED', text: obstacle ?? plan.text };
+    const unsupportedReason = this.#unsupportedReason() ?? this.#keyProblem(request);
+    if (unsupportedReason !== undefined || plan.type === 'invalid') {
+      return { code: 'REFUSED', text: unsupportedReason ?? plan.text };
     }
     // Each change pauses the clients for a moment, so the leader leaves some time between two changes.
     if (view.settledMs < config.electionTimeoutNs / NS_PER_MS / 2 || this.#maintenance.isEndingTerm) {
-      return { code: 'ASK_AGAIN', text: 'the leader is busy with another change' };
+      return { code: 'RETRY', text: 'the leader is busy with another change' };
     }
     if (view.moduleState === 'SNAPSHOT') {
-      return { code: 'ASK_AGAIN', text: 'the leader takes a snapshot' };
+      return { code: 'RETRY', text: 'the leader takes a snapshot' };
     }
     return this.#begin(request, plan);
   }
@@ -209,16 +209,16 @@ export class MemberChanges {
       const { code, states, targetId, text } = message;
       const pending = this.#pending.get(Number(correlationId));
       if (pending !== undefined) {
-        pending.unansweredCount--;
+        pending.unackedCount--;
       }
       const info = { text, memberId: targetId, ...(states.length > 0 && { states }) };
-      this.#onAnswer(Number(correlationId), { ...info, code: ANSWER_CODES[code] ?? 'REFUSED' });
+      this.#onResponse(Number(correlationId), { ...info, code: RESPONSE_CODES[code] ?? 'REFUSED' });
     } else {
-      const request = requestOf(message);
+      const request = decodeMemberRequest(message);
       const text = `the key of a replica can't change the members: sender=${identity}. Run the command on a voter`;
-      const isRefused = identity.startsWith('replica:') && request.action !== 'list' && request.action !== 'find';
-      const answer: MemberAnswer = isRefused ? { code: 'REFUSED', text } : this.decide(request);
-      this.#peers.links.send(memberId, this.#response(correlationId, answer));
+      const isRejected = identity.startsWith('replica:') && request.action !== 'list' && request.action !== 'find';
+      const response: MemberResult = isRejected ? { code: 'REFUSED', text } : this.decide(request);
+      this.#peers.links.send(memberId, this.#response(correlationId, response));
     }
   }
 
@@ -230,15 +230,15 @@ export class MemberChanges {
       throw new AeronError('SECURITY', withFields`the key of a client can't join the cluster: sender=${identity}`);
     }
     checkLength(endpoints);
-    const joining = memberWith({ id: 0, endpoints });
-    const known = memberLike(this.#dependencies.membership.configuration.members, joining);
-    const onEnd = (answer: MemberAnswer): void => {
-      if (answer.code === 'REFUSED') {
-        links.sendToStranger(joining.consensusEndpoint, this.#response(NULL_VALUE, answer), identity);
+    const joining = memberFromEndpoints({ id: 0, endpoints });
+    const known = findByEndpoint(this.#dependencies.membership.configuration.members, joining);
+    const onEnd = (response: MemberResult): void => {
+      if (response.code === 'REFUSED') {
+        links.sendToUnknownPeer(joining.consensusEndpoint, this.#response(NULL_VALUE, response), identity);
       }
     };
     const text =
-      this.#difference(message) ?? (known === undefined ? this.#denial(identity, joining, isStandby) : undefined);
+      this.#difference(message) ?? (known === undefined ? this.#denialReason(identity, joining, isStandby) : undefined);
     const targets = Array.from(this.#pending.values(), ({ request }) => request.target);
     if (text !== undefined) {
       onEnd({ code: 'REFUSED', text });
@@ -250,21 +250,21 @@ export class MemberChanges {
   }
 
   /**
-   * Begins to repeat a request. After a timeout or a withdrawal, `onEnd` gets the code ASK_AGAIN unless the change was
+   * Begins to repeat a request. After a timeout or a withdrawal, `onEnd` gets the code RETRY unless the change was
    * made.
    */
-  #run(request: MemberRequest, onEnd: PendingRequest['onEnd'], timeoutNs: number, toolId?: number): PendingRequest {
+  #run(request: MemberRequest, onEnd: PendingChange['onEnd'], timeoutNs: number, toolId?: number): PendingChange {
     const { aeron, platform } = this.#dependencies;
     const deadlineNs = platform.clock.nanoTime() + timeoutNs;
-    const progress = { lastText: 'the leader does not answer', unansweredCount: 0, isBegun: false };
+    const progress = { lastText: 'the leader does not answer', unackedCount: 0, isStarted: false };
     const pending = { request, deadlineNs, onEnd, toolId, ...progress };
     this.#pending.set(aeron.nextCorrelationId(), pending);
     this.#retryAtNs = 0;
     return pending;
   }
 
-  #runRemoval(request: MemberRequest, toolId: number, onEnd: PendingRequest['onEnd']): void {
-    const onFound = (found: MemberAnswer): void => {
+  #runRemoval(request: MemberRequest, toolId: number, onEnd: PendingChange['onEnd']): void {
+    const onFound = (found: MemberResult): void => {
       if (found.code !== 'DONE') {
         onEnd(found);
         return;
@@ -272,7 +272,7 @@ export class MemberChanges {
       const text = found.text.replace(/ is a \w+:/, ' was removed:');
       const removal = this.#run(
         { ...request, target: String(found.memberId) },
-        (answer) => onEnd(answer.code === 'DONE' ? { ...answer, text } : answer),
+        (response) => onEnd(response.code === 'DONE' ? { ...response, text } : response),
         search.deadlineNs - this.#dependencies.platform.clock.nanoTime(),
         toolId,
       );
@@ -283,7 +283,7 @@ export class MemberChanges {
     const search = this.#run({ ...request, action: 'find' }, onFound, TOOL_TIMEOUT_NS, toolId);
   }
 
-  #stop(pending: PendingRequest, cause: string): void {
+  #stop(pending: PendingChange, cause: string): void {
     const waitNs = pending.toolId === undefined ? 0 : OUTCOME_TIMEOUT_NS;
     pending.stop ??= { cause, untilNs: this.#dependencies.platform.clock.nanoTime() + waitNs };
   }
@@ -292,35 +292,32 @@ export class MemberChanges {
    * Returns the outcome of a request that this member has stopped repeating. Undefined while the member still waits to
    * learn the outcome.
    */
-  #outcome(
-    pending: PendingRequest,
-    stop: NonNullable<PendingRequest['stop']>,
-    nowNs: number,
-  ): MemberAnswer | undefined {
+  #outcome(pending: PendingChange, stop: NonNullable<PendingChange['stop']>, nowNs: number): MemberResult | undefined {
     const { membership, view } = this.#dependencies;
-    const { request, isBegun, lastText, unansweredCount } = pending;
+    const { request, isStarted, lastText, unackedCount } = pending;
     const onlyReads = request.action === 'list' || request.action === 'find';
-    if (onlyReads || (!isBegun && unansweredCount <= 0)) {
+    if (onlyReads || (!isStarted && unackedCount <= 0)) {
       const text = `${stop.cause}. The change was withdrawn, and the members are unchanged. It had waited because ${lastText}`;
-      return { code: 'ASK_AGAIN', text };
+      return { code: 'RETRY', text };
     }
-    const { ending } = this.#peers.configurations;
+    const { pendingStop: ending } = this.#peers.configurations;
     const plan = planChange(ending?.configuration ?? membership.configuration, request, NO_LEADER);
     if (plan.type === 'done' && (ending !== undefined || view.isConfigurationCommitted)) {
       return { ...plan, code: 'DONE' };
     }
-    const reason = isBegun ? 'the leader has begun it' : 'the leader has the request, and has not answered';
+    const reason = isStarted ? 'the leader has begun it' : 'the leader has the request, and has not answered';
     const text = `${stop.cause}, but the change may still happen: ${reason}. The command members shows the result`;
-    return nowNs >= stop.untilNs ? { code: 'ASK_AGAIN', text } : undefined;
+    return nowNs >= stop.untilNs ? { code: 'RETRY', text } : undefined;
   }
 
   /** On a follower, tells the leader which build this member runs: once in each new term, and then periodically. */
-  #tellBuild(nowNs: number): void {
+  #sendBuild(nowNs: number): void {
     const { membership, view } = this.#dependencies;
     const { leadershipTermId } = view;
-    const isDue = leadershipTermId !== this.#told.leadershipTermId || nowNs >= this.#told.atNs + BUILD_INTERVAL_NS;
+    const isDue =
+      leadershipTermId !== this.#buildSent.leadershipTermId || nowNs >= this.#buildSent.atNs + BUILD_INTERVAL_NS;
     if (isDue && view.role === 'FOLLOWER' && view.electionState === 'CLOSED') {
-      this.#told = { leadershipTermId, atNs: nowNs };
+      this.#buildSent = { leadershipTermId, atNs: nowNs };
       this.#peers.links.send(view.leaderMemberId, {
         type: 'MemberBuild',
         memberId: membership.memberId,
@@ -336,29 +333,28 @@ export class MemberChanges {
 
   #states(): MemberState[] {
     const { config, platform, membership, view } = this.#dependencies;
-    const { commitPosition, followerIdsInStep, leaderMemberId, role } = view;
+    const { commitPosition, inSyncFollowerIds, leaderMemberId, role } = view;
     const nowMs = platform.clock.nanoTime() / NS_PER_MS;
-    const maxSilentMs = (MISSED_HEARTBEATS_MAX * config.leaderHeartbeatIntervalNs) / NS_PER_MS;
+    const maxContactAgeMs = (MISSED_HEARTBEATS_MAX * config.leaderHeartbeatIntervalNs) / NS_PER_MS;
     const states = membership.configuration.members.map(({ id }) => {
       const isSelf = id === membership.memberId;
       const isLeader = id === leaderMemberId;
-      const silentMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastHeardMs(id)));
-      const isReachable = followerIdsInStep.includes(id) || silentMs <= maxSilentMs;
-      // A member's `silentMs` is reported only if the value is up to date. A new leader may have last heard a member in
-      // an old election, although the previous leader heard that member much later. A follower hears only its leader,
-      // so it reports no value for the members that it does not hear.
-      const isCurrent = isReachable || (role === 'LEADER' && silentMs <= view.settledMs + maxSilentMs);
+      const lastContactAgeMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastContactMs(id)));
+      const isReachable = inSyncFollowerIds.includes(id) || lastContactAgeMs <= maxContactAgeMs;
+      // A member's `lastContactAgeMs` is reported only if the value is up to date. A new leader may have last heard a
+      // member in an old election, although the previous leader heard that member much later. A follower hears only its
+      // leader, so it reports no value for the members that it does not hear.
+      const isCurrent = isReachable || (role === 'LEADER' && lastContactAgeMs <= view.settledMs + maxContactAgeMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
-      const isInStep = isLeader || followerIdsInStep.includes(id);
+      const isInSync = isLeader || inSyncFollowerIds.includes(id);
       return {
         id,
         ...(isSelf ? this.#ownBuild() : (this.#builds.get(id) ?? UNKNOWN_BUILD)),
         isLeader,
         isReachable,
-        isInStep,
-        silentMs: isCurrent ? silentMs : NULL_VALUE,
-        behindBytes:
-          role === 'LEADER' && isCurrent && position >= 0 ? Math.max(0, commitPosition - position) : NULL_VALUE,
+        isInSync,
+        lastContactAgeMs: isCurrent ? lastContactAgeMs : NULL_VALUE,
+        lagBytes: role === 'LEADER' && isCurrent && position >= 0 ? Math.max(0, commitPosition - position) : NULL_VALUE,
       };
     });
     const follows = role !== 'LEADER' && leaderMemberId !== NULL_VALUE;
@@ -368,14 +364,14 @@ export class MemberChanges {
   #membersWith(states: readonly MemberState[]): Partial<ClusterMemberInfo>[] {
     return this.#dependencies.membership.configuration.members.map((member) => {
       const { id, role } = member;
-      return { id, address: addressOf(memberWith(member)), role, ...states.find((each) => each.id === id) };
+      return { id, address: addressOf(memberFromEndpoints(member)), role, ...states.find((each) => each.id === id) };
     });
   }
 
-  #ask(pending: PendingRequest, correlationId: number): MemberAnswer | undefined {
+  #ask(pending: PendingChange, correlationId: number): MemberResult | undefined {
     const { request } = pending;
     const { membership, view } = this.#dependencies;
-    const { ending } = this.#peers.configurations;
+    const { pendingStop: ending } = this.#peers.configurations;
     if (ending !== undefined) {
       const plan = planChange(ending.configuration, request, NO_LEADER);
       return plan.type === 'done' && request.action !== 'find'
@@ -387,46 +383,46 @@ export class MemberChanges {
     }
     if (this.#peers.inbox.hasJavaPeer) {
       // The leader may be a Java member, which would not answer.
-      return { code: 'REFUSED', text: this.#obstacle() ?? '' };
+      return { code: 'REFUSED', text: this.#unsupportedReason() ?? '' };
     }
     const fields = memberRequestFields(request, correlationId, membership.memberId);
     this.#peers.links.send(view.leaderMemberId, { ...fields, type: 'MemberRequest' });
-    pending.unansweredCount++;
+    pending.unackedCount++;
     return undefined;
   }
 
-  #onAnswer(correlationId: number, answer: MemberAnswer | undefined): void {
+  #onResponse(correlationId: number, response: MemberResult | undefined): void {
     const pending = this.#pending.get(correlationId);
-    if (pending === undefined || answer === undefined) {
+    if (pending === undefined || response === undefined) {
       return;
     }
-    if (answer.code === 'ASK_AGAIN' || answer.code === 'BEGUN') {
-      pending.lastText = answer.text;
-      pending.isBegun ||= answer.code === 'BEGUN';
+    if (response.code === 'RETRY' || response.code === 'STARTED') {
+      pending.lastText = response.text;
+      pending.isStarted ||= response.code === 'STARTED';
     } else {
-      this.#end(correlationId, answer);
+      this.#end(correlationId, response);
     }
   }
 
-  #end(correlationId: number, answer: MemberAnswer): void {
+  #end(correlationId: number, response: MemberResult): void {
     const pending = this.#pending.get(correlationId);
     this.#pending.delete(correlationId);
-    pending?.onEnd(answer);
+    pending?.onEnd(response);
   }
 
-  #begin(request: MemberRequest, plan: ChangePlan): MemberAnswer {
+  #begin(request: MemberRequest, plan: ChangePlan): MemberResult {
     const { logger, platform, membership, view } = this.#dependencies;
     const key = JSON.stringify(request);
     const nowNs = platform.clock.nanoTime();
-    const { firstNs, heardMs } = this.#noteAttempt(key, nowNs);
+    const { firstNs, lastContactMs } = this.#recordAttempt(key, nowNs);
     if (plan.type === 'unsafe') {
-      return { code: nowNs - firstNs >= UNSAFE_LIMIT_NS ? 'REFUSED' : 'ASK_AGAIN', text: plan.text };
+      return { code: nowNs - firstNs >= UNSAFE_LIMIT_NS ? 'REFUSED' : 'RETRY', text: plan.text };
     }
     // A follower that was stopped just before the request still counts as in step. So only the followers that were
     // heard after the request are counted here.
-    const idsInStep = view.followerIdsInStep.filter((id) => view.lastHeardMs(id) > heardMs);
-    if (planChange(membership.configuration, request, { leaderId: membership.memberId, idsInStep }).type === 'unsafe') {
-      return { code: 'ASK_AGAIN', text: 'the leader waits to hear the other members' };
+    const inSyncIds = view.inSyncFollowerIds.filter((id) => view.lastContactMs(id) > lastContactMs);
+    if (planChange(membership.configuration, request, { leaderId: membership.memberId, inSyncIds }).type === 'unsafe') {
+      return { code: 'RETRY', text: 'the leader waits to hear the other members' };
     }
     this.#attempts.delete(key);
     if (plan.type === 'change') {
@@ -435,24 +431,24 @@ export class MemberChanges {
     } else {
       this.#maintenance.transferLeadership(NULL_VALUE, { reject: () => undefined }); // the next request tries again
     }
-    return { code: plan.type === 'change' ? 'BEGUN' : 'ASK_AGAIN', text: plan.text };
+    return { code: plan.type === 'change' ? 'STARTED' : 'RETRY', text: plan.text };
   }
 
-  #noteAttempt(key: string, nowNs: number): Attempt {
+  #recordAttempt(key: string, nowNs: number): Attempt {
     const { view } = this.#dependencies;
     for (const [other, { lastNs }] of this.#attempts) {
       if (nowNs - lastNs > UNSAFE_LIMIT_NS / 2) {
         this.#attempts.delete(other);
       }
     }
-    const heardMs = Math.max(...view.followerIdsInStep.map((id) => view.lastHeardMs(id)));
-    const attempt = { firstNs: nowNs, heardMs, ...this.#attempts.get(key), lastNs: nowNs };
+    const lastContactMs = Math.max(...view.inSyncFollowerIds.map((id) => view.lastContactMs(id)));
+    const attempt = { firstNs: nowNs, lastContactMs, ...this.#attempts.get(key), lastNs: nowNs };
     this.#attempts.set(key, attempt);
     return attempt;
   }
 
   /** Returns the reason why this cluster can't change its members at all; undefined if it can. */
-  #obstacle(): string | undefined {
+  #unsupportedReason(): string | undefined {
     const { config, memberFiles } = this.#dependencies;
     if (this.#peers.inbox.hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION) {
       return "a cluster with Java members can't change its members. Replace those, and then restart the others";
@@ -467,7 +463,7 @@ export class MemberChanges {
       : "a cluster with an appointed leader can't change its members: unset aeron.cluster.appointed.leader.id";
   }
 
-  #keyObstacle({ action, target }: MemberRequest): string | undefined {
+  #keyProblem({ action, target }: MemberRequest): string | undefined {
     const member = action === 'promote' ? findMember(this.#dependencies.membership.configuration, target) : undefined;
     return member !== undefined && this.#peers.inbox.replicas.has(member.id)
       ? `the standby has the key of a replica, which can't vote: memberId=${member.id}. Make that key a member in the peers files, and restart the standby`
@@ -491,7 +487,7 @@ export class MemberChanges {
    * credentials. In a cluster with security keys, the new member needs a member's key, because an ingress may still be
    * open to senders without a key.
    */
-  #denial(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
+  #denialReason(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;
     const isAllowed =
       identity.startsWith('member:') ||
@@ -502,9 +498,9 @@ export class MemberChanges {
     return isAllowed ? undefined : `the new member is not authorised to add itself. ${advice}`;
   }
 
-  #response(correlationId: number | bigint, { code, text, states = [], ...answer }: MemberAnswer): ChangeMessage {
+  #response(correlationId: number | bigint, { code, text, states = [], ...response }: MemberResult): ChangeMessage {
     const { memberId } = this.#dependencies.membership;
-    const ids = { correlationId, memberId, targetId: answer.memberId ?? NULL_VALUE };
-    return { type: 'MemberResponse', ...ids, code: ANSWER_CODES.indexOf(code), states, text };
+    const ids = { correlationId, memberId, targetId: response.memberId ?? NULL_VALUE };
+    return { type: 'MemberResponse', ...ids, code: RESPONSE_CODES.indexOf(code), states, text };
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { memberAt } from '../../config/cluster-members.ts';
+import { memberFromAddress } from '../../config/cluster-members.ts';
 import { initialMembersOf } from '../../consensus/addresses.ts';
 import { MEMBER_ROLES } from '../../consensus/configuration.ts';
 import type { MemberRequest } from '../../protocol/member-request.ts';
@@ -17,14 +17,14 @@ it.each<[string, string, MemberRequest['action'], string, number[], string]>([
   ['counts no moved member as running', 'vvv', 'move', '1', [1], 'unsafe'],
   ['never removes itself', 'vvv', 'remove', '0', [1, 2], 'transfer'],
   ['never removes the last voter', 'vs', 'remove', '0', [1], 'invalid'],
-])('a leader %s', (_, roles, action, target, idsInStep, expected) => {
-  const initial = initialMembersOf([...roles].map((_, id) => memberAt(id, `h${id}:9000`)));
+])('a leader %s', (_, roles, action, target, inSyncIds, expected) => {
+  const initial = initialMembersOf([...roles].map((_, id) => memberFromAddress(id, `h${id}:9000`)));
   const members = initial.members.map((each) => ({
     ...each,
     role: MEMBER_ROLES.find(([letter]) => letter === roles[each.id]) ?? each.role,
   }));
   const request = { action, target, address: 'x:9000' } as MemberRequest;
-  const plan = planChange({ ...initial, members, nextMemberId: 7 }, request, { leaderId: 0, idsInStep });
+  const plan = planChange({ ...initial, members, nextMemberId: 7 }, request, { leaderId: 0, inSyncIds });
   const next = plan.type === 'change' ? plan.configuration : undefined;
   const listed = next?.members.map(({ id, role }) => `${role[0]}${id}`).join(' ');
   expect(next === undefined ? plan.type : `${listed}, next ${next.nextMemberId}`).toBe(expected);

@@ -9,10 +9,15 @@ import {
   type ClusterMember,
   endpointProblem,
   formatEndpoints,
-  memberAt,
-  memberWith,
+  memberFromAddress,
+  memberFromEndpoints,
 } from '../../config/cluster-members.ts';
-import { type ListedMember, type MemberConfiguration, memberLike, withMove } from '../../consensus/addresses.ts';
+import {
+  findByEndpoint,
+  type ListedMember,
+  type MemberConfiguration,
+  withNewAddress,
+} from '../../consensus/addresses.ts';
 import { type MemberRole, votersOf } from '../../consensus/configuration.ts';
 import type { MemberRequest } from '../../protocol/member-request.ts';
 
@@ -28,7 +33,7 @@ const MAX_LIST_LENGTH = 1000;
 export interface LeaderInfo {
   readonly leaderId: number;
   /** The other members that the leader hears, and that have caught up. */
-  readonly idsInStep: readonly number[];
+  readonly inSyncIds: readonly number[];
 }
 
 export type ChangePlan = { readonly text: string } & (
@@ -44,7 +49,7 @@ export type ChangePlan = { readonly text: string } & (
 export function planChange(current: MemberConfiguration, request: MemberRequest, info: LeaderInfo): ChangePlan {
   try {
     const plan = planGoal(current, request, info);
-    return plan.type === 'change' ? (objection(current, plan.configuration, info) ?? plan) : plan;
+    return plan.type === 'change' ? (checkSafety(current, plan.configuration, info) ?? plan) : plan;
   } catch (error) {
     if (isAeronError(error, 'CONFIGURATION')) {
       return { type: 'invalid', text: error.message };
@@ -67,13 +72,13 @@ function planGoal(
   if (action === 'add' || action === 'addStandby') {
     return planAddition(current, target, action === 'add' ? 'learner' : 'standby');
   }
-  const moved = action === 'move' ? memberAt(0, address) : undefined;
+  const moved = action === 'move' ? memberFromAddress(0, address) : undefined;
   // After a move, no member has the old address. So a repeated request finds the member by its new address.
   const member =
-    findMember(current, target) ?? (isId(target) ? undefined : moved && memberLike(current.members, moved));
+    findMember(current, target) ?? (isId(target) ? undefined : moved && findByEndpoint(current.members, moved));
   if (member === undefined) {
     const wasMember = isId(target) && Number(target) < current.nextMemberId;
-    const known = current.members.map((each) => `${each.id}=${addressOf(memberWith(each))}`).join(' ');
+    const known = current.members.map((each) => `${each.id}=${addressOf(memberFromEndpoints(each))}`).join(' ');
     const text = `the cluster has no such member: ${isId(target) ? 'memberId' : 'address'}=${target}`;
     return wasMember && action === 'remove'
       ? { type: 'done', text: `member ${target} was removed` }
@@ -96,7 +101,7 @@ function planGoal(
   if (member.role === 'voter') {
     return done(member);
   }
-  if (!info.idsInStep.includes(id)) {
+  if (!info.inSyncIds.includes(id)) {
     return { type: 'unsafe', text: `a member votes only when it runs and has caught up: memberId=${id}` };
   }
   const members = current.members.map((each) => (each === member ? { ...each, role: 'voter' as const } : each));
@@ -114,20 +119,24 @@ function planMove(
   }
   // A move must change the consensus endpoint. Otherwise the member would keep running, announce its own endpoints
   // again, and so undo the change.
-  if (memberLike([member], moved) !== undefined) {
+  if (findByEndpoint([member], moved) !== undefined) {
     const details = `memberId=${member.id} endpoint=${moved.consensusEndpoint}`;
     return {
       type: 'invalid',
       text: `the member keeps its consensus endpoint: ${details}. Restart it with its new endpoints instead`,
     };
   }
-  return { type: 'change', configuration: withMove(current, moved), text: `moves member ${member.id} to ${address}` };
+  return {
+    type: 'change',
+    configuration: withNewAddress(current, moved),
+    text: `moves member ${member.id} to ${address}`,
+  };
 }
 
 function planAddition(current: MemberConfiguration, address: string, role: MemberRole): ChangePlan {
   const id = current.nextMemberId;
-  const added = memberAt(id, address);
-  const known = memberLike(current.members, added);
+  const added = memberFromAddress(id, address);
+  const known = findByEndpoint(current.members, added);
   if (known !== undefined && role === 'standby' && known.role !== role) {
     const details = `memberId=${known.id} role=${known.role}`;
     return { type: 'invalid', text: `the member at this address is no standby: ${details}. Remove it first` };
@@ -140,15 +149,23 @@ function planAddition(current: MemberConfiguration, address: string, role: Membe
   return { type: 'change', configuration: { ...current, nextMemberId: id + 1, members }, text };
 }
 
-function objection(current: MemberConfiguration, next: MemberConfiguration, info: LeaderInfo): ChangePlan | undefined {
-  const { leaderId, idsInStep } = info;
-  const staysPut = (id: number): boolean =>
+function checkSafety(
+  current: MemberConfiguration,
+  next: MemberConfiguration,
+  info: LeaderInfo,
+): ChangePlan | undefined {
+  const { leaderId, inSyncIds } = info;
+  const keepsAddress = (id: number): boolean =>
     next.members.some(
       (each) => each.id === id && current.members.some((old) => old.id === id && old.endpoints === each.endpoints),
     );
-  const changed = next.members.find(({ id }) => !staysPut(id));
+  const changed = next.members.find(({ id }) => !keepsAddress(id));
   const problem =
-    changed && addressProblem(memberWith(changed), next.members.filter((each) => each !== changed).map(memberWith));
+    changed &&
+    addressProblem(
+      memberFromEndpoints(changed),
+      next.members.filter((each) => each !== changed).map(memberFromEndpoints),
+    );
   if (problem !== undefined) {
     return { type: 'invalid', text: problem };
   }
@@ -162,7 +179,7 @@ function objection(current: MemberConfiguration, next: MemberConfiguration, info
     return { type: 'invalid', text: `the last voter can't be removed: memberId=${leaderId}` };
   }
   // A moved member does not count as ready, because it ends and stays down until it is started at its new address.
-  const readyIds = ids.filter((id) => (id === leaderId || idsInStep.includes(id)) && staysPut(id));
+  const readyIds = ids.filter((id) => (id === leaderId || inSyncIds.includes(id)) && keepsAddress(id));
   if (readyIds.length < quorum) {
     const counts = `voterIds=${ids} readyIds=${readyIds} quorum=${quorum}`;
     return {
@@ -170,7 +187,9 @@ function objection(current: MemberConfiguration, next: MemberConfiguration, info
       text: `the change would cost the quorum: ${counts}. Start the other voters, or remove them first`,
     };
   }
-  return staysPut(leaderId) ? undefined : { type: 'transfer', text: `member ${leaderId} transfers leadership first` };
+  return keepsAddress(leaderId)
+    ? undefined
+    : { type: 'transfer', text: `member ${leaderId} transfers leadership first` };
 }
 
 /**
@@ -203,7 +222,7 @@ function addressProblem(member: ClusterMember, others: readonly ClusterMember[])
 }
 
 function done(member: ListedMember): ChangePlan {
-  const text = `member ${member.id} is a ${member.role}: address=${addressOf(memberWith(member))}`;
+  const text = `member ${member.id} is a ${member.role}: address=${addressOf(memberFromEndpoints(member))}`;
   return { type: 'done', text, memberId: member.id };
 }
 
@@ -217,6 +236,7 @@ export function findMember({ members }: MemberConfiguration, target: string): Li
     return members.find(({ id }) => id === Number(target));
   }
   return (
-    members.find((each) => memberWith(each).ingressEndpoint === target) ?? memberLike(members, memberAt(0, target))
+    members.find((each) => memberFromEndpoints(each).ingressEndpoint === target) ??
+    findByEndpoint(members, memberFromAddress(0, target))
   );
 }

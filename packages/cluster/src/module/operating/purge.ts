@@ -57,15 +57,15 @@ export function* purge(
   assert(log !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
-  const reports = yield* recoveryProbe.ask(membership.others.map(({ id }) => id));
+  const reports = yield* recoveryProbe.queryMembers(membership.others.map(({ id }) => id));
   // A Java member does not answer the recovery probe, and can't install a snapshot. So a mixed cluster keeps its whole
   // log while a voter is silent.
   const isMixed =
     hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION || reports.some((each) => each.hasJavaPeer);
-  const silentIds = membership.voters.otherIds.filter(
+  const unreachableIds = membership.voters.otherIds.filter(
     (id) => !reports.some((each) => each.memberId === id && each.diskId !== 0),
   );
-  const keepsLog = (isMixed || !config.rejoinEnabled) && silentIds.length > 0;
+  const keepsLog = (isMixed || !config.rejoinEnabled) && unreachableIds.length > 0;
   // A member that is below its disk reserve keeps no extra log for members that can install a snapshot instead.
   const awaited = isMixed || !config.rejoinEnabled || dependencies.counters.diskLevel.get() === DISK_OK ? reports : [];
   const needed = keepsLog ? 'all' : Math.min(...awaited.map(({ logPosition }) => logPosition));
@@ -92,7 +92,7 @@ export function* purge(
     deletedLogBytes: newStartPosition - log.startPosition,
     logStartPosition: newStartPosition,
     awaitedMemberIds: keepsLog
-      ? silentIds
+      ? unreachableIds
       : awaited.filter(({ logPosition }) => logPosition < wanted).map(({ memberId }) => memberId),
   };
 }

@@ -21,7 +21,10 @@ function snapshotCountFor(memberId: number): number {
     trySnapshot: () => ++count > 0,
   });
   for (let step = 0; step < 10; step++) {
-    reserve.onDiskQuery({ type: 'DiskQuery', correlationId: step, memberId, isStorageLow: step % 2 === 0 }, step * 1e8);
+    reserve.onLogStateQuery(
+      { type: 'LogStateQuery', correlationId: step, memberId, isStorageLow: step % 2 === 0 },
+      step * 1e8,
+    );
     reserve.poll(step * 1e8);
   }
   return count;

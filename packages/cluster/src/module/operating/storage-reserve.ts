@@ -5,7 +5,7 @@
  * continues to run the calls that need no space. Any other service gets no messages meanwhile. See
  * docs/internals/recovery.md#low-disks.
  */
-import { AeronError, OpenProblems, withFields } from '@aeron/core/internal';
+import { ActiveProblems, AeronError, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import {
   DISK_LEVEL_TIMER_IDS,
@@ -14,11 +14,11 @@ import {
   type DiskLevel,
   diskLevelOf,
   type MemberDisk,
-  majorityLevelOf,
+  majorityDiskLevel,
 } from '../../consensus/disk-levels.ts';
-import type { DiskQuery } from '../../consensus/messages.ts';
+import type { LogStateQuery } from '../../consensus/messages.ts';
 import { CONSENSUS_SUBJECT, LOW_MEMBERS_MARK } from '../../status/readiness.ts';
-import { usableBytesOf } from '../base/module-dependencies.ts';
+import { usableDiskBytes } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 
 const CHECK_INTERVAL_NS = 100e6;
@@ -38,7 +38,7 @@ const LEADER_FRACTION = 3 / 4;
  * How long a member's report of a low disk stays valid. A member that has no room for the log repeats its report before
  * this time is over.
  */
-const REPORT_LIFE_NS = 5e9;
+const REPORT_TTL_NS = 5e9;
 /**
  * While the disks are low, the leader takes a snapshot whenever the log has grown by this fraction of the disk reserve.
  * The snapshot allows that log to be purged.
@@ -75,7 +75,7 @@ export class StorageReserve {
   readonly #label: string;
   /** When each member has last said in a recovery probe that it lacks room. */
   readonly #reportedNsById = new Map<number, number>();
-  readonly #problems = new OpenProblems<'member' | 'cluster'>();
+  readonly #problems = new ActiveProblems<'member' | 'cluster'>();
   #usableBytes = Number.POSITIVE_INFINITY;
   #loggedLevel: DiskLevel = DISK_OK;
   #checkAtNs = Number.NEGATIVE_INFINITY;
@@ -98,7 +98,7 @@ export class StorageReserve {
     if (this.#parts.view.isAppending) {
       this.decide(nowNs);
     }
-    this.#askForSnapshot(nowNs);
+    this.#requestSnapshot(nowNs);
     this.#checkAtNs = nowNs + (this.isNear ? NEAR_CHECK_INTERVAL_NS : CHECK_INTERVAL_NS);
   }
 
@@ -114,7 +114,7 @@ export class StorageReserve {
    * Notes whether the sender of a recovery probe lacks disk space. Only voters count: a standby may have the key of a
    * replica, and such a key must not be able to make all members take snapshots.
    */
-  onDiskQuery({ memberId, isStorageLow }: DiskQuery, nowNs: number): void {
+  onLogStateQuery({ memberId, isStorageLow }: LogStateQuery, nowNs: number): void {
     const isLow = isStorageLow && this.#parts.view.voters.ids.includes(memberId);
     this.#reportedNsById.set(memberId, isLow ? nowNs : Number.NEGATIVE_INFINITY);
   }
@@ -139,15 +139,15 @@ export class StorageReserve {
     const { config, readiness, membership } = this.#dependencies;
     const { admission, view } = this.#parts;
     const disks = [{ memberId: membership.memberId, level: this.ownLevel }, ...view.followerDisks];
-    const isOwnUrgent = this.#usableBytes < LEADER_FRACTION * config.storageReserveBytes;
-    const ofMajority = majorityLevelOf(disks, view.voters.quorum) ?? Math.max(this.clusterLevel, this.ownLevel);
-    const level = Math.max(ofMajority, isOwnUrgent ? this.ownLevel : DISK_OK) as DiskLevel;
-    const isShut = level !== DISK_OK && !admission.validatesCalls();
-    this.#announce(level, this.#lowIdsOf(disks, nowNs), isShut);
-    this.isUndecided = !this.#tryLog(isShut ? DISK_OK : level);
-    this.isClosed = isShut || this.isUndecided;
+    const isLocalCritical = this.#usableBytes < LEADER_FRACTION * config.storageReserveBytes;
+    const majorityLevel = majorityDiskLevel(disks, view.voters.quorum) ?? Math.max(this.clusterLevel, this.ownLevel);
+    const level = Math.max(majorityLevel, isLocalCritical ? this.ownLevel : DISK_OK) as DiskLevel;
+    const isIngressClosed = level !== DISK_OK && !admission.validatesCalls();
+    this.#announce(level, this.#lowIdsOf(disks, nowNs), isIngressClosed);
+    this.isUndecided = !this.#tryLog(isIngressClosed ? DISK_OK : level);
+    this.isClosed = isIngressClosed || this.isUndecided;
     admission.isDiskFull = this.#loggedLevel !== DISK_OK;
-    if (isShut) {
+    if (isIngressClosed) {
       const problem = 'the cluster takes no messages while members have less free disk space than';
       readiness.report(
         SUBJECT,
@@ -161,7 +161,7 @@ export class StorageReserve {
 
   #measure(): void {
     const { config, counters, onError, logger, membership } = this.#dependencies;
-    const usableBytes = usableBytesOf(this.#dependencies);
+    const usableBytes = usableDiskBytes(this.#dependencies);
     const level = diskLevelOf(usableBytes, config.storageReserveBytes, this.ownLevel);
     const isNear = usableBytes < WARNING_FACTOR * config.storageReserveBytes;
     if (level > this.ownLevel || (isNear && !this.isNear)) {
@@ -193,7 +193,7 @@ export class StorageReserve {
   #lowIdsOf(disks: readonly MemberDisk[], nowNs: number): number[] {
     const ids = disks.filter(({ level }) => level !== DISK_OK).map(({ memberId }) => memberId);
     for (const [id, reportedNs] of this.#reportedNsById) {
-      if (nowNs > reportedNs + REPORT_LIFE_NS || disks.some(({ memberId }) => memberId === id)) {
+      if (nowNs > reportedNs + REPORT_TTL_NS || disks.some(({ memberId }) => memberId === id)) {
         this.#reportedNsById.delete(id);
       } else {
         ids.push(id);
@@ -202,12 +202,14 @@ export class StorageReserve {
     return ids.sort((a, b) => a - b);
   }
 
-  #announce(level: DiskLevel, lowIds: readonly number[], isShut: boolean): void {
+  #announce(level: DiskLevel, lowIds: readonly number[], isIngressClosed: boolean): void {
     const { logger, onError } = this.#dependencies;
     if (level > this.clusterLevel) {
       const typedEffect = level === DISK_LOW ? 'refuses commands that need space' : 'can only read and delete';
-      const problem = `the disks are low, so the cluster ${isShut ? 'takes no messages' : typedEffect}`;
-      const advice = isShut ? 'Give these members more space' : 'Delete data, or give these members more space';
+      const problem = `the disks are low, so the cluster ${isIngressClosed ? 'takes no messages' : typedEffect}`;
+      const advice = isIngressClosed
+        ? 'Give these members more space'
+        : 'Delete data, or give these members more space';
       onError(new AeronError('STORAGE_SPACE', withFields`${problem}: memberIds=${lowIds}. ${advice}`));
       this.#problems.begin('cluster', logger, 'STORAGE_SPACE');
     } else if (level === DISK_OK && this.clusterLevel !== DISK_OK) {
@@ -239,7 +241,7 @@ export class StorageReserve {
   }
 
   /** Asks for a snapshot if disk space is short, because retention can delete only the log before a snapshot. */
-  #askForSnapshot(nowNs: number): void {
+  #requestSnapshot(nowNs: number): void {
     const { config } = this.#dependencies;
     const { trySnapshot, view } = this.#parts;
     const { logPosition, timeNs, waitNs } = this.#lastSnapshot;

@@ -6,7 +6,7 @@ import { declaredVersions } from '../../config/snapshot-versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID, type RecordingLogEntry } from '../../files/recording-log-entry.ts';
-import { copyOf } from '../../protocol/copy-of.ts';
+import { cloneMessage } from '../../protocol/clone-message.ts';
 import { makeDurable, makeSnapshotDurable, purgeRecording } from '../../recordings/archive-calls.ts';
 import {
   type NewSnapshot,
@@ -21,8 +21,8 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { ServiceAcks } from '../base/service-acks.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import { moduleEntries } from '../log/module-snapshot.ts';
+import type { ServiceMonitor } from '../log/service-monitor.ts';
 import { repairServiceMessages } from '../log/service-requests.ts';
-import type { ServiceWatch } from '../log/service-watch.ts';
 import type { DivergenceGuard } from './divergence-guard.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
@@ -60,7 +60,7 @@ export function freezeSnapshotSet(
   const { termBaseLogPosition } = term;
   const place = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
   const entries = moduleEntries(parts.state, leadershipTermId, logPosition);
-  const body = Array.from(extension?.takeSnapshot() ?? [], (message) => copyOf(message));
+  const body = Array.from(extension?.takeSnapshot() ?? [], (message) => cloneMessage(message));
   const snapshot: NewSnapshot = {
     owner: 'module',
     channel: config.snapshotChannel,
@@ -71,7 +71,7 @@ export function freezeSnapshotSet(
     timeUnit: config.timeUnit,
     entries,
     bodyLengths: {
-      longestLength: body.reduce((longest, { length }) => Math.max(longest, length), 0),
+      largestLength: body.reduce((longest, { length }) => Math.max(longest, length), 0),
       totalLength: body.reduce((total, { length }) => total + length, 0),
     },
     *writeBody(writer) {
@@ -153,7 +153,7 @@ export class SnapshotSchedule {
   #checkAtNs = Number.NEGATIVE_INFINITY;
   #storingSinceNs: number | undefined;
   /** A slow disk rests for as long as it has stored the last snapshot, before the replay time asks for another. */
-  #restUntilNs = Number.NEGATIVE_INFINITY;
+  #cooldownUntilNs = Number.NEGATIVE_INFINITY;
   /** The position and time of the last attempt, so that a failed snapshot is retried only after another full period. */
   #lastAttempt = { logPosition: 0, timestamp: 0 };
 
@@ -164,17 +164,17 @@ export class SnapshotSchedule {
     this.#trySnapshot = trySnapshot;
   }
 
-  poll(nowNs: number, services: ServiceWatch, isStoring: boolean): void {
+  poll(nowNs: number, services: ServiceMonitor, isStoring: boolean): void {
     if (isStoring) {
       this.#storingSinceNs ??= nowNs;
-      this.#restUntilNs = nowNs + (nowNs - this.#storingSinceNs);
+      this.#cooldownUntilNs = nowNs + (nowNs - this.#storingSinceNs);
     } else {
       this.#storingSinceNs = undefined;
     }
     const { clusterClock, config, recordingLog } = this.#dependencies;
     const { snapshotLogBytes, snapshotIntervalNs, snapshotReplayTimeNs } = config;
-    const isOff = snapshotLogBytes === 0 && snapshotIntervalNs === 0 && snapshotReplayTimeNs === 0;
-    if (isOff || nowNs < this.#checkAtNs || !this.#view.isAppending) {
+    const isDisabled = snapshotLogBytes === 0 && snapshotIntervalNs === 0 && snapshotReplayTimeNs === 0;
+    if (isDisabled || nowNs < this.#checkAtNs || !this.#view.isAppending) {
       return;
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
@@ -188,7 +188,7 @@ export class SnapshotSchedule {
     const worthwhileNs = REPLAY_TIME_PER_SNAPSHOT_TIME * services.totalNs('CONTAINER_SNAPSHOT_TIME');
     const isCostly =
       snapshotReplayTimeNs > 0 &&
-      nowNs > this.#restUntilNs &&
+      nowNs > this.#cooldownUntilNs &&
       services.totalNs('CONTAINER_REPLAY_TIME') >= Math.max(snapshotReplayTimeNs, worthwhileNs);
     if ((isLong || ((isOld || isCostly) && length > 0)) && this.#trySnapshot()) {
       this.#lastAttempt = now;

@@ -8,30 +8,30 @@
  * has newer information.
  */
 import { AeronError, AgentTerminationError, withFields } from '@aeron/core/internal';
-import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
-import { type MemberConfiguration, memberLike, withMove } from '../../consensus/addresses.ts';
+import { addressOf, type ClusterMember, memberFromEndpoints } from '../../config/cluster-members.ts';
+import { findByEndpoint, type MemberConfiguration, withNewAddress } from '../../consensus/addresses.ts';
 import { chooseConfiguration } from '../../consensus/choose-configuration.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { awaitsIncarnation } from '../../consensus/plan-start.ts';
-import { REMEDIES, type Refusal, refusalError, refuse } from '../../consensus/refusals.ts';
+import { FIXES, type Rejection, reject, startRejectionError } from '../../consensus/start-rejections.ts';
 import { markRemoved } from '../../files/removal-marker.ts';
-import { configurationMessage, configurationOf, senderOf } from '../../protocol/configuration-message.ts';
+import { configurationMessage, decodeConfiguration, senderOf } from '../../protocol/configuration-message.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { ConfigurationMessage, Origin } from './member-inbox.ts';
 import type { MemberLinks } from './member-links.ts';
-import { versionOf } from './peer-gate.ts';
+import { configurationHashes } from './peer-gate.ts';
 
-const REPEAT_INTERVAL_NS = 250_000_000;
+const RETRY_INTERVAL_NS = 250_000_000;
 /**
  * The shortest time between two answers to one member. The limit is needed because messages that show a different
  * configuration come in bursts.
  */
 const MIN_INTERVAL_NS = 20_000_000;
 /** A member that must end waits this long, so that it can answer the tool that has asked for the change. */
-const END_DELAY_NS = 200_000_000;
+const STOP_DELAY_NS = 200_000_000;
 /** A member that has moved warns if it has reached no other member after this time. */
 const NOTICE_DELAY_NS = 5e9;
 const MOVED_SUBJECT = 'moved';
@@ -48,7 +48,7 @@ export interface ConfigurationOwner {
   lostIds(): readonly number[];
 }
 
-interface Ending {
+interface PendingStop {
   readonly reason: string;
   readonly configuration: MemberConfiguration;
   /** True if the operator has asked for this end, so that it is not a failure. False for a refusal to start. */
@@ -62,19 +62,19 @@ interface Ending {
  */
 export class ExchangeState {
   /** Set when the cluster has removed this member, or has moved it to another address. */
-  ending: Ending | undefined;
+  pendingStop: PendingStop | undefined;
   /** Set when the log of this member has turned out to differ from that of the cluster. */
   fork: { readonly configuration: MemberConfiguration; readonly repairCause: RepairCause } | undefined;
   /** When the configuration was last sent to each member. */
   readonly sentAtNs = new Map<number, number>();
-  repeatAtNs: number;
+  retryAtNs: number;
   /** Whether the member has been in a term since its start. */
   hasServed = false;
   /** The time at which a moved member warns that it reaches no other member. Infinity once it has heard from one. */
   noticeAtNs: number;
 
   constructor(nowNs: number) {
-    this.repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
+    this.retryAtNs = nowNs + RETRY_INTERVAL_NS;
     this.noticeAtNs = nowNs + NOTICE_DELAY_NS;
   }
 }
@@ -101,8 +101,8 @@ export class ConfigurationExchange {
   }
 
   /** See `ExchangeState.ending`. */
-  get ending(): Ending | undefined {
-    return this.#state.ending;
+  get pendingStop(): PendingStop | undefined {
+    return this.#state.pendingStop;
   }
 
   /** Call it every few milliseconds. @throws AgentTerminationError if the member must end or restart. */
@@ -111,8 +111,8 @@ export class ConfigurationExchange {
       this.#dependencies.memberFiles.change(this.#state.fork);
       throw restartRequest(this.#state.fork.repairCause.reason);
     }
-    if (this.#state.ending !== undefined && nowNs >= this.#state.ending.atNs) {
-      const { isExpected, reason } = this.#state.ending;
+    if (this.#state.pendingStop !== undefined && nowNs >= this.#state.pendingStop.atNs) {
+      const { isExpected, reason } = this.#state.pendingStop;
       if (isExpected) {
         this.#dependencies.logger.log('STOPPING', reason);
       }
@@ -122,14 +122,14 @@ export class ConfigurationExchange {
       this.#state.hasServed = true;
       this.#dependencies.readiness.clear(MOVED_SUBJECT);
     }
-    if (nowNs >= this.#state.repeatAtNs) {
-      this.#state.repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
+    if (nowNs >= this.#state.retryAtNs) {
+      this.#state.retryAtNs = nowNs + RETRY_INTERVAL_NS;
       const ids = this.#owner.lostIds();
       for (const id of ids) {
         this.sendTo(id);
       }
       if (ids.length > 0 && !this.#owner.isCommitted()) {
-        this.#callNamedMembers(nowNs);
+        this.#notifyConfiguredMembers(nowNs);
       }
     }
   }
@@ -147,17 +147,24 @@ export class ConfigurationExchange {
   /** @throws AeronError INVALID_MESSAGE. */
   onMessage(message: ConfigurationMessage, { hasIncarnation, identity }: Origin): void {
     const { config, memberFiles, membership } = this.#dependencies;
-    const heard = configurationOf(message);
+    const heard = decodeConfiguration(message);
     // A restored member keeps the configuration that the operator's command has given it, until it has an incarnation
     // id.
-    if (awaitsIncarnation(memberFiles.record) || this.#state.ending !== undefined || this.#state.fork !== undefined) {
+    if (
+      awaitsIncarnation(memberFiles.record) ||
+      this.#state.pendingStop !== undefined ||
+      this.#state.fork !== undefined
+    ) {
       return;
     }
     // A replica may learn the configuration, but not change it. A replica can claim any address as its own, so an
     // answer to an unknown address is sent in a way that only the replica's key can read.
     if (identity.startsWith('replica:')) {
-      if (!message.isAnswer && versionOf(heard).join() !== versionOf(membership.configuration).join()) {
-        this.#answer(senderOf(message), identity);
+      if (
+        !message.isResponse &&
+        configurationHashes(heard).join() !== configurationHashes(membership.configuration).join()
+      ) {
+        this.#respond(senderOf(message), identity);
       }
       return;
     }
@@ -166,7 +173,7 @@ export class ConfigurationExchange {
     const sender = senderOf(message);
     if (
       memberFiles.record.incarnationId === undefined &&
-      memberLike(membership.configuration.members, sender) === undefined
+      findByEndpoint(membership.configuration.members, sender) === undefined
     ) {
       return;
     }
@@ -174,17 +181,17 @@ export class ConfigurationExchange {
     this.#dependencies.readiness.clear(MOVED_SUBJECT);
     const committedTermId = this.#committedTermId();
     const isAt = (endpoints: string): boolean =>
-      memberWith({ id: membership.memberId, endpoints }).consensusEndpoint === config.member.consensusEndpoint;
-    const isProven = hasIncarnation || (memberFiles.record.incarnationId ?? NO_INCARNATION) === NO_INCARNATION;
+      memberFromEndpoints({ id: membership.memberId, endpoints }).consensusEndpoint === config.member.consensusEndpoint;
+    const isVerified = hasIncarnation || (memberFiles.record.incarnationId ?? NO_INCARNATION) === NO_INCARNATION;
     const { action, configuration: next } = chooseConfiguration(
       { memberId: membership.memberId, configuration: membership.configuration, committedTermId, isAt },
-      { senderId: message.memberId, configuration: heard, isCommitted: message.isCommitted, isProven },
+      { senderId: message.memberId, configuration: heard, isCommitted: message.isCommitted, isVerified },
     );
     if (action === 'removed' || action === 'moved') {
       this.#end(next);
       return;
     }
-    const configuration = withMove(next, config.member);
+    const configuration = withNewAddress(next, config.member);
     if (action === 'fork') {
       const details = `leadershipTermId=${committedTermId} changeTermId=${heard.changeTermId}`;
       const reason = `its directory has gone back to before a change of the members: ${details}`;
@@ -194,8 +201,11 @@ export class ConfigurationExchange {
     } else {
       membership.store(configuration);
     }
-    if (!message.isAnswer && versionOf(heard).join() !== versionOf(membership.configuration).join()) {
-      this.#answer(sender);
+    if (
+      !message.isResponse &&
+      configurationHashes(heard).join() !== configurationHashes(membership.configuration).join()
+    ) {
+      this.#respond(sender);
     }
   }
 
@@ -203,13 +213,13 @@ export class ConfigurationExchange {
    * Sends this member's configuration as an answer. It goes to the address that the sender names, because a removed or
    * moved member must get it too.
    */
-  #answer(sender: ClusterMember, owner?: Origin['identity']): void {
+  #respond(sender: ClusterMember, owner?: Origin['identity']): void {
     const { configuration } = this.#dependencies.membership;
     const senderId = sender.id;
-    if (memberLike(configuration.members, sender)?.id === senderId) {
+    if (findByEndpoint(configuration.members, sender)?.id === senderId) {
       this.#links.send(senderId, this.#message(true));
     } else if (this.#owner.isCommitted() || configuration.members.some(({ id }) => id === senderId)) {
-      this.#links.sendToStranger(sender.consensusEndpoint, this.#message(true), owner);
+      this.#links.sendToUnknownPeer(sender.consensusEndpoint, this.#message(true), owner);
     }
   }
 
@@ -217,18 +227,18 @@ export class ConfigurationExchange {
    * If this member has moved, sends the configuration to the addresses that are in its settings but not in the
    * configuration. If all members have moved at once, only their settings say where the other members are.
    */
-  #callNamedMembers(nowNs: number): void {
+  #notifyConfiguredMembers(nowNs: number): void {
     const { config, onError, membership, readiness } = this.#dependencies;
     const { members } = membership.configuration;
     if (members.some(({ id, moveCount }) => id === membership.memberId && moveCount > 0)) {
-      for (const named of config.members.filter((each) => memberLike(members, each) === undefined)) {
-        this.#links.sendToStranger(named.consensusEndpoint, this.#message(false));
+      for (const named of config.members.filter((each) => findByEndpoint(members, each) === undefined)) {
+        this.#links.sendToUnknownPeer(named.consensusEndpoint, this.#message(false));
       }
       if (nowNs >= this.#state.noticeAtNs && !this.#state.hasServed) {
         this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
         const problem = withFields`this member has moved, and reaches no other: addresses=${membership.others.map(addressOf).join(' ')}`;
-        readiness.report(MOVED_SUBJECT, 'MOVED_MEMBER_ALONE', problem);
-        onError(new AeronError('MOVED_MEMBER_ALONE', withFields`${problem}. ${REMEDIES.NAME_PEERS}`));
+        readiness.report(MOVED_SUBJECT, 'MOVED_MEMBER_ISOLATED', problem);
+        onError(new AeronError('MOVED_MEMBER_ISOLATED', withFields`${problem}. ${FIXES.LIST_NEW_ADDRESSES}`));
       }
     }
   }
@@ -250,31 +260,31 @@ export class ConfigurationExchange {
     const { config, memberFiles, platform, membership } = this.#dependencies;
     const { memberId } = membership;
     const own = members.find(({ id }) => id === memberId);
-    const address = own && addressOf(memberWith(own));
-    let cause: string | Refusal;
+    const address = own && addressOf(memberFromEndpoints(own));
+    let cause: string | Rejection;
     if (memberFiles.record.incarnationId === undefined && config.join.length === 0) {
       // The member knows its id only from its own settings, and the cluster may have given that id to another member.
       // So the member refuses to start, but does not mark itself as removed.
-      const listedId = memberLike(members, config.member)?.id ?? 'none';
-      cause = refuse(
+      const listedId = findByEndpoint(members, config.member)?.id ?? 'none';
+      cause = reject(
         'NOT_LISTED',
         `address=${addressOf(config.member)} memberId=${memberId} listedMemberId=${listedId}`,
       );
     } else if (address === undefined) {
-      cause = `member ${memberId} ends, because it was removed from the cluster. ${REMEDIES.JOIN}`;
+      cause = `member ${memberId} ends, because it was removed from the cluster. ${FIXES.JOIN}`;
       markRemoved(platform.files, config.clusterDirectoryName, cause);
     } else if (this.#state.hasServed) {
-      cause = `member ${memberId} ends, because it has another address in the cluster: address=${address}. ${REMEDIES.OWN_ADDRESS}`;
+      cause = `member ${memberId} ends, because it has another address in the cluster: address=${address}. ${FIXES.OWN_ADDRESS}`;
     } else {
-      cause = refuse('MOVED', `memberId=${memberId} address=${address} ownAddress=${addressOf(config.member)}`);
+      cause = reject('MOVED', `memberId=${memberId} address=${address} ownAddress=${addressOf(config.member)}`);
     }
-    const reason = typeof cause === 'string' ? cause : refusalError(cause, config.clusterDirectoryName).message;
-    const atNs = platform.clock.nanoTime() + END_DELAY_NS;
-    this.#state.ending = { reason, configuration, isExpected: reason === cause, atNs };
+    const reason = typeof cause === 'string' ? cause : startRejectionError(cause, config.clusterDirectoryName).message;
+    const atNs = platform.clock.nanoTime() + STOP_DELAY_NS;
+    this.#state.pendingStop = { reason, configuration, isExpected: reason === cause, atNs };
   }
 
-  #message(isAnswer: boolean): ConfigurationMessage {
-    const fields = configurationMessage(this.#dependencies.membership, this.#owner.isCommitted(), isAnswer);
+  #message(isResponse: boolean): ConfigurationMessage {
+    const fields = configurationMessage(this.#dependencies.membership, this.#owner.isCommitted(), isResponse);
     return { ...fields, type: 'MemberConfiguration' };
   }
 }

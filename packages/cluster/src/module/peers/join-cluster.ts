@@ -17,17 +17,17 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { addressOf, formatEndpoints } from '../../config/cluster-members.ts';
-import { memberLike, type StoredMembership, withMove } from '../../consensus/addresses.ts';
-import { REMEDIES } from '../../consensus/refusals.ts';
+import { findByEndpoint, type StoredMembership, withNewAddress } from '../../consensus/addresses.ts';
+import { FIXES } from '../../consensus/start-rejections.ts';
 import { withSecurity } from '../../protocol/client-security.ts';
-import { configurationOf, senderOf } from '../../protocol/configuration-message.ts';
+import { decodeConfiguration, senderOf } from '../../protocol/configuration-message.ts';
 import { MessageWriter } from '../../protocol/message-writer.ts';
 import type { ConsensusModulePlan } from '../base/consensus-module-options.ts';
 import { RetriedPublication } from './member-links.ts';
 import { ClusterTrailer, hasTrailer, OTHER_CONFIGURATION } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
-const REPEAT_INTERVAL_NS = 100_000_000;
+const RETRY_INTERVAL_NS = 100_000_000;
 const NOTICE_DELAY_NS = 5e9;
 
 interface JoinDependencies {
@@ -63,9 +63,9 @@ export async function joinCluster(
     );
   });
   const joinId = platform.host.randomInt32() >>> 1;
-  const readAnswer = answerReader(plan, dependencies, joinId);
-  let repeatAtNs = platform.clock.nanoTime();
-  let noticeAtNs = repeatAtNs + NOTICE_DELAY_NS;
+  const readResponse = responseReader(plan, dependencies, joinId);
+  let retryAtNs = platform.clock.nanoTime();
+  let noticeAtNs = retryAtNs + NOTICE_DELAY_NS;
   const step = (): StoredMembership | undefined => {
     const nowNs = platform.clock.nanoTime();
     if (aeron.isClosed) {
@@ -74,8 +74,8 @@ export async function joinCluster(
         withFields`this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`,
       );
     }
-    if (nowNs >= repeatAtNs) {
-      repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
+    if (nowNs >= retryAtNs) {
+      retryAtNs = nowNs + RETRY_INTERVAL_NS;
       markFile.updateActivity(platform.clock.epochMs());
       for (const each of publications) {
         each.poll(nowNs);
@@ -100,7 +100,7 @@ export async function joinCluster(
         withFields`the new member waits for the cluster: join=${config.join} address=${addressOf(config.member)}. ${needs}`,
       );
     }
-    return readAnswer();
+    return readResponse();
   };
   try {
     return await pollUntil(aeron, { platform, agentInvoker: undefined }, step, signal);
@@ -112,36 +112,36 @@ export async function joinCluster(
 }
 
 /** @returns a function that reads the consensus channel, and that throws if the cluster has refused. */
-function answerReader(
+function responseReader(
   { config, platform, policy }: ConsensusModulePlan,
   { consensusSubscription, onError }: JoinDependencies,
   joinId: number,
 ) {
   let membership: StoredMembership | undefined;
-  let refusal: MessageText | undefined;
-  let strangerNoticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
+  let rejection: MessageText | undefined;
+  let foreignNoticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
   const trailer = new ClusterTrailer(config, policy);
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, boolean>(CLUSTER_SCHEMA, {
     MemberResponse: ({ text }) => {
-      refusal = text;
+      rejection = text;
     },
     MemberConfiguration: (message, fits) => {
       const fields = message.toObject();
-      const configuration = configurationOf(fields);
+      const configuration = decodeConfiguration(fields);
       const sender = senderOf(fields);
       // A configuration that answers this join request is accepted from any sender. During an election, a member does
       // not answer, but sends its configuration unasked. Such a configuration is accepted only if the setting `join`
       // names the sender.
       if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
-        if (platform.clock.nanoTime() >= strangerNoticeAtNs) {
-          strangerNoticeAtNs = Number.POSITIVE_INFINITY;
+        if (platform.clock.nanoTime() >= foreignNoticeAtNs) {
+          foreignNoticeAtNs = Number.POSITIVE_INFINITY;
           const details = withFields`address=${addressOf(sender)} join=${config.join}`;
           const problem = withFields`the new member waits for the cluster, and ignores a member that join does not name: ${details}`;
-          onError(new AeronError('JOIN_UNKNOWN_MEMBER', withFields`${problem}. ${REMEDIES.UPDATE_JOIN}`));
+          onError(new AeronError('JOIN_UNKNOWN_MEMBER', withFields`${problem}. ${FIXES.UPDATE_JOIN}`));
         }
         return;
       }
-      const own = memberLike(configuration.members, config.member);
+      const own = findByEndpoint(configuration.members, config.member);
       // The id is final only when the configuration is committed; until then another member may get it. The id of a
       // voter is final already, because it dates from an earlier change.
       if (fits && own !== undefined && (message.isCommitted || own.role === 'voter')) {
@@ -149,9 +149,12 @@ function answerReader(
         // automatically. It accepts the role of voter, because it may have been promoted on purpose.
         if (config.isStandby && own.role === 'learner') {
           const advice = 'Remove it, and add it as a standby, or unset aeron.cluster.standby';
-          refusal = withFields`it is set up as a standby, but was added as a member that would vote: memberId=${own.id}. ${advice}`;
+          rejection = withFields`it is set up as a standby, but was added as a member that would vote: memberId=${own.id}. ${advice}`;
         } else {
-          membership = { memberId: own.id, configuration: withMove(configuration, { ...config.member, id: own.id }) };
+          membership = {
+            memberId: own.id,
+            configuration: withNewAddress(configuration, { ...config.member, id: own.id }),
+          };
         }
       }
     },
@@ -172,8 +175,8 @@ function answerReader(
   });
   return (): StoredMembership | undefined => {
     consensusSubscription.poll(onFragment, FRAGMENT_LIMIT);
-    if (membership === undefined && refusal !== undefined) {
-      throw new AeronError('CLUSTER', withFields`the cluster refuses to add this member: ${refusal}`, {
+    if (membership === undefined && rejection !== undefined) {
+      throw new AeronError('CLUSTER', withFields`the cluster refuses to add this member: ${rejection}`, {
         category: 'FATAL',
       });
     }

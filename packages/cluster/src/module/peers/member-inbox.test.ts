@@ -92,7 +92,7 @@ function receiveAs(
   ...received: AtomicBuffer[]
 ): { errors: string[]; types: string[] } {
   const header = { flags: UNFRAGMENTED, context: { sourceIdentity: 'b:1', identity: 'address:b' } };
-  const pollRuns = (onFragment: (...fragment: unknown[]) => void): void => {
+  const pollBatched = (onFragment: (...fragment: unknown[]) => void): void => {
     for (const buffer of received) {
       onFragment(buffer, 0, buffer.capacity, header);
     }
@@ -100,7 +100,7 @@ function receiveAs(
   const errors: string[] = [];
   const types: string[] = [];
   const inbox = new MemberInbox(
-    { images: [{ pollRuns }] } as never,
+    { images: [{ pollBatched }] } as never,
     {
       config: OWN,
       policy: POLICY,
@@ -165,7 +165,7 @@ describe('the inbox', () => {
     const messages = [
       encode('RequestVote', VOTE_REQUEST, sender),
       encode('ReadHeartbeatAck', READ, sender),
-      encode('DiskReport', REPORT, sender),
+      encode('LogStateReport', REPORT, sender),
     ];
     expect(receiveAs({ changeTermId: 3 }, ...messages).types).toEqual(Array(3).fill('another configuration: 1'));
   });
@@ -176,22 +176,24 @@ describe('the inbox', () => {
 
   it.each([8, 10])('of incarnation 9 takes only the recovery probe from incarnation %i', (incarnationId) => {
     const commit = encode('CommitPosition', COMMIT, { incarnationId });
-    expect(receiveAs({ incarnationId: 9 }, commit, commit, encode('DiskReport', REPORT, { incarnationId }))).toEqual({
+    expect(
+      receiveAs({ incarnationId: 9 }, commit, commit, encode('LogStateReport', REPORT, { incarnationId })),
+    ).toEqual({
       errors: [expect.stringContaining('belongs to another cluster')],
-      types: ['DiskReport'],
+      types: ['LogStateReport'],
     });
   });
 
   it('skips an invalid message, and goes on', () => {
-    const damaged = encode('CommitPosition', COMMIT);
-    damaged.putUint16(4, CLUSTER_SCHEMA.id + 1);
-    expect(receive(damaged, encode('CommitPosition', COMMIT))).toEqual({
+    const corrupt = encode('CommitPosition', COMMIT);
+    corrupt.putUint16(4, CLUSTER_SCHEMA.id + 1);
+    expect(receive(corrupt, encode('CommitPosition', COMMIT))).toEqual({
       errors: [expect.stringContaining('schemaId')],
       types: ['CommitPosition of Java'],
     });
   });
 
-  it.each<[string, Partial<ClusterMessageFields<'DiskReport'>>]>([
+  it.each<[string, Partial<ClusterMessageFields<'LogStateReport'>>]>([
     ['termBufferLength=100000', { termBufferLength: 100_000 }],
     ['termBufferLength=0', { ...NO_FORMAT, snapshots: [SNAPSHOT] }],
     ['mtuLength=32', { mtuLength: 32 }],
@@ -199,10 +201,10 @@ describe('the inbox', () => {
     ['mtuLength=8224', { mtuLength: 8224 }],
     ['mtuLength=65536', { termBufferLength: 2 ** 24, mtuLength: 65_536 }],
   ])('skips a disk report with %s, and goes on', (item, invalid) => {
-    const reports = [invalid, {}, NO_FORMAT].map((fields) => encode('DiskReport', { ...REPORT, ...fields }, {}));
+    const reports = [invalid, {}, NO_FORMAT].map((fields) => encode('LogStateReport', { ...REPORT, ...fields }, {}));
     expect(receive(...reports)).toEqual({
       errors: [expect.stringContaining(`memberId=1 ${item}`)],
-      types: ['DiskReport', 'DiskReport'],
+      types: ['LogStateReport', 'LogStateReport'],
     });
   });
 

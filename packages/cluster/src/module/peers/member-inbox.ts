@@ -18,8 +18,8 @@ import {
 } from '@aeron/codecs/internal';
 import {
   CLUSTER_SCHEMA,
-  type DiskReportFields,
-  type DiskReportFlyweight,
+  type LogStateReportFields,
+  type LogStateReportFlyweight,
   type MemberBuildFields,
   type MemberConfigurationFields,
   type MemberRequestFields,
@@ -38,7 +38,7 @@ import {
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { Voters } from '../../consensus/configuration.ts';
 import type {
-  DiskReport,
+  LogStateReport,
   MemberMessage,
   NewLeadershipTerm,
   ReadMessage,
@@ -49,7 +49,7 @@ import type {
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import { withSecurity } from '../../protocol/client-security.ts';
-import { configurationOf } from '../../protocol/configuration-message.ts';
+import { decodeConfiguration } from '../../protocol/configuration-message.ts';
 import type { ClusterMessageFields } from '../../protocol/message-writer.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
 import { type GateDependencies, hasTrailer, incarnationIdOfTrailer, PeerGate, wallMsOfTrailer } from './peer-gate.ts';
@@ -148,8 +148,8 @@ function routes(deliver: Deliver): Required<Pick<SbeHandlers<ClusterMessages, He
     ReadHeartbeatAck: (m, header) => deliver(header, 'reads', decode('ReadHeartbeatAck', m), m.memberId),
     ReadPositionRequest: (m, header) => deliver(header, 'reads', decode('ReadPositionRequest', m), m.memberId),
     ReadPosition: (m, header) => deliver(header, 'readers', decode('ReadPosition', m), m.memberId),
-    DiskQuery: (m, header) => deliver(header, 'recoveryProbe', decode('DiskQuery', m), m.memberId),
-    DiskReport: (m, header) => deliver(header, 'recoveryProbe', decodeDiskReport(m), m.memberId),
+    LogStateQuery: (m, header) => deliver(header, 'recoveryProbe', decode('LogStateQuery', m), m.memberId),
+    LogStateReport: (m, header) => deliver(header, 'recoveryProbe', decodeLogStateReport(m), m.memberId),
     ServiceDigest: (m, header) => deliver(header, 'digests', decode('ServiceDigest', m), m.memberId),
     NoServiceDigest: (m, header) => deliver(header, 'digests', decode('NoServiceDigest', m), m.memberId),
     MemberConfiguration: (m, header) => deliver(header, 'configurations', decode('MemberConfiguration', m)),
@@ -183,8 +183,8 @@ function decodeNewLeadershipTerm(flyweight: NewLeadershipTermFlyweight): NewLead
 }
 
 /** Converts the times of the snapshots, for the same reason as `decodeNewLeadershipTerm`. */
-function decodeDiskReport(flyweight: DiskReportFlyweight): DiskReport {
-  const report = decode('DiskReport', flyweight);
+function decodeLogStateReport(flyweight: LogStateReportFlyweight): LogStateReport {
+  const report = decode('LogStateReport', flyweight);
   checkLogFormat(report);
   return { ...report, snapshots: report.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })) };
 }
@@ -194,7 +194,7 @@ function decodeDiskReport(flyweight: DiskReportFlyweight): DiskReport {
  *
  * @throws AeronError INVALID_MESSAGE.
  */
-function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: DiskReportFields): void {
+function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: LogStateReportFields): void {
   if (termBufferLength === 0 && snapshots.length === 0) {
     return; // the sender is still starting, and offers no data
   }
@@ -237,7 +237,7 @@ export class MemberInbox {
   constructor(subscription: Subscription, dependencies: GateDependencies, assembly: PeerQuotas) {
     const router = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, routes(this.#deliver));
     const listRouter = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, {
-      MemberConfiguration: (m, header) => this.#gate.onMemberList(configurationOf(m.toObject()), header),
+      MemberConfiguration: (m, header) => this.#gate.onMemberList(decodeConfiguration(m.toObject()), header),
     });
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
@@ -284,8 +284,8 @@ export class MemberInbox {
   }
 
   /** See `PeerGate.stranger`. */
-  get stranger(): string | undefined {
-    return this.#gate.stranger;
+  get foreignMemberAddress(): string | undefined {
+    return this.#gate.foreignMemberAddress;
   }
 
   /** See `PeerGate.takeRejection`. */
@@ -300,17 +300,17 @@ export class MemberInbox {
 
   /** Whether so many voters have said that they stop in order that the rest is no quorum. */
   isQuorumStopped(voters: Voters): boolean {
-    return lacksQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped === true);
+    return losesQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped === true);
   }
 
   /** As `isQuorumStopped`, but a voter that has not been heard yet counts as stopped too. */
-  isQuorumStoppedOrUnheard(voters: Voters): boolean {
-    return lacksQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped ?? true);
+  isQuorumUnreachable(voters: Voters): boolean {
+    return losesQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped ?? true);
   }
 
   /** See `PeerReader.wakes`. */
   wakes(job: Job): void {
-    this.#reader.wakes(job, this.#subscription);
+    this.#reader.registerJob(job, this.#subscription);
   }
 
   /**
@@ -351,8 +351,8 @@ export class MemberInbox {
     const { correlationId: imageId, identity } = header.context as Image;
     if (memberId !== undefined) {
       const isRejoining =
-        message.type === 'DiskReport'
-          ? (message as DiskReport).isRejoining
+        message.type === 'LogStateReport'
+          ? (message as LogStateReport).isRejoining
           : this.#contacts.get(memberId)?.isRejoining === true;
       this.#contacts.set(memberId, { imageId, hasStopped: message.type === 'MemberStopping', isRejoining });
     }
@@ -363,7 +363,7 @@ export class MemberInbox {
   };
 }
 
-function lacksQuorumWithout({ ids, otherIds, quorum }: Voters, isAbsent: (memberId: number) => boolean): boolean {
+function losesQuorumWithout({ ids, otherIds, quorum }: Voters, isAbsent: (memberId: number) => boolean): boolean {
   return ids.length - otherIds.filter(isAbsent).length < quorum;
 }
 

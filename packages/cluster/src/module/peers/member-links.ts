@@ -27,8 +27,8 @@ const MAX_HELD_LENGTH = 4096;
  * Limits on the links to endpoints that belong to no member. Each link costs a publication, so there are only a few and
  * they expire soon.
  */
-const MAX_STRANGER_COUNT = 8;
-const STRANGER_LIFE_NS = 5e9;
+const MAX_UNKNOWN_PEERS = 8;
+const UNKNOWN_PEER_TTL_NS = 5e9;
 
 export class MemberLinks {
   /** The time at which `sendDue` has something to send. */
@@ -83,15 +83,15 @@ export class MemberLinks {
    * Like `send`, but to any consensus endpoint. The first message only opens the link and is lost, so the other side
    * must ask again.
    *
-   * @param asker the identity of the peer that has named the endpoint. If it is a replica, only the holder of its key
-   * can receive the message.
+   * @param requester the identity of the peer that has named the endpoint. If it is a replica, only the holder of its
+   * key can receive the message.
    */
-  sendToStranger(endpoint: string, message: PeerMessage, asker?: Identity): void {
-    const owner = asker?.startsWith('replica:') ? asker : undefined;
+  sendToUnknownPeer(endpoint: string, message: PeerMessage, requester?: Identity): void {
+    const owner = requester?.startsWith('replica:') ? requester : undefined;
     const key = `${endpoint} ${owner}`;
-    if (this.#strangers.has(key) || this.#strangers.size < MAX_STRANGER_COUNT) {
+    if (this.#strangers.has(key) || this.#strangers.size < MAX_UNKNOWN_PEERS) {
       const link = this.#strangers.get(key)?.link ?? this.#open(endpoint, owner);
-      this.#strangers.set(key, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
+      this.#strangers.set(key, { link, endNs: this.#clock.nanoTime() + UNKNOWN_PEER_TTL_NS });
       this.#trailer.setWallMs(this.#clock.epochMs());
       this.#trailer.setIncarnation(this.#memberFiles.record);
       link.send(message);

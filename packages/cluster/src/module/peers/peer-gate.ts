@@ -9,15 +9,15 @@ import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { FNV_OFFSET_BASIS, fnv1a, type MessageText, printable, withFields } from '@aeron/core/internal';
-import { memberWith } from '../../config/cluster-members.ts';
+import { memberFromEndpoints } from '../../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type MemberPolicy, POLICY_NAMES, policyDifference } from '../../config/member-policy.ts';
-import { hasOtherRules, MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { MEMBER_PROTOCOL_VERSION, mayGiveOtherResults } from '../../config/versions.ts';
 import { isFixed, type MemberConfiguration } from '../../consensus/addresses.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { incarnationText, NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { awaitsIncarnation, type StartRecord } from '../../consensus/plan-start.ts';
-import { REMEDIES } from '../../consensus/refusals.ts';
+import { FIXES } from '../../consensus/start-rejections.ts';
 import { formatDifference } from '../base/compatibility.ts';
 import type { CurrentMembership } from '../base/current-membership.ts';
 
@@ -34,8 +34,8 @@ export interface GateDependencies {
  * incarnation id uses these messages to ask the other members for their incarnation id.
  */
 const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
-  CLUSTER_SCHEMA.messages.DiskQuery.templateId,
-  CLUSTER_SCHEMA.messages.DiskReport.templateId,
+  CLUSTER_SCHEMA.messages.LogStateQuery.templateId,
+  CLUSTER_SCHEMA.messages.LogStateReport.templateId,
 ];
 
 const OTHER_IDS = 'other ids in its member list (aeron.cluster.members); a running cluster grows by aeron.cluster.join';
@@ -65,7 +65,7 @@ export class PeerGate {
    * The address of the last sender that belongs to another cluster. Such a sender either has an incarnation and differs
    * from this member in its members or settings, or is about to begin an incarnation with different members.
    */
-  stranger: string | undefined;
+  foreignMemberAddress: string | undefined;
   #rejection: MessageText | undefined;
   #takenRejection: MessageText | undefined;
   readonly #membership: GateDependencies['membership'];
@@ -79,7 +79,7 @@ export class PeerGate {
    * The images of refused peers. A refusal applies to the whole image, because only some messages of Java Aeron carry
    * its versions. A restarted peer has a new image.
    */
-  readonly #refused = new WeakMap<Image, MessageText>();
+  readonly #rejected = new WeakMap<Image, MessageText>();
   /** The peers that were refused for the hash of their member list, until they have sent the list itself. */
   readonly #unlisted = new WeakSet<Image>();
 
@@ -96,7 +96,7 @@ export class PeerGate {
     this.#onError = onError;
     const update = (): void => {
       this.#trailer.setConfiguration(membership.configuration);
-      this.stranger = undefined;
+      this.foreignMemberAddress = undefined;
       this.#otherIds = new Set(membership.others.map(({ id }) => id));
       this.#hasChangedMembers = membership.configuration.changeTermId !== NULL_VALUE;
     };
@@ -106,18 +106,18 @@ export class PeerGate {
 
   /** Whether a message may pass, judging by its image and its trailer. Call it before the message is decoded. */
   admitsSender(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
-    if (this.#refused.has(header.context as Image)) {
-      this.#noteRejection(this.#refused.get(header.context as Image));
+    if (this.#rejected.has(header.context as Image)) {
+      this.#recordRejection(this.#rejected.get(header.context as Image));
       return false;
     }
     const difference =
-      this.#policyRefusal(buffer, offset, length, header) ?? this.#trailer.difference(buffer, offset, length);
+      this.#policyRejection(buffer, offset, length, header) ?? this.#trailer.difference(buffer, offset, length);
     this.hasOtherConfiguration = difference === OTHER_CONFIGURATION;
-    if (difference !== undefined && this.#isFromStranger(buffer, offset, length)) {
-      this.stranger = (header.context as Image).sourceIdentity;
+    if (difference !== undefined && this.#isFromForeignMember(buffer, offset, length)) {
+      this.foreignMemberAddress = (header.context as Image).sourceIdentity;
     }
     return (
-      (this.hasOtherConfiguration || this.#judge(difference, header)) &&
+      (this.hasOtherConfiguration || this.#evaluate(difference, header)) &&
       this.#admitsIncarnation(buffer, offset, length, header)
     );
   }
@@ -131,7 +131,7 @@ export class PeerGate {
   }
 
   /** The reason that was taken last is preferred, so that a report does not alternate between two peers. */
-  #noteRejection(reason: MessageText | undefined): void {
+  #recordRejection(reason: MessageText | undefined): void {
     if (this.#rejection === undefined || String(reason) === String(this.#takenRejection)) {
       this.#rejection = reason;
     }
@@ -145,7 +145,7 @@ export class PeerGate {
   /** Reports the entries in which the list of a refused peer differs. Its trailer has only a hash of them. */
   onMemberList({ members }: MemberConfiguration, header: Header): void {
     const [found, own] = [members, this.#membership.configuration.members].map((list) =>
-      list.map((member) => `${member.id},${memberWith(member).consensusEndpoint}`),
+      list.map((member) => `${member.id},${memberFromEndpoints(member).consensusEndpoint}`),
     ) as [string[], string[]];
     const only = (entries: string[], others: string[]): string =>
       entries
@@ -153,7 +153,7 @@ export class PeerGate {
         .slice(0, SHOWN_ENTRY_COUNT)
         .join('|') || 'none';
     const values = withFields`found=${printable(only(found, own))} own=${only(own, found)}`;
-    this.#judge(
+    this.#evaluate(
       withFields`other entries in its member list (aeron.cluster.members): ${values}. Give all members the same list`,
       header,
     );
@@ -171,7 +171,7 @@ export class PeerGate {
       !carriesTrailer && this.#hasChangedMembers
         ? 'no trailer, like a Java member, but this cluster has changed its members'
         : this.#difference(message, senderId);
-    return this.#judge(difference, header);
+    return this.#evaluate(difference, header);
   }
 
   /**
@@ -179,7 +179,7 @@ export class PeerGate {
    * list does not belong to another cluster. It has no incarnation yet, so it can begin one together with this member
    * once the operator has corrected the settings.
    */
-  #isFromStranger(buffer: AtomicBuffer, offset: number, length: number): boolean {
+  #isFromForeignMember(buffer: AtomicBuffer, offset: number, length: number): boolean {
     const incarnationField = incarnationFieldOf(buffer, offset, length);
     return incarnationField === AWAITED_INCARNATION
       ? this.#trailer.membersDifference(buffer, offset + length - TRAILER_LENGTH) !== undefined
@@ -191,7 +191,7 @@ export class PeerGate {
    * member is new. Between established members, a difference only causes a warning, because otherwise a rolling restart
    * could not change any setting.
    */
-  #policyRefusal(buffer: AtomicBuffer, offset: number, length: number, header: Header): MessageText | undefined {
+  #policyRejection(buffer: AtomicBuffer, offset: number, length: number, header: Header): MessageText | undefined {
     const difference = this.#trailer.policyDifference(buffer, offset, length);
     if (
       difference === undefined ||
@@ -204,7 +204,7 @@ export class PeerGate {
     if (!this.#differing.has(image)) {
       this.#differing.add(image);
       const text = withFields`the member at ${image.sourceIdentity} would answer clients differently: it has ${difference}`;
-      this.#onError(new AeronError('SETTINGS_DIFFER', withFields`${text}. Give all members the same settings`));
+      this.#onError(new AeronError('SETTINGS_MISMATCH', withFields`${text}. Give all members the same settings`));
     }
     return undefined;
   }
@@ -218,14 +218,14 @@ export class PeerGate {
     const image = header.context as Image;
     if (!this.#foreign.has(image)) {
       const problem = withFields`it belongs to another cluster: foundIncarnationId=${incarnationText(found)} ownIncarnationId=${incarnationText(own)}`;
-      const advice = `If most members have the other id, this one has a wrong volume. ${REMEDIES.OWN_DIRECTORIES}`;
+      const advice = `If most members have the other id, this one has a wrong volume. ${FIXES.OWN_DIRECTORIES}`;
       const text = withFields`the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`;
       this.#foreign.set(image, text);
-      this.#onError(new AeronError('CLUSTER_PEER_REFUSED', text));
+      this.#onError(new AeronError('CLUSTER_PEER_REJECTED', text));
     }
     const isProbe = RECOVERY_PROBE_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
     if (!isProbe) {
-      this.#noteRejection(this.#foreign.get(image));
+      this.#recordRejection(this.#foreign.get(image));
     }
     return isProbe;
   }
@@ -234,7 +234,7 @@ export class PeerGate {
     if (senderId !== undefined && !this.#otherIds.has(senderId)) {
       const advice =
         this.#memberFiles.record.incarnationId === undefined
-          ? `. If this member has lost its disk, it has only guessed its id. ${REMEDIES.JOIN}`
+          ? `. If this member has lost its disk, it has only guessed its id. ${FIXES.JOIN}`
           : '';
       return withFields`an id that no other member has (aeron.cluster.member.id): found=${senderId} otherIds=${[...this.#otherIds]}${advice}`;
     }
@@ -254,16 +254,16 @@ export class PeerGate {
     return undefined;
   }
 
-  #judge(difference: MessageText | undefined, header: Header): boolean {
+  #evaluate(difference: MessageText | undefined, header: Header): boolean {
     if (difference !== undefined) {
       const image = header.context as Image;
       const text = withFields`the peer at ${image.sourceIdentity} is refused: it has ${difference}`;
-      this.#refused.set(image, text);
-      this.#noteRejection(text);
+      this.#rejected.set(image, text);
+      this.#recordRejection(text);
       if (difference === OTHER_IDS || difference === OTHER_ENDPOINTS) {
         this.#unlisted.add(image);
       }
-      this.#onError(new AeronError('CLUSTER_PEER_REFUSED', text));
+      this.#onError(new AeronError('CLUSTER_PEER_REJECTED', text));
     }
     return difference === undefined;
   }
@@ -344,7 +344,7 @@ export class ClusterTrailer {
   }
 
   setConfiguration(configuration: MemberConfiguration): void {
-    const [ids, endpoints] = versionOf(configuration);
+    const [ids, endpoints] = configurationHashes(configuration);
     this.buffer.putInt32(OFFSETS.ids, ids);
     this.buffer.putInt32(OFFSETS.endpoints, ids < 0 && this.#config.membersCheck === 'ids' ? ANY : endpoints);
   }
@@ -436,7 +436,7 @@ export function settingsDifference(
     return withFields`another cluster id (aeron.cluster.id): found=${found.clusterId} own=${own.clusterId}`;
   }
   const difference = formatDifference(own, found);
-  if (difference === undefined && hasOtherRules(own, found.appVersion)) {
+  if (difference === undefined && mayGiveOtherResults(own, found.appVersion)) {
     const versions = withFields`found=${formatVersion(found.appVersion)} own=${formatVersion(own.appVersion)}`;
     return withFields`another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs all members on the old version, and then on the leader: cluster-tool CLUSTER_DIR shutdown`;
   }
@@ -450,14 +450,14 @@ export function settingsDifference(
  * the member ids, and its second field is a hash of the endpoints. For any other cluster, the first field is the exact
  * term of the last change, plus 1.
  */
-export function versionOf(configuration: MemberConfiguration): [ids: number, endpoints: number] {
+export function configurationHashes(configuration: MemberConfiguration): [ids: number, endpoints: number] {
   const { changeTermId, members } = configuration;
   if (isFixed(configuration)) {
-    const endpoints = members.map((member) => memberWith(member).consensusEndpoint);
-    return [hashOf(members.map(({ id }) => id)) | SIGN_BIT, hashOf(endpoints)];
+    const endpoints = members.map((member) => memberFromEndpoints(member).consensusEndpoint);
+    return [hashValues(members.map(({ id }) => id)) | SIGN_BIT, hashValues(endpoints)];
   }
   const moves = members.flatMap(({ endpoints, id, moveCount }) => (moveCount > 0 ? [id, moveCount, endpoints] : [id]));
-  return [(changeTermId + 1) & ~SIGN_BIT, hashOf(moves)];
+  return [(changeTermId + 1) & ~SIGN_BIT, hashValues(moves)];
 }
 
 export function hasTrailer(buffer: AtomicBuffer, offset: number, length: number): boolean {
@@ -488,7 +488,7 @@ function incarnationFieldOf(buffer: AtomicBuffer, offset: number, length: number
   return hasTrailer(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_INCARNATION;
 }
 
-function hashOf(values: readonly (string | number)[]): number {
+function hashValues(values: readonly (string | number)[]): number {
   const hash = fnv1a(FNV_OFFSET_BASIS, Buffer.from(values.join()));
   return hash === ANY ? 1 : hash;
 }

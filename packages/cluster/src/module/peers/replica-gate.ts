@@ -33,8 +33,8 @@ const STANDBY_MESSAGES: ReadonlySet<string> = new Set([
   'TerminationAck',
   'ReadHeartbeatAck',
   'ReadPositionRequest',
-  'DiskQuery',
-  'DiskReport',
+  'LogStateQuery',
+  'LogStateReport',
   'ServiceDigest',
   'NoServiceDigest',
   'MemberRequest',
@@ -95,7 +95,7 @@ export class ReplicaGate {
       this.#reported.add(image);
       const details = withFields`sender=${image.identity} message=${type} memberId=${senderId ?? 'none'}`;
       const text = withFields`the peer at ${image.sourceIdentity} is ignored: the key of a replica serves only a backup or a standby: ${details}`;
-      this.#dependencies.onError(new AeronError('CLUSTER_PEER_REFUSED', text));
+      this.#dependencies.onError(new AeronError('CLUSTER_PEER_REJECTED', text));
     }
   }
 }

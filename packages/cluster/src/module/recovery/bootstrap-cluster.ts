@@ -7,7 +7,7 @@
  * docs/internals/recovery.md#incarnations.
  */
 
-import type { DiskQuery } from '../../consensus/messages.ts';
+import type { LogStateQuery } from '../../consensus/messages.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { awaitsIncarnation, mayBootstrap, type StartInfo } from '../../consensus/plan-start.ts';
 import { randomId } from '../../files/member-record.ts';
@@ -17,12 +17,12 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
  * At most this much of the time between two polls counts as listening for a running cluster. During a longer pause, the
  * media driver may have been paused too, and so may have received nothing.
  */
-const LONGEST_POLL_GAP_NS = 200_000_000;
+const MAX_POLL_GAP_NS = 200_000_000;
 /**
- * For how many election timeouts another voter counts as running after its last `DiskQuery`. If that voter has chosen
- * an incarnation id and still runs, it is heard again within this time.
+ * For how many election timeouts another voter counts as running after its last `LogStateQuery`. If that voter has
+ * chosen an incarnation id and still runs, it is heard again within this time.
  */
-const CHOOSING_PATIENCE = 10;
+const PEER_LIVENESS_TIMEOUTS = 10;
 
 export class ClusterBootstrap {
   readonly #dependencies: ModuleDependencies;
@@ -30,7 +30,7 @@ export class ClusterBootstrap {
   #listenNs: number;
   #polledNs: number;
   /** When each of the other voters last asked what is on this member's disk. */
-  readonly #askedNsById = new Map<number, number>();
+  readonly #probedNsById = new Map<number, number>();
 
   constructor(dependencies: ModuleDependencies) {
     this.#dependencies = dependencies;
@@ -45,25 +45,25 @@ export class ClusterBootstrap {
 
   /** Call it each time that the member has read its inbox. */
   onInboxRead(nowNs: number): void {
-    this.#listenNs -= Math.min(nowNs - this.#polledNs, LONGEST_POLL_GAP_NS);
+    this.#listenNs -= Math.min(nowNs - this.#polledNs, MAX_POLL_GAP_NS);
     this.#polledNs = nowNs;
   }
 
-  onDiskQuery({ memberId }: DiskQuery): void {
+  onLogStateQuery({ memberId }: LogStateQuery): void {
     if (this.#dependencies.membership.voters.otherIds.includes(memberId)) {
-      this.#askedNsById.set(memberId, this.#polledNs);
+      this.#probedNsById.set(memberId, this.#polledNs);
     }
   }
 
   /**
-   * Decides how this member answers a `DiskQuery`. A member that is still listening for an existing cluster does not
-   * answer, because the other members would use its disk id to bootstrap a cluster that includes it. It answers
+   * Decides how this member answers a `LogStateQuery`. A member that is still listening for an existing cluster does
+   * not answer, because the other members would use its disk id to bootstrap a cluster that includes it. It answers
    * afterwards. A restored member does answer while it listens, but without its disk id. Members with a higher member
    * id then leave the bootstrap to the restored member.
    *
    * @returns the disk id for the answer: 0 to withhold the id, and undefined to send no answer.
    */
-  diskIdForAnswer(): number | undefined {
+  diskIdForResponse(): number | undefined {
     const { memberFiles, membership } = this.#dependencies;
     const { record } = memberFiles;
     // A cluster's only voter does not answer either while it listens for other members. If it answered, a learner would
@@ -80,11 +80,11 @@ export class ClusterBootstrap {
    * The information by which `planStart` decides whether this member bootstraps a cluster, and with which incarnation
    * id.
    */
-  info(): Pick<StartInfo, 'askingIds' | 'randomId' | 'hasListened'> {
+  info(): Pick<StartInfo, 'probingIds' | 'randomId' | 'hasListened'> {
     const { config, memberFiles, platform } = this.#dependencies;
-    const recentNs = this.#polledNs - CHOOSING_PATIENCE * config.electionTimeoutNs;
+    const recentNs = this.#polledNs - PEER_LIVENESS_TIMEOUTS * config.electionTimeoutNs;
     return {
-      askingIds: [...this.#askedNsById].flatMap(([id, askedNs]) => (askedNs >= recentNs ? [id] : [])),
+      probingIds: [...this.#probedNsById].flatMap(([id, requestedNs]) => (requestedNs >= recentNs ? [id] : [])),
       randomId: awaitsIncarnation(memberFiles.record) ? randomId(platform.host) : NO_INCARNATION,
       hasListened: this.hasListened,
     };

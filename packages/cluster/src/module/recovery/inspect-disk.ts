@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gathers the details for `judgeDisk`, without writing anything. It verifies all data that the member would load: one
+ * Gathers the details for `assessDisk`, without writing anything. It verifies all data that the member would load: one
  * set of snapshots, and the log after it. Files can be intact and still not belong together, so it also reads what the
  * member's record says about them.
  */
 
 import { ArchiveError, type RecordingDescriptor } from '@aeron/archive';
-import { listDamage, verifyRecording } from '@aeron/archive/internal';
+import { listCorruption, verifyRecording } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, NewLeadershipTermEventFlyweight } from '@aeron/codecs/internal-cluster';
@@ -32,7 +32,7 @@ import {
 } from '../../files/service-file-list.ts';
 import { describeRecording } from '../../recordings/archive-calls.ts';
 import { readRecording } from '../../recordings/read-recording.ts';
-import { damageText, ownerAt, verifySnapshot } from '../../recordings/snapshot-format.ts';
+import { corruptionText, ownerAt, verifySnapshot } from '../../recordings/snapshot-format.ts';
 
 const TERM_EVENT_LENGTH = alignFrame(DATA_HEADER_BLOCK_LENGTH + NewLeadershipTermEventFlyweight.computeLength());
 
@@ -71,7 +71,7 @@ export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
   const log = recordingId === undefined ? EMPTY_LOG : descriptor;
   const logOrigins =
     descriptor !== undefined && record.logOrigin?.recordingId === descriptor.recordingId
-      ? { stored: record.logOrigin.origin, found: originOf(descriptor) }
+      ? { stored: record.logOrigin.origin, found: recordingIdentity(descriptor) }
       : undefined;
   const unusable: DiskInfo['unusable'][number][] = [];
   const isImported = record.incarnationId === undefined && record.origin === undefined;
@@ -106,7 +106,7 @@ export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
  * Returns a text that identifies a recording: its creation time, and the random session id of its first stream.
  * Extending the recording changes neither.
  */
-export function originOf({ originalChannel, startTimestamp }: RecordingDescriptor): string {
+export function recordingIdentity({ originalChannel, startTimestamp }: RecordingDescriptor): string {
   return `${startTimestamp}/${/session-id=(-?\d+)/.exec(originalChannel)?.[1] ?? ''}`;
 }
 
@@ -156,16 +156,18 @@ export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
   const { recordingId, startPosition } = log;
   try {
     const found =
-      (yield* listDamage(disk.archive)).find(
+      (yield* listCorruption(disk.archive)).find(
         (each) => each.recordingId === recordingId && each.intactPosition >= startPosition,
       ) ?? (yield* verifyRecording(disk.archive, recordingId, startPosition));
     return found === undefined
       ? { terms: [...(yield* readTermStart(disk, log)), ...(yield* readLastTerm(disk, log))] }
-      : { logDamage: { reason: plainText(damageText('the log', found)), isEndKnown: found.confirmedPosition >= 0 } };
+      : {
+          logCorruption: { reason: plainText(corruptionText('the log', found)), isEndKnown: found.ackedPosition >= 0 },
+        };
   } catch (error) {
     if (error instanceof ArchiveError && error.errorCode === 'INVALID_POSITION') {
       const reason = `the log does not fit the positions that the member has stored: ${error.message}`;
-      return { logDamage: { reason, isEndKnown: false } };
+      return { logCorruption: { reason, isEndKnown: false } };
     }
     throw error;
   }

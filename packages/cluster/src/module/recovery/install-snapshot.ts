@@ -13,7 +13,7 @@
 import { RegistrationError } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { AeronError, isAeronError, type Task, toError, until, withFields } from '@aeron/core/internal';
-import { type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
+import { type LogStateReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import type { RejoinPlan } from '../../consensus/plan-rejoin.ts';
 import type { FileLists } from '../../files/service-file-list.ts';
@@ -24,40 +24,40 @@ import { readFileLists } from '../../recordings/snapshot-format.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
 import { snapshotStreamIds } from '../log/module-snapshot.ts';
 import { joinIncarnationWith } from './join-incarnation.ts';
-import type { RepairRoom } from './make-room.ts';
+import type { RepairSpace } from './repair-space.ts';
 import type { Disk } from './start-dependencies.ts';
 import type { StartupFileRepair } from './startup-file-repair.ts';
 
-interface Installation {
+interface SnapshotInstall {
   readonly repairCause: RepairCause;
   readonly plan: RejoinPlan;
   /** What the other members of this incarnation have on their disks. */
-  readonly disks: readonly DiskReport[];
+  readonly probeReplies: readonly LogStateReport[];
   readonly incarnationId: number;
   readonly files: StartupFileRepair;
-  readonly room: RepairRoom;
+  readonly space: RepairSpace;
   /** Whether the old data may be deleted before the new data is complete. */
   readonly mayDiscard: boolean;
 }
 
 /** Local copies of snapshots, and the empty log that begins at them. */
-interface NewStart {
+interface InstalledSnapshots {
   readonly snapshots: readonly ReportedSnapshot[];
   readonly logRecordingId?: number;
 }
 
 /** @returns false if no member has delivered the snapshots. */
-export function* installSnapshot(disk: Disk, installation: Installation): Task<boolean> {
+export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Task<boolean> {
   const { memberFiles, platform, recordingLog } = disk;
-  const { repairCause, plan, incarnationId, room, mayDiscard } = installation;
+  const { repairCause, plan, incarnationId, space, mayDiscard } = installation;
   if (repairCause.kind !== 'EMPTY') {
     // The cause is stored first. An archive that has lost recordings may reuse their ids for the copies, so after a
     // crash the disk could wrongly look intact.
     yield* memberFiles.storeInBackground({ repairCause });
   }
   const oldIds = [...memberFiles.record.retiredRecordingIds, ...namedRecordings(disk)];
-  const retiredRecordingIds = repairCause.isForeign ? [] : yield* ofCluster(disk, oldIds);
-  room.spareRecordingIds = mayDiscard && !repairCause.isForeign ? retiredRecordingIds : undefined;
+  const retiredRecordingIds = repairCause.isForeign ? [] : yield* filterClusterRecordings(disk, oldIds);
+  space.spareRecordingIds = mayDiscard && !repairCause.isForeign ? retiredRecordingIds : undefined;
   const start = yield* fetchSnapshots(disk, installation);
   if (start === undefined) {
     return false;
@@ -71,7 +71,7 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
     logOrigin: undefined,
     commitPosition: 0,
   };
-  if (recordingLog.entries.length > 0 && repairCause.kind !== 'EMPTY' && !room.hasDiscarded) {
+  if (recordingLog.entries.length > 0 && repairCause.kind !== 'EMPTY' && !space.hasDiscarded) {
     disk.logger.log(
       'DATA_DISCARDED',
       withFields`member ${disk.membership.memberId} discards its log and snapshots, and takes the data of the others: logPosition=${plan.logPosition}`,
@@ -80,7 +80,7 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
   yield* joinIncarnationWith(disk, incarnationId, { ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
     const { snapshots, logRecordingId: recordingId } = start;
     recordingLog.truncate(NULL_VALUE, 0);
-    memberFiles.summary.forgetFrom(0);
+    memberFiles.summary.removeFrom(0);
     for (const snapshot of snapshots) {
       recordingLog.appendSnapshot(snapshot);
     }
@@ -98,11 +98,14 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
  *
  * @returns undefined if the copy has failed, or does not fit on the disk.
  */
-function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation): Task<NewStart | undefined> {
+function* fetchSnapshots(
+  disk: Disk,
+  { probeReplies, plan, files, space }: SnapshotInstall,
+): Task<InstalledSnapshots | undefined> {
   const { archive, config, logger, onError, membership } = disk;
   const { logPosition } = plan;
-  const sources = disks.filter(({ snapshots }) => snapshots.some((each) => each.logPosition === logPosition));
-  if (!(yield* room.makeForSnapshots(logPosition))) {
+  const sources = probeReplies.filter(({ snapshots }) => snapshots.some((each) => each.logPosition === logPosition));
+  if (!(yield* space.freeForSnapshots(logPosition))) {
     return undefined;
   }
   let newerCount = 0;
@@ -127,10 +130,10 @@ function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation)
       }
       const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
       onError(new AeronError('COPY_FAILED', text, { cause }));
-      yield* room.onFailedCopy(cause);
+      yield* space.onFailedCopy(cause);
       continue;
     }
-    if (!((yield* room.makeForFiles(logPosition, lists)) && (yield* files.complete(lists, memberId)))) {
+    if (!((yield* space.freeForFiles(logPosition, lists)) && (yield* files.complete(lists, memberId)))) {
       return undefined;
     }
     const logRecordingId = yield* createLog(disk, logPosition, source);
@@ -176,7 +179,7 @@ export function* createLog(disk: Disk, position: number, format: LogFormat | und
 /** Deletes the recordings that an installation has replaced. Call it when the new log has caught up, and is durable. */
 export function* purgeRetired(disk: Disk): Task<void> {
   const { retiredRecordingIds } = disk.memberFiles.record;
-  for (const id of yield* ofCluster(disk, retiredRecordingIds)) {
+  for (const id of yield* filterClusterRecordings(disk, retiredRecordingIds)) {
     if (!namedRecordings(disk).includes(id)) {
       yield* purgeRecording(disk.archive, id);
     }
@@ -196,7 +199,7 @@ function namedRecordings({ recordingLog }: Disk): number[] {
  * Filters the ids down to the cluster's own recordings. An id from a damaged file may name a recording of the
  * application, or a recording that the archive will create later.
  */
-function* ofCluster({ archive, config }: Disk, recordingIds: readonly number[]): Task<number[]> {
+function* filterClusterRecordings({ archive, config }: Disk, recordingIds: readonly number[]): Task<number[]> {
   const streamIds = [config.logStreamId, ...snapshotStreamIds(config)];
   const ids: number[] = [];
   for (const id of new Set(recordingIds)) {

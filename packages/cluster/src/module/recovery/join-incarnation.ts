@@ -5,14 +5,14 @@
  */
 
 import { type Task, withFields } from '@aeron/core/internal';
-import { type DiskReport, NULL_VALUE } from '../../consensus/messages.ts';
+import { type LogStateReport, NULL_VALUE } from '../../consensus/messages.ts';
 import { incarnationText, NO_INCARNATION, type ProbeResult } from '../../consensus/plan-rejoin.ts';
 import { awaitsIncarnation } from '../../consensus/plan-start.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { StartingMember } from './starting-member.ts';
 
-const NO_PROBE_RESULT: ProbeResult<DiskReport> = {
-  disks: [],
+const NO_PROBE_RESULT: ProbeResult<LogStateReport> = {
+  probeReplies: [],
   waitedMs: 0,
   hasJavaMember: false,
   leadershipTermId: NULL_VALUE,
@@ -85,7 +85,7 @@ type Changes = Parameters<ModuleDependencies['memberFiles']['change']>[0];
 function joiningChanges(incarnationId: number, more: Changes): Changes {
   return {
     incarnationId,
-    stranger: undefined,
+    foreignMemberAddress: undefined,
     ...more,
     ...(incarnationId === NO_INCARNATION && { origin: undefined }),
   };

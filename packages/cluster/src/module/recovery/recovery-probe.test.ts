@@ -21,7 +21,7 @@ it('a standby, which may have only the key of a replica, cannot answer a recover
       logPosition: 0,
       protocolVersion: 0,
     });
-  const task = recoveryProbe.ask();
+  const task = recoveryProbe.queryMembers();
   task.next();
   canvass(3);
   canvass(1);

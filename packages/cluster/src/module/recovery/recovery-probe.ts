@@ -3,9 +3,9 @@
 
 import { isAeronError, type Task } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
-import { MOST_BALLOT_DOUBLINGS } from '../../consensus/backoff.ts';
+import { MAX_BALLOT_DOUBLINGS } from '../../consensus/backoff.ts';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
-import { type DiskQuery, type DiskReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
+import { type LogStateQuery, type LogStateReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
 import { usableSets } from '../../consensus/plan-recovery.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -18,10 +18,10 @@ import type { MemberLinks } from '../peers/member-links.ts';
  */
 const NEWEST_SETS = 10;
 /** The longest wait for answers, in election timeouts. The wait doubles up to this limit, like the wait of a ballot. */
-const LONGEST_WAIT = 2 ** MOST_BALLOT_DOUBLINGS;
+const MAX_WAIT_TIMEOUTS = 2 ** MAX_BALLOT_DOUBLINGS;
 
-const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
-  type: 'DiskReport',
+const EMPTY_LOG_STATE: Omit<LogStateReport, 'correlationId' | 'memberId'> = {
+  type: 'LogStateReport',
   diskId: 0,
   incarnationId: NO_INCARNATION,
   candidateTermId: NULL_VALUE,
@@ -41,8 +41,11 @@ const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
 };
 
 /** Returns the reports without those that come from another incarnation. */
-export function ofIncarnation(disks: readonly DiskReport[], incarnationId = NO_INCARNATION): DiskReport[] {
-  return disks.filter(
+export function filterByIncarnation(
+  probeReplies: readonly LogStateReport[],
+  incarnationId = NO_INCARNATION,
+): LogStateReport[] {
+  return probeReplies.filter(
     (disk) => incarnationId === NO_INCARNATION || [incarnationId, NO_INCARNATION].includes(disk.incarnationId),
   );
 }
@@ -53,9 +56,9 @@ export class RecoveryProbe {
   /**
    * For each running probe, the members that it has asked, and their answers. Answers from other members do not count.
    */
-  readonly #probes = new Map<number, { askedIds: readonly number[]; reports: Map<number, DiskReport> }>();
+  readonly #probes = new Map<number, { probedIds: readonly number[]; reports: Map<number, LogStateReport> }>();
   /** The latest probes that have ended without all answers, and how long they have waited. */
-  #expired: { correlationId: number; reports: ReadonlyMap<number, DiskReport>; waitNs: number }[] = [];
+  #expired: { correlationId: number; reports: ReadonlyMap<number, LogStateReport>; waitNs: number }[] = [];
   #waitNs: number;
 
   constructor(dependencies: ModuleDependencies, links: MemberLinks) {
@@ -71,31 +74,31 @@ export class RecoveryProbe {
    * @returns the answers from members of this cluster, when all have arrived or the wait is over. Late answers make the
    * next wait longer.
    */
-  *ask(memberIds?: readonly number[]): Task<readonly DiskReport[]> {
+  *queryMembers(memberIds?: readonly number[]): Task<readonly LogStateReport[]> {
     const { membership } = this.#dependencies;
     for (;;) {
       // The probe is repeated if the configuration changes meanwhile, because a majority of the old voters may not be a
       // majority of the new voters.
       const { changeTermId } = membership.configuration;
-      const reports = yield* this.#askOnce(memberIds ?? membership.voters.otherIds);
+      const reports = yield* this.#probeOnce(memberIds ?? membership.voters.otherIds);
       if (membership.configuration.changeTermId === changeTermId) {
         return reports;
       }
     }
   }
 
-  *#askOnce(others: readonly number[]): Task<readonly DiskReport[]> {
+  *#probeOnce(others: readonly number[]): Task<readonly LogStateReport[]> {
     const { config, memberFiles, platform, membership } = this.#dependencies;
     const { clusterMemberId: memberId, electionStatusIntervalNs } = config;
     const { changeTermId } = membership.configuration;
     // The id is random, so that an answer meant for an earlier process of this member does not match.
     const correlationId = platform.host.randomInt32() >>> 0;
     const isStorageLow = this.#dependencies.counters.diskLevel.get() !== DISK_OK;
-    const reports = new Map<number, DiskReport>();
+    const reports = new Map<number, LogStateReport>();
     let sendAtNs = platform.clock.nanoTime();
     const waitNs = this.#waitNs;
     const deadlineNs = sendAtNs + waitNs;
-    this.#probes.set(correlationId, { askedIds: others, reports });
+    this.#probes.set(correlationId, { probedIds: others, reports });
     try {
       while (
         reports.size < others.length &&
@@ -105,40 +108,40 @@ export class RecoveryProbe {
         if (platform.clock.nanoTime() >= sendAtNs) {
           sendAtNs = platform.clock.nanoTime() + electionStatusIntervalNs;
           for (const id of others.filter((other) => !reports.has(other))) {
-            this.#links.send(id, { type: 'DiskQuery', correlationId, memberId, isStorageLow });
+            this.#links.send(id, { type: 'LogStateQuery', correlationId, memberId, isStorageLow });
           }
         }
-        yield 'ASK_MEMBERS';
+        yield 'PROBE_MEMBERS';
       }
     } finally {
       this.#probes.delete(correlationId);
     }
     if (reports.size < others.length) {
-      this.#expired = [...this.#expired.slice(1 - LONGEST_WAIT), { correlationId, reports, waitNs }];
+      this.#expired = [...this.#expired.slice(1 - MAX_WAIT_TIMEOUTS), { correlationId, reports, waitNs }];
     }
-    return ofIncarnation([...reports.values()], memberFiles.record.incarnationId);
+    return filterByIncarnation([...reports.values()], memberFiles.record.incarnationId);
   }
 
-  onMessage(message: DiskReport | MemberMessage): void {
-    if (message.type === 'DiskReport') {
+  onMessage(message: LogStateReport | MemberMessage): void {
+    if (message.type === 'LogStateReport') {
       this.#take(message);
       const expired = this.#expired.find(({ correlationId }) => correlationId === message.correlationId);
       if (expired?.reports.has(message.memberId) === false) {
-        const longestNs = LONGEST_WAIT * this.#dependencies.config.electionTimeoutNs;
-        this.#waitNs = Math.min(Math.max(this.#waitNs, 2 * expired.waitNs), longestNs);
+        const maxWaitNs = MAX_WAIT_TIMEOUTS * this.#dependencies.config.electionTimeoutNs;
+        this.#waitNs = Math.min(Math.max(this.#waitNs, 2 * expired.waitNs), maxWaitNs);
       }
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
       // A Java member does not answer the probe, so its `CanvassPosition` stands in for the answer.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
       for (const correlationId of this.#probes.keys()) {
-        this.#take({ ...EMPTY_DISK, correlationId, memberId, candidateTermId, logPosition });
+        this.#take({ ...EMPTY_LOG_STATE, correlationId, memberId, candidateTermId, logPosition });
       }
     }
   }
 
-  #take(report: DiskReport): void {
+  #take(report: LogStateReport): void {
     const probe = this.#probes.get(report.correlationId);
-    if (probe?.askedIds.includes(report.memberId)) {
+    if (probe?.probedIds.includes(report.memberId)) {
       probe.reports.set(report.memberId, report);
     }
   }
@@ -147,20 +150,26 @@ export class RecoveryProbe {
    * Answers a query from the member's record. By default the answer says that the member has no data that others can
    * rely on; `info` can override that.
    */
-  answer({ correlationId, memberId }: DiskQuery, info: Partial<DiskReport>): void {
+  respond({ correlationId, memberId }: LogStateQuery, info: Partial<LogStateReport>): void {
     const { config, memberFiles, recordingLog } = this.#dependencies;
     const { diskId, incarnationId = NO_INCARNATION, origin, vote } = memberFiles.record;
     const candidateTermId = Math.max(vote.candidateTermId, recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE);
     const own = { correlationId, memberId: config.clusterMemberId, diskId, incarnationId, candidateTermId };
     const initialMembers = origin?.initialDiskIds.map((id) => ({ diskId: id })) ?? [];
-    this.#links.send(memberId, { ...EMPTY_DISK, ...own, sourceId: origin?.sourceId ?? 0, initialMembers, ...info });
+    this.#links.send(memberId, {
+      ...EMPTY_LOG_STATE,
+      ...own,
+      sourceId: origin?.sourceId ?? 0,
+      initialMembers,
+      ...info,
+    });
   }
 
   /**
    * Answers a query on behalf of a running member. If the archive fails, no answer is sent and the asking member
    * repeats its query.
    */
-  report(query: DiskQuery, { archive, recording }: LogDependencies, hasJavaPeer: boolean): void {
+  report(query: LogStateQuery, { archive, recording }: LogDependencies, hasJavaPeer: boolean): void {
     const { config, memberFiles, onError, recordingLog } = this.#dependencies;
     const send = (startPosition: number): void => {
       const { entries, terms } = recordingLog;
@@ -169,7 +178,7 @@ export class RecoveryProbe {
         .filter((_, index, sets) => index === 0 || index >= sets.length - NEWEST_SETS)
         .flatMap(({ moduleRecordingId, serviceRecordingIds }) => [...serviceRecordingIds, moduleRecordingId])
         .flatMap((id) => recordingLog.snapshots.filter(({ recordingId }) => recordingId === id));
-      this.answer(query, {
+      this.respond(query, {
         ...recording.format,
         logStartPosition: startPosition,
         logLeadershipTermId: terms.at(-1)?.leadershipTermId ?? NULL_VALUE,

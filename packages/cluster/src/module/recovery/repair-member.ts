@@ -19,16 +19,16 @@ import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_LOG_REASON, type RepairCause } from '../../consensus/plan-recovery.ts';
 import { mayDiscardEarly, planRejoin } from '../../consensus/plan-rejoin.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';
-import { REMEDIES, refusalError, refuse } from '../../consensus/refusals.ts';
-import { fileRemedy, isFileDamage } from '../../files/service-file-list.ts';
+import { FIXES, reject, startRejectionError } from '../../consensus/start-rejections.ts';
+import { fileFix, isFileCorruption } from '../../files/service-file-list.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { consensusSettings } from '../log/consensus-settings.ts';
 import type { LogFormat } from '../log/log-channels.ts';
 import type { InspectedDisk } from './inspect-disk.ts';
 import { installSnapshot } from './install-snapshot.ts';
-import { RepairRoom } from './make-room.ts';
-import { ofIncarnation } from './recovery-probe.ts';
+import { filterByIncarnation } from './recovery-probe.ts';
+import { RepairSpace } from './repair-space.ts';
 import type { Disk } from './start-dependencies.ts';
 import type { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
@@ -75,7 +75,7 @@ export function* repairMember(
 ): Task<boolean> {
   const { memberFiles } = disk;
   const files = new StartupFileRepair(disk, intactFiles);
-  const room = new RepairRoom(disk);
+  const space = new RepairSpace(disk);
   const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
   const nextProbe = member.beginProbes({ hasLostData: repairCause.kind !== 'EMPTY' }, repairCause);
   for (;;) {
@@ -89,32 +89,32 @@ export function* repairMember(
     if (
       isMissingOnlyFiles &&
       probeResult.waitedMs > 0 &&
-      probeResult.disks.length > 0 &&
-      (yield* files.complete(incompleteFiles.lists, probeResult.disks[0]?.memberId))
+      probeResult.probeReplies.length > 0 &&
+      (yield* files.complete(incompleteFiles.lists, probeResult.probeReplies[0]?.memberId))
     ) {
       return true;
     }
     const settings = consensusSettings(disk, { format: ANY_FORMAT }, () => 0);
     const { incarnationId } = member.decide(probeResult, repairCause.kind) ?? {};
-    const disks = ofIncarnation(probeResult.disks, incarnationId);
+    const probeReplies = filterByIncarnation(probeResult.probeReplies, incarnationId);
     // Another member that is still bootstrapping the cluster has data, but does not offer it yet. So the repair waits
     // for that member.
-    if (incarnationId !== undefined && !disks.some(({ isBootstrapping }) => isBootstrapping)) {
-      const plan = planRejoin(settings, { ...probeResult, disks }, own);
-      const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...probeResult, disks }, own, plan);
+    if (incarnationId !== undefined && !probeReplies.some(({ isBootstrapping }) => isBootstrapping)) {
+      const plan = planRejoin(settings, { ...probeResult, probeReplies }, own);
+      const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...probeResult, probeReplies }, own, plan);
       if (plan !== undefined) {
         member.endWait();
       }
       if (
         plan &&
-        (yield* installSnapshot(disk, { repairCause, plan, disks, incarnationId, files, room, mayDiscard }))
+        (yield* installSnapshot(disk, { repairCause, plan, probeReplies, incarnationId, files, space, mayDiscard }))
       ) {
         return true;
       }
     }
     // The member gives up only after an election timeout, because its streams may not be connected in the first
     // recovery probe.
-    if (repairCause.kind === 'OUTDATED' && !room.hasDiscarded && probeResult.waitedMs >= settings.electionTimeoutMs) {
+    if (repairCause.kind === 'OUTDATED' && !space.hasDiscarded && probeResult.waitedMs >= settings.electionTimeoutMs) {
       return false;
     }
   }
@@ -148,7 +148,7 @@ export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCa
 export function noSourceError({ config }: ModuleDependencies, cause: RepairCause, details: string): ConfigurationError {
   const { isForeign, reason } = cause;
   const code = reason === NO_LOG_REASON ? 'NO_LOG' : 'NO_SOURCE';
-  return isFileDamage(reason)
-    ? new ConfigurationError(`${reason}. ${fileRemedy(config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`)
-    : refusalError(refuse(isForeign ? 'OTHER_LOG' : code, `${reason};${details}`), config.clusterDirectoryName);
+  return isFileCorruption(reason)
+    ? new ConfigurationError(`${reason}. ${fileFix(config.clusterDirectoryName)}. ${FIXES.RESTORE}`)
+    : startRejectionError(reject(isForeign ? 'OTHER_LOG' : code, `${reason};${details}`), config.clusterDirectoryName);
 }

@@ -6,8 +6,8 @@
  */
 import type { Task } from '@aeron/core/internal';
 import { type LogExtent, recoveryBases } from '../../consensus/plan-recovery.ts';
-import { lengthOfRanges, partsOutside } from '../../files/byte-ranges.ts';
-import { type FileLists, fileDamageText, serviceFilesDirectory } from '../../files/service-file-list.ts';
+import { lengthOfRanges, subtractRanges } from '../../files/byte-ranges.ts';
+import { type FileLists, fileCorruptionText, serviceFilesDirectory } from '../../files/service-file-list.ts';
 import { describeRecording } from '../../recordings/archive-calls.ts';
 import type { CopiedFiles } from '../../recordings/copy-files.ts';
 import { readFileLists } from '../../recordings/snapshot-format.ts';
@@ -23,7 +23,7 @@ function lengthIn(lists: FileLists, serviceId: number, name: string): number {
  * @returns the positions of the newer snapshots that a start must skip, so that the replay rewrites as much of the
  * missing data as possible.
  */
-export function* snapshotsInTheWay(disk: Disk, log: LogExtent, incomplete: CopiedFiles['incomplete']): Task<number[]> {
+export function* snapshotsToSkip(disk: Disk, log: LogExtent, incomplete: CopiedFiles['incomplete']): Task<number[]> {
   const { entries, terms } = disk.recordingLog;
   const recordingId = terms.at(-1)?.recordingId ?? -1;
   const bases = recoveryBases(entries, log, disk.config.serviceCount);
@@ -35,10 +35,10 @@ export function* snapshotsInTheWay(disk: Disk, log: LogExtent, incomplete: Copie
       continue;
     }
     const rewritten = incomplete.flatMap(({ serviceId, file, missing }) =>
-      missing.flatMap((range) => partsOutside(range, [{ from: 0, to: lengthIn(lists, serviceId, file.name) }])),
+      missing.flatMap((range) => subtractRanges(range, [{ from: 0, to: lengthIn(lists, serviceId, file.name) }])),
     );
     const tail = { recordingId, startPosition: base.logPosition, stopPosition: log.stopPosition };
-    if (lengthOfRanges(rewritten) > best.length && (yield* checkLog(disk, tail)).logDamage === undefined) {
+    if (lengthOfRanges(rewritten) > best.length && (yield* checkLog(disk, tail)).logCorruption === undefined) {
       best = { index, length: lengthOfRanges(rewritten) };
     }
   }
@@ -51,7 +51,7 @@ export function* snapshotsInTheWay(disk: Disk, log: LogExtent, incomplete: Copie
  *
  * @returns the reason for a restart, if a replay of the log can rewrite one of the files. Otherwise undefined.
  */
-export function* answerRewriteRequests(dependencies: LogDependencies): Task<string | undefined> {
+export function* handleRewriteRequests(dependencies: LogDependencies): Task<string | undefined> {
   const { archive, config, recording, recordingLog, serviceLink } = dependencies;
   const startPosition = (yield* describeRecording(archive, recording.recordingId))?.startPosition ?? 0;
   const log = { startPosition, stopPosition: recording.position };
@@ -61,9 +61,13 @@ export function* answerRewriteRequests(dependencies: LogDependencies): Task<stri
   for (const { serviceId, name, end } of serviceLink.rewriteRequests.splice(0)) {
     if (lists !== undefined && end > lengthIn(lists, serviceId, name)) {
       const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
-      return fileDamageText(directory, name, 'no other member has delivered a copy, but the log can write it again');
+      return fileCorruptionText(
+        directory,
+        name,
+        'no other member has delivered a copy, but the log can write it again',
+      );
     }
-    serviceLink.post('RewriteRefusal', { serviceId, name });
+    serviceLink.post('RewriteRejection', { serviceId, name });
   }
   return undefined;
 }

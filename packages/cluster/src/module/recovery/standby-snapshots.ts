@@ -2,7 +2,7 @@
 /** Receives the announcements of snapshots that standby nodes have taken, and copies those snapshots to this member. */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, ignoring, type Task, toError, until, withFields } from '@aeron/core/internal';
+import { AeronError, ignoreErrorCode, type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { latestSnapshots, standbyCandidates } from '../../files/recording-log-entry.ts';
 import { FileCopier } from '../../recordings/copy-files.ts';
@@ -139,7 +139,7 @@ function* completeFiles(
   const known = yield* readFileLists(archive, config, latestSnapshots(recordingLog.entries) ?? []);
   const copier = new FileCopier(platform, config.servicesDirectoryName, known);
   for (let count = 0; source === undefined && count < WRITE_WAIT_COUNT; count++) {
-    if ((yield* ignoring('SNAPSHOT_UNUSABLE', copier.copy(wanted, []))) !== undefined) {
+    if ((yield* ignoreErrorCode('SNAPSHOT_UNUSABLE', copier.copy(wanted, []))) !== undefined) {
       return;
     }
     const endNs = platform.clock.nanoTime() + WRITE_WAIT_NS;

@@ -19,32 +19,32 @@ import {
   joinMessages,
   NS_PER_MS,
   parseSize,
-  polling,
   type Task,
   toError,
   until,
   withFields,
+  withPolling,
 } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import {
+  assessDisk,
+  type DiskAssessment,
   type DiskInfo,
-  judgeDisk,
   planRecovery,
   type RecoveryPlan,
   snapshotServiceCount,
-  type Verdict,
 } from '../../consensus/plan-recovery.ts';
 import {
   findIncompleteFiles,
   missingDataText,
-  neededStretches,
+  neededBlockRanges,
   serviceFilesDirectory,
 } from '../../files/service-file-list.ts';
-import { describeRecording, restartOnDamage, stopRecording } from '../../recordings/archive-calls.ts';
+import { describeRecording, restartOnCorruption, stopRecording } from '../../recordings/archive-calls.ts';
 import { incompleteText } from '../../recordings/copy-files.ts';
 import { shareFiles } from '../../recordings/file-sources.ts';
 import { CONNECT_LIMIT_NS } from '../../recordings/repair-blocks.ts';
-import { sweepCopies } from '../../recordings/replicate.ts';
+import { deleteOrphanedCopies } from '../../recordings/replicate.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -54,17 +54,17 @@ import { awaitServices } from '../log/join-services.ts';
 import { formatOf, type LogFormat } from '../log/log-channels.ts';
 import { LogRecording } from '../log/log-recording.ts';
 import { loadModuleSnapshot } from '../log/module-snapshot.ts';
-import { HangWatch, ServiceProgress, ServiceWatch } from '../log/service-watch.ts';
+import { HangDetector, ServiceMonitor, ServiceProgress } from '../log/service-monitor.ts';
 import { ExchangeState } from '../peers/configuration-exchange.ts';
 import { MemberInbox } from '../peers/member-inbox.ts';
 import { MemberLinks } from '../peers/member-links.ts';
-import { type InspectedDisk, inspectDisk, originOf } from './inspect-disk.ts';
+import { type InspectedDisk, inspectDisk, recordingIdentity } from './inspect-disk.ts';
 import { createLog } from './install-snapshot.ts';
 import { findIncarnation } from './join-incarnation.ts';
+import { invalidateSnapshots, sendServiceHello } from './recovery-monitor.ts';
 import { RecoveryProbe } from './recovery-probe.ts';
-import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 import { canRepair, checkHasSource, noSourceError, repairMember } from './repair-member.ts';
-import { snapshotsInTheWay } from './rewrite-files.ts';
+import { snapshotsToSkip } from './rewrite-files.ts';
 import { fetchStandbySnapshots } from './standby-snapshots.ts';
 import { DISK_FULL_REASON, type Disk, type Peers, REPAIR_SUBJECT } from './start-dependencies.ts';
 import { StartingMember } from './starting-member.ts';
@@ -85,12 +85,12 @@ export interface StartedMember extends Peers {
   readonly syncLevel: number | undefined;
   readonly recording: LogRecording;
   readonly recovered: RecoveredState;
-  readonly serviceWatch: ServiceWatch;
-  /** A member that runs an extension has neither `hangWatch` nor `serviceProgress`. */
-  readonly hangWatch?: HangWatch;
+  readonly serviceMonitor: ServiceMonitor;
+  /** A member that runs an extension has neither `hangDetector` nor `serviceProgress`. */
+  readonly hangDetector?: HangDetector;
   readonly serviceProgress?: ServiceProgress;
-  /** Whether the services are of this implementation, and so understand the greeting of `greetServices`. */
-  readonly isGreeted: boolean;
+  /** Whether the services are of this implementation, and so understand the greeting of `sendServiceHello`. */
+  readonly isHelloSent: boolean;
 }
 
 interface StartDependencies {
@@ -108,7 +108,7 @@ export function* startMember(
 ): Task<StartedMember> {
   const { aeron, config, counters, memberFiles, platform, recordingLog, membership } = dependencies;
   const archive = yield* until('CONNECT_ARCHIVE', connect);
-  const syncLevel = yield* polling(archive, protectRecordings(archive));
+  const syncLevel = yield* withPolling(archive, protectRecordings(archive));
   if (syncLevel === undefined) {
     dependencies.logger.log('WEAK_DURABILITY', UNPROTECTED_WARNING);
   } else {
@@ -132,13 +132,13 @@ export function* startMember(
   const member = new StartingMember(disk, peers);
   yield* recoverDisk(disk, member);
   member.close();
-  const { recording, startPosition } = yield* polling(
+  const { recording, startPosition } = yield* withPolling(
     archive,
     openLog(disk, member.logFormat, syncLevel !== undefined),
   );
   yield* invalidateLostSnapshots(dependencies, recording.position);
-  yield* polling(archive, fetchStandbySnapshots(dependencies, archive, true));
-  yield* polling(archive, sweepCopies(archive, memberFiles));
+  yield* withPolling(archive, fetchStandbySnapshots(dependencies, archive, true));
+  yield* withPolling(archive, deleteOrphanedCopies(archive, memberFiles));
   const extent = { startPosition, stopPosition: recording.position };
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, memberFiles.candidateTermId);
   yield* removeLostTerms(dependencies, plan.recovered);
@@ -160,32 +160,32 @@ export function* startMember(
     dependencies.clusterClock.advanceTo(snapshotTime(dependencies, plan));
     const target = { state, logPosition: snapshots.logPosition, nowMs: platform.clock.nanoTime() / NS_PER_MS };
     const loading = loadModuleSnapshot(archive, { ...config, recordingId: snapshots.moduleRecordingId }, target);
-    const { body, versions } = yield* polling(archive, restartOnDamage(archive, loading));
+    const { body, versions } = yield* withPolling(archive, restartOnCorruption(archive, loading));
     state.logVersions.push(versions.appVersion);
     dependencies.extension?.onSnapshotLoaded(body, versions);
   }
   if (dependencies.extension !== undefined) {
-    yield* polling(archive, dependencies.extension.connectArchive(archive));
-    return { ...started, isGreeted: false, serviceWatch: new ServiceWatch(aeron.countersReader, []) };
+    yield* withPolling(archive, dependencies.extension.connectArchive(archive));
+    return { ...started, isHelloSent: false, serviceMonitor: new ServiceMonitor(aeron.countersReader, []) };
   }
   const counter = yield* addRecoveryCounter(dependencies, plan);
   try {
-    const { logPosition, relevantIds } = yield* polling(archive, awaitServices(serviceAcks));
+    const { logPosition, relevantIds } = yield* withPolling(archive, awaitServices(serviceAcks));
     if (logPosition !== recovered.commitPosition) {
       const details = withFields`logPosition=${logPosition} expected=${recovered.commitPosition}`;
       throw new AeronError('CLUSTER', withFields`the services loaded a snapshot of an unexpected position: ${details}`);
     }
-    const serviceWatch = new ServiceWatch(aeron.countersReader, relevantIds);
-    const isGreeted = state.timers.expiries.knowsPositions;
-    if (isGreeted) {
-      const greet = (): void => greetServices({ ...disk, serviceLink });
-      greet();
-      membership.onChange(greet);
+    const serviceMonitor = new ServiceMonitor(aeron.countersReader, relevantIds);
+    const isHelloSent = state.timers.expiries.knowsPositions;
+    if (isHelloSent) {
+      const sendHello = (): void => sendServiceHello({ ...disk, serviceLink });
+      sendHello();
+      membership.onChange(sendHello);
     }
     const timeoutNs = config.serviceStallTimeoutNs;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, dependencies.onError);
-    const hangWatch = new HangWatch(aeron.countersReader, relevantIds, dependencies);
-    return { ...started, serviceWatch, serviceProgress, hangWatch, isGreeted };
+    const hangDetector = new HangDetector(aeron.countersReader, relevantIds, dependencies);
+    return { ...started, serviceMonitor, serviceProgress, hangDetector, isHelloSent };
   } finally {
     counter.close();
   }
@@ -195,14 +195,14 @@ export function* startMember(
 function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
   const { archive, memberFiles, onError, readiness, recordingLog } = disk;
   for (let installCount = 0; ; installCount++) {
-    yield* polling(archive, stopRecordings(disk));
+    yield* withPolling(archive, stopRecordings(disk));
     const info = yield* inspectAndCompleteFiles(disk, member);
-    const verdict = judgeDisk(info);
-    checkServiceCount(disk, info, verdict);
-    const { repairCause } = verdict;
+    const assessment = assessDisk(info);
+    checkServiceCount(disk, info, assessment);
+    const { repairCause } = assessment;
     if (repairCause !== undefined && installCount === 0) {
       if (disk.membership.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
-        yield* polling(member, member.listen()); // by listening, it may learn of other voters that can repair it
+        yield* withPolling(member, member.listen()); // by listening, it may learn of other voters that can repair it
       }
       checkHasSource(disk, repairCause);
     }
@@ -221,23 +221,23 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
           'the member has an empty directory, and asks the others whether the cluster has data',
         );
       }
-      if (verdict.row === 'LOG_DAMAGED' && repairCause.kind === 'LOST') {
+      if (assessment.row === 'LOG_CORRUPT' && repairCause.kind === 'LOST') {
         // The cause is stored because the next start may not find it again: the log may look intact by now, and its
         // commit file can be lost too.
         yield* memberFiles.storeInBackground({ repairCause });
       }
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
-      const isEndKnown = ['DAMAGED', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
+      const isEndKnown = ['CORRUPT', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
       const logEnd = isEndKnown ? { logLeadershipTermId, logPosition: info.log?.stopPosition ?? 0 } : undefined;
-      if (yield* polling(member, repairMember(disk, member, repairCause, logEnd, info))) {
+      if (yield* withPolling(member, repairMember(disk, member, repairCause, logEnd, info))) {
         continue;
       }
-    } else if (repairCause?.kind === 'LOST' || repairCause?.kind === 'DAMAGED') {
+    } else if (repairCause?.kind === 'LOST' || repairCause?.kind === 'CORRUPT') {
       throw noSourceError(disk, repairCause, '');
     }
-    yield* acceptDisk(disk, info, verdict);
-    if (yield* polling(member, findIncarnation(disk, member))) {
-      yield* polling(member, repairFiles(disk, info));
+    yield* acceptDisk(disk, info, assessment);
+    if (yield* withPolling(member, findIncarnation(disk, member))) {
+      yield* withPolling(member, repairFiles(disk, info));
       return;
     }
   }
@@ -250,7 +250,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
  * @throws ConfigurationError if that beginning is gone, or a service is missing. The disk is intact then, and must not
  * be repaired.
  */
-function checkServiceCount({ config, logger }: Disk, { entries, base }: InspectedDisk, { row }: Verdict): void {
+function checkServiceCount({ config, logger }: Disk, { entries, base }: InspectedDisk, { row }: DiskAssessment): void {
   const neededCount = snapshotServiceCount(entries.filter(({ isValid }) => isValid)) ?? 0;
   if (neededCount > config.serviceCount) {
     throw new ConfigurationError(
@@ -285,7 +285,7 @@ function checkServiceCount({ config, logger }: Disk, { entries, base }: Inspecte
  * start even if some damage remains, and go on asking for those parts.
  */
 function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: InspectedDisk): Task<void> {
-  const reason = incompleteFiles === undefined ? yield* findFileDamage(disk, lists) : undefined;
+  const reason = incompleteFiles === undefined ? yield* findFileCorruption(disk, lists) : undefined;
   if (reason === undefined || log === undefined) {
     return;
   }
@@ -294,7 +294,7 @@ function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: 
     const { incomplete } = yield* new StartupFileRepair(disk, lists).copy(lists, undefined, CONNECT_LIMIT_NS);
     if (incomplete[0] !== undefined) {
       const text = `${incompleteText(incomplete[0])}; the log before them writes damaged blocks again`;
-      const positions = yield* snapshotsInTheWay(disk, log, incomplete);
+      const positions = yield* snapshotsToSkip(disk, log, incomplete);
       yield* invalidateSnapshots(
         disk,
         positions.map((logPosition) => ({ logPosition, reason: text })),
@@ -308,14 +308,14 @@ function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: 
   }
 }
 
-function* findFileDamage(
+function* findFileCorruption(
   { config, onError, platform }: Disk,
   lists: InspectedDisk['intactFiles'],
 ): Task<string | undefined> {
   let reason: string | undefined;
   for (const [serviceId, list] of lists.entries()) {
     const path = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
-    if (list.some((file) => neededStretches(file).length > 0) && platform.files.kind(path) === 'none') {
+    if (list.some((file) => neededBlockRanges(file).length > 0) && platform.files.kind(path) === 'none') {
       const problem = withFields`the directory with ALL files of a service is missing: path=${path} fileCount=${list.length}`;
       const advice = 'If its disk is not mounted, or it was moved, stop this member now, and put it back';
       onError(new AeronError('FILE_ACCESS', withFields`${problem}. ${advice}`));
@@ -331,7 +331,7 @@ function* findFileDamage(
  */
 function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<InspectedDisk> {
   const { archive, memberFiles, onError, readiness, membership } = disk;
-  const inspect = () => polling(archive, restartOnDamage(archive, inspectDisk(disk)));
+  const inspect = () => withPolling(archive, restartOnCorruption(archive, inspectDisk(disk)));
   const info = yield* inspect();
   const { intactFiles, incompleteFiles } = info;
   if (incompleteFiles === undefined || memberFiles.record.repairCause !== undefined || membership.others.length === 0) {
@@ -339,7 +339,10 @@ function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<Insp
   }
   onError(new AeronError('REPAIR_NEEDED', `this member needs a repair: ${incompleteFiles.reason}`));
   readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', `it is being repaired: ${incompleteFiles.reason}`);
-  const isComplete = yield* polling(member, new StartupFileRepair(disk, intactFiles).complete(incompleteFiles.lists));
+  const isComplete = yield* withPolling(
+    member,
+    new StartupFileRepair(disk, intactFiles).complete(incompleteFiles.lists),
+  );
   return isComplete ? yield* inspect() : info;
 }
 
@@ -356,9 +359,9 @@ function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
 }
 
 /** Updates the member's files according to the verdict, once the member has decided to use the data on its disk. */
-function* acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnproven, unstoredTerm }: Verdict): Task<void> {
+function* acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnverified, unstoredTerm }: DiskAssessment): Task<void> {
   const { memberFiles, platform } = disk;
-  const isRejoining = memberFiles.record.isRejoining || (isUnproven === true && canRepair(disk));
+  const isRejoining = memberFiles.record.isRejoining || (isUnverified === true && canRepair(disk));
   yield* memberFiles.storeInBackground({ repairCause: undefined, isRejoining });
   if (unstoredTerm !== undefined) {
     memberFiles.propose(unstoredTerm.leadershipTermId, unstoredTerm.termBaseLogPosition, platform.clock.epochMs());
@@ -383,7 +386,7 @@ function* openLog(
   const recordingId = recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(disk, 0, clusterFormat));
   const descriptor = yield* describeRecording(archive, recordingId);
   assert(descriptor !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
-  const logOrigin = keepsOrigin ? { recordingId, origin: originOf(descriptor) } : undefined;
+  const logOrigin = keepsOrigin ? { recordingId, origin: recordingIdentity(descriptor) } : undefined;
   if (JSON.stringify(logOrigin) !== JSON.stringify(memberFiles.record.logOrigin)) {
     yield* memberFiles.storeInBackground({ logOrigin });
   }

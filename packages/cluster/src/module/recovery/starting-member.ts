@@ -8,7 +8,7 @@
 
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
-import { type DiskQuery, type DiskReport, NULL_VALUE } from '../../consensus/messages.ts';
+import { type LogStateQuery, type LogStateReport, NULL_VALUE } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { NO_INCARNATION, type ProbeResult } from '../../consensus/plan-rejoin.ts';
 import {
@@ -16,28 +16,28 @@ import {
   planStart,
   type StartInfo,
   type StartPlan,
-  type StartRow,
+  type StartRule,
 } from '../../consensus/plan-start.ts';
 import { compareLogs } from '../../consensus/quorum.ts';
-import { refusalError } from '../../consensus/refusals.ts';
+import { startRejectionError } from '../../consensus/start-rejections.ts';
 import type { LogFormat } from '../log/log-channels.ts';
 import { ConfigurationExchange } from '../peers/configuration-exchange.ts';
 import type { InboxHandlers } from '../peers/member-inbox.ts';
 import { ClusterBootstrap } from './bootstrap-cluster.ts';
-import { ofIncarnation } from './recovery-probe.ts';
+import { filterByIncarnation } from './recovery-probe.ts';
 import type { Disk, Peers } from './start-dependencies.ts';
 import { WaitReporter } from './wait-reporter.ts';
 
 /** After this many election timeouts, all running voters are assumed to have answered. */
-const PATIENCE = 2;
+const PROBE_TIMEOUTS = 2;
 
 type Decision = Extract<StartPlan, { readonly incarnationId: number }>;
 
 /** What the member tells the others about itself, besides what its record says. */
-type OwnReport = Partial<Pick<DiskReport, 'isBootstrapping' | 'hasLostData'>>;
+type LocalReport = Partial<Pick<LogStateReport, 'isBootstrapping' | 'hasLostData'>>;
 
 /** Returns a task that asks the other voters what is on their disks. */
-type NextProbe = () => Task<ProbeResult<DiskReport>>;
+type NextProbe = () => Task<ProbeResult<LogStateReport>>;
 
 export class StartingMember {
   /** Whether a voter has left the last recovery probe unanswered. */
@@ -48,15 +48,15 @@ export class StartingMember {
   readonly #bootstrap: ClusterBootstrap;
   readonly #waitReporter: WaitReporter;
   /** The last query of each member that waits for an answer, because this member is still listening. */
-  readonly #openQueries = new Map<number, DiskQuery>();
-  #ownReport: OwnReport = {};
+  readonly #openQueries = new Map<number, LogStateQuery>();
+  #localReport: LocalReport = {};
   /** The answers to the last recovery probe. */
-  #reports: readonly DiskReport[] = [];
+  #reports: readonly LogStateReport[] = [];
   /** The latest term in which a leader was heard. */
   #leadershipTermId = NULL_VALUE;
-  #leaderHeardNs = Number.NEGATIVE_INFINITY;
+  #leaderContactNs = Number.NEGATIVE_INFINITY;
   /** The row of `planStart` that made the last decision. */
-  #row: StartRow | undefined;
+  #row: StartRule | undefined;
 
   constructor(disk: Disk, peers: Peers) {
     const { membership } = disk;
@@ -76,7 +76,7 @@ export class StartingMember {
    * reflect the settings of its member. Java members report no format.
    */
   get logFormat(): LogFormat | undefined {
-    return ofIncarnation(this.#reports, this.#disk.memberFiles.record.incarnationId)
+    return filterByIncarnation(this.#reports, this.#disk.memberFiles.record.incarnationId)
       .filter(({ logPosition, termBufferLength }) => logPosition > 0 && termBufferLength > 0)
       .sort(compareLogs)
       .at(-1);
@@ -91,11 +91,11 @@ export class StartingMember {
     }
     this.#peers.links.poll(platform.clock.nanoTime());
     this.#peers.inbox.poll(this.#handlers);
-    this.#storeStranger();
+    this.#storeForeignMember();
     const nowNs = platform.clock.nanoTime();
     this.#configurations.poll(nowNs);
     this.#bootstrap.onInboxRead(nowNs);
-    this.#answerQueries();
+    this.#respondToQueries();
   }
 
   /** Call it before the active member takes over. */
@@ -115,48 +115,57 @@ export class StartingMember {
    */
   *listen(): Task<void> {
     const { exchangeState } = this.#peers;
-    yield* until('LISTEN', () => (this.#bootstrap.hasListened && exchangeState.ending === undefined) || undefined);
+    yield* until('LISTEN', () => (this.#bootstrap.hasListened && exchangeState.pendingStop === undefined) || undefined);
   }
 
   /**
    * Begins a series of recovery probes, with at most one probe in each election timeout. If the series lasts long, the
    * member reports to the operator what it is waiting for.
    *
-   * @param ownReport what this member says about itself from now on, when it answers the probes of other members.
+   * @param localReport what this member says about itself from now on, when it answers the probes of other members.
    */
-  beginProbes(ownReport: OwnReport, repairCause: RepairCause | undefined): NextProbe {
+  beginProbes(localReport: LocalReport, repairCause: RepairCause | undefined): NextProbe {
     const { config, counters, memberFiles, platform, membership } = this.#disk;
     const { inbox, recoveryProbe } = this.#peers;
-    this.#ownReport = ownReport;
+    this.#localReport = localReport;
     const startNs = platform.clock.nanoTime();
-    let askedNs = Number.NEGATIVE_INFINITY;
-    let disks: readonly DiskReport[] = [];
+    let requestedNs = Number.NEGATIVE_INFINITY;
+    let probeReplies: readonly LogStateReport[] = [];
     return function* (this: StartingMember) {
       // A restored member withholds its disk id while it listens. It may decide only on answers that it gets
       // afterwards, so it finishes listening before it asks.
       if (awaitsIncarnation(memberFiles.record) || membership.voters.otherIds.length === 0) {
         yield* this.listen();
       }
-      // If the member waits for disk space, `RepairRoom` has reported that already.
-      const waitsForSpace = counters.diskLevel.get() !== DISK_OK && disks.length > 0;
-      if (askedNs >= startNs && !waitsForSpace) {
-        const hasLeader = askedNs - this.#leaderHeardNs < PATIENCE * config.electionTimeoutNs;
-        this.#waitReporter.onProbe({ disks, hasLeader, rejection: inbox.takeRejection(), repairCause, row: this.#row });
+      // If the member waits for disk space, `RepairSpace` has reported that already.
+      const waitsForSpace = counters.diskLevel.get() !== DISK_OK && probeReplies.length > 0;
+      if (requestedNs >= startNs && !waitsForSpace) {
+        const hasLeader = requestedNs - this.#leaderContactNs < PROBE_TIMEOUTS * config.electionTimeoutNs;
+        this.#waitReporter.onProbe({
+          probeReplies,
+          hasLeader,
+          rejection: inbox.takeRejection(),
+          repairCause,
+          row: this.#row,
+        });
       }
-      yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
-      askedNs = platform.clock.nanoTime();
-      disks = yield* recoveryProbe.ask();
-      this.#reports = disks;
+      yield* until(
+        'PROBE_MEMBERS',
+        () => platform.clock.nanoTime() >= requestedNs + config.electionTimeoutNs || undefined,
+      );
+      requestedNs = platform.clock.nanoTime();
+      probeReplies = yield* recoveryProbe.queryMembers();
+      this.#reports = probeReplies;
       if (
         memberFiles.record.incarnationId === undefined &&
-        disks.every(({ incarnationId }) => incarnationId === NO_INCARNATION)
+        probeReplies.every(({ incarnationId }) => incarnationId === NO_INCARNATION)
       ) {
         yield* this.listen();
       }
-      this.hasAwaitedMembers = disks.length < membership.voters.otherIds.length;
-      const hasJavaMember = inbox.hasJavaPeer || disks.some(({ hasJavaPeer }) => hasJavaPeer);
-      const waitedMs = (askedNs - startNs) / NS_PER_MS;
-      return { disks, waitedMs, hasJavaMember, leadershipTermId: this.#leadershipTermId };
+      this.hasAwaitedMembers = probeReplies.length < membership.voters.otherIds.length;
+      const hasJavaMember = inbox.hasJavaPeer || probeReplies.some(({ hasJavaPeer }) => hasJavaPeer);
+      const waitedMs = (requestedNs - startNs) / NS_PER_MS;
+      return { probeReplies, waitedMs, hasJavaMember, leadershipTermId: this.#leadershipTermId };
     }.bind(this);
   }
 
@@ -164,7 +173,7 @@ export class StartingMember {
    * @param missingData what is missing on the disk; undefined if the member keeps its disk.
    * @returns undefined while the member must wait. @throws ConfigurationError if it refuses to start.
    */
-  decide(probeResult: ProbeResult<DiskReport>, missingData: StartInfo['missingData']): Decision | undefined {
+  decide(probeResult: ProbeResult<LogStateReport>, missingData: StartInfo['missingData']): Decision | undefined {
     const { config, memberFiles, membership } = this.#disk;
     const plan = planStart({
       ...memberFiles.record,
@@ -174,11 +183,11 @@ export class StartingMember {
       configuration: membership.configuration,
       missingData,
       isRejoinEnabled: config.rejoinEnabled,
-      hasWaited: probeResult.waitedMs * NS_PER_MS >= PATIENCE * config.electionTimeoutNs,
+      hasWaited: probeResult.waitedMs * NS_PER_MS >= PROBE_TIMEOUTS * config.electionTimeoutNs,
     });
     this.#row = plan.row;
-    if (plan.action === 'refuse') {
-      throw refusalError(plan, config.clusterDirectoryName);
+    if (plan.action === 'reject') {
+      throw startRejectionError(plan, config.clusterDirectoryName);
     }
     return plan.action === 'wait' ? undefined : plan;
   }
@@ -189,13 +198,13 @@ export class StartingMember {
       rules: (message) => {
         if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
           this.#leadershipTermId = Math.max(this.#leadershipTermId, message.leadershipTermId);
-          this.#leaderHeardNs = this.#disk.platform.clock.nanoTime();
+          this.#leaderContactNs = this.#disk.platform.clock.nanoTime();
         }
         this.#peers.recoveryProbe.onMessage(message);
       },
       recoveryProbe: (message) => {
-        if (message.type === 'DiskQuery') {
-          this.#bootstrap.onDiskQuery(message);
+        if (message.type === 'LogStateQuery') {
+          this.#bootstrap.onLogStateQuery(message);
           this.#openQueries.set(message.memberId, message);
         } else {
           this.#peers.recoveryProbe.onMessage(message);
@@ -206,12 +215,12 @@ export class StartingMember {
     knownTermId: () => Number.POSITIVE_INFINITY,
   };
 
-  #answerQueries(): void {
-    const diskId = this.#bootstrap.diskIdForAnswer();
+  #respondToQueries(): void {
+    const diskId = this.#bootstrap.diskIdForResponse();
     if (diskId !== undefined) {
-      const hasLostData = this.#ownReport.hasLostData === true || this.#disk.memberFiles.record.isRejoining;
+      const hasLostData = this.#localReport.hasLostData === true || this.#disk.memberFiles.record.isRejoining;
       for (const query of this.#openQueries.values()) {
-        this.#peers.recoveryProbe.answer(query, { ...this.#ownReport, diskId, hasLostData });
+        this.#peers.recoveryProbe.respond(query, { ...this.#localReport, diskId, hasLostData });
       }
       this.#openQueries.clear();
     }
@@ -222,12 +231,16 @@ export class StartingMember {
    * process: a supervisor restarts the member again and again, and during one of those starts the other cluster may be
    * silent.
    */
-  #storeStranger(): void {
+  #storeForeignMember(): void {
     const { memberFiles } = this.#disk;
-    const { stranger } = this.#peers.inbox;
+    const { foreignMemberAddress } = this.#peers.inbox;
     const { record } = memberFiles;
-    if (stranger !== undefined && record.incarnationId === undefined && record.stranger === undefined) {
-      memberFiles.change({ stranger });
+    if (
+      foreignMemberAddress !== undefined &&
+      record.incarnationId === undefined &&
+      record.foreignMemberAddress === undefined
+    ) {
+      memberFiles.change({ foreignMemberAddress });
     }
   }
 }

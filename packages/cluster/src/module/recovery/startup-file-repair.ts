@@ -5,7 +5,7 @@
  */
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, plainText, type Task, withFields } from '@aeron/core/internal';
-import { type FileLists, filePath, fileRemedy } from '../../files/service-file-list.ts';
+import { type FileLists, fileFix, filePath } from '../../files/service-file-list.ts';
 import { type CopiedFiles, copiedText, FileCopier, incompleteText } from '../../recordings/copy-files.ts';
 import { SourcePool } from '../../recordings/fetch-file.ts';
 import { ArchiveFileSource, type MemberArchive } from '../../recordings/file-sources.ts';
@@ -53,7 +53,7 @@ export class StartupFileRepair {
     wanted: FileLists,
     firstId?: number,
     connectLimitNs?: number,
-  ): Task<CopiedFiles & { hasFirstAnswered: boolean }> {
+  ): Task<CopiedFiles & { hasFirstResponded: boolean }> {
     const { archive, config, logger, platform } = this.#disk;
     const sources = otherArchives(this.#disk)
       .sort((a, b) => Number(b.memberId === firstId) - Number(a.memberId === firstId))
@@ -67,7 +67,7 @@ export class StartupFileRepair {
           withFields`member ${config.clusterMemberId} has copied files of its services: ${copiedText(copied)}`,
         );
       }
-      return { ...copied, hasFirstAnswered: copied.incomplete.length === 0 || sources[0]?.poll() === true };
+      return { ...copied, hasFirstResponded: copied.incomplete.length === 0 || sources[0]?.poll() === true };
     } finally {
       pool.close();
     }
@@ -83,7 +83,7 @@ export class StartupFileRepair {
    */
   *complete(wanted: FileLists, firstId?: number): Task<boolean> {
     const { config, onError, platform } = this.#disk;
-    const { incomplete, hasFirstAnswered } = yield* this.copy(wanted, firstId);
+    const { incomplete, hasFirstResponded } = yield* this.copy(wanted, firstId);
     const needed = incomplete.find(
       ({ directory, file }) => platform.files.kind(filePath(directory, file.name, 'needed')) !== 'none',
     );
@@ -91,14 +91,14 @@ export class StartupFileRepair {
     // This text is compared with the text of the last attempt. It leaves out where each missing range ends, because a
     // growing file has a different length in each snapshot.
     const missingData = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
-    if (first === undefined || (needed === undefined && hasFirstAnswered && missingData === this.#lastMissingData)) {
+    if (first === undefined || (needed === undefined && hasFirstResponded && missingData === this.#lastMissingData)) {
       return true;
     }
-    this.#lastMissingData = hasFirstAnswered ? missingData : undefined;
+    this.#lastMissingData = hasFirstResponded ? missingData : undefined;
     const failure = plainText(incompleteText(first)).replace(/correlationId=\d+/g, '');
     if (failure !== this.#lastFailure) {
-      const remedy = needed === undefined ? '' : `. ${fileRemedy(config.clusterDirectoryName)}`;
-      const text = withFields`${incompleteText(first)}. The member tries again, also with newer snapshots${remedy}`;
+      const fix = needed === undefined ? '' : `. ${fileFix(config.clusterDirectoryName)}`;
+      const text = withFields`${incompleteText(first)}. The member tries again, also with newer snapshots${fix}`;
       onError(new AeronError('COPY_FAILED', text));
     }
     this.#lastFailure = failure;

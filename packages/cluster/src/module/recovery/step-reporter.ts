@@ -4,13 +4,13 @@ import { type MessageText, withFields } from '@aeron/core/internal';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const SUBJECT = 'start';
-const LASTING_NS = 5e9;
+const REPORT_DELAY_NS = 5e9;
 
 /** What the steps wait for, by the names that the start task yields. Any other step is reported by its name. */
 const AWAITED: Readonly<Record<string, string>> = {
   CONNECT_ARCHIVE: 'its archive to respond',
   LISTEN: 'aeron.cluster.bootstrap.delay to pass',
-  ASK_MEMBERS: 'the other members to say what is on their disks',
+  PROBE_MEMBERS: 'the other members to say what is on their disks',
   AWAIT_SERVICES: 'its services to start and to load their snapshots (aeron.cluster.service.count)',
 };
 
@@ -29,12 +29,12 @@ export class StepReporter {
       this.#step = step;
       this.#sinceNs = nowNs;
       this.#readiness.clear(SUBJECT);
-    } else if (step !== undefined && nowNs - this.#sinceNs >= LASTING_NS) {
-      this.#readiness.report(SUBJECT, 'WAITING', textOf(step));
+    } else if (step !== undefined && nowNs - this.#sinceNs >= REPORT_DELAY_NS) {
+      this.#readiness.report(SUBJECT, 'WAITING', describeStep(step));
     }
   }
 }
 
-function textOf(step: string): MessageText {
+function describeStep(step: string): MessageText {
   return withFields`its start waits for ${AWAITED[step] ?? 'a step to complete'}: step=${step}`;
 }

@@ -6,8 +6,8 @@ import { addressOf } from '../../config/cluster-members.ts';
 import { explainWait, type Wait, type WaitInfo } from '../../consensus/explain-wait.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { awaitsIncarnation } from '../../consensus/plan-start.ts';
-import { REMEDIES, remedyText } from '../../consensus/refusals.ts';
-import { fileRemedy, isFileDamage } from '../../files/service-file-list.ts';
+import { FIXES, fixText } from '../../consensus/start-rejections.ts';
+import { fileFix, isFileCorruption } from '../../files/service-file-list.ts';
 import { CONSENSUS_SUBJECT } from '../../status/readiness.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
@@ -29,11 +29,11 @@ export class WaitReporter {
   }
 
   /** Call it after each recovery probe that has not ended the wait. */
-  onProbe(info: Pick<WaitInfo, 'disks' | 'hasLeader' | 'rejection' | 'repairCause' | 'row'>): void {
+  onProbe(info: Pick<WaitInfo, 'probeReplies' | 'hasLeader' | 'rejection' | 'repairCause' | 'row'>): void {
     const { addresses, memberFiles, membership, onError, readiness } = this.#dependencies;
     const { memberId, voters } = membership;
     const sourceId = awaitsIncarnation(memberFiles.record) ? memberFiles.record.origin?.sourceId : undefined;
-    const { code, text } = explainWait({ ...info, addressMistake: addresses.mistake, memberId, sourceId, voters });
+    const { code, text } = explainWait({ ...info, addressError: addresses.firstError, memberId, sourceId, voters });
     this.#probeCount = code === this.#code ? this.#probeCount + 1 : 1;
     this.#code = code;
     if (this.#probeCount < PROBE_COUNT) {
@@ -74,19 +74,19 @@ export class WaitReporter {
           'If these addresses are wrong, look up WAITING_FOR_RESTORE in the troubleshooting guide',
         ];
       case 'RESTORE_MISMATCH':
-        return [REMEDIES.RESTORE, REMEDIES.NAME_MEMBERS];
+        return [FIXES.RESTORE, FIXES.LIST_MEMBERS];
       case 'MAJORITY_LOST':
         return [
           'If their volumes are only not mounted, start them with those, which loses nothing. Each other way can lose data',
-          REMEDIES.FORCE,
-          REMEDIES.RESTORE,
+          FIXES.FORCE,
+          FIXES.RESTORE,
         ];
       case 'NO_INTACT_COPY':
         return [
-          ...(isFileDamage(repairCause?.reason ?? '') ? [fileRemedy(config.clusterDirectoryName)] : []),
+          ...(isFileCorruption(repairCause?.reason ?? '') ? [fileFix(config.clusterDirectoryName)] : []),
           ...(repairCause?.isForeign
-            ? [REMEDIES.OWN_ARCHIVE]
-            : [remedyText('SALVAGE', config.clusterDirectoryName), REMEDIES.RESTORE]),
+            ? [FIXES.OWN_ARCHIVE]
+            : [fixText('SALVAGE', config.clusterDirectoryName), FIXES.RESTORE]),
         ];
       default:
         return [];

@@ -7,19 +7,19 @@
 
 import { batchCallCount, batchHeaderLength, callEnd } from '@aeron/core/internal';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
-import type { Session } from './admission-accounts.ts';
-import type { Fairness } from './admission-fairness.ts';
+import type { AdmissionSession } from './admission-accounts.ts';
 import type { Validation } from './admission-validation.ts';
-import { type Arrival, appendToLog } from './arrival.ts';
 import { BatchWriter } from './batch-splitter.ts';
+import type { FairAdmission } from './fair-admission.ts';
+import { appendToLog, type IngressMessage } from './ingress-message.ts';
 
 export class FullDiskAdmission {
   readonly #dependencies: SessionDependencies;
-  readonly #fairness: Fairness;
+  readonly #fairness: FairAdmission;
   readonly #validation: Validation;
   readonly #writer = new BatchWriter();
 
-  constructor(dependencies: SessionDependencies, fairness: Fairness, validation: Validation) {
+  constructor(dependencies: SessionDependencies, fairness: FairAdmission, validation: Validation) {
     this.#dependencies = dependencies;
     this.#fairness = fairness;
     this.#validation = validation;
@@ -33,31 +33,32 @@ export class FullDiskAdmission {
    * @returns true when each call of the message is appended or rejected. Until then the message must be delivered
    * again.
    */
-  offer(session: Session, arrival: Arrival, isDiskFull: boolean): boolean {
-    const { bytes } = arrival.buffer;
-    const end = arrival.offset + arrival.length;
+  offer(session: AdmissionSession, incoming: IngressMessage, isDiskFull: boolean): boolean {
+    const { bytes } = incoming.buffer;
+    const end = incoming.offset + incoming.length;
     while (session.validation !== 'pending') {
-      const { restCount } = session;
-      const start = arrival.offset + session.restOffset;
-      const partEnd = restCount > 1 ? callEnd(bytes, start, end) : end;
-      const part = restCount === 0 ? arrival : { ...arrival, ...this.#writer.write(bytes.subarray(start, partEnd), 1) };
+      const { remainingCount } = session;
+      const start = incoming.offset + session.remainingOffset;
+      const partEnd = remainingCount > 1 ? callEnd(bytes, start, end) : end;
+      const part =
+        remainingCount === 0 ? incoming : { ...incoming, ...this.#writer.write(bytes.subarray(start, partEnd), 1) };
       if (session.validation === 'none') {
         this.#validation.begin(session, part, isDiskFull);
         return false;
       }
-      const count = restCount === 0 ? batchCallCount(bytes, arrival.offset, end) : 1;
+      const count = remainingCount === 0 ? batchCallCount(bytes, incoming.offset, end) : 1;
       const isAccepted = session.validation === 'accepted';
       if (isAccepted && count > 1) {
-        session.restCount = count;
-        session.restOffset = batchHeaderLength(bytes, arrival.offset);
+        session.remainingCount = count;
+        session.remainingOffset = batchHeaderLength(bytes, incoming.offset);
       } else if (isAccepted && !this.#appendCall(session, part)) {
         return false;
       } else {
-        session.restCount = partEnd < end ? restCount - 1 : 0;
-        session.restOffset = partEnd - arrival.offset;
+        session.remainingCount = partEnd < end ? remainingCount - 1 : 0;
+        session.remainingOffset = partEnd - incoming.offset;
       }
       session.validation = 'none';
-      if (session.restCount === 0) {
+      if (session.remainingCount === 0) {
         return true;
       }
     }
@@ -65,14 +66,14 @@ export class FullDiskAdmission {
   }
 
   /** Appends a message that has one call. @returns false if it has to wait. */
-  #appendCall(session: Session, arrival: Arrival): boolean {
-    const { turns } = this.#fairness;
-    const load = { callCount: 1, pricedNs: 0, length: arrival.length };
-    const position = turns.mayAdmit(session, load)
-      ? appendToLog(this.#dependencies, arrival.clusterSessionId, arrival)
+  #appendCall(session: AdmissionSession, incoming: IngressMessage): boolean {
+    const { scheduler } = this.#fairness;
+    const load = { callCount: 1, estimatedNs: 0, length: incoming.length };
+    const position = scheduler.mayAdmit(session, load)
+      ? appendToLog(this.#dependencies, incoming.clusterSessionId, incoming)
       : undefined;
     if (position === undefined) {
-      return turns.hold(session);
+      return scheduler.throttle(session);
     }
     this.#fairness.onAdmitted(session, load, 'log', position, true);
     return true;

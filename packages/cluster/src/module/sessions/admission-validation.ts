@@ -8,21 +8,21 @@
  * into each commit. Such a command therefore gets an early validation first. That does not wait, so it sees an older
  * state. It can accept the command, but only the ordinary validation can refuse it.
  */
-import { mayBeLongCommand } from '@aeron/core/internal';
+import { needsSchemaValidation } from '@aeron/core/internal';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
-import type { Session } from './admission-accounts.ts';
-import type { Fairness } from './admission-fairness.ts';
-import type { Arrival } from './arrival.ts';
+import type { AdmissionSession } from './admission-accounts.ts';
+import type { FairAdmission } from './fair-admission.ts';
+import type { IngressMessage } from './ingress-message.ts';
 import type { Queries } from './queries.ts';
 
 export class Validation {
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
   readonly #queries: Queries;
-  readonly #fairness: Fairness;
+  readonly #fairness: FairAdmission;
 
-  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, queries: Queries, fairness: Fairness) {
+  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, queries: Queries, fairness: FairAdmission) {
     this.#dependencies = dependencies;
     this.#serviceLink = serviceLink;
     this.#queries = queries;
@@ -31,7 +31,7 @@ export class Validation {
 
   /** Whether the service validates messages, and queries can reach it without the log. */
   get isPossible(): boolean {
-    return this.#serviceLink.traits.validates && this.#queries.isPossible;
+    return this.#serviceLink.capabilities.validates && this.#queries.isPossible;
   }
 
   /**
@@ -39,25 +39,25 @@ export class Validation {
    *
    * @returns whether the message may enter the log now.
    */
-  clears(session: Session, arrival: Arrival, isDiskFull: boolean): boolean {
-    const { validation, restCount, caller } = session;
-    if (validation === 'none' && restCount === 0) {
-      const hasDebt = caller.debtBytes > 0;
-      if (!(this.#isLongCommand(arrival) || (hasDebt && this.isPossible))) {
+  mayAppend(session: AdmissionSession, incoming: IngressMessage, isDiskFull: boolean): boolean {
+    const { validation, remainingCount, caller } = session;
+    if (validation === 'none' && remainingCount === 0) {
+      const hasPenalty = caller.penaltyBytes > 0;
+      if (!(this.#isLargeCommand(incoming) || (hasPenalty && this.isPossible))) {
         return true;
       }
-      this.#ask(session, arrival, hasDebt ? 'validation' : 'early', isDiskFull);
+      this.#ask(session, incoming, hasPenalty ? 'validation' : 'early', isDiskFull);
       return false;
     }
-    if (validation === 'doubtful') {
-      this.begin(session, arrival, isDiskFull);
+    if (validation === 'unverified') {
+      this.begin(session, incoming, isDiskFull);
     }
     return validation === 'none' || validation === 'accepted';
   }
 
   /** Sends the message to the service as a query. If it is not the session's turn, `session.validation` stays. */
-  begin(session: Session, arrival: Arrival, isDiskFull: boolean): void {
-    this.#ask(session, arrival, 'validation', isDiskFull);
+  begin(session: AdmissionSession, incoming: IngressMessage, isDiskFull: boolean): void {
+    this.#ask(session, incoming, 'validation', isDiskFull);
   }
 
   /** @returns false if no session waits for this result. */
@@ -67,7 +67,7 @@ export class Validation {
       return false;
     }
     if (session.validation === 'early') {
-      session.validation = isAccepted ? 'accepted' : 'doubtful';
+      session.validation = isAccepted ? 'accepted' : 'unverified';
       return true;
     }
     if (session.validation !== 'pending') {
@@ -82,17 +82,22 @@ export class Validation {
     return true;
   }
 
-  #isLongCommand({ buffer, offset, length }: Arrival): boolean {
-    const { validates, hasTypedCalls } = this.#serviceLink.traits;
-    return validates && hasTypedCalls && mayBeLongCommand(buffer.bytes, offset, offset + length);
+  #isLargeCommand({ buffer, offset, length }: IngressMessage): boolean {
+    const { validates, hasTypedCalls } = this.#serviceLink.capabilities;
+    return validates && hasTypedCalls && needsSchemaValidation(buffer.bytes, offset, offset + length);
   }
 
-  #ask(session: Session, arrival: Arrival, purpose: 'early' | 'validation', isDiskFull: boolean): void {
-    const { turns } = this.#fairness;
-    const load = { callCount: 1, pricedNs: 0, length: arrival.length };
-    const queryId = turns.mayAdmit(session, load) ? this.#queries.add(arrival, purpose, isDiskFull) : undefined;
+  #ask(
+    session: AdmissionSession,
+    incoming: IngressMessage,
+    purpose: 'early' | 'validation',
+    isDiskFull: boolean,
+  ): void {
+    const { scheduler } = this.#fairness;
+    const load = { callCount: 1, estimatedNs: 0, length: incoming.length };
+    const queryId = scheduler.mayAdmit(session, load) ? this.#queries.add(incoming, purpose, isDiskFull) : undefined;
     if (queryId === undefined) {
-      turns.hold(session);
+      scheduler.throttle(session);
     } else {
       session.validation = purpose === 'early' ? 'early' : 'pending';
       session.validationQueryId = queryId;

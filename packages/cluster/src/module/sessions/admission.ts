@@ -7,22 +7,22 @@
  *     ingress ─▶ validation, if needed ─▶ the session's turn ─▶ the log, or the read barrier ─▶ services
  *                                                 ▲──────────────────── what it has cost ──────────┘
  *
- * This file only chooses the way of a message. `Fairness`, `Validation`, `FullDiskAdmission` and `BatchSplitter` do the
- * work.
+ * This file only chooses the way of a message. `FairAdmission`, `Validation`, `FullDiskAdmission` and `BatchSplitter`
+ * do the work.
  */
 
 import type { Header } from '@aeron/client';
 import type { ServiceCostsFields } from '@aeron/codecs/internal-cluster';
 import type { Job } from '@aeron/core/internal';
-import { newSessionRun } from '../../protocol/session-batch.ts';
+import { newSessionBatchReader } from '../../protocol/session-batch.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { CostListener, ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
-import { Fairness } from './admission-fairness.ts';
 import { FullDiskAdmission } from './admission-full-disk.ts';
 import { Validation } from './admission-validation.ts';
-import { type Arrival, appendToLog } from './arrival.ts';
-import { BatchSplitter, priceAt } from './batch-splitter.ts';
+import { BatchSplitter, costAt } from './batch-splitter.ts';
+import { FairAdmission } from './fair-admission.ts';
+import { appendToLog, type IngressMessage } from './ingress-message.ts';
 import type { DiversionListener, Queries } from './queries.ts';
 
 export class Admission implements CostListener, DiversionListener {
@@ -32,11 +32,11 @@ export class Admission implements CostListener, DiversionListener {
   readonly #serviceLink: ServiceLink;
   readonly #queries: Queries;
   readonly #ingressJob: Job;
-  readonly #fairness: Fairness;
+  readonly #fairness: FairAdmission;
   readonly #validation: Validation;
   readonly #fullDisk: FullDiskAdmission;
   readonly #splitter: BatchSplitter;
-  readonly #run = newSessionRun();
+  readonly #run = newSessionBatchReader();
 
   /** @param ingressJob is woken when a waiting message may be able to pass. */
   constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, queries: Queries, ingressJob: Job) {
@@ -44,7 +44,7 @@ export class Admission implements CostListener, DiversionListener {
     this.#serviceLink = serviceLink;
     this.#queries = queries;
     this.#ingressJob = ingressJob;
-    this.#fairness = new Fairness(dependencies, serviceLink);
+    this.#fairness = new FairAdmission(dependencies, serviceLink);
     this.#validation = new Validation(dependencies, serviceLink, queries, this.#fairness);
     this.#fullDisk = new FullDiskAdmission(dependencies, this.#fairness, this.#validation);
     this.#splitter = new BatchSplitter(dependencies, serviceLink, this.#fairness);
@@ -52,7 +52,7 @@ export class Admission implements CostListener, DiversionListener {
 
   /** Whether the service can be asked about each call before it enters the log. */
   validatesCalls(): boolean {
-    return this.#serviceLink.traits.hasTypedCalls && this.#validation.isPossible;
+    return this.#serviceLink.capabilities.hasTypedCalls && this.#validation.isPossible;
   }
 
   /** Call it when the term has ended. */
@@ -62,7 +62,7 @@ export class Admission implements CostListener, DiversionListener {
 
   /** Call it before each pass over the ingress. */
   beginPass(nowNs: number): void {
-    this.#fairness.turns.beginPass(nowNs);
+    this.#fairness.scheduler.beginPass(nowNs);
   }
 
   /** Call it after each pass over the ingress. */
@@ -75,26 +75,26 @@ export class Admission implements CostListener, DiversionListener {
    *
    * @returns false if the message must be delivered again.
    */
-  offerMessage(arrival: Arrival): boolean {
-    const session = this.#fairness.sessionOf(arrival);
+  offerMessage(incoming: IngressMessage): boolean {
+    const session = this.#fairness.sessionOf(incoming);
     if (session === undefined) {
-      return appendToLog(this.#dependencies, arrival.clusterSessionId, arrival) !== undefined;
+      return appendToLog(this.#dependencies, incoming.clusterSessionId, incoming) !== undefined;
     }
-    if (session.validation === 'none' && session.restCount === 0) {
+    if (session.validation === 'none' && session.remainingCount === 0) {
       session.isAtFullDisk = this.isDiskFull;
     }
     if (session.isAtFullDisk) {
-      return this.#fullDisk.offer(session, arrival, this.isDiskFull);
+      return this.#fullDisk.offer(session, incoming, this.isDiskFull);
     }
     if (session.validation === 'rejected') {
       session.validation = 'none';
       return true;
     }
-    if (this.#validation.clears(session, arrival, this.isDiskFull) && this.#splitter.append(session, arrival)) {
+    if (this.#validation.mayAppend(session, incoming, this.isDiskFull) && this.#splitter.append(session, incoming)) {
       session.validation = 'none';
       return true;
     }
-    this.#fairness.countAsHeld(session);
+    this.#fairness.countAsThrottled(session);
     return false;
   }
 
@@ -102,40 +102,40 @@ export class Admission implements CostListener, DiversionListener {
    * Like `offerMessage`, but if the message is appended, the short messages of the same session that directly follow it
    * share its checks and its turn. Messages that need a price or a validation of their own form no run.
    */
-  offerRun(arrival: Arrival, header: Header): boolean {
+  offerBatch(incoming: IngressMessage, header: Header): boolean {
     const { publisher } = this.#dependencies;
     const { entryCount } = publisher;
-    if (!this.offerMessage(arrival)) {
+    if (!this.offerMessage(incoming)) {
       return false;
     }
-    if (this.#serviceLink.traits.hasTypedCalls || this.isDiskFull || publisher.entryCount === entryCount) {
+    if (this.#serviceLink.capabilities.hasTypedCalls || this.isDiskFull || publisher.entryCount === entryCount) {
       return true;
     }
-    const session = this.#fairness.findSession(arrival.clusterSessionId);
+    const session = this.#fairness.findSession(incoming.clusterSessionId);
     // With Java services a session has no window, so only the fragment limit keeps it from delaying the others.
-    if (session === undefined || session.caller.debtBytes > 0) {
+    if (session === undefined || session.caller.penaltyBytes > 0) {
       return true;
     }
-    const maxCount = this.#fairness.turns.runLimitOf(session);
-    const foundCount = this.#run.scan(header, SESSION_HEADER_LENGTH + arrival.length, maxCount);
+    const maxCount = this.#fairness.scheduler.maxBatchSize(session);
+    const foundCount = this.#run.scan(header, SESSION_HEADER_LENGTH + incoming.length, maxCount);
     const startPosition = publisher.endPosition;
-    const callCount = foundCount > 0 ? publisher.appendRun(header.buffer, this.#run, foundCount) : 0;
+    const callCount = foundCount > 0 ? publisher.appendBatch(header.buffer, this.#run, foundCount) : 0;
     this.#run.consume(header, callCount);
     if (callCount > 0) {
-      const load = { callCount, pricedNs: 0, length: publisher.endPosition - startPosition, isRun: true };
+      const load = { callCount, estimatedNs: 0, length: publisher.endPosition - startPosition, isBatch: true };
       this.#fairness.onAdmitted(session, load, 'log', publisher.endPosition, true);
     }
     return true;
   }
 
   /** Like `offerMessage`, for a query that bypasses the log. */
-  offerQuery(arrival: Arrival): boolean {
-    return this.#offerQuery(arrival, true, () => this.#queries.add(arrival, 'query'));
+  offerQuery(incoming: IngressMessage): boolean {
+    return this.#offerQuery(incoming, true, () => this.#queries.add(incoming, 'query'));
   }
 
   /** Like `offerQuery`, for a reader at a standby. @param send returns false if the services have no room. */
-  offerReaderQuery(arrival: Arrival, send: (queryId: number) => boolean): boolean {
-    return this.#offerQuery(arrival, false, () => {
+  offerReaderQuery(incoming: IngressMessage, send: (queryId: number) => boolean): boolean {
+    return this.#offerQuery(incoming, false, () => {
       const queryId = this.#queries.takeId();
       return send(queryId) ? queryId : undefined;
     });
@@ -155,7 +155,7 @@ export class Admission implements CostListener, DiversionListener {
 
   /** Handles a query that no service will answer. The query counts as done. */
   onDiverted(queryId: number): void {
-    this.#fairness.turns.onDone(-1, queryId);
+    this.#fairness.scheduler.onDone(-1, queryId);
   }
 
   /** Call it whenever the commit position may have moved, and after queries were released to the services. */
@@ -163,27 +163,31 @@ export class Admission implements CostListener, DiversionListener {
     this.#fairness.checkDelay(nowNs, this.#queries.releasedId);
   }
 
-  /** See `Fairness.review`. */
+  /** See `FairAdmission.review`. */
   review(nowNs: number, isOpen: (clusterSessionId: number) => boolean): void {
     this.#fairness.review(nowNs, isOpen);
   }
 
   /** @param send returns the id of the query, or undefined if there is no room. */
-  #offerQuery(arrival: Arrival, hasBarrier: boolean, send: () => number | undefined): boolean {
-    const { buffer, offset, length } = arrival;
-    const session = this.#fairness.sessionOf(arrival);
+  #offerQuery(incoming: IngressMessage, hasBarrier: boolean, send: () => number | undefined): boolean {
+    const { buffer, offset, length } = incoming;
+    const session = this.#fairness.sessionOf(incoming);
     if (session === undefined) {
       return send() !== undefined;
     }
     // A query that was held back as a message may bypass the log later. Its progress must not pass to the next message.
     session.validation = 'none';
-    session.restCount = 0;
-    const { turns } = this.#fairness;
-    const load = { callCount: 1, pricedNs: priceAt(this.#serviceLink, buffer.bytes, offset, offset + length), length };
-    const queryId = turns.mayAdmit(session, load) ? send() : undefined;
+    session.remainingCount = 0;
+    const { scheduler } = this.#fairness;
+    const load = {
+      callCount: 1,
+      estimatedNs: costAt(this.#serviceLink, buffer.bytes, offset, offset + length),
+      length,
+    };
+    const queryId = scheduler.mayAdmit(session, load) ? send() : undefined;
     if (queryId === undefined) {
-      this.#fairness.countAsHeld(session);
-      return turns.hold(session);
+      this.#fairness.countAsThrottled(session);
+      return scheduler.throttle(session);
     }
     this.#fairness.onAdmitted(session, load, 'queries', queryId, hasBarrier);
     return true;

@@ -28,7 +28,7 @@ import { ResponseStream } from './response-stream.ts';
 const MAX_PENDING = 16;
 
 interface RequestFields {
-  readonly type: PendingRequest['name'];
+  readonly type: PendingBackupRequest['name'];
   readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;
@@ -36,7 +36,7 @@ interface RequestFields {
   readonly version?: number;
 }
 
-interface PendingRequest {
+interface PendingBackupRequest {
   readonly name: 'BackupQuery' | 'HeartbeatRequest' | 'StandbySnapshot';
   readonly client: ConnectingClient;
   /** @returns whether the request is done. */
@@ -46,7 +46,7 @@ interface PendingRequest {
 export class BackupRequests {
   readonly #dependencies: SessionDependencies;
   readonly #standby: StandbyNotifications;
-  #pending: PendingRequest[] = [];
+  #pending: PendingBackupRequest[] = [];
   /**
    * The session id for the next request. These ids are negative, unlike the ids of clients. Each is unique, so that an
    * authenticator can't confuse two senders.
@@ -66,7 +66,7 @@ export class BackupRequests {
         const logPosition = message.logPosition >= 0 ? message.logPosition : Number.POSITIVE_INFINITY;
         this.#add(message, origin, (client) => {
           this.#logBackup(message.responseChannel);
-          return this.#answerQuery(client, logPosition);
+          return this.#respondToQuery(client, logPosition);
         });
         break;
       }
@@ -78,7 +78,7 @@ export class BackupRequests {
           const detail = this.#standby.add(
             message.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })),
           );
-          client.refusal = detail === undefined ? undefined : { code: EventCode.ERROR, detail };
+          client.rejection = detail === undefined ? undefined : { code: EventCode.ERROR, detail };
           return detail === undefined;
         });
         break;
@@ -115,7 +115,11 @@ export class BackupRequests {
     return this.#dependencies.platform.clock.nanoTime() / NS_PER_MS;
   }
 
-  #add({ type: name, ...fields }: RequestFields, { imageId, identity }: Origin, serve: PendingRequest['serve']): void {
+  #add(
+    { type: name, ...fields }: RequestFields,
+    { imageId, identity }: Origin,
+    serve: PendingBackupRequest['serve'],
+  ): void {
     if (this.#pending.length >= MAX_PENDING) {
       return;
     }
@@ -134,18 +138,18 @@ export class BackupRequests {
       client.authentication.onConnectRequest(encodedCredentials);
     } else {
       const detail = `invalid client version ${formatVersion(version)}, cluster is ${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;
-      client.refusal = { code: EventCode.ERROR, detail };
+      client.rejection = { code: EventCode.ERROR, detail };
     }
   }
 
   /** @returns whether the request is done. */
-  #advance({ name, client, serve }: PendingRequest): boolean {
+  #advance({ name, client, serve }: PendingBackupRequest): boolean {
     const { authorisationService, view } = this.#dependencies;
-    const { correlationId, principal, refusal, sessionId: clusterSessionId } = client;
-    if (refusal !== undefined) {
+    const { correlationId, principal, rejection, sessionId: clusterSessionId } = client;
+    if (rejection !== undefined) {
       return client.stream.send(
         'SessionEvent',
-        sessionEvent(this.#dependencies, { clusterSessionId, correlationId, ...refusal }),
+        sessionEvent(this.#dependencies, { clusterSessionId, correlationId, ...rejection }),
       );
     }
     if (principal === undefined) {
@@ -160,7 +164,7 @@ export class BackupRequests {
         principal,
       )
     ) {
-      client.refusal = { code: EventCode.AUTHENTICATION_REJECTED, detail: `Not authorised for ${name}` };
+      client.rejection = { code: EventCode.AUTHENTICATION_REJECTED, detail: `Not authorised for ${name}` };
       return false;
     }
     // The answer waits for the end of an election, because the last term of this member may still be replaced.
@@ -178,7 +182,7 @@ export class BackupRequests {
     }
   }
 
-  #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
+  #respondToQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
     const { config, counters, memberFiles, recordingLog, membership, view } = this.#dependencies;
     const term = recordingLog.terms.at(-1);
     return (

@@ -16,44 +16,49 @@ import {
 import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
-import type { Session } from './admission-accounts.ts';
-import type { Fairness } from './admission-fairness.ts';
-import { type Arrival, appendToLog, type Payload } from './arrival.ts';
-import type { Load } from './turns.ts';
+import type { AdmissionSession } from './admission-accounts.ts';
+import type { FairAdmission } from './fair-admission.ts';
+import type { WorkItem } from './fair-scheduler.ts';
+import { appendToLog, type IngressMessage, type Payload } from './ingress-message.ts';
 
 /** The price (the expected run time) of a kind of call that the service has never run. */
-const UNKNOWN_PRICE_NS = 50 * NS_PER_MS;
+const UNKNOWN_COST_NS = 50 * NS_PER_MS;
 /** A batch is split so that the service needs about this long for one entry, at most. */
 const MAX_PART_NS = 25 * NS_PER_MS;
 
 /** Consecutive calls that go into one entry of the log. */
-interface Part extends Load {
+interface Part extends WorkItem {
   /** The offset after its last call. */
   readonly end: number;
 }
 
 /** @returns the time that the service is expected to need for the call at this offset, in ns; 0 if it has no price. */
-export function priceAt({ traits, prices }: ServiceLink, bytes: Uint8Array, offset: number, end: number): number {
-  const kind = traits.hasTypedCalls ? callKind(bytes, offset, end) : undefined;
-  return kind === undefined ? 0 : (prices.get(kind) ?? UNKNOWN_PRICE_NS);
+export function costAt(
+  { capabilities, callCosts }: ServiceLink,
+  bytes: Uint8Array,
+  offset: number,
+  end: number,
+): number {
+  const kind = capabilities.hasTypedCalls ? callKind(bytes, offset, end) : undefined;
+  return kind === undefined ? 0 : (callCosts.get(kind) ?? UNKNOWN_COST_NS);
 }
 
 export class BatchSplitter {
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
-  readonly #fairness: Fairness;
+  readonly #fairness: FairAdmission;
   readonly #writer = new BatchWriter();
 
-  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, fairness: Fairness) {
+  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, fairness: FairAdmission) {
     this.#dependencies = dependencies;
     this.#serviceLink = serviceLink;
     this.#fairness = fairness;
   }
 
   /** Appends as much of the message as the session's turn allows. @returns whether all of it is in the log. */
-  append(session: Session, arrival: Arrival): boolean {
-    while (!this.#fairness.turns.staysHeld(session) && this.#appendPart(session, arrival)) {
-      if (session.restCount === 0) {
+  append(session: AdmissionSession, incoming: IngressMessage): boolean {
+    while (!this.#fairness.scheduler.staysThrottled(session) && this.#appendPart(session, incoming)) {
+      if (session.remainingCount === 0) {
         return true;
       }
     }
@@ -61,30 +66,30 @@ export class BatchSplitter {
   }
 
   /** Appends the whole message, or the next calls of a batch. @returns false if it has to wait. */
-  #appendPart(session: Session, arrival: Arrival): boolean {
-    const { turns } = this.#fairness;
-    const { clusterSessionId, buffer, offset, length } = arrival;
+  #appendPart(session: AdmissionSession, incoming: IngressMessage): boolean {
+    const { scheduler } = this.#fairness;
+    const { clusterSessionId, buffer, offset, length } = incoming;
     const { bytes } = buffer;
     const end = offset + length;
-    const isBegun = session.restCount > 0;
+    const isStarted = session.remainingCount > 0;
     const count =
-      session.restCount || (this.#serviceLink.traits.hasTypedCalls ? batchCallCount(bytes, offset, end) : 0);
-    const start = offset + (isBegun ? session.restOffset : count > 0 ? batchHeaderLength(bytes, offset) : 0);
+      session.remainingCount || (this.#serviceLink.capabilities.hasTypedCalls ? batchCallCount(bytes, offset, end) : 0);
+    const start = offset + (isStarted ? session.remainingOffset : count > 0 ? batchHeaderLength(bytes, offset) : 0);
     const part =
       count > 1
         ? this.#nextPart(session, bytes, start, end, count)
-        : { callCount: 1, pricedNs: priceAt(this.#serviceLink, bytes, start, end), length: end - start, end };
-    if (!turns.mayAdmit(session, part)) {
+        : { callCount: 1, estimatedNs: costAt(this.#serviceLink, bytes, start, end), length: end - start, end };
+    if (!scheduler.mayAdmit(session, part)) {
       return false;
     }
-    const isWhole = !isBegun && part.end >= end;
-    const payload = isWhole ? arrival : this.#writer.write(bytes.subarray(start, part.end), part.callCount);
+    const isWhole = !isStarted && part.end >= end;
+    const payload = isWhole ? incoming : this.#writer.write(bytes.subarray(start, part.end), part.callCount);
     const position = appendToLog(this.#dependencies, clusterSessionId, payload);
     if (position === undefined) {
-      return turns.hold(session);
+      return scheduler.throttle(session);
     }
-    session.restCount = part.end < end ? count - part.callCount : 0;
-    session.restOffset = part.end - offset;
+    session.remainingCount = part.end < end ? count - part.callCount : 0;
+    session.remainingOffset = part.end - offset;
     session.caller.onAppended(part.length + ENTRY_OVERHEAD_LENGTH);
     this.#fairness.onAdmitted(session, part, 'log', position, true);
     return true;
@@ -94,20 +99,24 @@ export class BatchSplitter {
    * Chooses the calls of a batch that go into the next entry. A malformed call stays in one part with all the bytes
    * after it, and the service then refuses that part.
    */
-  #nextPart(session: Session, bytes: Uint8Array, start: number, end: number, count: number): Part {
-    const maxCount = Math.min(count, this.#fairness.turns.windowOf(session), MAX_PART_NS / Math.max(session.callNs, 1));
+  #nextPart(session: AdmissionSession, bytes: Uint8Array, start: number, end: number, count: number): Part {
+    const maxCount = Math.min(
+      count,
+      this.#fairness.scheduler.windowOf(session),
+      MAX_PART_NS / Math.max(session.callNs, 1),
+    );
     let callCount = 0;
-    let pricedNs = 0;
+    let estimatedNs = 0;
     let position = start;
     do {
-      const priceNs = priceAt(this.#serviceLink, bytes, position, end);
-      if (callCount > 0 && pricedNs + priceNs > MAX_PART_NS) {
+      const costNs = costAt(this.#serviceLink, bytes, position, end);
+      if (callCount > 0 && estimatedNs + costNs > MAX_PART_NS) {
         break;
       }
-      pricedNs += priceNs;
+      estimatedNs += costNs;
       position = ++callCount === count ? end : callEnd(bytes, position, end);
     } while (callCount + 1 <= maxCount && position < end);
-    return { callCount, pricedNs, length: position - start, end: position };
+    return { callCount, estimatedNs, length: position - start, end: position };
   }
 }
 

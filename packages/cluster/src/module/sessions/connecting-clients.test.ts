@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
-import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
+import { MAX_CONCURRENT_EGRESS_ADDS } from '../../protocol/concurrent-publication.ts';
 import type { ClientDependencies } from '../base/session-dependencies.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 
@@ -11,7 +11,12 @@ it('an authenticator that fails does not stop the leader', () => {
     counters: { limits: {} },
     warn: () => undefined,
     state: {
-      sessions: { takeId: () => 1, get: () => undefined, hasRoom: () => true, [Symbol.iterator]: () => [].values() },
+      sessions: {
+        takeId: () => 1,
+        get: () => undefined,
+        hasCapacity: () => true,
+        [Symbol.iterator]: () => [].values(),
+      },
     },
     platform: { clock: { epochMs: () => 0 } },
     memberFiles: { record: {} },
@@ -48,7 +53,7 @@ it.each([
     config: { sessionTimeoutNs: 1e9, maxConcurrentSessions: 100 },
     counters: { limits: { CONNECT_REQUESTS: { increment: () => undefined } } },
     warn: () => undefined,
-    state: { sessions: Object.assign(sessions, { takeId: () => 1, get: () => undefined, hasRoom: () => true }) },
+    state: { sessions: Object.assign(sessions, { takeId: () => 1, get: () => undefined, hasCapacity: () => true }) },
     platform: { clock: { epochMs: () => 0 } },
     memberFiles: { record: {} },
     view: { role: 'LEADER' },
@@ -72,18 +77,18 @@ it.each([
 
 it("the publication for a client waits behind only a few of another peer's, which follow in order", () => {
   const streamIds: number[] = [];
-  let answeredCount = 0;
+  let completedCount = 0;
   const sessions = [{ responseChannel: 'aeron:udp?owner=client:shop' }];
   const dependencies = {
     aeron: {
       countersReader: { nextAllocated: () => -1 },
       asyncAddPublication: (_channel: string, streamId: number) => streamIds.push(streamId),
-      getPublication: (registrationId: number) => (registrationId <= answeredCount ? {} : null),
+      getPublication: (registrationId: number) => (registrationId <= completedCount ? {} : null),
     },
     config: { sessionTimeoutNs: 1e9, maxConcurrentSessions: 100 },
     counters: { limits: {} },
     warn: () => undefined,
-    state: { sessions: Object.assign(sessions, { takeId: () => 1, get: () => undefined, hasRoom: () => true }) },
+    state: { sessions: Object.assign(sessions, { takeId: () => 1, get: () => undefined, hasCapacity: () => true }) },
     platform: { clock: { epochMs: () => 0 } },
     memberFiles: { record: {} },
     view: { role: 'LEADER' },
@@ -100,11 +105,15 @@ it("the publication for a client waits behind only a few of another peer's, whic
     connect('client:other', i);
   }
   connect('client:shop', 1000);
-  expect(streamIds.slice(EGRESS_ADDS_AT_ONCE)).toEqual([1000]);
-  answeredCount = 2;
+  expect(streamIds.slice(MAX_CONCURRENT_EGRESS_ADDS)).toEqual([1000]);
+  completedCount = 2;
   clients.poll(0);
-  expect(streamIds.slice(EGRESS_ADDS_AT_ONCE)).toEqual([1000, EGRESS_ADDS_AT_ONCE, EGRESS_ADDS_AT_ONCE + 1]);
-  answeredCount = 51;
+  expect(streamIds.slice(MAX_CONCURRENT_EGRESS_ADDS)).toEqual([
+    1000,
+    MAX_CONCURRENT_EGRESS_ADDS,
+    MAX_CONCURRENT_EGRESS_ADDS + 1,
+  ]);
+  completedCount = 51;
   clients.poll(0);
   expect(streamIds).toHaveLength(51);
 });

@@ -22,14 +22,14 @@ import {
 import { EventCode } from '@aeron/codecs/internal-cluster';
 import { AeronError, NS_PER_MS, toError, withFields } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
-import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
+import { MAX_CONCURRENT_EGRESS_ADDS } from '../../protocol/concurrent-publication.ts';
 import { incarnationIdOf, isReaderInfo, replacedSession, sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../base/member-events.ts';
 import {
+  clusterInfo,
   type HostDependencies,
-  introduction,
   ownIncarnationId,
-  peerAllowance,
+  peerLimits,
   sessionEvent,
   sessionQuotaBounds,
 } from '../base/session-dependencies.ts';
@@ -40,12 +40,12 @@ const NO_SESSION = -1;
  * How many clients beyond the session limit may wait for an answer. Further requests are dropped, because each waiting
  * client costs a publication.
  */
-const REFUSED_CLIENTS_MAX = 64;
-/** Like `REFUSED_CLIENTS_MAX`, but for the clients of one identity, so that other identities still get answers. */
-const REFUSED_CLIENTS_OF_PEER_MAX = 16;
+const REJECTED_CLIENTS_MAX = 64;
+/** Like `REJECTED_CLIENTS_MAX`, but for the clients of one identity, so that other identities still get answers. */
+const REJECTED_CLIENTS_OF_PEER_MAX = 16;
 const MAX_DETAIL_LENGTH = 1000;
-const NOT_LOGGABLE: Refusal = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
-const SESSION_LIMIT: Refusal = { code: EventCode.ERROR, detail: 'concurrent session limit' };
+const NOT_LOGGABLE: Rejection = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
+const SESSION_LIMIT: Rejection = { code: EventCode.ERROR, detail: 'concurrent session limit' };
 /** Longest principal that fits into the log and the snapshots of both implementations. */
 const MAX_PRINCIPAL_LENGTH = 4096;
 
@@ -65,7 +65,7 @@ export class ConnectingClients {
     const { config, counters } = dependencies;
     this.#sessions = new PeerQuotas('SESSIONS', counters.limits.SESSIONS, sessionQuotaBounds(config));
     this.#requests = new PeerQuotas('CONNECT_REQUESTS', counters.limits.CONNECT_REQUESTS, {
-      each: peerAllowance(config),
+      perPeer: peerLimits(config),
       exemptsLoopback: config.peerMaxSessions === undefined,
     });
   }
@@ -90,11 +90,11 @@ export class ConnectingClients {
     if (request.clientInfo.length > MAX_CLIENT_INFO_LENGTH || request.responseChannel.length > MAX_URI_LENGTH) {
       const details = withFields`maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
       const text = withFields`a connect request is ignored, because one of its texts is too long: ${details}`;
-      this.#dependencies.warn(request.identity, () => new AeronError('REQUEST_REFUSED', text));
+      this.#dependencies.warn(request.identity, () => new AeronError('REQUEST_REJECTED', text));
       return;
     }
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
-    const known = this.#clients.find((client) => client.isRepeatedBy(request));
+    const known = this.#clients.find((client) => client.isDuplicate(request));
     if (known !== undefined) {
       // A repeated request shows that the client still waits, so its deadline is extended. The exception is a client
       // that was challenged. It may have missed the challenge, and can get another one only after its deadline has
@@ -106,20 +106,20 @@ export class ConnectingClients {
       return;
     }
     const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
-    const refusal = this.#refusal(request, replacedId);
-    const isLimited = refusal?.code === EventCode.ERROR || this.#hasOthers(request.identity);
+    const rejection = this.#rejection(request, replacedId);
+    const isLimited = rejection?.code === EventCode.ERROR || this.#hasOthers(request.identity);
     if (isLimited) {
-      if (!this.#requests.spend(request.identity, nowMs)) {
+      if (!this.#requests.consume(request.identity, nowMs)) {
         return;
       }
-      this.#requests.take(request.identity, weightOf(request.responseChannel) - 1);
+      this.#requests.forceAcquire(request.identity, weightOf(request.responseChannel) - 1);
     }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
     const stream = this.#newStream(request, request.responseChannel, isLimited && this.#mustDefer(request.identity));
     const client = new ConnectingClient(this.#dependencies, { ...request, clusterSessionId }, stream, deadlineMs);
-    client.refusal = refusal;
+    client.rejection = rejection;
     this.#clients.push(client);
-    if (refusal === undefined) {
+    if (rejection === undefined) {
       client.authentication.onConnectRequest(encodedCredentials);
     }
   }
@@ -161,7 +161,7 @@ export class ConnectingClients {
       return false;
     }
     if (stream.hasFailed || nowMs >= client.deadlineMs) {
-      if (client.refusal === undefined) {
+      if (client.rejection === undefined) {
         counters.clientTimeouts.increment();
       }
       this.#enter(client, 'CLOSED', stream.hasFailed ? 'invalid response channel' : 'timed out');
@@ -171,20 +171,20 @@ export class ConnectingClients {
     if (!stream.reachesNewClient(nowNs)) {
       return false;
     }
-    if (client.refusal === undefined && client.principal === undefined) {
+    if (client.rejection === undefined && client.principal === undefined) {
       this.#enter(client, client.isChallenged ? 'CHALLENGED' : 'CONNECTED');
       client.authentication.poll();
     }
-    if (client.refusal !== undefined) {
-      this.#enter(client, 'REJECTED', client.refusal.detail);
-      return this.#refuse(client, client.refusal);
+    if (client.rejection !== undefined) {
+      this.#enter(client, 'REJECTED', client.rejection.detail);
+      return this.#reject(client, client.rejection);
     }
     try {
       return client.principal !== undefined && this.#open(client, client.principal, nowMs);
     } catch (error) {
       // Refuse the client, or the error would recur in each duty cycle. One cause is a principal that is too long.
       this.#dependencies.onError(toError(error));
-      client.refusal = NOT_LOGGABLE;
+      client.rejection = NOT_LOGGABLE;
       return false;
     }
   }
@@ -197,12 +197,12 @@ export class ConnectingClients {
     const earlier = this.#clients.filter(
       ({ request, stream }) => request.identity === identity && (stream.isAdding || stream.isDeferred),
     );
-    return earlier.length >= EGRESS_ADDS_AT_ONCE;
+    return earlier.length >= MAX_CONCURRENT_EGRESS_ADDS;
   }
 
   #pollStream({ request: { identity }, stream }: ConnectingClient, nowNs: number): void {
     const addingCount = this.#addingCounts.get(identity) ?? 0;
-    if (!stream.isDeferred || addingCount < EGRESS_ADDS_AT_ONCE) {
+    if (!stream.isDeferred || addingCount < MAX_CONCURRENT_EGRESS_ADDS) {
       stream.poll(nowNs);
     }
     if (stream.isAdding) {
@@ -214,8 +214,8 @@ export class ConnectingClients {
   #mayWait(identity: Identity): boolean {
     const ownCount = this.#clients.filter(({ request }) => request.identity === identity).length;
     return (
-      this.#clients.length < this.#dependencies.config.maxConcurrentSessions + REFUSED_CLIENTS_MAX &&
-      this.#sessions.refusal(identity, ownCount + 1 - REFUSED_CLIENTS_OF_PEER_MAX) === undefined
+      this.#clients.length < this.#dependencies.config.maxConcurrentSessions + REJECTED_CLIENTS_MAX &&
+      this.#sessions.rejection(identity, ownCount + 1 - REJECTED_CLIENTS_OF_PEER_MAX) === undefined
     );
   }
 
@@ -242,12 +242,16 @@ export class ConnectingClients {
   #explainFailure(client: ConnectingClient, failure: Error, nowMs: number): boolean {
     const { request } = client;
     const channel = withShortestTerm(request.responseChannel);
-    if (client.hasLastStream || !this.#requests.spend(request.identity, nowMs) || channel === request.responseChannel) {
+    if (
+      client.hasRetriedStream ||
+      !this.#requests.consume(request.identity, nowMs) ||
+      channel === request.responseChannel
+    ) {
       return false;
     }
-    client.hasLastStream = true;
+    client.hasRetriedStream = true;
     client.stream = this.#newStream(request, channel);
-    client.refusal = {
+    client.rejection = {
       code: EventCode.ERROR,
       detail: `invalid response channel: ${failure.message}`.slice(0, MAX_DETAIL_LENGTH),
     };
@@ -261,10 +265,10 @@ export class ConnectingClients {
     }
   }
 
-  #refuse({ sessionId: clusterSessionId, correlationId, stream }: ConnectingClient, refusal: Refusal): boolean {
+  #reject({ sessionId: clusterSessionId, correlationId, stream }: ConnectingClient, rejection: Rejection): boolean {
     const isSent = stream.send(
       'SessionEvent',
-      sessionEvent(this.#dependencies, { clusterSessionId, correlationId, ...refusal }),
+      sessionEvent(this.#dependencies, { clusterSessionId, correlationId, ...rejection }),
     );
     if (isSent) {
       stream.close();
@@ -282,7 +286,7 @@ export class ConnectingClients {
       return false;
     }
     if (!this.#makeRoom(clientInfo, encodedPrincipal)) {
-      client.refusal = SESSION_LIMIT;
+      client.rejection = SESSION_LIMIT;
       return false;
     }
     const session = {
@@ -321,10 +325,10 @@ export class ConnectingClients {
     }
     // A session that was loaded from a snapshot has no principal. Then the session's secret alone proves ownership.
     const isOwn = old.encodedPrincipal === undefined || Buffer.compare(old.encodedPrincipal, principal) === 0;
-    return isOwn ? sessions.close(old.clusterSessionId, 'TIMEOUT') : sessions.hasRoom(0);
+    return isOwn ? sessions.close(old.clusterSessionId, 'TIMEOUT') : sessions.hasCapacity(0);
   }
 
-  #refusal(
+  #rejection(
     {
       version,
       identity,
@@ -332,28 +336,28 @@ export class ConnectingClients {
       correlationId,
     }: Omit<ConnectRequest, 'clusterSessionId'> & { readonly version: number },
     replacedId: number,
-  ): Refusal | undefined {
+  ): Rejection | undefined {
     const { state, view, isForReaders = false } = this.#dependencies;
     const incarnationId = ownIncarnationId(this.#dependencies);
     const wantsOtherIncarnation =
       incarnationId !== undefined && (incarnationIdOf(clientInfo) ?? incarnationId) !== incarnationId;
     if (view.role !== 'LEADER' || isReaderInfo(clientInfo) !== isForReaders || wantsOtherIncarnation) {
-      return { code: EventCode.REDIRECT, detail: introduction(this.#dependencies, correlationId) };
+      return { code: EventCode.REDIRECT, detail: clusterInfo(this.#dependencies, correlationId) };
     }
     if (majorVersion(version) !== majorVersion(CLUSTER_PROTOCOL_VERSION)) {
       const versions = `${formatVersion(version)}, cluster is ${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;
       return { code: EventCode.ERROR, detail: `invalid client version ${versions}` };
     }
-    const pending = this.#clients.filter(({ refusal }) => refusal === undefined);
-    if (!state.sessions.hasRoom(pending.length, replacedId)) {
-      this.#sessions.count();
+    const pending = this.#clients.filter(({ rejection }) => rejection === undefined);
+    if (!state.sessions.hasCapacity(pending.length, replacedId)) {
+      this.#sessions.countRejection();
       return SESSION_LIMIT;
     }
     const ownCount =
       pending.filter(({ request }) => request.identity === identity).length +
       [...state.sessions].filter((each) => sessionOwner(each) === identity && each.clusterSessionId !== replacedId)
         .length;
-    const reason = this.#sessions.refusal(identity, ownCount + 1);
+    const reason = this.#sessions.rejection(identity, ownCount + 1);
     return reason === undefined ? undefined : { code: EventCode.ERROR, detail: `${SESSION_LIMIT.detail}: ${reason}` };
   }
 }
@@ -378,7 +382,7 @@ function weightOf(responseChannel: string): number {
 }
 
 /** The final event for a client that gets no session. */
-export interface Refusal {
+export interface Rejection {
   readonly code: EventCode;
   readonly detail: string;
 }
@@ -407,11 +411,11 @@ export class ConnectingClient implements SessionProxy {
   readonly authentication: Authentication;
   stream: ResponseStream;
   /** Whether `stream` replaces a stream that the media driver has refused. It is replaced only once. */
-  hasLastStream = false;
+  hasRetriedStream = false;
   deadlineMs: number;
   /** The correlation id for the next answer to the client. It changes with each response to a challenge. */
   correlationId: number | bigint;
-  refusal: Refusal | undefined;
+  rejection: Rejection | undefined;
   /** The client's principal, once it is authenticated. */
   principal: Uint8Array | undefined;
   isChallenged = false;
@@ -436,7 +440,7 @@ export class ConnectingClient implements SessionProxy {
   }
 
   /** Whether `other` repeats this client's request, which a client does while it has no answer. */
-  isRepeatedBy(other: Omit<ConnectRequest, 'clusterSessionId'>): boolean {
+  isDuplicate(other: Omit<ConnectRequest, 'clusterSessionId'>): boolean {
     const { imageId, responseChannel, responseStreamId } = this.request;
     return (
       other.imageId === imageId &&
@@ -463,7 +467,7 @@ export class ConnectingClient implements SessionProxy {
   authenticate(encodedPrincipal: Uint8Array): boolean {
     if (encodedPrincipal.length > MAX_PRINCIPAL_LENGTH) {
       const details = `length=${encodedPrincipal.length} max=${MAX_PRINCIPAL_LENGTH}`;
-      this.refusal = { code: EventCode.ERROR, detail: `the principal of the authenticator is too long: ${details}` };
+      this.rejection = { code: EventCode.ERROR, detail: `the principal of the authenticator is too long: ${details}` };
       return false;
     }
     this.principal = encodedPrincipal;
@@ -471,6 +475,6 @@ export class ConnectingClient implements SessionProxy {
   }
 
   reject(): void {
-    this.refusal = { code: EventCode.AUTHENTICATION_REJECTED, detail: 'session failed authentication' };
+    this.rejection = { code: EventCode.AUTHENTICATION_REJECTED, detail: 'session failed authentication' };
   }
 }

@@ -8,12 +8,12 @@ import { checkArgument, Expect, SCHEMA_ID_OFFSET, withFields } from '@aeron/core
 import { sessionOwner } from '../../state/session-owner.ts';
 import type { ConsensusModuleControl } from '../base/consensus-module-extension.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
-import type { ClientSide } from './client-side.ts';
+import type { ClientFrontend } from './client-frontend.ts';
 
 /** Creates the calls that an extension may make to its module. */
 export function extensionControl(
   dependencies: SessionDependencies,
-  clients: ClientSide,
+  clients: ClientFrontend,
 ): Omit<ConsensusModuleControl, 'archive'> {
   const { aeron, authorisationService, clusterClock, config, counters, publisher, state, view } = dependencies;
   const { sessions } = state;

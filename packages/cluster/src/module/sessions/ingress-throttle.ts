@@ -12,7 +12,7 @@
  */
 const MIN_LAG_LENGTH = 4 * 1024 ** 2;
 /** The leader does not wait for a voter that has recorded nothing for this long. */
-const SILENCE_NS = 250_000_000;
+const STALL_TIMEOUT_NS = 250_000_000;
 /** One wait of the leader lasts at most `MAX_WAIT_NS`. On average, it waits at most `WAIT_FRACTION` of the time. */
 const MAX_WAIT_NS = 1_000_000_000;
 const WAIT_FRACTION = 0.25;
@@ -27,7 +27,7 @@ export class IngressThrottle {
    * Whether a voter has used up the waiting time, and so counts as permanently slow. The leader does not wait for it
    * again until it has caught up.
    */
-  #hasGivenUp = false;
+  #isDisabled = false;
 
   /**
    * Whether the leader leaves the messages of clients unread in this duty cycle.
@@ -47,8 +47,8 @@ export class IngressThrottle {
       this.#position = slowestPosition;
       this.#movedNs = nowNs;
     }
-    this.#hasGivenUp = isLagging && (this.#hasGivenUp || this.#creditNs <= 0);
-    this.#isWaiting = isLagging && !this.#hasGivenUp && nowNs - this.#movedNs < SILENCE_NS;
+    this.#isDisabled = isLagging && (this.#isDisabled || this.#creditNs <= 0);
+    this.#isWaiting = isLagging && !this.#isDisabled && nowNs - this.#movedNs < STALL_TIMEOUT_NS;
     return this.#isWaiting;
   }
 }

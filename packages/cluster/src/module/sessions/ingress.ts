@@ -23,14 +23,14 @@ import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, type Job, NS_PER_MS, toError, withFields } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { isSecure, withSecurity } from '../../protocol/client-security.ts';
-import { type MemberReport, requestOf } from '../../protocol/member-request.ts';
+import { decodeMemberRequest, type MemberReport } from '../../protocol/member-request.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
 import { isSessionMessage, QUERY_MARK, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import { gatewayIdOf, isReaderId, isReaderInfo, mayContinue } from '../../state/session-owner.ts';
 import { isForeignMessage } from '../base/consensus-module-extension.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { CHANGE_MEMBERS, type IngressRequestName, mayRequest } from '../base/request-actions.ts';
-import { type ClientDependencies, peerAllowance } from '../base/session-dependencies.ts';
+import { type ClientDependencies, peerLimits } from '../base/session-dependencies.ts';
 import type { MemberChanges } from '../operating/member-changes.ts';
 import type { Admission } from './admission.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
@@ -44,7 +44,7 @@ import type { UnusedStreams } from './unused-streams.ts';
  * A peer may exceed its limit on reassembly memory by one message of this length. The limit for all peers together
  * leaves room for that.
  */
-const LONGEST_BUFFER_LENGTH = 32 * 1024 * 1024;
+const MAX_BUFFER_BYTES = 32 * 1024 * 1024;
 const SUBJECT = 'ingress';
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
@@ -78,11 +78,11 @@ export class Ingress {
     this.close();
     const { aeron, config, counters, onError } = this.#dependencies;
     const each = config.peerMaxAssemblyBytes;
-    const all = Math.max(aeron.platform.host.heapBytes / 4, each + LONGEST_BUFFER_LENGTH);
+    const all = Math.max(aeron.platform.host.heapBytes / 4, each + MAX_BUFFER_BYTES);
     for (const channel of ingressChannels(config, isLeader)) {
       const reader = new PeerReader(
         (buffer, offset, length, header) => this.#requests.onMessage(buffer, offset, length, header),
-        new PeerQuotas('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { each, all }),
+        new PeerQuotas('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { perPeer: each, allPeers: all }),
         onError,
       );
       const unavailableImageHandler = (image: Image): void => this.#requests.onIngressLost(image.correlationId);
@@ -149,7 +149,7 @@ export class Ingress {
       stream.pending ??= stream.add();
       stream.subscription = stream.pending.poll(nowNs);
       if (stream.subscription !== undefined) {
-        stream.reader.wakes(this.#job, stream.subscription);
+        stream.reader.registerJob(this.#job, stream.subscription);
       }
       if (this.#streams.every(({ subscription }) => subscription !== undefined)) {
         this.#dependencies.readiness.clear(SUBJECT);
@@ -184,7 +184,7 @@ function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): read
       }
       uri.put('rejoin', 'false');
       uri.put('reliable', 'true');
-      uri.put('peer-images', uri.get('peer-images', String(peerAllowance(config))));
+      uri.put('peer-images', uri.get('peer-images', String(peerLimits(config))));
     }
     channels.push(uri.toString());
   }
@@ -222,9 +222,9 @@ export class ClientRequests {
   readonly #header = new SessionMessageHeaderFlyweight();
   readonly #trySnapshot: () => boolean;
   /** Whether the request that was routed last must be delivered again. */
-  #isPostponed = false;
+  #isDeferred = false;
   /** Whether a message has had to wait in this pass. */
-  #isHeldUp = false;
+  #hasDeferred = false;
   /** Whether an image that was held back may still have unread messages. */
   #hasBacklog = false;
 
@@ -260,7 +260,7 @@ export class ClientRequests {
           return;
         }
         readers.isBusy ||= isReader;
-        if (!(isReader ? readers.open : open).tryAnswerRepeat(request)) {
+        if (!(isReader ? readers.open : open).tryRespondToRetry(request)) {
           (isReader ? readers.connecting : connecting).onConnectRequest(request, encodedCredentials, nowMs());
         }
       },
@@ -287,7 +287,7 @@ export class ClientRequests {
       RelayRequest: (message, header) => {
         if (this.#isOpen(message.leadershipTermId, message.clusterSessionId, header)) {
           dependencies.state.sessions.onActivity(message.clusterSessionId, nowMs());
-          this.#isPostponed = !relayed.onRequest(message.toObject(), header.context as Image);
+          this.#isDeferred = !relayed.onRequest(message.toObject(), header.context as Image);
         }
       },
       AdminRequest: (message, header) => this.#onAdminRequest(message, header),
@@ -321,8 +321,8 @@ export class ClientRequests {
       this.#hasBacklog = this.#open.onIngressRead();
     }
     this.#admission.endPass(fragmentCount);
-    const isWaiting = this.#isHeldUp || this.#relayed.busyLanes.size > 0;
-    this.#isHeldUp = false;
+    const isWaiting = this.#hasDeferred || this.#relayed.busyLanes.size > 0;
+    this.#hasDeferred = false;
     return isWaiting;
   }
 
@@ -336,15 +336,15 @@ export class ClientRequests {
         ? extension.onIngressMessage(buffer, offset, length, header)
         : ControlledAction.CONTINUE;
     }
-    this.#isPostponed = false;
+    this.#isDeferred = false;
     try {
       routeRequest(this.#router, buffer, offset, length, header);
     } catch (error) {
       // A bad request must not end the duty cycle, or a client could keep the member from sending its heartbeats.
       this.#dependencies.warn((header.context as Image).identity, () => toError(error));
     }
-    this.#isHeldUp ||= this.#isPostponed;
-    return this.#isPostponed ? ControlledAction.ABORT : ControlledAction.CONTINUE;
+    this.#hasDeferred ||= this.#isDeferred;
+    return this.#isDeferred ? ControlledAction.ABORT : ControlledAction.CONTINUE;
   }
 
   onIngressLost(imageId: number): void {
@@ -358,38 +358,38 @@ export class ClientRequests {
     const { leadershipTermId, clusterSessionId, timestamp } = this.#header.wrap(buffer, offset);
     const image = header.context as Image;
     const payloadLength = length - SESSION_HEADER_LENGTH;
-    const arrival = { clusterSessionId, image, buffer, offset: offset + SESSION_HEADER_LENGTH, length: payloadLength };
+    const incoming = { clusterSessionId, image, buffer, offset: offset + SESSION_HEADER_LENGTH, length: payloadLength };
     const lane = this.#relayed.lanes.get(clusterSessionId);
     const senderId = lane?.gateway.clusterSessionId ?? clusterSessionId;
     if (lane !== undefined && !state.sessions.isOpen(clusterSessionId)) {
       return ControlledAction.CONTINUE;
     }
     if (!this.#isOpen(leadershipTermId, senderId, header)) {
-      const isTaken = this.#readers.onSessionMessage(arrival, timestamp);
-      this.#isHeldUp ||= !isTaken;
+      const isTaken = this.#readers.onSessionMessage(incoming, timestamp);
+      this.#hasDeferred ||= !isTaken;
       return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
     }
     if (!view.isAppending) {
       return ControlledAction.ABORT;
     }
     if (length > (publisher.publication?.maxMessageLength ?? length)) {
-      this.#refuseTooLong(clusterSessionId, length);
+      this.#rejectTooLong(clusterSessionId, length);
       return ControlledAction.CONTINUE;
     }
     state.sessions.onActivity(senderId, platform.clock.nanoTime() / NS_PER_MS);
     const isQuery = timestamp === QUERY_MARK && this.#queries.accepts(payloadLength);
     let isTaken: boolean;
     if (lane !== undefined) {
-      isTaken = this.#relayed.onMessage(lane, arrival, isQuery);
+      isTaken = this.#relayed.onMessage(lane, incoming, isQuery);
     } else if (timestamp === QUERY_MARK) {
-      isTaken = isQuery ? this.#admission.offerQuery(arrival) : this.#admission.offerMessage(arrival);
+      isTaken = isQuery ? this.#admission.offerQuery(incoming) : this.#admission.offerMessage(incoming);
     } else {
-      isTaken = this.#admission.offerRun(arrival, header);
+      isTaken = this.#admission.offerBatch(incoming, header);
     }
     if (!isTaken) {
-      this.#isHeldUp = true;
+      this.#hasDeferred = true;
       this.#hasBacklog = true;
-      this.#open.onHeldBack(image);
+      this.#open.onThrottled(image);
     }
     return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
   }
@@ -398,12 +398,12 @@ export class ClientRequests {
    * Refuses a message that is too long for the log. It closes the session, because the session's later messages would
    * otherwise follow a gap.
    */
-  #refuseTooLong(clusterSessionId: number, length: number): void {
+  #rejectTooLong(clusterSessionId: number, length: number): void {
     const { onError, publisher, state } = this.#dependencies;
     state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
     const details = withFields`clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
     const text = withFields`a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${details}`;
-    onError(new AeronError('REQUEST_REFUSED', text));
+    onError(new AeronError('REQUEST_REJECTED', text));
   }
 
   #isOpen(leadershipTermId: number, clusterSessionId: number, header: Header): boolean {
@@ -433,7 +433,7 @@ export class ClientRequests {
     }
     const details = withFields`clusterSessionId=${clusterSessionId} sender=${image.identity}`;
     const text = withFields`ingress ignored, because its session belongs to another publication: ${details}`;
-    this.#dependencies.warn(image.identity, () => new AeronError('REQUEST_REFUSED', text));
+    this.#dependencies.warn(image.identity, () => new AeronError('REQUEST_REJECTED', text));
     return false;
   }
 
@@ -441,10 +441,10 @@ export class ClientRequests {
    * Binds a session that an earlier leader has opened to an ingress image. The first image whose sender may continue
    * the session gets it.
    */
-  #tryBind(clusterSessionId: number, image: Image, shownSecret?: number | bigint): boolean {
+  #tryBind(clusterSessionId: number, image: Image, presentedSecret?: number | bigint): boolean {
     const session = this.#dependencies.state.sessions.get(clusterSessionId);
     const isFree = session !== undefined && this.#open.get(clusterSessionId)?.imageId === undefined;
-    if (!isFree || gatewayIdOf(session) !== undefined || !mayContinue(session, image.identity, shownSecret)) {
+    if (!isFree || gatewayIdOf(session) !== undefined || !mayContinue(session, image.identity, presentedSecret)) {
       return false;
     }
     this.#open.bind(clusterSessionId, image.correlationId);
@@ -457,7 +457,7 @@ export class ClientRequests {
     if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return;
     }
-    const [responseCode, text] = this.#answerAdminRequest(requestType, client.principal, header);
+    const [responseCode, text] = this.#respondToAdminRequest(requestType, client.principal, header);
     this.#open.sendAdminResponse({
       clusterSessionId,
       correlationId,
@@ -477,19 +477,19 @@ export class ClientRequests {
     if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return;
     }
-    const request = requestOf(message);
-    const isQuestion = request.action === 'list' || request.action === 'find';
-    const denial = isQuestion ? undefined : this.#changeDenial(client.principal, header);
-    const answer = denial === undefined ? changes.decide(request) : undefined;
+    const request = decodeMemberRequest(message);
+    const isReadOnly = request.action === 'list' || request.action === 'find';
+    const denialReason = isReadOnly ? undefined : this.#changeDenialReason(client.principal, header);
+    const response = denialReason === undefined ? changes.decide(request) : undefined;
     const report: MemberReport | undefined =
-      answer?.code === 'DONE' ? { members: changes.members, memberId: answer.memberId } : undefined;
-    const code = answer?.code === 'REFUSED' ? 'ERROR' : 'OK';
+      response?.code === 'DONE' ? { members: changes.members, memberId: response.memberId } : undefined;
+    const code = response?.code === 'REFUSED' ? 'ERROR' : 'OK';
     this.#open.sendAdminResponse({
       clusterSessionId,
       correlationId,
       requestType: CHANGE_MEMBERS as AdminRequestType,
-      responseCode: AdminResponseCode[answer === undefined ? 'UNAUTHORISED_ACCESS' : code],
-      message: answer?.text ?? denial ?? '',
+      responseCode: AdminResponseCode[response === undefined ? 'UNAUTHORISED_ACCESS' : code],
+      message: response?.text ?? denialReason ?? '',
       payload: Buffer.from(report === undefined ? '' : JSON.stringify(report)),
     });
   }
@@ -498,7 +498,7 @@ export class ClientRequests {
    * Returns why the sender may not change the members; undefined if it may. In a cluster with security keys, a client
    * needs an explicit rule of the authorisation service: ALLOW_ALL is not enough.
    */
-  #changeDenial(principal: Uint8Array | undefined, header: Header): string | undefined {
+  #changeDenialReason(principal: Uint8Array | undefined, header: Header): string | undefined {
     const { identity } = header.context as Image;
     const role = keyRoleOf(identity);
     const { aeron, authorisationService } = this.#dependencies;
@@ -506,14 +506,14 @@ export class ClientRequests {
     if (role === 'replica' || (isClient && authorisationService === ALLOW_ALL)) {
       return `Execution of the CHANGE_MEMBERS request was not authorised for this sender: sender=${identity}`;
     }
-    return role === 'member' ? undefined : this.#denial('MemberRequest', 'CHANGE_MEMBERS', principal, header);
+    return role === 'member' ? undefined : this.#denialReason('MemberRequest', 'CHANGE_MEMBERS', principal, header);
   }
 
   /**
    * @param known the principal of the session, if this leader has it.
    * @returns why the request is not authorised; undefined if it is.
    */
-  #denial(
+  #denialReason(
     request: IngressRequestName,
     name: string,
     known: Uint8Array | undefined,
@@ -532,7 +532,7 @@ export class ClientRequests {
       : `Execution of the ${name} request was not authorised`;
   }
 
-  #answerAdminRequest(
+  #respondToAdminRequest(
     requestType: number,
     principal: Uint8Array | undefined,
     header: Header,
@@ -540,9 +540,9 @@ export class ClientRequests {
     if (requestType !== AdminRequestType.SNAPSHOT) {
       return ['ERROR', `Unknown request type: ${requestType}`];
     }
-    const denial = this.#denial('AdminRequest', 'SNAPSHOT', principal, header);
-    if (denial !== undefined) {
-      return ['UNAUTHORISED_ACCESS', denial];
+    const denialReason = this.#denialReason('AdminRequest', 'SNAPSHOT', principal, header);
+    if (denialReason !== undefined) {
+      return ['UNAUTHORISED_ACCESS', denialReason];
     }
     return this.#trySnapshot()
       ? ['OK', '']

@@ -12,7 +12,7 @@ import { CLUSTER_COUNTERS, NULL_VALUE } from '@aeron/codecs/internal';
 import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
+import { MAX_CONCURRENT_EGRESS_ADDS } from '../../protocol/concurrent-publication.ts';
 import {
   isSessionSecret,
   mayBeOwner,
@@ -23,7 +23,7 @@ import {
 } from '../../state/session-owner.ts';
 import type { SessionRecord } from '../../state/session-table.ts';
 import { logEvent, logSessionState } from '../base/member-events.ts';
-import { type HostDependencies, introduction, sessionEvent } from '../base/session-dependencies.ts';
+import { clusterInfo, type HostDependencies, sessionEvent } from '../base/session-dependencies.ts';
 import type { ConnectingClient, ConnectRequest } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
 
@@ -33,7 +33,7 @@ const IPC_CHANNEL = 'aeron:ipc';
 const KEY_LENGTH = 12;
 const SESSION_ID_OFFSET = 4;
 const MAX_LABEL_LENGTH = 380;
-const ALREADY_ANSWERED = { clusterSessionId: NULL_VALUE, code: EventCode.CLOSED, detail: 'already answered' } as const;
+const ALREADY_RESPONDED = { clusterSessionId: NULL_VALUE, code: EventCode.CLOSED, detail: 'already answered' } as const;
 
 /**
  * Roughly how long a stream takes to notice that its sender has died. A client whose event loop is blocked gets extra
@@ -57,7 +57,7 @@ interface OpenClient {
   imageId: number | undefined;
   readonly pendingEvent: PendingEvent;
   /** The client as it asked for the session. Absent if the session was opened in an earlier term. */
-  readonly opener?: Pick<ConnectingClient, 'isRepeatedBy'>;
+  readonly opener?: Pick<ConnectingClient, 'isDuplicate'>;
 }
 
 interface CloseNotice {
@@ -94,7 +94,7 @@ export class OpenClients {
   #closeNotices: CloseNotice[] = [];
   readonly #unsentResponses: AdminResponseFields[] = [];
   /** The ingress images in which a message has been held back since the last poll. */
-  readonly #heldImages = new Set<Image>();
+  readonly #throttledImages = new Set<Image>();
   /**
    * The held images whose sender was seen alive. For these images, an `activeTransportCount` of 0 means that the sender
    * has died. For other images it proves nothing, because the count is also 0 for a new image and for IPC.
@@ -111,7 +111,9 @@ export class OpenClients {
   /** Whether all session events were sent. */
   get isIdle(): boolean {
     return (
-      this.#pendingEvents.size === 0 && this.#closeNotices.length === 0 && this.#unlinked.size <= EGRESS_ADDS_AT_ONCE
+      this.#pendingEvents.size === 0 &&
+      this.#closeNotices.length === 0 &&
+      this.#unlinked.size <= MAX_CONCURRENT_EGRESS_ADDS
     );
   }
 
@@ -143,12 +145,12 @@ export class OpenClients {
    *
    * @returns false if the request is a new one.
    */
-  tryAnswerRepeat(request: Omit<ConnectRequest, 'clusterSessionId'>): boolean {
+  tryRespondToRetry(request: Omit<ConnectRequest, 'clusterSessionId'>): boolean {
     for (const [clusterSessionId, { opener, stream }] of this.#clients) {
-      if (opener?.isRepeatedBy(request)) {
+      if (opener?.isDuplicate(request)) {
         if (!this.#pendingEvents.has(clusterSessionId)) {
           // A failed send needs no retry, because a client that still waits asks again.
-          const event = { ...ALREADY_ANSWERED, correlationId: request.correlationId };
+          const event = { ...ALREADY_RESPONDED, correlationId: request.correlationId };
           stream.send('SessionEvent', sessionEvent(this.#dependencies, event));
         }
         return true;
@@ -163,7 +165,7 @@ export class OpenClients {
   }
 
   /** Connects to the clients of the previous leader. Call it when this member begins to lead. */
-  beginToLead(nowMs: number, isStartup: boolean): void {
+  onBecomeLeader(nowMs: number, isStartup: boolean): void {
     const { state } = this.#dependencies;
     state.sessions.refresh(nowMs, isStartup);
     for (const { clusterSessionId, responseChannel, responseStreamId, encodedPrincipal: principal } of state.sessions) {
@@ -198,8 +200,8 @@ export class OpenClients {
   /**
    * Notes that the next message of an image has to wait. The keep-alives of all its sessions wait behind that message.
    */
-  onHeldBack(image: Image): void {
-    this.#heldImages.add(image);
+  onThrottled(image: Image): void {
+    this.#throttledImages.add(image);
     const backlog = this.#backlogs.get(image);
     if (backlog === undefined) {
       this.#backlogs.set(image, { sinceMs: undefined, isHeld: true });
@@ -263,15 +265,15 @@ export class OpenClients {
   poll(nowNs: number, ingress?: IngressImages, watcher?: SessionWatcher): number {
     const nowMs = nowNs / NS_PER_MS;
     this.#link(nowNs);
-    this.#excuseHeldBack(nowMs);
+    this.#exemptThrottled(nowMs);
     this.sendPendingEvents();
     for (const response of this.#unsentResponses.splice(0)) {
       this.sendAdminResponse(response);
     }
     let workCount = 0;
-    const isExcused = (session: SessionRecord, silentMs: number): boolean =>
-      this.#keepAlive(session, silentMs, watcher) || this.#isBlocked(session, silentMs, ingress);
-    for (const session of this.#dependencies.state.sessions.closing(nowMs, isExcused)) {
+    const isExempt = (session: SessionRecord, lastContactAgeMs: number): boolean =>
+      this.#keepAlive(session, lastContactAgeMs, watcher) || this.#isBlocked(session, lastContactAgeMs, ingress);
+    for (const session of this.#dependencies.state.sessions.closing(nowMs, isExempt)) {
       workCount += this.#close(session, nowMs, watcher) ? 1 : 0;
     }
     this.#sendCloseNotices(nowNs);
@@ -302,7 +304,7 @@ export class OpenClients {
     this.#clients.clear();
     this.#pendingEvents.clear();
     this.#unlinked.clear();
-    this.#heldImages.clear();
+    this.#throttledImages.clear();
     this.#backlogs.clear();
     for (const { stream } of this.#closeNotices.splice(0)) {
       stream.close();
@@ -310,10 +312,10 @@ export class OpenClients {
   }
 
   /** Counts a silent session as active if its gateway keeps it alive. @returns whether it has done so. */
-  #keepAlive(session: SessionRecord, silentMs: number, watcher: SessionWatcher | undefined): boolean {
+  #keepAlive(session: SessionRecord, lastContactAgeMs: number, watcher: SessionWatcher | undefined): boolean {
     const { clusterSessionId, lastActivityMs } = session;
     if (watcher?.isKeptAlive(clusterSessionId)) {
-      this.#dependencies.state.sessions.onActivity(clusterSessionId, lastActivityMs + silentMs);
+      this.#dependencies.state.sessions.onActivity(clusterSessionId, lastActivityMs + lastContactAgeMs);
       return true;
     }
     return false;
@@ -323,10 +325,14 @@ export class OpenClients {
    * Whether a silent client is alive, but has blocked its event loop. Its keep-alives stop then, but its media driver
    * still sends the heartbeats of its stream.
    */
-  #isBlocked({ clusterSessionId, correlationId }: SessionRecord, silentMs: number, ingress?: IngressImages): boolean {
+  #isBlocked(
+    { clusterSessionId, correlationId }: SessionRecord,
+    lastContactAgeMs: number,
+    ingress?: IngressImages,
+  ): boolean {
     const { sessionTimeoutNs, sessionBlockedTimeoutNs } = this.#dependencies.config;
     const imageId = this.#clients.get(clusterSessionId)?.imageId;
-    const mayWait = sessionTimeoutNs >= STREAM_TIMEOUT_NS && silentMs * NS_PER_MS <= sessionBlockedTimeoutNs;
+    const mayWait = sessionTimeoutNs >= STREAM_TIMEOUT_NS && lastContactAgeMs * NS_PER_MS <= sessionBlockedTimeoutNs;
     const image = mayWait && mayBlock(correlationId) && imageId !== undefined ? ingress?.imageOf(imageId) : undefined;
     return image !== undefined && (image.activeTransportCount > 0 || image.sourceIdentity === IPC_CHANNEL);
   }
@@ -336,16 +342,16 @@ export class OpenClients {
    * That includes sessions from which this leader has read nothing yet, if they may be using such an image. But if the
    * sender of an image has died, its sessions are closed, because nobody waits for the answers.
    */
-  #excuseHeldBack(nowMs: number): void {
-    if (this.#heldImages.size === 0) {
+  #exemptThrottled(nowMs: number): void {
+    if (this.#throttledImages.size === 0) {
       return;
     }
     const { sessions } = this.#dependencies.state;
-    const images = [...this.#heldImages];
+    const images = [...this.#throttledImages];
     const imageIds = new Set(images.map(({ correlationId }) => correlationId));
-    const hiding = images.filter((image) => this.#mayHideClients(image, nowMs));
-    const identities = [...new Set(hiding.map(({ identity }) => identity))];
-    this.#heldImages.clear();
+    const backlogged = images.filter((image) => this.#mayDelayKeepAlives(image, nowMs));
+    const identities = [...new Set(backlogged.map(({ identity }) => identity))];
+    this.#throttledImages.clear();
     for (const [clusterSessionId, { imageId }] of this.#clients) {
       const unbound = imageId === undefined ? sessions.get(clusterSessionId) : undefined;
       if (imageIds.has(imageId as number) || (unbound && identities.some((each) => mayBeOwner(unbound, each)))) {
@@ -365,7 +371,7 @@ export class OpenClients {
    * Whether a client's keep-alive may be waiting unread in this image. Only a backlog that has lasted long counts.
    * Short backlogs are frequent, so counting them would keep the session of a dead client open for ever.
    */
-  #mayHideClients(image: Image, nowMs: number): boolean {
+  #mayDelayKeepAlives(image: Image, nowMs: number): boolean {
     const backlog = this.#backlogs.get(image);
     if (backlog === undefined) {
       return false;
@@ -384,7 +390,7 @@ export class OpenClients {
       if (stream.publicationId === undefined) {
         this.#dependencies.state.sessions.onActivity(clusterSessionId, nowNs / NS_PER_MS);
       }
-      if (addingCount < EGRESS_ADDS_AT_ONCE) {
+      if (addingCount < MAX_CONCURRENT_EGRESS_ADDS) {
         counter.start();
         stream.poll(nowNs);
         if (counter.link(stream.publicationId) || stream.hasFailed) {
@@ -422,7 +428,7 @@ export class OpenClients {
       }
       const { correlationId } = session;
       const { maxMessageLength } = this.#dependencies.publisher.publication ?? {};
-      const info = withMaxMessageLength(introduction(this.#dependencies, correlationId), maxMessageLength);
+      const info = withMaxMessageLength(clusterInfo(this.#dependencies, correlationId), maxMessageLength);
       const detail = isSessionSecret(correlationId)
         ? withFirstTermId(info, this.#firstTermId ?? view.leadershipTermId)
         : '';
@@ -435,7 +441,7 @@ export class OpenClients {
         leadershipTermId: view.leadershipTermId,
         clusterSessionId,
         leaderMemberId: config.clusterMemberId,
-        ingressEndpoints: introduction(this.#dependencies, session.correlationId),
+        ingressEndpoints: clusterInfo(this.#dependencies, session.correlationId),
       })
     );
   }

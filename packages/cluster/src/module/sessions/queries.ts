@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Serves queries without appending them to the log. The rules in consensus/read-barrier.ts say when that is safe. */
 import { SessionQueryFlyweight } from '@aeron/codecs/internal-cluster';
-import { AtomicBuffer, mayBeLongCommand, NS_PER_MS } from '@aeron/core/internal';
+import { AtomicBuffer, NS_PER_MS, needsSchemaValidation } from '@aeron/core/internal';
 import type { ConsensusSettings } from '../../consensus/member-setup.ts';
 import { NULL_VALUE, type ReadMessage, type ReadPositionRequest } from '../../consensus/messages.ts';
 import { type Read, ReadRules } from '../../consensus/read-barrier.ts';
-import { copyOf } from '../../protocol/copy-of.ts';
+import { cloneMessage } from '../../protocol/clone-message.ts';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
@@ -96,12 +96,12 @@ export class Queries {
     purpose: Purpose,
     isDiskFull = false,
   ): number | undefined {
-    if (!this.rules.hasRoom) {
+    if (!this.rules.hasCapacity) {
       return undefined;
     }
     const logPosition = purpose === 'early' ? NULL_VALUE : this.#dependencies.publisher.endPosition;
     const queryId = this.takeId();
-    const payload = copyOf(buffer.bytes, offset, length);
+    const payload = cloneMessage(buffer.bytes, offset, length);
     const query = { clusterSessionId, queryId, purpose, isDiskFull, logPosition, payload };
     this.count += purpose === 'query' ? 1 : 0;
     // An early validation needs no quorum. It waits behind other queries only to keep the ids in order.
@@ -119,7 +119,7 @@ export class Queries {
     const { publisher, view } = this.#dependencies;
     if (message.type !== 'ReadPositionRequest') {
       this.rules.onMessage(message);
-    } else if (view.role === 'LEADER' && view.electionState === 'CLOSED' && this.rules.hasRoom) {
+    } else if (view.role === 'LEADER' && view.electionState === 'CLOSED' && this.rules.hasCapacity) {
       this.rules.add({ request: message, logPosition: publisher.endPosition, payload: NO_PAYLOAD });
     }
   }
@@ -167,7 +167,7 @@ export class Queries {
     const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
     // A long command that poses as a query is dropped, because it must not enter the log without validation.
     const isTaken =
-      (this.#links.serviceLink.traits.hasTypedCalls && mayBeLongCommand(payload, 0, payload.length)) ||
+      (this.#links.serviceLink.capabilities.hasTypedCalls && needsSchemaValidation(payload, 0, payload.length)) ||
       !state.sessions.isOpen(clusterSessionId) ||
       (view.isAppending && publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length) !== undefined);
     if (isTaken) {

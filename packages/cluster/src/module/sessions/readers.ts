@@ -16,8 +16,8 @@ import type { ServiceLink } from '../base/service-link.ts';
 import type { ClientDependencies, HostDependencies } from '../base/session-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import type { Admission } from './admission.ts';
-import type { Arrival } from './arrival.ts';
 import { ConnectingClients } from './connecting-clients.ts';
+import type { IngressMessage } from './ingress-message.ts';
 import { OpenClients } from './open-clients.ts';
 
 /**
@@ -50,7 +50,7 @@ export class Readers {
    * earlier process matches no request.
    */
   #round = 0;
-  #askAtNs = Number.NEGATIVE_INFINITY;
+  #requestAtNs = Number.NEGATIVE_INFINITY;
   /**
    * The first read position that a leader has reported. It covers everything that readers may have seen before this
    * member restarted. Sessions open only once this member has committed that position, so that no reader sees an older
@@ -91,7 +91,7 @@ export class Readers {
         this.#sessions.close(clusterSessionId, 'SERVICE_ACTION');
       }
     }
-    this.#askLeader(nowNs);
+    this.#requestReadPosition(nowNs);
     this.connecting.poll(nowNs);
     this.open.poll(nowNs);
     this.#sessions.onCommit(0);
@@ -119,8 +119,8 @@ export class Readers {
   }
 
   /** @returns false if the query has to wait. */
-  onSessionMessage(arrival: Arrival, timestamp: number): boolean {
-    const { clusterSessionId, image, buffer, offset, length } = arrival;
+  onSessionMessage(incoming: IngressMessage, timestamp: number): boolean {
+    const { clusterSessionId, image, buffer, offset, length } = incoming;
     const { platform, warn } = this.#dependencies;
     if (!this.onActivity(clusterSessionId, image)) {
       return true;
@@ -128,13 +128,13 @@ export class Readers {
     if (timestamp === QUERY_MARK) {
       const timeMs = Math.ceil(elapsedNs(platform.clock) / NS_PER_MS);
       const { admission, serviceLink } = this.#links;
-      return admission.offerReaderQuery(arrival, (queryId) => {
+      return admission.offerReaderQuery(incoming, (queryId) => {
         const payload = buffer.bytes.subarray(offset, offset + length);
         return serviceLink.sendReaderQuery({ clusterSessionId, timeMs, queryId, payload });
       });
     }
     const text = withFields`a standby takes only queries, so the session is closed: clusterSessionId=${clusterSessionId}`;
-    warn(image.identity, () => new AeronError('REQUEST_REFUSED', text));
+    warn(image.identity, () => new AeronError('REQUEST_REJECTED', text));
     this.#sessions.close(clusterSessionId, 'SERVICE_ACTION');
     return true;
   }
@@ -193,12 +193,12 @@ export class Readers {
   /**
    * Asks for the leader's read position. It does so even without readers, so that the first reader finds fresh state.
    */
-  #askLeader(nowNs: number): void {
+  #requestReadPosition(nowNs: number): void {
     const { config, platform, membership, view } = this.#dependencies;
     const { leaderMemberId, leadershipTermId } = view;
-    if (this.isServing && nowNs >= this.#askAtNs && leaderMemberId >= 0) {
+    if (this.isServing && nowNs >= this.#requestAtNs && leaderMemberId >= 0) {
       const round = ++this.#round;
-      this.#askAtNs = nowNs + config.leaderHeartbeatIntervalNs;
+      this.#requestAtNs = nowNs + config.leaderHeartbeatIntervalNs;
       // The time comes from `elapsedNs`, because the age of the state must include pauses of this process, and `nowNs`
       // leaves them out.
       this.#sentAtMs.set(round, Math.floor(elapsedNs(platform.clock) / NS_PER_MS)).delete(round - MAX_OPEN_ROUNDS);

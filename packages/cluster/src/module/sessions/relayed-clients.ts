@@ -12,15 +12,15 @@ import type { Image } from '@aeron/client';
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import { type Identity, keyRoleOf } from '@aeron/codecs/internal';
 import { RelayCode, type RelayEventFields, type RelayRequestFields } from '@aeron/codecs/internal-cluster';
-import { AtomicBuffer, isName, NS_PER_MS } from '@aeron/core/internal';
+import { AtomicBuffer, isValidName, NS_PER_MS } from '@aeron/core/internal';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { isSecure } from '../../protocol/client-security.ts';
-import { copyOf } from '../../protocol/copy-of.ts';
+import { cloneMessage } from '../../protocol/clone-message.ts';
 import { gatewayIdOf, MEMBER_PRINCIPAL, relayedChannel, relayedOwnerOf } from '../../state/session-owner.ts';
 import type { SessionRecord } from '../../state/session-table.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { Admission } from './admission.ts';
-import type { Arrival } from './arrival.ts';
+import type { IngressMessage } from './ingress-message.ts';
 import type { OpenClients, SessionWatcher } from './open-clients.ts';
 
 /** The number of relayed sessions is limited, because every snapshot contains them all. */
@@ -29,11 +29,11 @@ const MAX_CALLER_SESSION_COUNT = 20_000;
 /** The heap memory that a waiting message takes in addition to its bytes. */
 const WAITING_OVERHEAD_LENGTH = 1024;
 /**
- * A gateway is told to hold a caller back when the caller's waiting messages exceed `HOLD_LENGTH`, and to release it
- * when they have fallen to `RELEASE_LENGTH`.
+ * A gateway is told to hold a caller back when the caller's waiting messages exceed `HIGH_WATER_BYTES`, and to release
+ * it when they have fallen to `LOW_WATER_BYTES`.
  */
-const HOLD_LENGTH = 1024 ** 2;
-const RELEASE_LENGTH = 512 * 1024;
+const HIGH_WATER_BYTES = 1024 ** 2;
+const LOW_WATER_BYTES = 512 * 1024;
 /**
  * A session is closed if its caller's waiting messages exceed this length. That happens only if the gateway is slow to
  * hold the caller back.
@@ -63,7 +63,7 @@ export interface Lane {
   readonly caller: string;
   /** The identity to which admission charges the messages of this lane. */
   readonly identity: Identity;
-  readonly waiting: { readonly arrival: Arrival; readonly isQuery: boolean }[];
+  readonly waiting: { readonly incoming: IngressMessage; readonly isQuery: boolean }[];
 }
 
 export class RelayedClients implements SessionWatcher {
@@ -107,9 +107,9 @@ export class RelayedClients implements SessionWatcher {
     }
     const caller = Buffer.from(request.caller).toString();
     const isKnown = sessions.isOpen(knownId);
-    const refusal = this.#nameRefusal(caller) ?? (isKnown ? undefined : this.#limitRefusal(caller));
-    if (refusal !== undefined) {
-      this.#send(gateway, { ...refusal, connectionId });
+    const rejection = this.#nameRejection(caller) ?? (isKnown ? undefined : this.#limitRejection(caller));
+    if (rejection !== undefined) {
+      this.#send(gateway, { ...rejection, connectionId });
       return true;
     }
     const relayedSessionId = isKnown ? knownId : this.#append(gateway, connectionId, caller);
@@ -127,19 +127,19 @@ export class RelayedClients implements SessionWatcher {
    *
    * @returns false if the message must be delivered again.
    */
-  onMessage(lane: Lane, received: Arrival, isQuery: boolean): boolean {
-    const arrival = { ...received, relayedFor: lane.identity };
-    if (lane.waiting.length === 0 && this.#offer(arrival, isQuery)) {
+  onMessage(lane: Lane, received: IngressMessage, isQuery: boolean): boolean {
+    const incoming = { ...received, relayedFor: lane.identity };
+    if (lane.waiting.length === 0 && this.#offer(incoming, isQuery)) {
       return true;
     }
     if (this.#waitingLength > MAX_WAITING_LENGTH) {
       return false;
     }
-    const buffer = new AtomicBuffer(copyOf(arrival.buffer.bytes, arrival.offset, arrival.length));
-    lane.waiting.push({ arrival: { ...arrival, buffer, offset: 0 }, isQuery });
+    const buffer = new AtomicBuffer(cloneMessage(incoming.buffer.bytes, incoming.offset, incoming.length));
+    lane.waiting.push({ incoming: { ...incoming, buffer, offset: 0 }, isQuery });
     this.busyLanes.add(lane);
-    if (this.#count(lane, WAITING_OVERHEAD_LENGTH + arrival.length) > MAX_CALLER_LENGTH) {
-      this.#dependencies.state.sessions.close(arrival.clusterSessionId, 'SERVICE_ACTION');
+    if (this.#count(lane, WAITING_OVERHEAD_LENGTH + incoming.length) > MAX_CALLER_LENGTH) {
+      this.#dependencies.state.sessions.close(incoming.clusterSessionId, 'SERVICE_ACTION');
     }
     return true;
   }
@@ -148,10 +148,10 @@ export class RelayedClients implements SessionWatcher {
   pollLanes(): number {
     let takenCount = 0;
     for (const lane of this.#dependencies.view.isAppending ? this.busyLanes : []) {
-      const heldIndex = lane.waiting.findIndex(({ arrival, isQuery }) => !this.#offer(arrival, isQuery));
+      const heldIndex = lane.waiting.findIndex(({ incoming, isQuery }) => !this.#offer(incoming, isQuery));
       const count = heldIndex < 0 ? lane.waiting.length : heldIndex;
       if (count > 0) {
-        this.#forget(lane, count);
+        this.#dequeue(lane, count);
         takenCount += count;
       }
     }
@@ -216,7 +216,7 @@ export class RelayedClients implements SessionWatcher {
     }
     if (!isMember) {
       const text = `only a member may vouch for clients: sender=${image.identity}`;
-      this.#send(gateway, { code: RelayCode.REFUSED, connectionId, text });
+      this.#send(gateway, { code: RelayCode.REJECTED, connectionId, text });
       return undefined;
     }
     for (const session of sessions.relayedBy(clusterSessionId)) {
@@ -249,16 +249,16 @@ export class RelayedClients implements SessionWatcher {
     return authenticator === ALLOW_ALL_AUTHENTICATOR && !isSecure(aeron);
   }
 
-  #nameRefusal(caller: string): Notice | undefined {
-    const isClient = isName(caller) && caller !== MEMBER_PRINCIPAL && !caller.startsWith('hex:');
+  #nameRejection(caller: string): Notice | undefined {
+    const isClient = isValidName(caller) && caller !== MEMBER_PRINCIPAL && !caller.startsWith('hex:');
     if (caller === '' ? this.#isOpenToAll : isClient) {
       return undefined;
     }
     const text = `a gateway can't vouch for this name: caller=${JSON.stringify(caller.slice(0, 255))}`;
-    return { code: RelayCode.REFUSED, text };
+    return { code: RelayCode.REJECTED, text };
   }
 
-  #limitRefusal(caller: string): Notice | undefined {
+  #limitRejection(caller: string): Notice | undefined {
     const { relayedCount } = this.#dependencies.state.sessions;
     const ownCount = this.#laneCounts.get(caller) ?? 0;
     if (relayedCount < MAX_SESSION_COUNT && ownCount < MAX_CALLER_SESSION_COUNT) {
@@ -305,7 +305,7 @@ export class RelayedClients implements SessionWatcher {
       return;
     }
     this.lanes.delete(clusterSessionId);
-    this.#forget(lane, lane.waiting.length);
+    this.#dequeue(lane, lane.waiting.length);
     const count = (this.#laneCounts.get(lane.caller) ?? 0) - 1;
     if (count > 0) {
       this.#laneCounts.set(lane.caller, count);
@@ -314,14 +314,14 @@ export class RelayedClients implements SessionWatcher {
     }
   }
 
-  #offer(arrival: Arrival, isQuery: boolean): boolean {
-    return isQuery ? this.#admission.offerQuery(arrival) : this.#admission.offerMessage(arrival);
+  #offer(incoming: IngressMessage, isQuery: boolean): boolean {
+    return isQuery ? this.#admission.offerQuery(incoming) : this.#admission.offerMessage(incoming);
   }
 
   /** Removes the first messages that wait in a lane. */
-  #forget(lane: Lane, count: number): void {
+  #dequeue(lane: Lane, count: number): void {
     const removed = lane.waiting.splice(0, count);
-    this.#count(lane, -removed.reduce((sum, { arrival }) => sum + WAITING_OVERHEAD_LENGTH + arrival.length, 0));
+    this.#count(lane, -removed.reduce((sum, { incoming }) => sum + WAITING_OVERHEAD_LENGTH + incoming.length, 0));
     if (lane.waiting.length === 0) {
       this.busyLanes.delete(lane);
     }
@@ -337,7 +337,7 @@ export class RelayedClients implements SessionWatcher {
     const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };
     queue.length += changeLength;
     this.#waitingLength += changeLength;
-    const isHeld = queue.length > (queue.isHeld ? RELEASE_LENGTH : HOLD_LENGTH);
+    const isHeld = queue.length > (queue.isHeld ? LOW_WATER_BYTES : HIGH_WATER_BYTES);
     if (isHeld !== queue.isHeld) {
       queue.isHeld = isHeld;
       this.#send(gateway, { code: isHeld ? RelayCode.HELD : RelayCode.RELEASED, text: caller });

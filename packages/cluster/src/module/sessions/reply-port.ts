@@ -12,7 +12,8 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const RETRY_DELAY_NS = 5e9;
 /** The channel of a publication that sends nothing, and exists only to keep the socket open. */
-const HOLDER = 'aeron:udp?accepts-paths=true|control-mode=response|response-correlation-id=prototype|alias=reply-port';
+const KEEP_OPEN_CHANNEL =
+  'aeron:udp?accepts-paths=true|control-mode=response|response-correlation-id=prototype|alias=reply-port';
 const STREAM_ID = 102;
 /** These parameters of `egressChannel` concern the socket. */
 const SOCKET_PARAMETERS = ['security', 'so-sndbuf', 'so-rcvbuf'];
@@ -55,7 +56,7 @@ export class ReplyPort {
 
   #add(): PendingResource<Publication> {
     const { aeron, config } = this.#dependencies;
-    const uri = ChannelUri.parse(HOLDER);
+    const uri = ChannelUri.parse(KEEP_OPEN_CHANNEL);
     uri.put('control', this.#endpoint);
     ChannelUri.parse(config.egressChannel ?? 'aeron:udp').forEachParameter((key, value) => {
       if (SOCKET_PARAMETERS.includes(key)) {

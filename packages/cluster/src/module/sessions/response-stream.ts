@@ -15,7 +15,7 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import { isSecure, withSecurity } from '../../protocol/client-security.ts';
 import { addConcurrentPublication } from '../../protocol/concurrent-publication.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
-import { asKeyless, GATEWAY_PARAMETER, OWNER_PARAMETER, ownerOf, withOwner } from '../../state/session-owner.ts';
+import { GATEWAY_PARAMETER, markKeyless, OWNER_PARAMETER, ownerOf, withOwner } from '../../state/session-owner.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 /**
@@ -31,7 +31,7 @@ const JOIN_DELAY_NS = 250_000_000;
  * An object stands for a client that asks for a session, or for a backup with the key of a replica, which is restricted
  * like a client. With `isDeferred`, its publication is also added only at the first poll.
  */
-type Requester =
+type ChannelRequester =
   | 'client'
   | 'inherited'
   | { readonly identity: Identity; readonly isBackup?: boolean; readonly isDeferred?: boolean }
@@ -43,10 +43,10 @@ type Requester =
  */
 const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias', 'path-id'];
 /**
- * No requester may choose `OWN_PARAMETERS`, which set the security and the owner of the replies. A remote client may
- * not choose `MEMORY_PARAMETERS` either, because it could make the member hold memory with them.
+ * No requester may choose `RESERVED_PARAMETERS`, which set the security and the owner of the replies. A remote client
+ * may not choose `MEMORY_PARAMETERS` either, because it could make the member hold memory with them.
  */
-const OWN_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER, 'accepts-paths'];
+const RESERVED_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER, 'accepts-paths'];
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
 /**
  * Nor may a remote client choose where the replies begin. The random term id is what proves that a status message comes
@@ -73,7 +73,7 @@ export class ResponseStream {
     dependencies: ModuleDependencies,
     channel: string,
     streamId: number,
-    requester: Requester = 'client',
+    requester: ChannelRequester = 'client',
     onError = dependencies.onError,
   ) {
     const { aeron, config } = dependencies;
@@ -90,7 +90,7 @@ export class ResponseStream {
       const hasSession = requester === 'client' || requester === 'inherited';
       const owner = hasSession ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
       this.channel = owner === undefined ? this.channel : withOwner(this.channel, owner);
-      this.channel = isRestricted && identity?.startsWith('address:') ? asKeyless(this.channel) : this.channel;
+      this.channel = isRestricted && identity?.startsWith('address:') ? markKeyless(this.channel) : this.channel;
       // The channel of a backup keeps the security level for members, and is not opened to clients. A backup's key is
       // allowed to receive from members.
       const isForBackup = requester === 'member' || (typeof requester === 'object' && requester.isBackup === true);
@@ -190,7 +190,7 @@ function requestedChannel(channel: string, isRestricted: boolean, isRemote: bool
   const removed: string[] = [];
   uri.forEachParameter((key) => {
     const isForbidden =
-      OWN_PARAMETERS.includes(key) || (isRemote && [...MEMORY_PARAMETERS, ...POSITION_PARAMETERS].includes(key));
+      RESERVED_PARAMETERS.includes(key) || (isRemote && [...MEMORY_PARAMETERS, ...POSITION_PARAMETERS].includes(key));
     if (isForbidden || (isRestricted && !CLIENT_PARAMETERS.includes(key))) {
       removed.push(key);
     }

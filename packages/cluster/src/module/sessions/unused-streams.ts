@@ -17,7 +17,7 @@ const TIMEOUT_NS = 10e9;
 const REVIEW_INTERVAL_NS = 1e9;
 const REASON = `the stream has no cluster session, so the client must connect again: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
 
-interface Use {
+interface StreamUsage {
   /** Infinity once the image is rejected. */
   deadlineNs: number;
   position: number;
@@ -28,7 +28,7 @@ export class UnusedStreams {
   readonly #open: OpenClients;
   readonly #connecting: ConnectingClients;
   readonly #readers: Readers;
-  readonly #uses = new WeakMap<Image, Use>();
+  readonly #uses = new WeakMap<Image, StreamUsage>();
   readonly #requesting = new WeakSet<Image>();
   #reviewAtNs = Number.NEGATIVE_INFINITY;
 
@@ -72,7 +72,7 @@ export class UnusedStreams {
   }
 
   /** An unread message may be a connect request, which waits because the member is busy or its disk is full. */
-  #closeIfRead(image: Image, use: Use): void {
+  #closeIfRead(image: Image, use: StreamUsage): void {
     if (!image.isClosed && !image.hasUnread) {
       use.deadlineNs = Number.POSITIVE_INFINITY;
       image.reject(REASON).catch((error) => {

@@ -3,20 +3,20 @@
  * Records what one service does with each log entry. The first member that applies an entry creates its record. All
  * other members, and all replays after a restart, must match that record.
  */
-import { versionsDisagree } from '../../divergence/divergence-error.ts';
+import { versionsDivergedError } from '../../divergence/divergence-error.ts';
 import type { ObservedEntry, OutputKind, ServiceObserver } from '../../service/service-observer.ts';
 
 const SHOWN_LENGTH = 160;
 const CONTEXT_LENGTH = 60;
 
 /** A member's actions, as one text for each call or snapshot message. */
-interface Account {
+interface ActionLog {
   readonly author: string;
   readonly appVersion: number;
   readonly lines: readonly string[];
 }
 
-interface EntryAccount extends Account {
+interface EntryActionLog extends ActionLog {
   readonly logPosition: number;
   readonly entry: string;
 }
@@ -25,7 +25,7 @@ interface EntryAccount extends Account {
  * The records form a linked list. It branches only where a new term has replaced applied entries, which `permitsLoss`
  * allows.
  */
-interface EntryRecord extends EntryAccount {
+interface EntryRecord extends EntryActionLog {
   /** Number of entries up to and including this one. */
   readonly count: number;
   readonly previous: EntryRecord | undefined;
@@ -50,7 +50,7 @@ export class AppliedEntries {
   };
   readonly #termEntries = new Set<string>();
   /** Keyed by log position. It has the first snapshot of each version, because versions may differ in their formats. */
-  readonly #snapshots = new Map<number, { readonly after: EntryRecord; readonly accounts: Account[] }>();
+  readonly #snapshots = new Map<number, { readonly after: EntryRecord; readonly actionLogs: ActionLog[] }>();
   /** The last entry that each member's state covers, by member id. */
   readonly #applied = new Map<number, EntryRecord>();
 
@@ -110,13 +110,13 @@ export class AppliedEntries {
     return this.#applied.get(memberId) ?? this.#recordAt(0);
   }
 
-  #add(previous: EntryRecord, record: EntryAccount): void {
+  #add(previous: EntryRecord, record: EntryActionLog): void {
     const [replaced] = previous.next;
     const isTerm = record.entry.startsWith('onNewLeadershipTerm');
-    const isRepeated = isTerm && this.#termEntries.has(record.entry);
-    if (isRepeated || (replaced !== undefined && !(this.permitsLoss && isTerm))) {
+    const isDuplicate = isTerm && this.#termEntries.has(record.entry);
+    if (isDuplicate || (replaced !== undefined && !(this.permitsLoss && isTerm))) {
       const finding =
-        this.permitsLoss || isRepeated ? 'members have diverged' : 'the cluster has lost a part of its log';
+        this.permitsLoss || isDuplicate ? 'members have diverged' : 'the cluster has lost a part of its log';
       const other = { ...record, author: replaced?.author ?? 'others', lines: replaced ? [replaced.entry] : [] };
       this.#compare(`service ${this.#serviceId} gets different entries, so ${finding}`, other, {
         ...record,
@@ -131,7 +131,7 @@ export class AppliedEntries {
     previous.next.push(this.#last);
   }
 
-  #onEntry(memberId: number, record: EntryAccount): void {
+  #onEntry(memberId: number, record: EntryActionLog): void {
     const previous = this.#appliedBy(memberId);
     const known = previous.next.find(({ entry }) => entry === record.entry);
     if (known === undefined) {
@@ -140,19 +140,19 @@ export class AppliedEntries {
       const finding =
         known.appVersion === record.appVersion
           ? `service ${this.#serviceId} is not deterministic`
-          : `${versionsDisagree(known.appVersion, record.appVersion)}: service ${this.#serviceId} acts differently`;
+          : `${versionsDivergedError(known.appVersion, record.appVersion)}: service ${this.#serviceId} acts differently`;
       this.#compare(`${finding} in ${excerpt(known.entry, 0)}`, known, record);
     }
     this.#applied.set(memberId, known ?? this.#last);
   }
 
-  #onSnapshot(logPosition: number, after: EntryRecord, account: Account): void {
+  #onSnapshot(logPosition: number, after: EntryRecord, account: ActionLog): void {
     const known = this.#snapshots.get(logPosition);
-    const sameVersion = known?.accounts.find(({ appVersion }) => appVersion === account.appVersion);
+    const sameVersion = known?.actionLogs.find(({ appVersion }) => appVersion === account.appVersion);
     if (known === undefined || (this.permitsLoss && known.after !== after)) {
-      this.#snapshots.set(logPosition, { after, accounts: [account] });
+      this.#snapshots.set(logPosition, { after, actionLogs: [account] });
     } else if (sameVersion === undefined) {
-      known.accounts.push(account);
+      known.actionLogs.push(account);
     } else if (this.#checksDeterminism) {
       this.#compare(
         `service ${this.#serviceId} is not deterministic: its snapshots differ: logPosition=${logPosition}`,
@@ -162,7 +162,7 @@ export class AppliedEntries {
     }
   }
 
-  #compare(title: string, a: Account, b: Account): void {
+  #compare(title: string, a: ActionLog, b: ActionLog): void {
     const index = firstDifference(a.lines, b.lines);
     if (index >= 0) {
       const column = firstDifference(a.lines[index] ?? '', b.lines[index] ?? '');

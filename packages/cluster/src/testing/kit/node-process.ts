@@ -20,12 +20,12 @@ import {
 } from '@aeron/core/internal';
 import { invokeWithSyncLimit, type SimulatedPlatform, testLogger, wokenPlatform } from '@aeron/core/internal-testing';
 import { MediaDriver } from '@aeron/driver';
-import { refuseNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
+import { rejectNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
 import {
   closeInReverse,
-  endingOnlyByFailure,
+  flushBeforeClose,
+  ignoreCleanExit,
   type Part,
-  sendingBeforeClose,
   startRestartable,
 } from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
@@ -148,9 +148,9 @@ export class NodeProcess {
     const logger = testLogger((line) => this.isAlive && this.#timeline.note(`${hostName}: ${line}`));
     const common = { platform: wokenPlatform(platform, this.#timeline.world.seed), properties, errorHandler, logger };
     const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
-    refuseNewerNode(platform.files, { properties, environment: {} });
+    rejectNewerNode(platform.files, { properties, environment: {} });
     const driver = await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' });
-    this.#add(sendingBeforeClose(this.#invoked('driver', driver), driver.invoker));
+    this.#add(flushBeforeClose(this.#invoked('driver', driver), driver.invoker));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
     const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName));
@@ -189,7 +189,7 @@ export class NodeProcess {
           ...(appVersionValidator && { appVersionValidator }),
         });
         const container = invokeServer(await assembleContainer({ ...plan, observer }));
-        return endingOnlyByFailure(
+        return ignoreCleanExit(
           this.#invoked('service', container, {
             invoke: () => thread.run(container.invoker),
             get isClosed() {
@@ -254,7 +254,7 @@ export class NodeProcess {
     }
     if (name === 'driver' && this.#traffic?.hasNotifiedClients()) {
       this.#notificationCount++;
-      this.#timeline.stir();
+      this.#timeline.markActive();
     }
   }
 

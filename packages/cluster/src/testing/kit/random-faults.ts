@@ -2,7 +2,7 @@
 /** The default script of a simulation: clients send messages, and faults come and go at random. */
 
 import type { MessageBytes } from '@aeron/client';
-import { checkOptions, type Duration, Expect, millisecondsOf, type OptionKinds } from '@aeron/core/internal';
+import { checkOptions, type Duration, Expect, type OptionKinds, toMilliseconds } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { SimulatedNode } from './simulated-node.ts';
@@ -19,9 +19,9 @@ interface FaultedCluster {
   until(condition: () => boolean, limitMs?: number): Promise<void>;
   requestSnapshot(): boolean;
   snapshot(): Promise<void>;
-  cut(from: SimulatedNode | 'clients', to: SimulatedNode | 'clients'): void;
+  partitionOneWay(from: SimulatedNode | 'clients', to: SimulatedNode | 'clients'): void;
   partition(...group: readonly SimulatedNode[]): void;
-  disturb(rate: number): void;
+  degradeNetwork(rate: number): void;
   heal(): void;
   recover(): Promise<void>;
 }
@@ -60,12 +60,12 @@ export const FAULTS: Readonly<Record<FaultName, (cluster: FaultedCluster, victim
   partition: (cluster, victim) =>
     cluster.partition(...cluster.nodes.filter((node) => node === victim || cluster.random.chance(0.2))),
   'one-way': (cluster, victim) => {
-    const isDeaf = cluster.random.chance(0.5);
+    const isInboundBlocked = cluster.random.chance(0.5);
     for (const other of cluster.nodes.filter((node) => node !== victim && cluster.random.chance(0.8))) {
-      cluster.cut(isDeaf ? other : victim, isDeaf ? victim : other);
+      cluster.partitionOneWay(isInboundBlocked ? other : victim, isInboundBlocked ? victim : other);
     }
   },
-  loss: (cluster) => cluster.disturb(cluster.random.pick([0.02, 0.1, 0.3])),
+  loss: (cluster) => cluster.degradeNetwork(cluster.random.pick([0.02, 0.1, 0.3])),
   pause: (_, victim) => victim.pause(),
   'slow-service': (_, victim) => victim.pause('service'),
 };
@@ -74,22 +74,22 @@ export const FAULTS: Readonly<Record<FaultName, (cluster: FaultedCluster, victim
 export const FAULT_NAME = Expect.oneOf(...Object.keys(FAULTS));
 export const FAULT_OPTIONS: OptionKinds<FaultOptions> = {
   message: Expect.function,
-  clients: Expect.natural,
+  clients: Expect.nonNegativeInteger,
   durationMs: Expect.duration,
   faults: Expect.listOf(FAULT_NAME),
 };
 
 export const DEFAULT_DURATION_MS = 15_000;
 const MAX_FAULT_MS = 3500;
-const MAX_CALM_MS = 2500;
+const MAX_FAULT_FREE_MS = 2500;
 const MAX_SEND_PAUSE_MS = 100;
 const LAST_LOAD_MS = 500;
 
-/** @param alongside runs during the faults, once the clients are connected. The last checks wait for it. */
+/** @param concurrently runs during the faults, once the clients are connected. The last checks wait for it. */
 export async function runFaults(
   cluster: FaultedCluster,
   options: FaultOptions,
-  alongside?: () => Promise<void>,
+  concurrently?: () => Promise<void>,
 ): Promise<void> {
   checkOptions('options', options, FAULT_OPTIONS);
   const {
@@ -101,19 +101,19 @@ export async function runFaults(
   const clients = await Promise.all(Array.from({ length: clientCount }, () => cluster.connect()));
   let isOver = false;
   const runRounds = async (): Promise<void> => {
-    for (const endMs = cluster.nowMs + millisecondsOf('durationMs', durationMs); cluster.nowMs < endMs; ) {
+    for (const endMs = cluster.nowMs + toMilliseconds('durationMs', durationMs); cluster.nowMs < endMs; ) {
       await runRound(cluster, faults);
     }
   };
-  const disturb = async (): Promise<void> => {
-    await (alongside === undefined ? runRounds() : Promise.all([runRounds(), alongside()]));
+  const degradeNetwork = async (): Promise<void> => {
+    await (concurrently === undefined ? runRounds() : Promise.all([runRounds(), concurrently()]));
     await cluster.recover();
     await restartFromSnapshot(cluster);
     await cluster.until(() => clients.every((client) => client.isConnected));
     await cluster.advance(LAST_LOAD_MS);
     isOver = true;
   };
-  await Promise.all([disturb(), message && send(cluster, clients, message, () => isOver)]);
+  await Promise.all([degradeNetwork(), message && send(cluster, clients, message, () => isOver)]);
   await cluster.snapshot();
 }
 
@@ -123,7 +123,7 @@ export async function runFaults(
  */
 async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): Promise<void> {
   const { random, nodes } = cluster;
-  await cluster.advance(random.nextBetween(1, MAX_CALM_MS));
+  await cluster.advance(random.nextBetween(1, MAX_FAULT_FREE_MS));
   if (random.chance(0.4) && cluster.requestSnapshot()) {
     await cluster.advance(random.nextInt(200));
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The default script of a simulation with `upgradeFrom`: the members get a new release amid random faults. */
-import { millisecondsOf } from '@aeron/core/internal';
+import { toMilliseconds } from '@aeron/core/internal';
 import { DEFAULT_DURATION_MS, type FaultOptions, runFaults } from './random-faults.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
 import type { Release } from './simulation-options.ts';
@@ -11,7 +11,7 @@ const ROLLOUT_PAUSE_MS = 500;
 /** Deploys the release as the guide says: member by member if only the patch version differs, or after a shutdown. */
 export async function runUpgrade(cluster: SimulatedCluster, release: Release, options: FaultOptions): Promise<void> {
   const { nodes, random } = cluster;
-  const durationMs = millisecondsOf('durationMs', options.durationMs ?? DEFAULT_DURATION_MS);
+  const durationMs = toMilliseconds('durationMs', options.durationMs ?? DEFAULT_DURATION_MS);
   const half = { ...options, durationMs: Math.ceil(durationMs / 2) };
   // The first half leaves a snapshot of the earlier release, for the new one to load.
   await cluster.runFaults(half);

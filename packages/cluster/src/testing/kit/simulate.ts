@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `simulate` runs one simulation, and turns whatever goes wrong into an error that names the seed. */
 import { ConfigurationError } from '@aeron/core';
-import { checkArgument, checkOptions, Expect, millisecondsOf, type OptionKinds, toError } from '@aeron/core/internal';
+import { checkArgument, checkOptions, Expect, type OptionKinds, toError, toMilliseconds } from '@aeron/core/internal';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { FaultOptions } from './random-faults.ts';
 import { FAULT_OPTIONS } from './random-faults.ts';
@@ -64,13 +64,13 @@ export function simulate<Service extends ClusteredService>(
 ): Promise<SimulationReport>;
 export async function simulate(
   options: SimulationOptions & FaultOptions,
-  script = (cluster: SimulatedCluster): Promise<unknown> => runAtRandom(cluster, options),
+  script = (cluster: SimulatedCluster): Promise<unknown> => runRandomScript(cluster, options),
 ): Promise<SimulationReport> {
   validate(options);
   checkArgument('script', script, Expect.function);
   const { seed = 1 } = options;
-  const timeLimitMs = millisecondsOf('timeLimitMs', options.timeLimitMs ?? DEFAULT_TIME_LIMIT_MS);
-  const timeline = new Timeline(seed, millisecondsOf('stepMs', options.stepMs ?? 1), options.log, {
+  const timeLimitMs = toMilliseconds('timeLimitMs', options.timeLimitMs ?? DEFAULT_TIME_LIMIT_MS);
+  const timeline = new Timeline(seed, toMilliseconds('stepMs', options.stepMs ?? 1), options.log, {
     memory: options.memory,
     hasFixedOrder: options.hasFixedOrder === true,
   });
@@ -118,13 +118,13 @@ const OPTIONS: OptionKinds<SimulationOptions & FaultOptions> = {
 
 function validate(options: SimulationOptions & FaultOptions): void {
   checkOptions('options', options, OPTIONS);
-  checkArgument('stepMs', millisecondsOf('stepMs', options.stepMs ?? 1), Expect.integer(1));
+  checkArgument('stepMs', toMilliseconds('stepMs', options.stepMs ?? 1), Expect.integer(1));
   if ([options.service].flat().length === 0 && options.module === undefined) {
     throw new ConfigurationError('a simulation needs a service, or a module with an extension');
   }
 }
 
-function runAtRandom(cluster: SimulatedCluster, options: SimulationOptions & FaultOptions): Promise<void> {
+function runRandomScript(cluster: SimulatedCluster, options: SimulationOptions & FaultOptions): Promise<void> {
   const { service, appVersion, upgradeFrom } = options;
   return upgradeFrom === undefined
     ? cluster.runFaults(faultOptionsOf(options))

@@ -8,9 +8,9 @@ import {
   checkOptions,
   type Duration,
   Expect,
-  millisecondsOf,
   NS_PER_MS,
-  rejecting,
+  rejectOnThrow,
+  toMilliseconds,
 } from '@aeron/core/internal';
 import {
   invokeWithSyncLimit,
@@ -25,7 +25,7 @@ import { MediaDriver } from '@aeron/driver';
 import { ClusterClient } from '../../client/cluster-client.ts';
 import type { ClusterConnectOptions } from '../../client/cluster-client-options.ts';
 import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
-import { versionOf } from '../../config/snapshot-versions.ts';
+import { parseVersion } from '../../config/snapshot-versions.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/base/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
@@ -226,9 +226,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * It never rejects, because a fault that the simulation finds meanwhile ends the whole run.
    */
   advance(durationMs: Duration): Promise<void> {
-    return rejecting(() => {
+    return rejectOnThrow(() => {
       checkArgument('durationMs', durationMs, Expect.duration);
-      const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
+      const endMs = this.nowMs + toMilliseconds('durationMs', durationMs);
       return this.#timeline.when(() => this.nowMs >= endMs);
     });
   }
@@ -240,10 +240,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @throws what `check` throws.
    */
   throughout(durationMs: Duration, check: () => void): Promise<void> {
-    return rejecting(() => {
+    return rejectOnThrow(() => {
       checkArgument('durationMs', durationMs, Expect.duration);
       checkArgument('check', check, Expect.function);
-      const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
+      const endMs = this.nowMs + toMilliseconds('durationMs', durationMs);
       return this.#timeline.when(() => {
         check();
         return this.nowMs >= endMs;
@@ -253,10 +253,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Waits for a condition. @param limitMs virtual time; default one minute. @throws AeronError TIMEOUT. */
   until(condition: () => boolean, limitMs?: Duration): Promise<void> {
-    return rejecting(() => {
+    return rejectOnThrow(() => {
       checkArgument('condition', condition, Expect.function);
       checkArgument('limitMs', limitMs, Expect.optional(Expect.timeout));
-      return this.#wait(String(condition), condition, millisecondsOf('limitMs', limitMs));
+      return this.#wait(String(condition), condition, toMilliseconds('limitMs', limitMs));
     });
   }
 
@@ -265,7 +265,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     checkArgument('condition', condition, Expect.function);
     checkArgument('limitMs', limitMs, Expect.timeout);
     for (
-      const endMs = this.nowMs + millisecondsOf('limitMs', limitMs);
+      const endMs = this.nowMs + toMilliseconds('limitMs', limitMs);
       !(await condition());
       await this.advance(POLL_INTERVAL_MS)
     ) {
@@ -287,13 +287,13 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     }));
     return this.#wait('all running members to catch up', () => {
       const termId = this.leader?.leadershipTermId;
-      const isLevel = ({ id, role, leadershipTermId }: SimulatedNode): boolean =>
+      const isCaughtUp = ({ id, role, leadershipTermId }: SimulatedNode): boolean =>
         role !== undefined &&
         leadershipTermId === termId &&
         goals.every(
           ({ appliedEntries, count }) => appliedEntries.appliedCount(id) >= Math.min(count, appliedEntries.entryCount),
         );
-      return termId !== undefined && this.nodes.every((node) => !node.isRunning || isLevel(node));
+      return termId !== undefined && this.nodes.every((node) => !node.isRunning || isCaughtUp(node));
     });
   }
 
@@ -390,15 +390,15 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** @internal */
   appVersionOf({ appVersion }: Release): number {
-    return appVersion === undefined ? appVersionIn(this.#setup.properties) : versionOf('appVersion', appVersion);
+    return appVersion === undefined ? appVersionIn(this.#setup.properties) : parseVersion('appVersion', appVersion);
   }
 
   /** Drops all datagrams in one direction, until `heal`. */
-  cut(from: SimulatedNode | 'clients', to: SimulatedNode | 'clients'): void {
+  partitionOneWay(from: SimulatedNode | 'clients', to: SimulatedNode | 'clients'): void {
     checkArgument('from', from, NODE_OR_CLIENTS);
     checkArgument('to', to, NODE_OR_CLIENTS);
     this.note(`the network is cut: from=${this.#hostOf(from).name} to=${this.#hostOf(to).name}`);
-    this.#cut(this.#hostOf(from), this.#hostOf(to));
+    this.#partitionOneWay(this.#hostOf(from), this.#hostOf(to));
   }
 
   /** Separates these members from the others in both directions, until `heal`. Clients still reach all members. */
@@ -412,7 +412,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /** Loses, duplicates and reorders datagrams, each with this probability, until `heal`. */
-  disturb(rate: number): void {
+  degradeNetwork(rate: number): void {
     checkArgument('rate', rate, Expect.number(0, 1));
     this.note(`the network is disturbed: rate=${rate}`);
     this.world.network.setDefaultLink({ lossRate: rate, duplicateRate: rate, reorderRate: rate });
@@ -433,7 +433,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /** Drops the datagrams of more than `maxBytes` bytes that this member sends, until `heal`: an MTU black hole. */
   limitMtu(from: SimulatedNode, maxBytes: number): void {
     checkArgument('from', from, NODE);
-    checkArgument('maxBytes', maxBytes, Expect.natural);
+    checkArgument('maxBytes', maxBytes, Expect.nonNegativeInteger);
     this.note(`long datagrams are lost: from=${from.host.name} maxBytes=${maxBytes}`);
     this.world.network.filters.push(
       ({ sourceAddress, content }) => content.length > maxBytes && from.host.addresses.includes(sourceAddress),
@@ -447,7 +447,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /** Sets the one-way delay between this member and all other machines, until `heal`. */
-  distance(node: SimulatedNode, delayMs: number): void {
+  delayMember(node: SimulatedNode, delayMs: number): void {
     checkArgument('node', node, NODE);
     checkArgument('delayMs', delayMs, DELAY_MS);
     this.note(`${node.host.name} is far away: delayMs=${delayMs}`);
@@ -517,8 +517,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @internal Makes each duty cycle take this long while the cluster is calm. The cluster is calm while no stream is
    * changing and nothing is being reported.
    */
-  setCalmStep(stepMs: number): void {
-    this.#timeline.calmStepMs = stepMs;
+  setIdleStep(stepMs: number): void {
+    this.#timeline.idleStepMs = stepMs;
   }
 
   /** Adds a line to the trace. */
@@ -540,7 +540,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       throw new AeronError('INVALID_ARGUMENT', text);
     }
     if (release.appVersion !== undefined) {
-      versionOf(`${name}.appVersion`, release.appVersion);
+      parseVersion(`${name}.appVersion`, release.appVersion);
     }
   }
 
@@ -558,7 +558,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return end === CLIENT_HOST ? this.world.host(CLIENT_HOST) : end.host;
   }
 
-  #cut(from: SimulatedHost, to: SimulatedHost): void {
+  #partitionOneWay(from: SimulatedHost, to: SimulatedHost): void {
     for (const source of from.addresses) {
       for (const target of to.addresses) {
         this.world.network.partitionOneWay(source, target);

@@ -253,7 +253,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
   /** Leaves only this many bytes free on the disk, until `freeDisk`. */
   fillDisk(freeBytes = 0): void {
-    checkArgument('freeBytes', freeBytes, Expect.natural);
+    checkArgument('freeBytes', freeBytes, Expect.nonNegativeInteger);
     this.#note(`has a full disk: freeBytes=${freeBytes}`);
     const volume = this.host.disk.volumeOf(DATA_DIRECTORY);
     volume.capacity = volume.used + freeBytes;
@@ -348,7 +348,7 @@ export interface FileCopy {
 }
 
 /**
- * The disk of a simulated node. Damage to its files is durable at once. `flip` may be used on a running member; stop
+ * The disk of a simulated node. Damage to its files is durable at once. `flipBit` may be used on a running member; stop
  * the member before the other kinds of damage.
  */
 export class NodeDisk {
@@ -379,17 +379,17 @@ export class NodeDisk {
     checkOptions('copy', copy, {
       path: Expect.required(Expect.name),
       data: Expect.required(Expect.bytes),
-      length: Expect.required(Expect.natural),
+      length: Expect.required(Expect.nonNegativeInteger),
     });
     const { path, data, length } = copy;
     this.#note(`gets another copy of a file: path=${path}`);
-    this.#disk.plantFile(path, data, length);
+    this.#disk.putDurableFile(path, data, length);
   }
 
   /** Inverts one bit, from 0 to 7, of the byte at the offset. @throws RangeError if the file has no such bit. */
-  flip(path: string, offset: number, bit = 0): void {
+  flipBit(path: string, offset: number, bit = 0): void {
     checkArgument('path', path, Expect.name);
-    checkArgument('offset', offset, Expect.natural);
+    checkArgument('offset', offset, Expect.nonNegativeInteger);
     checkArgument('bit', bit, Expect.integer(0, 7));
     const file = this.#disk.file('write', path);
     const where = `path=${path} offset=${offset} bit=${bit}`;
@@ -403,33 +403,33 @@ export class NodeDisk {
   /** Puts other bytes into a file, as a lost or misdirected write does. The file grows if needed. */
   overwrite(path: string, offset: number, bytes: Uint8Array): void {
     checkArgument('path', path, Expect.name);
-    checkArgument('offset', offset, Expect.natural);
+    checkArgument('offset', offset, Expect.nonNegativeInteger);
     checkArgument('bytes', bytes, Expect.bytes);
     this.#note(`has an overwritten block: path=${path} offset=${offset} length=${bytes.length}`);
     const { data, length } = this.copy(path);
     const changed = new Uint8Array(Math.max(data.length, offset + bytes.length));
     changed.set(data);
     changed.set(bytes, offset);
-    this.#disk.plantFile(path, changed, Math.max(length, changed.length));
+    this.#disk.putDurableFile(path, changed, Math.max(length, changed.length));
   }
 
   /**
    * Makes reads of the sector that holds this byte fail with EIO, until the sector is truncated away or completely
    * rewritten.
    */
-  spoil(path: string, offset: number): void {
+  addBadSector(path: string, offset: number): void {
     checkArgument('path', path, Expect.name);
-    checkArgument('offset', offset, Expect.natural);
+    checkArgument('offset', offset, Expect.nonNegativeInteger);
     this.#note(`has an unreadable sector: path=${path} offset=${offset}`);
-    this.#disk.file('write', path).spoil(offset);
+    this.#disk.file('write', path).markBadSector(offset);
   }
 
   /** Shortens a file to this number of bytes. 0 empties it. */
-  cut(path: string, length: number): void {
+  truncate(path: string, length: number): void {
     checkArgument('path', path, Expect.name);
-    checkArgument('length', length, Expect.natural);
+    checkArgument('length', length, Expect.nonNegativeInteger);
     this.#note(`has a cut file: path=${path} length=${length}`);
-    this.#disk.plantFile(path, this.copy(path).data.subarray(0, length), length);
+    this.#disk.putDurableFile(path, this.copy(path).data.subarray(0, length), length);
   }
 
   /** Deletes a file. */

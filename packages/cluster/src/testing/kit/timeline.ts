@@ -6,8 +6,8 @@ import type { PolledAgent } from './polled-agent.ts';
 
 /** While nobody has work, steps grow up to this length. */
 const MAX_STEP_MS = 16;
-/** The cluster is calm after this many steps without a `stir`. */
-const STIRRED_STEPS = 24;
+/** The cluster is calm after this many steps without a `markActive`. */
+const ACTIVE_STEPS = 24;
 
 /** An error as the trace shows it, after the name of its host. */
 export function reportText(error: Error): string {
@@ -24,10 +24,10 @@ export class Timeline {
    * A lower bound for the step while nothing happens in the cluster. Raising it makes the simulation faster, because
    * one step then handles several heartbeats together.
    */
-  calmStepMs = 1;
+  idleStepMs = 1;
   /** The length of the current step. No agent runs again before the step has ended. */
   tickMs = 1;
-  #stirredMs = 0;
+  #activeMs = 0;
   readonly #waiters = new Set<() => void>();
   readonly #log: ((line: string) => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -50,12 +50,12 @@ export class Timeline {
   }
 
   /** Notes an event whose timing matters. The timeline then keeps its next steps short. */
-  stir(): void {
-    this.#stirredMs = this.nowMs;
+  markActive(): void {
+    this.#activeMs = this.nowMs;
   }
 
   note(text: string): void {
-    this.stir();
+    this.markActive();
     const line = `${(this.nowMs / 1000).toFixed(3).padStart(8)} ${text}`;
     this.trace.push(line);
     this.#log?.(line);
@@ -130,8 +130,8 @@ export class Timeline {
       }
     }
     this.#stepMs = workCount > 0 ? this.#busyStepMs : Math.min(2 * this.#stepMs, MAX_STEP_MS);
-    const isCalm = nowMs > this.#stirredMs + STIRRED_STEPS * this.#busyStepMs;
-    this.tickMs = Math.max(this.#busyStepMs, isCalm ? this.calmStepMs : 0);
+    const isIdle = nowMs > this.#activeMs + ACTIVE_STEPS * this.#busyStepMs;
+    this.tickMs = Math.max(this.#busyStepMs, isIdle ? this.idleStepMs : 0);
     do {
       this.world.step(this.tickMs * NS_PER_MS);
     } while (this.nowMs < nowMs + this.#stepMs && !this.#isAnyDue());

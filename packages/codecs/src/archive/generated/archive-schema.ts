@@ -21,7 +21,7 @@ import { ExtendRecordingRequest2Flyweight } from './extend-recording-request2.ts
 import { FileChunkFlyweight } from './file-chunk.ts';
 import { FindLastMatchingRecordingRequestFlyweight } from './find-last-matching-recording-request.ts';
 import { KeepAliveRequestFlyweight } from './keep-alive-request.ts';
-import { ListDamageRequestFlyweight } from './list-damage-request.ts';
+import { ListCorruptionRequestFlyweight } from './list-corruption-request.ts';
 import { ListRecordingRequestFlyweight } from './list-recording-request.ts';
 import { ListRecordingSubscriptionsRequestFlyweight } from './list-recording-subscriptions-request.ts';
 import { ListRecordingsForUriRequestFlyweight } from './list-recordings-for-uri-request.ts';
@@ -36,7 +36,7 @@ import { PurgeRecordingRequestFlyweight } from './purge-recording-request.ts';
 import { PurgeSegmentsRequestFlyweight } from './purge-segments-request.ts';
 import { ReadFileRequestFlyweight } from './read-file-request.ts';
 import { ReadTimesRequestFlyweight } from './read-times-request.ts';
-import { RecordingDamageFlyweight } from './recording-damage.ts';
+import { RecordingCorruptionFlyweight } from './recording-corruption.ts';
 import { RecordingDescriptorHeaderFlyweight } from './recording-descriptor-header.ts';
 import { RecordingDescriptorFlyweight } from './recording-descriptor.ts';
 import { RecordingPositionRequestFlyweight } from './recording-position-request.ts';
@@ -162,8 +162,8 @@ export const ARCHIVE_SCHEMA = {
     ReadTimesRequest: { templateId: 1008, sinceVersion: 0, Flyweight: ReadTimesRequestFlyweight },
     ProtectRecordingsRequest: { templateId: 1110, sinceVersion: 0, Flyweight: ProtectRecordingsRequestFlyweight },
     VerifyRecordingRequest: { templateId: 1111, sinceVersion: 0, Flyweight: VerifyRecordingRequestFlyweight },
-    ListDamageRequest: { templateId: 1112, sinceVersion: 0, Flyweight: ListDamageRequestFlyweight },
-    RecordingDamage: { templateId: 1113, sinceVersion: 0, Flyweight: RecordingDamageFlyweight },
+    ListCorruptionRequest: { templateId: 1112, sinceVersion: 0, Flyweight: ListCorruptionRequestFlyweight },
+    RecordingCorruption: { templateId: 1113, sinceVersion: 0, Flyweight: RecordingCorruptionFlyweight },
     ShareFilesRequest: { templateId: 1170, sinceVersion: 0, Flyweight: ShareFilesRequestFlyweight },
     ReadFileRequest: { templateId: 1171, sinceVersion: 0, Flyweight: ReadFileRequestFlyweight },
     FileChunk: { templateId: 1172, sinceVersion: 0, Flyweight: FileChunkFlyweight },

@@ -7,14 +7,14 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 58;
@@ -188,20 +188,20 @@ export class AuthConnectRequestFlyweight implements SbeFlyweight {
     const required = 16;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('responseChannel', length);
+      return fieldTooShortError('responseChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('encodedCredentials', length);
+      return fieldTooShortError('encodedCredentials', length);
     }
     if (this.actingVersion >= 12) {
       end = dataEnd(this.buffer, end, limit);
       if (end < 0) {
-        return tooShortFor('clientInfo', length);
+        return fieldTooShortError('clientInfo', length);
       }
     }
     return undefined;

@@ -7,13 +7,13 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 18;
@@ -191,11 +191,11 @@ export class BoundedReplayRequestFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 7 ? 48 : this.actingVersion < 10 ? 52 : 60;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('replayChannel', length);
+      return fieldTooShortError('replayChannel', length);
     }
     return undefined;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** CatalogHeader, generated from tools/codegen/tables/archive/storage.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 export const CATALOG_HEADER_VERSION_OFFSET = 0;
 export const CATALOG_HEADER_LENGTH_OFFSET = 4;
@@ -109,7 +109,7 @@ export class CatalogHeaderFlyweight implements SbeFlyweight {
     const required = 20;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

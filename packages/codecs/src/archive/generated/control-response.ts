@@ -7,13 +7,13 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1;
@@ -157,11 +157,11 @@ export class ControlResponseFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 4 ? 28 : 32;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('errorMessage', length);
+      return fieldTooShortError('errorMessage', length);
     }
     return undefined;
   }

@@ -14,7 +14,7 @@ export const ARCHIVE_FIELD_TYPES = {
     correlationId: 'wide64',
     recordingId: 'i64',
   },
-  ListDamageRequest: {
+  ListCorruptionRequest: {
     controlSessionId: 'i64',
     correlationId: 'wide64',
     maxCount: 'i32',

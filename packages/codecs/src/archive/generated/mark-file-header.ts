@@ -5,12 +5,12 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  fieldTooShortError,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 export const MARK_FILE_HEADER_VERSION_OFFSET = 0;
@@ -278,23 +278,23 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 1 ? 44 : this.actingVersion < 2 ? 52 : 64;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('controlChannel', length);
+      return fieldTooShortError('controlChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('localControlChannel', length);
+      return fieldTooShortError('localControlChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('eventsChannel', length);
+      return fieldTooShortError('eventsChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('aeronDirectory', length);
+      return fieldTooShortError('aeronDirectory', length);
     }
     return undefined;
   }

@@ -9,7 +9,7 @@ import {
   NO_BUFFER,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1007;
@@ -23,7 +23,7 @@ export interface PositionReportFields {
   readonly correlationId: number | bigint;
   readonly position: number;
   readonly stopPosition: number;
-  readonly cutCount: number;
+  readonly truncationCount: number;
   readonly sessionId: number;
 }
 
@@ -104,11 +104,11 @@ export class PositionReportFlyweight implements SbeFlyweight {
   }
 
   /** How often the recording has lost its end since the archive started. */
-  get cutCount(): number {
+  get truncationCount(): number {
     return this.buffer.getInt32(this.offset + 32);
   }
 
-  set cutCount(value: number) {
+  set truncationCount(value: number) {
     this.buffer.putInt32(this.offset + 32, value);
   }
 
@@ -135,7 +135,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
     const required = 40;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }
@@ -147,7 +147,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
       correlationId: this.correlationId,
       position: this.position,
       stopPosition: this.stopPosition,
-      cutCount: this.cutCount,
+      truncationCount: this.truncationCount,
       sessionId: this.sessionId,
     };
   }
@@ -158,7 +158,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
     this.correlationId = values.correlationId;
     this.position = values.position;
     this.stopPosition = values.stopPosition;
-    this.cutCount = values.cutCount;
+    this.truncationCount = values.truncationCount;
     this.sessionId = values.sessionId;
     return this;
   }

@@ -4,7 +4,7 @@
  * this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 export const RECORDING_DESCRIPTOR_HEADER_LENGTH_OFFSET = 0;
 export const RECORDING_DESCRIPTOR_HEADER_STATE_OFFSET = 4;
@@ -102,7 +102,7 @@ export class RecordingDescriptorHeaderFlyweight implements SbeFlyweight {
     const required = 12;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

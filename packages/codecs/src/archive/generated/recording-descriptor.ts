@@ -7,13 +7,13 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 export const RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET = 0;
@@ -287,19 +287,19 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
     const required = 80;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('strippedChannel', length);
+      return fieldTooShortError('strippedChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('originalChannel', length);
+      return fieldTooShortError('originalChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('sourceIdentity', length);
+      return fieldTooShortError('sourceIdentity', length);
     }
     return undefined;
   }

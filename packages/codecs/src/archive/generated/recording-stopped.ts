@@ -3,7 +3,7 @@
  * RecordingStopped, generated from tools/codegen/tables/archive/responses.layout.ts: change the table, never this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 103;
 const BLOCK_LENGTH = 24;
@@ -95,7 +95,7 @@ export class RecordingStoppedFlyweight implements SbeFlyweight {
     const required = 24;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

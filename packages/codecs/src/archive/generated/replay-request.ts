@@ -4,13 +4,13 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 6;
@@ -178,11 +178,11 @@ export class ReplayRequestFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 7 ? 44 : this.actingVersion < 10 ? 48 : 56;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('replayChannel', length);
+      return fieldTooShortError('replayChannel', length);
     }
     return undefined;
   }

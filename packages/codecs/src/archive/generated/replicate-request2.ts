@@ -7,14 +7,14 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 66;
@@ -316,30 +316,30 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
     const required = this.actingVersion < 7 ? 60 : this.actingVersion < 8 ? 64 : 68;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('srcControlChannel', length);
+      return fieldTooShortError('srcControlChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('liveDestination', length);
+      return fieldTooShortError('liveDestination', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('replicationChannel', length);
+      return fieldTooShortError('replicationChannel', length);
     }
     if (this.actingVersion >= 8) {
       end = dataEnd(this.buffer, end, limit);
       if (end < 0) {
-        return tooShortFor('encodedCredentials', length);
+        return fieldTooShortError('encodedCredentials', length);
       }
     }
     if (this.actingVersion >= 10) {
       end = dataEnd(this.buffer, end, limit);
       if (end < 0) {
-        return tooShortFor('srcResponseChannel', length);
+        return fieldTooShortError('srcResponseChannel', length);
       }
     }
     return undefined;

@@ -9,7 +9,7 @@ import {
   NO_BUFFER,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1005;
@@ -133,7 +133,7 @@ export class RetentionResultFlyweight implements SbeFlyweight {
     const required = 44;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -10,7 +10,7 @@ import {
   NO_BUFFER,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1111;
@@ -27,7 +27,8 @@ export interface VerifyRecordingRequestFields {
 }
 
 /**
- * Verifies a part of a recording. Answered by a RecordingDamage if there is any, then OK with the next position or -1.
+ * Verifies a part of a recording. Answered by a RecordingCorruption if there is any, then OK with the next position or
+ * -1.
  *
  * @source aeron-archive-codecs.xml template 1111
  */
@@ -115,7 +116,7 @@ export class VerifyRecordingRequestFlyweight implements SbeFlyweight {
     const required = 32;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

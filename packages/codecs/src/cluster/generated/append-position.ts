@@ -3,7 +3,7 @@
  * AppendPosition, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 54;
 const BLOCK_LENGTH = 21;
@@ -107,7 +107,7 @@ export class AppendPositionFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 8 ? 20 : 21;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

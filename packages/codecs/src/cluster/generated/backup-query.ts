@@ -4,14 +4,14 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 77;
@@ -164,15 +164,15 @@ export class BackupQueryFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 2 ? 12 : this.actingVersion < 16 ? 16 : 24;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('responseChannel', length);
+      return fieldTooShortError('responseChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('encodedCredentials', length);
+      return fieldTooShortError('encodedCredentials', length);
     }
     return undefined;
   }

@@ -5,13 +5,13 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 78;
@@ -393,15 +393,15 @@ export class BackupResponseFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 10 ? 56 : 60;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = BackupResponseSnapshots.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('snapshots', length);
+      return fieldTooShortError('snapshots', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('clusterMembers', length);
+      return fieldTooShortError('clusterMembers', length);
     }
     return undefined;
   }

@@ -3,12 +3,12 @@
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1259;
@@ -271,11 +271,11 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
     const required = 24;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = BackupSummaryTerms.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('terms', length);
+      return fieldTooShortError('terms', length);
     }
     return undefined;
   }

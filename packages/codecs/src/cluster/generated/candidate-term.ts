@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** CandidateTerm, generated from tools/codegen/tables/cluster/files.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 export const CANDIDATE_TERM_CANDIDATE_TERM_ID_OFFSET = 0;
 export const CANDIDATE_TERM_TIMESTAMP_OFFSET = 8;
@@ -98,7 +98,7 @@ export class CandidateTermFlyweight implements SbeFlyweight {
     const required = 24;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -3,7 +3,7 @@
  * CanvassPosition, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 50;
 const BLOCK_LENGTH = 32;
@@ -118,7 +118,7 @@ export class CanvassPositionFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 9 ? 28 : 32;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

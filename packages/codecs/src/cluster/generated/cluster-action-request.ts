@@ -9,7 +9,7 @@ import {
   NO_BUFFER,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 23;
@@ -134,7 +134,7 @@ export class ClusterActionRequestFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 11 ? 28 : 32;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

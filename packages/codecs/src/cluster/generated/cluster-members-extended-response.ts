@@ -8,13 +8,13 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 43;
@@ -785,15 +785,15 @@ export class ClusterMembersExtendedResponseFlyweight implements SbeFlyweight {
     const required = 24;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = ClusterMembersExtendedResponseActiveMembers.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('activeMembers', length);
+      return fieldTooShortError('activeMembers', length);
     }
     end = ClusterMembersExtendedResponsePassiveMembers.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('passiveMembers', length);
+      return fieldTooShortError('passiveMembers', length);
     }
     return undefined;
   }

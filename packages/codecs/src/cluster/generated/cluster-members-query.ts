@@ -10,7 +10,7 @@ import {
   NO_BUFFER,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 34;
@@ -96,7 +96,7 @@ export class ClusterMembersQueryFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 5 ? 8 : 12;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -12,7 +12,7 @@ import { BackupOriginFlyweight } from './backup-origin.ts';
 import { BackupQueryFlyweight } from './backup-query.ts';
 import { BackupResponseFlyweight } from './backup-response.ts';
 import { BackupSummaryFlyweight } from './backup-summary.ts';
-import { CallPriceFlyweight } from './call-price.ts';
+import { CallCostFlyweight } from './call-cost.ts';
 import { CancelTimerFlyweight } from './cancel-timer.ts';
 import { CanvassPositionFlyweight } from './canvass-position.ts';
 import { CatchupPositionFlyweight } from './catchup-position.ts';
@@ -31,13 +31,13 @@ import { CommitPositionFlyweight } from './commit-position.ts';
 import { ConsensusModuleFlyweight } from './consensus-module.ts';
 import { CostsRequestFlyweight } from './costs-request.ts';
 import { DeletedFilesFlyweight } from './deleted-files.ts';
-import { DiskQueryFlyweight } from './disk-query.ts';
-import { DiskReportFlyweight } from './disk-report.ts';
 import { HeartbeatRequestFlyweight } from './heartbeat-request.ts';
 import { HeartbeatResponseFlyweight } from './heartbeat-response.ts';
 import { JoinClusterFlyweight } from './join-cluster.ts';
 import { JoinLogFlyweight } from './join-log.ts';
 import { LeadershipTransferFlyweight } from './leadership-transfer.ts';
+import { LogStateQueryFlyweight } from './log-state-query.ts';
+import { LogStateReportFlyweight } from './log-state-report.ts';
 import { MemberBuildFlyweight } from './member-build.ts';
 import { MemberConfigurationFlyweight } from './member-configuration.ts';
 import { MemberJoinRequestFlyweight } from './member-join-request.ts';
@@ -45,7 +45,7 @@ import { MemberRequestFlyweight } from './member-request.ts';
 import { MemberResponseFlyweight } from './member-response.ts';
 import { MemberStoppingFlyweight } from './member-stopping.ts';
 import { MembershipChangeEventFlyweight } from './membership-change-event.ts';
-import { ModuleGreetingFlyweight } from './module-greeting.ts';
+import { ModuleHelloFlyweight } from './module-hello.ts';
 import { NewLeaderEventFlyweight } from './new-leader-event.ts';
 import { NewLeadershipTermEventFlyweight } from './new-leadership-term-event.ts';
 import { NewLeadershipTermFlyweight } from './new-leadership-term.ts';
@@ -60,12 +60,12 @@ import { ReadPositionFlyweight } from './read-position.ts';
 import { ReaderQueryFlyweight } from './reader-query.ts';
 import { RelayEventFlyweight } from './relay-event.ts';
 import { RelayRequestFlyweight } from './relay-request.ts';
-import { ReleaseAnswersFlyweight } from './release-answers.ts';
 import { ReleaseFilesFlyweight } from './release-files.ts';
+import { ReleaseResponsesFlyweight } from './release-responses.ts';
 import { RemoveMemberFlyweight } from './remove-member.ts';
 import { RequestServiceAckFlyweight } from './request-service-ack.ts';
 import { RequestVoteFlyweight } from './request-vote.ts';
-import { RewriteRefusalFlyweight } from './rewrite-refusal.ts';
+import { RewriteRejectionFlyweight } from './rewrite-rejection.ts';
 import { RewriteRequestFlyweight } from './rewrite-request.ts';
 import { ScheduleTimerAtFlyweight } from './schedule-timer-at.ts';
 import { ScheduleTimerFlyweight } from './schedule-timer.ts';
@@ -168,13 +168,13 @@ export const CLUSTER_SCHEMA = {
     PendingMessageTracker: { templateId: 107, sinceVersion: 0, Flyweight: PendingMessageTrackerFlyweight },
     RequestServiceAck: { templateId: 108, sinceVersion: 0, Flyweight: RequestServiceAckFlyweight },
     LeadershipTransfer: { templateId: 1000, sinceVersion: 0, Flyweight: LeadershipTransferFlyweight },
-    DiskQuery: { templateId: 1001, sinceVersion: 0, Flyweight: DiskQueryFlyweight },
-    DiskReport: { templateId: 1002, sinceVersion: 0, Flyweight: DiskReportFlyweight },
+    LogStateQuery: { templateId: 1001, sinceVersion: 0, Flyweight: LogStateQueryFlyweight },
+    LogStateReport: { templateId: 1002, sinceVersion: 0, Flyweight: LogStateReportFlyweight },
     TransferLeadershipRequest: { templateId: 1003, sinceVersion: 0, Flyweight: TransferLeadershipRequestFlyweight },
     PurgeRequest: { templateId: 1004, sinceVersion: 0, Flyweight: PurgeRequestFlyweight },
     OperatorResponse: { templateId: 1005, sinceVersion: 0, Flyweight: OperatorResponseFlyweight },
     ServicePosition: { templateId: 1006, sinceVersion: 0, Flyweight: ServicePositionFlyweight },
-    ModuleGreeting: { templateId: 1007, sinceVersion: 0, Flyweight: ModuleGreetingFlyweight },
+    ModuleHello: { templateId: 1007, sinceVersion: 0, Flyweight: ModuleHelloFlyweight },
     ScheduleTimerAt: { templateId: 1008, sinceVersion: 0, Flyweight: ScheduleTimerAtFlyweight },
     SnapshotWritten: { templateId: 1009, sinceVersion: 0, Flyweight: SnapshotWrittenFlyweight },
     MemberConfiguration: { templateId: 1010, sinceVersion: 0, Flyweight: MemberConfigurationFlyweight },
@@ -185,7 +185,7 @@ export const CLUSTER_SCHEMA = {
     MemberStopping: { templateId: 1015, sinceVersion: 0, Flyweight: MemberStoppingFlyweight },
     ServiceDigest: { templateId: 1130, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
     NoServiceDigest: { templateId: 1131, sinceVersion: 0, Flyweight: NoServiceDigestFlyweight },
-    ReleaseAnswers: { templateId: 1132, sinceVersion: 0, Flyweight: ReleaseAnswersFlyweight },
+    ReleaseResponses: { templateId: 1132, sinceVersion: 0, Flyweight: ReleaseResponsesFlyweight },
     ReadHeartbeat: { templateId: 1140, sinceVersion: 0, Flyweight: ReadHeartbeatFlyweight },
     ReadHeartbeatAck: { templateId: 1141, sinceVersion: 0, Flyweight: ReadHeartbeatAckFlyweight },
     AcceptQueries: { templateId: 1142, sinceVersion: 0, Flyweight: AcceptQueriesFlyweight },
@@ -196,7 +196,7 @@ export const CLUSTER_SCHEMA = {
     ReaderQuery: { templateId: 1147, sinceVersion: 0, Flyweight: ReaderQueryFlyweight },
     AcceptAdmission: { templateId: 1150, sinceVersion: 0, Flyweight: AcceptAdmissionFlyweight },
     ServiceCosts: { templateId: 1151, sinceVersion: 0, Flyweight: ServiceCostsFlyweight },
-    CallPrice: { templateId: 1152, sinceVersion: 0, Flyweight: CallPriceFlyweight },
+    CallCost: { templateId: 1152, sinceVersion: 0, Flyweight: CallCostFlyweight },
     ValidationRequest: { templateId: 1153, sinceVersion: 0, Flyweight: ValidationRequestFlyweight },
     ValidationResult: { templateId: 1154, sinceVersion: 0, Flyweight: ValidationResultFlyweight },
     CostsRequest: { templateId: 1155, sinceVersion: 0, Flyweight: CostsRequestFlyweight },
@@ -206,7 +206,7 @@ export const CLUSTER_SCHEMA = {
     DeletedFiles: { templateId: 1171, sinceVersion: 0, Flyweight: DeletedFilesFlyweight },
     ReleaseFiles: { templateId: 1172, sinceVersion: 0, Flyweight: ReleaseFilesFlyweight },
     RewriteRequest: { templateId: 1178, sinceVersion: 0, Flyweight: RewriteRequestFlyweight },
-    RewriteRefusal: { templateId: 1179, sinceVersion: 0, Flyweight: RewriteRefusalFlyweight },
+    RewriteRejection: { templateId: 1179, sinceVersion: 0, Flyweight: RewriteRejectionFlyweight },
     BackupOrigin: { templateId: 1257, sinceVersion: 0, Flyweight: BackupOriginFlyweight },
     BackupSummary: { templateId: 1259, sinceVersion: 0, Flyweight: BackupSummaryFlyweight },
   },

@@ -3,7 +3,7 @@
  * CommitPosition, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 55;
 const BLOCK_LENGTH = 20;
@@ -97,7 +97,7 @@ export class CommitPositionFlyweight implements SbeFlyweight {
     const required = 20;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

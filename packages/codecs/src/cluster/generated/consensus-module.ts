@@ -3,7 +3,7 @@
  * ConsensusModule, generated from tools/codegen/tables/cluster/snapshot.layout.ts: change the table, never this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 105;
 const BLOCK_LENGTH = 28;
@@ -114,7 +114,7 @@ export class ConsensusModuleFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 3 ? 8 : 28;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** CostsRequest, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1155;
 const BLOCK_LENGTH = 0;
@@ -65,7 +65,7 @@ export class CostsRequestFlyweight implements SbeFlyweight {
     const required = 0;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** JoinCluster, generated from tools/codegen/tables/cluster/retired.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 74;
 const BLOCK_LENGTH = 12;
@@ -84,7 +84,7 @@ export class JoinClusterFlyweight implements SbeFlyweight {
     const required = 12;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

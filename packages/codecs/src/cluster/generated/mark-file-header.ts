@@ -4,11 +4,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   NO_BUFFER,
   putAsciiData,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 export const MARK_FILE_HEADER_VERSION_OFFSET = 0;
@@ -375,32 +375,32 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
     const required = 76;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('aeronDirectory', length);
+      return fieldTooShortError('aeronDirectory', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('controlChannel', length);
+      return fieldTooShortError('controlChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('ingressChannel', length);
+      return fieldTooShortError('ingressChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('serviceName', length);
+      return fieldTooShortError('serviceName', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('authenticator', length);
+      return fieldTooShortError('authenticator', length);
     }
     if (this.actingVersion >= 1) {
       end = dataEnd(this.buffer, end, limit);
       if (end < 0) {
-        return tooShortFor('servicesClusterDir', length);
+        return fieldTooShortError('servicesClusterDir', length);
       }
     }
     return undefined;

@@ -7,11 +7,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   NO_BUFFER,
   putAsciiData,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1010;
@@ -210,7 +210,7 @@ export interface MemberConfigurationFields {
   readonly nextMemberId: number;
   readonly memberId: number;
   readonly isCommitted: boolean;
-  readonly isAnswer: boolean;
+  readonly isResponse: boolean;
   readonly joinId: number;
   readonly members: readonly MemberConfigurationMembersFields[];
 }
@@ -302,11 +302,11 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
   }
 
   /** It gets no answer. */
-  get isAnswer(): boolean {
+  get isResponse(): boolean {
     return this.buffer.getInt32(this.offset + 28) === 1;
   }
 
-  set isAnswer(value: boolean) {
+  set isResponse(value: boolean) {
     this.buffer.putInt32(this.offset + 28, value ? 1 : 0);
   }
 
@@ -343,11 +343,11 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
     const required = 36;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = MemberConfigurationMembers.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('members', length);
+      return fieldTooShortError('members', length);
     }
     return undefined;
   }
@@ -360,7 +360,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
       nextMemberId: this.nextMemberId,
       memberId: this.memberId,
       isCommitted: this.isCommitted,
-      isAnswer: this.isAnswer,
+      isResponse: this.isResponse,
       joinId: this.joinId,
       members: Array.from(this.members, (element) => element.toObject()),
     };
@@ -374,7 +374,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
     this.nextMemberId = values.nextMemberId;
     this.memberId = values.memberId;
     this.isCommitted = values.isCommitted;
-    this.isAnswer = values.isAnswer;
+    this.isResponse = values.isResponse;
     this.joinId = values.joinId;
     this.members.addAll(values.members);
     return this;

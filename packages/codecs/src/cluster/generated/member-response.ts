@@ -4,13 +4,13 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1012;
@@ -26,12 +26,12 @@ const MEMBER_RESPONSE_STATES_EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of MemberResponseStates as a plain object. */
 export interface MemberResponseStatesFields {
-  readonly silentMs: number;
-  readonly behindBytes: number;
+  readonly lastContactAgeMs: number;
+  readonly lagBytes: number;
   readonly id: number;
   readonly isLeader: boolean;
   readonly isReachable: boolean;
-  readonly isInStep: boolean;
+  readonly isInSync: boolean;
   readonly newestLevel: number;
   readonly appVersion: number;
   readonly build: string;
@@ -126,20 +126,20 @@ export class MemberResponseStates {
   }
 
   /** -1: the leader has never heard the member. */
-  get silentMs(): number {
+  get lastContactAgeMs(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
 
-  set silentMs(value: number) {
+  set lastContactAgeMs(value: number) {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
   /** -1: unknown. */
-  get behindBytes(): number {
+  get lagBytes(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
 
-  set behindBytes(value: number) {
+  set lagBytes(value: number) {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
@@ -167,11 +167,11 @@ export class MemberResponseStates {
     this.buffer.putInt32(this.offset + 24, value ? 1 : 0);
   }
 
-  get isInStep(): boolean {
+  get isInSync(): boolean {
     return this.buffer.getInt32(this.offset + 28) === 1;
   }
 
-  set isInStep(value: boolean) {
+  set isInSync(value: boolean) {
     this.buffer.putInt32(this.offset + 28, value ? 1 : 0);
   }
 
@@ -215,12 +215,12 @@ export class MemberResponseStates {
   /** A copy, which stays valid when the buffer is used again. */
   toObject(): MemberResponseStatesFields {
     return {
-      silentMs: this.silentMs,
-      behindBytes: this.behindBytes,
+      lastContactAgeMs: this.lastContactAgeMs,
+      lagBytes: this.lagBytes,
       id: this.id,
       isLeader: this.isLeader,
       isReachable: this.isReachable,
-      isInStep: this.isInStep,
+      isInSync: this.isInSync,
       newestLevel: this.newestLevel,
       appVersion: this.appVersion,
       build: this.build,
@@ -229,12 +229,12 @@ export class MemberResponseStates {
 
   /** Sets all fields in the order of the schema. */
   set(values: MemberResponseStatesFields): this {
-    this.silentMs = values.silentMs;
-    this.behindBytes = values.behindBytes;
+    this.lastContactAgeMs = values.lastContactAgeMs;
+    this.lagBytes = values.lagBytes;
     this.id = values.id;
     this.isLeader = values.isLeader;
     this.isReachable = values.isReachable;
-    this.isInStep = values.isInStep;
+    this.isInSync = values.isInSync;
     this.newestLevel = values.newestLevel;
     this.appVersion = values.appVersion;
     this.build = values.build;
@@ -388,15 +388,15 @@ export class MemberResponseFlyweight implements SbeFlyweight {
     const required = 20;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = MemberResponseStates.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('states', length);
+      return fieldTooShortError('states', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('text', length);
+      return fieldTooShortError('text', length);
     }
     return undefined;
   }

@@ -7,12 +7,12 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  fieldTooShortError,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 25;
@@ -173,11 +173,11 @@ export class MembershipChangeEventFlyweight implements SbeFlyweight {
     const required = 40;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('clusterMembers', length);
+      return fieldTooShortError('clusterMembers', length);
     }
     return undefined;
   }

@@ -9,7 +9,7 @@ import {
   NO_BUFFER,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 24;
@@ -163,7 +163,7 @@ export class NewLeadershipTermEventFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 4 ? 40 : 48;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

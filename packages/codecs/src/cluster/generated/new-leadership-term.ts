@@ -10,7 +10,7 @@ import {
   NO_BUFFER,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 53;
@@ -219,7 +219,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 15 ? 88 : 96;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -7,11 +7,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   NO_BUFFER,
   putAsciiData,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 303;
@@ -127,11 +127,11 @@ export class NodeStateClusterMembersFlyweight implements SbeFlyweight {
     const required = 16;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('clusterMembers', length);
+      return fieldTooShortError('clusterMembers', length);
     }
     return undefined;
   }

@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const NODE_STATE_FRAME_BLOCK_LENGTH_OFFSET = 0;
@@ -110,7 +110,7 @@ export class NodeStateFrameFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 16 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** NodeStateHeader, generated from tools/codegen/tables/cluster/files.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 export const NODE_STATE_HEADER_VERSION_OFFSET = 0;
 export const NODE_STATE_HEADER_PADDING_OFFSET = 4;
@@ -87,7 +87,7 @@ export class NodeStateHeaderFlyweight implements SbeFlyweight {
     const required = 8;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

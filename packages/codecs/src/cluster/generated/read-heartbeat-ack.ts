@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ReadHeartbeatAck, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1141;
 const BLOCK_LENGTH = 20;
@@ -96,7 +96,7 @@ export class ReadHeartbeatAckFlyweight implements SbeFlyweight {
     const required = 20;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -9,7 +9,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const RECORDING_LOG_ENTRY_RECORDING_ID_OFFSET = 0;
@@ -132,7 +132,7 @@ export class RecordingLogEntryFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 48 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -4,7 +4,7 @@
 /** What has happened to a relayed session. From HELD until RELEASED, the gateway sends nothing for the caller. */
 export const RelayCode = {
   OPENED: 0,
-  REFUSED: 1,
+  REJECTED: 1,
   FULL: 2,
   CLOSED: 3,
   HELD: 4,

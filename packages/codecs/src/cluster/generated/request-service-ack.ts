@@ -3,7 +3,7 @@
  * RequestServiceAck, generated from tools/codegen/tables/cluster/service.layout.ts: change the table, never this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 108;
 const BLOCK_LENGTH = 8;
@@ -78,7 +78,7 @@ export class RequestServiceAckFlyweight implements SbeFlyweight {
     const required = 8;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

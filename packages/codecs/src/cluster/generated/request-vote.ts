@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** RequestVote, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 51;
 const BLOCK_LENGTH = 32;
@@ -115,7 +115,7 @@ export class RequestVoteFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 9 ? 28 : 32;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -4,11 +4,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   NO_BUFFER,
   putAsciiData,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1178;
@@ -118,11 +118,11 @@ export class RewriteRequestFlyweight implements SbeFlyweight {
     const required = 12;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('name', length);
+      return fieldTooShortError('name', length);
     }
     return undefined;
   }

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ServiceCosts, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort, tooShortFor } from '../../sbe/flyweight.ts';
+import {
+  describeMessage,
+  fieldTooShortError,
+  NO_BUFFER,
+  type SbeFlyweight,
+  tooShortError,
+} from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1151;
 const BLOCK_LENGTH = 20;
@@ -15,7 +21,7 @@ const EMPTY_TAIL = Uint8Array.of(24, 0, 0, 0);
 export interface ServiceCostsSessionsFields {
   readonly clusterSessionId: number;
   readonly durationNs: number;
-  readonly refusedLength: number;
+  readonly rejectedLength: number;
 }
 
 /** The elements of `sessions` of a ServiceCosts, one at a time. */
@@ -121,11 +127,11 @@ export class ServiceCostsSessions {
   }
 
   /** Bytes of the log that the service has refused as invalid. */
-  get refusedLength(): number {
+  get rejectedLength(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
 
-  set refusedLength(value: number) {
+  set rejectedLength(value: number) {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
@@ -134,7 +140,7 @@ export class ServiceCostsSessions {
     return {
       clusterSessionId: this.clusterSessionId,
       durationNs: this.durationNs,
-      refusedLength: this.refusedLength,
+      rejectedLength: this.rejectedLength,
     };
   }
 
@@ -142,7 +148,7 @@ export class ServiceCostsSessions {
   set(values: ServiceCostsSessionsFields): this {
     this.clusterSessionId = values.clusterSessionId;
     this.durationNs = values.durationNs;
-    this.refusedLength = values.refusedLength;
+    this.rejectedLength = values.rejectedLength;
     return this;
   }
 
@@ -260,11 +266,11 @@ export class ServiceCostsFlyweight implements SbeFlyweight {
     const required = 20;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = ServiceCostsSessions.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('sessions', length);
+      return fieldTooShortError('sessions', length);
     }
     return undefined;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ServiceDigest, generated from tools/codegen/tables/cluster/digest.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1130;
 const BLOCK_LENGTH = 68;
@@ -17,14 +17,14 @@ export interface ServiceDigestFields {
   readonly appVersion: number;
   readonly entryHash: number;
   readonly actionHash: number;
-  readonly answerHash: number;
+  readonly responseHash: number;
   readonly roleHash: number;
   readonly snapshotHash: number;
   readonly hasSnapshot: boolean;
-  readonly knowsRole: boolean;
-  readonly knowsMemberId: boolean;
+  readonly usesRole: boolean;
+  readonly usesMemberId: boolean;
   readonly isRebuilding: boolean;
-  readonly isAnswer: boolean;
+  readonly isResponse: boolean;
 }
 
 /**
@@ -128,11 +128,11 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
   }
 
   /** Of messages to clients, and closed sessions. */
-  get answerHash(): number {
+  get responseHash(): number {
     return this.buffer.getInt32(this.offset + 36);
   }
 
-  set answerHash(value: number) {
+  set responseHash(value: number) {
     this.buffer.putInt32(this.offset + 36, value);
   }
 
@@ -162,19 +162,19 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
   }
 
   /** The service has learnt the role of its member. */
-  get knowsRole(): boolean {
+  get usesRole(): boolean {
     return this.buffer.getInt32(this.offset + 52) === 1;
   }
 
-  set knowsRole(value: boolean) {
+  set usesRole(value: boolean) {
     this.buffer.putInt32(this.offset + 52, value ? 1 : 0);
   }
 
-  get knowsMemberId(): boolean {
+  get usesMemberId(): boolean {
     return this.buffer.getInt32(this.offset + 56) === 1;
   }
 
-  set knowsMemberId(value: boolean) {
+  set usesMemberId(value: boolean) {
     this.buffer.putInt32(this.offset + 56, value ? 1 : 0);
   }
 
@@ -188,11 +188,11 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
   }
 
   /** An answer is not answered. */
-  get isAnswer(): boolean {
+  get isResponse(): boolean {
     return this.buffer.getInt32(this.offset + 64) === 1;
   }
 
-  set isAnswer(value: boolean) {
+  set isResponse(value: boolean) {
     this.buffer.putInt32(this.offset + 64, value ? 1 : 0);
   }
 
@@ -210,7 +210,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     const required = 68;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }
@@ -225,14 +225,14 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
       appVersion: this.appVersion,
       entryHash: this.entryHash,
       actionHash: this.actionHash,
-      answerHash: this.answerHash,
+      responseHash: this.responseHash,
       roleHash: this.roleHash,
       snapshotHash: this.snapshotHash,
       hasSnapshot: this.hasSnapshot,
-      knowsRole: this.knowsRole,
-      knowsMemberId: this.knowsMemberId,
+      usesRole: this.usesRole,
+      usesMemberId: this.usesMemberId,
       isRebuilding: this.isRebuilding,
-      isAnswer: this.isAnswer,
+      isResponse: this.isResponse,
     };
   }
 
@@ -245,14 +245,14 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     this.appVersion = values.appVersion;
     this.entryHash = values.entryHash;
     this.actionHash = values.actionHash;
-    this.answerHash = values.answerHash;
+    this.responseHash = values.responseHash;
     this.roleHash = values.roleHash;
     this.snapshotHash = values.snapshotHash;
     this.hasSnapshot = values.hasSnapshot;
-    this.knowsRole = values.knowsRole;
-    this.knowsMemberId = values.knowsMemberId;
+    this.usesRole = values.usesRole;
+    this.usesMemberId = values.usesMemberId;
     this.isRebuilding = values.isRebuilding;
-    this.isAnswer = values.isAnswer;
+    this.isResponse = values.isResponse;
     return this;
   }
 

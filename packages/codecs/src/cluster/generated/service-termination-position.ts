@@ -4,7 +4,7 @@
  * this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 42;
 const BLOCK_LENGTH = 12;
@@ -89,7 +89,7 @@ export class ServiceTerminationPositionFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 17 ? 8 : 12;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -4,13 +4,13 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 2;
@@ -173,11 +173,11 @@ export class SessionEventFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 6 ? 32 : this.actingVersion < 13 ? 36 : 44;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('detail', length);
+      return fieldTooShortError('detail', length);
     }
     return undefined;
   }

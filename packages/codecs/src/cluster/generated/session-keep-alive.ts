@@ -3,7 +3,7 @@
  * SessionKeepAlive, generated from tools/codegen/tables/cluster/session.layout.ts: change the table, never this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 5;
 const BLOCK_LENGTH = 16;
@@ -88,7 +88,7 @@ export class SessionKeepAliveFlyweight implements SbeFlyweight {
     const required = 16;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

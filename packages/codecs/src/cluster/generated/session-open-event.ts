@@ -5,14 +5,14 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 21;
@@ -176,15 +176,15 @@ export class SessionOpenEventFlyweight implements SbeFlyweight {
     const required = 36;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('responseChannel', length);
+      return fieldTooShortError('responseChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('encodedPrincipal', length);
+      return fieldTooShortError('encodedPrincipal', length);
     }
     return undefined;
   }

@@ -3,7 +3,7 @@
  * SnapshotMarker, generated from tools/codegen/tables/cluster/snapshot.layout.ts: change the table, never this file.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShortError } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 100;
 const BLOCK_LENGTH = 40;
@@ -141,7 +141,7 @@ export class SnapshotMarkerFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 4 ? 32 : 40;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

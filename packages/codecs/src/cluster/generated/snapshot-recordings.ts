@@ -7,13 +7,13 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 73;
@@ -319,15 +319,15 @@ export class SnapshotRecordingsFlyweight implements SbeFlyweight {
     const required = 8;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = SnapshotRecordingsSnapshots.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('snapshots', length);
+      return fieldTooShortError('snapshots', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('memberEndpoints', length);
+      return fieldTooShortError('memberEndpoints', length);
     }
     return undefined;
   }

@@ -5,14 +5,14 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  fieldTooShortError,
   getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
   putInt64Data,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 81;
@@ -386,19 +386,19 @@ export class StandbySnapshotFlyweight implements SbeFlyweight {
     const required = 16;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = StandbySnapshotSnapshots.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('snapshots', length);
+      return fieldTooShortError('snapshots', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('responseChannel', length);
+      return fieldTooShortError('responseChannel', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('encodedCredentials', length);
+      return fieldTooShortError('encodedCredentials', length);
     }
     return undefined;
   }

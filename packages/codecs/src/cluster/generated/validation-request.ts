@@ -6,11 +6,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  fieldTooShortError,
   NO_BUFFER,
   putByteData,
   type SbeFlyweight,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1153;
@@ -148,11 +148,11 @@ export class ValidationRequestFlyweight implements SbeFlyweight {
     const required = 32;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('payload', length);
+      return fieldTooShortError('payload', length);
     }
     return undefined;
   }

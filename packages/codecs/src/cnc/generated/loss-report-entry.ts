@@ -7,12 +7,12 @@ import {
   align4,
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
   padTo4,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -181,14 +181,14 @@ export class LossReportEntryFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 48 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     const channelEnd = varDataEnd(this.buffer, this.offset, 40, 4, length);
     if (channelEnd < 0) {
-      return tooShortFor('channel', length);
+      return fieldTooShortError('channel', length);
     }
     if (varDataEnd(this.buffer, this.offset, align4(channelEnd), 4, length) < 0) {
-      return tooShortFor('source', length);
+      return fieldTooShortError('source', length);
     }
     return undefined;
   }

@@ -6,11 +6,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -113,10 +113,10 @@ export class PublicationMessageFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 24 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     if (varDataEnd(this.buffer, this.offset, 20, 4, length) < 0) {
-      return tooShortFor('channel', length);
+      return fieldTooShortError('channel', length);
     }
     return undefined;
   }

@@ -7,12 +7,12 @@ import {
   align4,
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
   padTo4,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -154,14 +154,14 @@ export class StaticCounterMessageFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 36 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     const keyEnd = varDataEnd(this.buffer, this.offset, 28, 4, length);
     if (keyEnd < 0) {
-      return tooShortFor('key', length);
+      return fieldTooShortError('key', length);
     }
     if (varDataEnd(this.buffer, this.offset, align4(keyEnd), 4, length) < 0) {
-      return tooShortFor('label', length);
+      return fieldTooShortError('label', length);
     }
     return undefined;
   }

@@ -9,7 +9,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const CORRELATED_COMMAND_CLIENT_ID_OFFSET = 0;
@@ -68,7 +68,7 @@ export class CorrelatedMessageFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 16 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -10,7 +10,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const GET_NEXT_AVAILABLE_SESSION_ID_CLIENT_ID_OFFSET = 0;
@@ -81,7 +81,7 @@ export class GetNextAvailableSessionIdMessageFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 20 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

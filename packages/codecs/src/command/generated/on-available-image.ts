@@ -7,12 +7,12 @@ import {
   align4,
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
   padTo4,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -168,14 +168,14 @@ export class ImageBuffersReadyFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 36 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     const logFileNameEnd = varDataEnd(this.buffer, this.offset, 28, 4, length);
     if (logFileNameEnd < 0) {
-      return tooShortFor('logFileName', length);
+      return fieldTooShortError('logFileName', length);
     }
     if (varDataEnd(this.buffer, this.offset, align4(logFileNameEnd), 4, length) < 0) {
-      return tooShortFor('sourceIdentity', length);
+      return fieldTooShortError('sourceIdentity', length);
     }
     return undefined;
   }

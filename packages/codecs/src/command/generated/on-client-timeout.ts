@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const ON_CLIENT_TIMEOUT_CLIENT_ID_OFFSET = 0;
@@ -53,7 +53,7 @@ export class ClientTimeoutFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 8 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -4,11 +4,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -98,10 +98,10 @@ export class ErrorResponseFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 16 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     if (varDataEnd(this.buffer, this.offset, 12, 4, length) < 0) {
-      return tooShortFor('message', length);
+      return fieldTooShortError('message', length);
     }
     return undefined;
   }

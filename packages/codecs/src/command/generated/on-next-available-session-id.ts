@@ -10,7 +10,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const ON_NEXT_AVAILABLE_SESSION_ID_CORRELATION_ID_OFFSET = 0;
@@ -68,7 +68,7 @@ export class NextAvailableSessionIdFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 12 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

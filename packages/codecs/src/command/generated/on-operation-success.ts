@@ -9,7 +9,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const ON_OPERATION_SUCCESS_CORRELATION_ID_OFFSET = 0;
@@ -55,7 +55,7 @@ export class OperationSucceededFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 8 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -6,12 +6,12 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
   putFixedBytes,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -199,10 +199,10 @@ export class PublicationErrorFrameFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 68 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     if (varDataEnd(this.buffer, this.offset, 64, 4, length) < 0) {
-      return tooShortFor('message', length);
+      return fieldTooShortError('message', length);
     }
     return undefined;
   }

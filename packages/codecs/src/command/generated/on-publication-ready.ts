@@ -6,11 +6,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -149,10 +149,10 @@ export class PublicationBuffersReadyFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 36 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     if (varDataEnd(this.buffer, this.offset, 32, 4, length) < 0) {
-      return tooShortFor('logFileName', length);
+      return fieldTooShortError('logFileName', length);
     }
     return undefined;
   }

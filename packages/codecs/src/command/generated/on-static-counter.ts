@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const ON_STATIC_COUNTER_CORRELATION_ID_OFFSET = 0;
@@ -65,7 +65,7 @@ export class StaticCounterFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 12 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -9,7 +9,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const ON_SUBSCRIPTION_READY_CORRELATION_ID_OFFSET = 0;
@@ -67,7 +67,7 @@ export class SubscriptionReadyFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 12 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -4,11 +4,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -125,10 +125,10 @@ export class RejectImageFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 36 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     if (varDataEnd(this.buffer, this.offset, 32, 4, length) < 0) {
-      return tooShortFor('reason', length);
+      return fieldTooShortError('reason', length);
     }
     return undefined;
   }

@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const REMOVE_COUNTER_CLIENT_ID_OFFSET = 0;
@@ -79,7 +79,7 @@ export class RemoveCounterFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 24 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -10,7 +10,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const REMOVE_DESTINATION_BY_ID_CLIENT_ID_OFFSET = 0;
@@ -95,7 +95,7 @@ export class DestinationByIdMessageFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 32 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

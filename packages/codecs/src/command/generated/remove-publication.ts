@@ -9,7 +9,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const REMOVE_PUBLICATION_CLIENT_ID_OFFSET = 0;
@@ -110,7 +110,7 @@ export class RemovePublicationFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 24 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

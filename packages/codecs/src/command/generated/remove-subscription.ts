@@ -10,7 +10,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const REMOVE_SUBSCRIPTION_CLIENT_ID_OFFSET = 0;
@@ -82,7 +82,7 @@ export class RemoveSubscriptionFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 24 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -6,11 +6,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -101,10 +101,10 @@ export class TerminateDriverFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 20 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     if (varDataEnd(this.buffer, this.offset, 16, 4, length) < 0) {
-      return tooShortFor('token', length);
+      return fieldTooShortError('token', length);
     }
     return undefined;
   }

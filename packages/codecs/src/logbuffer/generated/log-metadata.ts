@@ -87,14 +87,14 @@
  *   508 |                                       reserved (3252 bytes)                                       |
  *       |                                                ...                                                |
  *       +------------------------+------------------------+------------------------+------------------------+
- *  3760 |                                          bookedPosition                                           |
+ *  3760 |                                         reservedPosition                                          |
  *  3764 |                                                                                                   |
  *       +------------------------+------------------------+------------------------+------------------------+
  *  3768 |                                          requestedLength                                          |
  *       +------------------------+------------------------+------------------------+------------------------+
- *  3772 |                                          isShortOfMemory                                          |
+ *  3772 |                                          isMemoryStarved                                          |
  *       +------------------------+------------------------+------------------------+------------------------+
- *  3776 |                                         confirmedPosition                                         |
+ *  3776 |                                           ackedPosition                                           |
  *  3780 |                                                                                                   |
  *       +------------------------+------------------------+------------------------+------------------------+
  *  3784 |                                         abandonedPosition                                         |
@@ -174,13 +174,13 @@ export const LOG_METADATA_TYPE_OFFSET = 497;
 /** Not aligned to 8: no ordered access. */
 export const LOG_METADATA_UNTETHERED_LINGER_TIMEOUT_NS_OFFSET = 500;
 /** Our extension: the driver has booked memory up to here. 0 means no bound. */
-export const LOG_METADATA_BOOKED_POSITION_OFFSET = 3760;
+export const LOG_METADATA_RESERVED_POSITION_OFFSET = 3760;
 /** Our extension: the bytes for which a publisher asks the driver. */
 export const LOG_METADATA_REQUESTED_LENGTH_OFFSET = 3768;
 /** Our extension: 1 if the stream has less memory than it needs. */
-export const LOG_METADATA_IS_SHORT_OF_MEMORY_OFFSET = 3772;
+export const LOG_METADATA_IS_MEMORY_STARVED_OFFSET = 3772;
 /** Our extension: all connected receivers have the stream up to here. */
-export const LOG_METADATA_CONFIRMED_POSITION_OFFSET = 3776;
+export const LOG_METADATA_ACKED_POSITION_OFFSET = 3776;
 /** Our extension: a receiver fell silent before it confirmed this position. */
 export const LOG_METADATA_ABANDONED_POSITION_OFFSET = 3784;
 /** Our extension: incremented to make the sender ask for receipts. */

@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const DATA_HEADER_FRAME_LENGTH_OFFSET = 0;
@@ -191,7 +191,7 @@ export class DataHeaderFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 32 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

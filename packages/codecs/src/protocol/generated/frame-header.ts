@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const FRAME_HEADER_FRAME_LENGTH_OFFSET = 0;
@@ -86,7 +86,7 @@ export class HeaderFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 8 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const NAK_FRAME_LENGTH_OFFSET = 0;
@@ -146,7 +146,7 @@ export class NakFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 28 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const OPTION_HEADER_OPTION_LENGTH_OFFSET = 0;
@@ -62,7 +62,7 @@ export class OptionHeaderFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 4 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

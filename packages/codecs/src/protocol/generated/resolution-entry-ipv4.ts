@@ -7,12 +7,12 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
   putFixedBytes,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -146,10 +146,10 @@ export class ResolutionEntryIpv4Flyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 14 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     if (varDataEnd(this.buffer, this.offset, 12, 2, length) < 0) {
-      return tooShortFor('hostName', length);
+      return fieldTooShortError('hostName', length);
     }
     return undefined;
   }

@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const RESPONSE_SETUP_FRAME_LENGTH_OFFSET = 0;
@@ -122,7 +122,7 @@ export class ResponseSetupFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 20 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -7,7 +7,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const SETUP_FRAME_LENGTH_OFFSET = 0;
@@ -204,7 +204,7 @@ export class SetupFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 40 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

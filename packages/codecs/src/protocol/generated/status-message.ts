@@ -4,11 +4,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const STATUS_MESSAGE_FRAME_LENGTH_OFFSET = 0;
@@ -200,10 +200,10 @@ export class StatusMessageFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 36 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     if (this.hasGroupTag && length < 44) {
-      return tooShortFor('groupTag', length);
+      return fieldTooShortError('groupTag', length);
     }
     return undefined;
   }

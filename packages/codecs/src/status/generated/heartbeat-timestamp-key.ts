@@ -10,7 +10,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const HEARTBEAT_TIMESTAMP_KEY_CLIENT_ID_OFFSET = 0;
@@ -56,7 +56,7 @@ export class HeartbeatTimestampKeyFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 8 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

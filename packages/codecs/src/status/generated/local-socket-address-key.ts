@@ -7,11 +7,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
   type Flyweight,
+  fieldTooShortError,
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
-  tooShortFor,
+  tooShortError,
   varDataEnd,
 } from '../../base/flyweight.ts';
 
@@ -88,10 +88,10 @@ export class LocalSocketAddressKeyFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 8 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     if (varDataEnd(this.buffer, this.offset, 4, 4, length) < 0) {
-      return tooShortFor('localSocketAddress', length);
+      return fieldTooShortError('localSocketAddress', length);
     }
     return undefined;
   }

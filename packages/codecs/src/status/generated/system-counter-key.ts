@@ -10,7 +10,7 @@ import {
   formatFields,
   type MessageLayout,
   NO_BUFFER,
-  tooShort,
+  tooShortError,
 } from '../../base/flyweight.ts';
 
 export const SYSTEM_COUNTER_KEY_SYSTEM_COUNTER_ID_OFFSET = 0;
@@ -55,7 +55,7 @@ export class SystemCounterKeyFlyweight implements Flyweight {
 
   validate(length: number): string | undefined {
     if (length < 4 || this.offset + length > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -4,15 +4,15 @@
  * hosts have.
  */
 import type { DatagramOptions, DatagramSocket, SocketAddress } from '../platform.ts';
-import { codeOf, eventually, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
+import { eventually, type MakeSubject, pattern, type Subject, thrownCode, withSubject } from './subjects.ts';
 
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
 const LOOPBACK_IPV6: SocketAddress = { family: 'IPv6', address: '::1', port: 0 };
 /** macOS rejects a datagram that is longer than the send buffer, which is 9,216 bytes by default. */
-const LONG_SENDER = { bind: LOOPBACK, sendBufferLength: 262_144 };
+const LARGE_BUFFER_SENDER = { bind: LOOPBACK, sendBufferLength: 262_144 };
 /** Address of another machine. */
-const ELSEWHERE: SocketAddress = { family: 'IPv4', address: '10.255.0.1', port: 40123 };
-const MANY = 1000;
+const REMOTE_ADDRESS: SocketAddress = { family: 'IPv4', address: '10.255.0.1', port: 40123 };
+const DATAGRAM_COUNT = 1000;
 
 interface Delivery {
   readonly content: Uint8Array;
@@ -26,7 +26,7 @@ export function datagramsConformance(name: string, make: MakeSubject): void {
   describe(`datagrams: ${name}`, () => {
     opening(make);
     exchanging(make);
-    sendingRuns(make);
+    sendingBatches(make);
     connecting(make);
     multicasting(make);
     describingTheHost(make);
@@ -50,7 +50,7 @@ function addressOf(socket: DatagramSocket): SocketAddress {
   return socket.localAddress;
 }
 
-function collect(socket: DatagramSocket, into: Delivery[], context = 0, limit = MANY): number {
+function collect(socket: DatagramSocket, into: Delivery[], context = 0, limit = DATAGRAM_COUNT): number {
   return socket.poll(
     (buffer, offset, length, address, port, given) =>
       into.push({ content: buffer.slice(offset, offset + length), address, port, context: given }),
@@ -172,7 +172,7 @@ function exchanging(make: MakeSubject): void {
   });
 
   test('datagrams of any length up to the maximum arrive unchanged', async (subject) => {
-    const sender = await openSocket(subject, LONG_SENDER);
+    const sender = await openSocket(subject, LARGE_BUFFER_SENDER);
     const receiver = await openSocket(subject, { bind: LOOPBACK });
     for (const length of [0, 1, 31, 1408, 8192, 65507]) {
       await send(subject, sender, pattern(length, length), addressOf(receiver));
@@ -185,7 +185,7 @@ function exchanging(make: MakeSubject): void {
   test('a datagram beyond the maximum length is rejected with a code', async (subject) => {
     const sender = await openSocket(subject, { bind: LOOPBACK });
     const call = (): unknown => sender.send(pattern(65508), 0, 65508, { ...LOOPBACK, port: 9 });
-    expect(codeOf(call)).toBe('EMSGSIZE');
+    expect(thrownCode(call)).toBe('EMSGSIZE');
     expect(call).toThrow('65508');
     closing([sender]);
   });
@@ -284,7 +284,7 @@ function exchanging(make: MakeSubject): void {
 }
 
 /** The runs to test. Each lists the lengths of its datagrams. */
-const RUNS: readonly (readonly number[])[] = [
+const BATCHES: readonly (readonly number[])[] = [
   [100],
   [64, 64],
   [1376, 1376, 1376, 512],
@@ -298,15 +298,15 @@ const RUNS: readonly (readonly number[])[] = [
   Array.from({ length: 100 }, (_, i) => 32 * (1 + (i % 7))),
 ];
 
-function sendingRuns(make: MakeSubject): void {
+function sendingBatches(make: MakeSubject): void {
   const test = withSubject(make);
 
   test('a run arrives as separate datagrams', async (subject) => {
-    const sender = await openSocket(subject, LONG_SENDER);
+    const sender = await openSocket(subject, LARGE_BUFFER_SENDER);
     for (const isBulkReceiver of [false, true]) {
       const receiver = await openSocket(subject, { bind: LOOPBACK, isBulkReceiver, receiveBufferLength: 1048576 });
-      for (const lengths of RUNS) {
-        const received = await exchangeRun(subject, sender, receiver, lengths);
+      for (const lengths of BATCHES) {
+        const received = await exchangeBatch(subject, sender, receiver, lengths);
         expect(received.map(({ content }) => content.length)).toEqual(lengths);
         expect(new Set(received.map(({ port }) => port))).toEqual(new Set([addressOf(sender).port]));
         const sent = pattern(sum(lengths), 3);
@@ -320,7 +320,7 @@ function sendingRuns(make: MakeSubject): void {
   test('a run on a connected socket goes to its peer', async (subject) => {
     const peer = await openSocket(subject, { bind: LOOPBACK, isBulkReceiver: true });
     const socket = await openSocket(subject, { bind: LOOPBACK, connect: addressOf(peer) });
-    const received = await exchangeRun(subject, socket, peer, [320, 320, 64]);
+    const received = await exchangeBatch(subject, socket, peer, [320, 320, 64]);
     expect(received.map(({ content }) => content.length)).toEqual([320, 320, 64]);
     closing([peer, socket]);
   });
@@ -331,9 +331,9 @@ function sendingRuns(make: MakeSubject): void {
     const source = pattern(65600 + 64);
     const target = addressOf(receiver);
     await eventually(subject, 'what can be sent is', () => {
-      return sender.sendRun(source, 0, Int32Array.of(64, 65600), 2, target) === 1;
+      return sender.sendBatch(source, 0, Int32Array.of(64, 65600), 2, target) === 1;
     });
-    expect(codeOf(() => sender.sendRun(source, 0, Int32Array.of(65600, 64), 2, target))).toBe('EMSGSIZE');
+    expect(thrownCode(() => sender.sendBatch(source, 0, Int32Array.of(65600, 64), 2, target))).toBe('EMSGSIZE');
     expect(await receive(subject, receiver, 1)).toHaveLength(1);
     closing([sender, receiver]);
   });
@@ -341,12 +341,12 @@ function sendingRuns(make: MakeSubject): void {
   test('a closed socket rejects a run', async (subject) => {
     const sender = await openSocket(subject, { bind: LOOPBACK });
     closing([sender]);
-    expect(sender.sendRun(pattern(64), 0, Int32Array.of(32, 32), 2, { ...LOOPBACK, port: 9 })).toBe(0);
+    expect(sender.sendBatch(pattern(64), 0, Int32Array.of(32, 32), 2, { ...LOOPBACK, port: 9 })).toBe(0);
   });
 }
 
 /** Sends a whole run, in as many calls as necessary, from an offset in a larger buffer. */
-async function exchangeRun(
+async function exchangeBatch(
   subject: Subject,
   sender: DatagramSocket,
   receiver: DatagramSocket,
@@ -360,7 +360,7 @@ async function exchangeRun(
   let sentCount = 0;
   await eventually(subject, 'run is taken', () => {
     const lengths = Int32Array.from(run.slice(sentCount));
-    sentCount += sender.sendRun(source, start + sum(run.slice(0, sentCount)), lengths, lengths.length, target);
+    sentCount += sender.sendBatch(source, start + sum(run.slice(0, sentCount)), lengths, lengths.length, target);
     collect(receiver, received);
     return sentCount === run.length;
   });
@@ -380,15 +380,15 @@ function connecting(make: MakeSubject): void {
 
   test('a connected socket sends to its peer and receives from no other', async (subject) => {
     const peer = await openSocket(subject, { bind: LOOPBACK });
-    const stranger = await openSocket(subject, { bind: LOOPBACK });
+    const unknownPeer = await openSocket(subject, { bind: LOOPBACK });
     const socket = await openSocket(subject, { bind: LOOPBACK, connect: addressOf(peer) });
     await send(subject, socket, pattern(3));
     expect(await receive(subject, peer, 1)).toHaveLength(1);
-    await send(subject, stranger, pattern(5), addressOf(socket));
+    await send(subject, unknownPeer, pattern(5), addressOf(socket));
     await send(subject, peer, pattern(4), addressOf(socket));
     const received = await receive(subject, socket, 1);
     expect(received.map(({ port }) => port)).toEqual([addressOf(peer).port]);
-    closing([peer, stranger, socket]);
+    closing([peer, unknownPeer, socket]);
   });
 
   test('a reconnected socket has a new peer and keeps its port', async (subject) => {
@@ -419,7 +419,7 @@ function connecting(make: MakeSubject): void {
     expect(await reconnected(addressOf(second))).toBe(undefined);
     if (process.platform === 'linux') {
       // A loopback address can't reach another machine. Without a route, Linux reports that lack first.
-      expect(['EINVAL', 'ENETUNREACH']).toContain(await reconnected(ELSEWHERE));
+      expect(['EINVAL', 'ENETUNREACH']).toContain(await reconnected(REMOTE_ADDRESS));
       expect(socket.state).toBe('open');
     }
     for (const peer of [second, first]) {
@@ -433,7 +433,7 @@ function connecting(make: MakeSubject): void {
   test('the last of several reconnections takes effect', async (subject) => {
     const peer = await openSocket(subject, { bind: LOOPBACK });
     const socket = await openSocket(subject, { bind: LOOPBACK, connect: addressOf(peer) });
-    socket.reconnect(ELSEWHERE);
+    socket.reconnect(REMOTE_ADDRESS);
     socket.reconnect(addressOf(peer));
     await eventually(subject, 'outcome is known', () => !socket.isReconnecting);
     expect(socket.reconnectError).toBe(undefined);

@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tests that every implementation of the files API must pass. */
 import type { OpenFile } from '../platform.ts';
-import { codeOf, eventually, isOnWindows, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
+import {
+  eventually,
+  isOnWindows,
+  type MakeSubject,
+  pattern,
+  type Subject,
+  thrownCode,
+  withSubject,
+} from './subjects.ts';
 
 /** Covers names, contents, open files, directories and error codes. */
 export function filesConformance(name: string, make: MakeSubject): void {
@@ -44,7 +52,7 @@ function names(make: MakeSubject): void {
     files.rename(at(subject, 'from'), at(subject, 'to'));
     expect(files.kind(at(subject, 'from'))).toBe('none');
     expect(files.read(at(subject, 'to'))).toEqual(pattern(10, 1));
-    expect(codeOf(() => files.rename(at(subject, 'from'), at(subject, 'to')))).toBe('ENOENT');
+    expect(thrownCode(() => files.rename(at(subject, 'from'), at(subject, 'to')))).toBe('ENOENT');
   });
 
   test('deletes a file, and fails if there is none', (subject) => {
@@ -52,7 +60,7 @@ function names(make: MakeSubject): void {
     files.write(at(subject, 'file'), pattern(1));
     files.deleteFile(at(subject, 'file'));
     expect(files.kind(at(subject, 'file'))).toBe('none');
-    expect(codeOf(() => files.deleteFile(at(subject, 'file')))).toBe('ENOENT');
+    expect(thrownCode(() => files.deleteFile(at(subject, 'file')))).toBe('ENOENT');
   });
 
   test('resolves `.` and `..` in canonical paths, also of missing files', (subject) => {
@@ -107,20 +115,20 @@ function contents(make: MakeSubject): void {
     const { files } = subject.platform;
     files.write(at(subject, 'file'), pattern(1));
     const codes = [
-      codeOf(() => files.read(at(subject, 'missing'))),
-      codeOf(() => files.length(at(subject, 'missing'))),
-      codeOf(() => files.modifiedMs(at(subject, 'missing'))),
-      codeOf(() => files.list(at(subject, 'missing'))),
-      codeOf(() => files.write(at(subject, 'missing/file'), pattern(1))),
-      codeOf(() => files.open(at(subject, 'missing'), 'read')),
-      codeOf(() => files.open(at(subject, 'missing'), 'read-write')),
-      codeOf(() => files.open(at(subject, 'missing/file'), 'create')),
+      thrownCode(() => files.read(at(subject, 'missing'))),
+      thrownCode(() => files.length(at(subject, 'missing'))),
+      thrownCode(() => files.modifiedMs(at(subject, 'missing'))),
+      thrownCode(() => files.list(at(subject, 'missing'))),
+      thrownCode(() => files.write(at(subject, 'missing/file'), pattern(1))),
+      thrownCode(() => files.open(at(subject, 'missing'), 'read')),
+      thrownCode(() => files.open(at(subject, 'missing'), 'read-write')),
+      thrownCode(() => files.open(at(subject, 'missing/file'), 'create')),
     ];
     expect(codes).toEqual(codes.map(() => 'ENOENT'));
-    expect(codeOf(() => files.open(at(subject, 'file'), 'create'))).toBe('EEXIST');
-    expect(codeOf(() => files.list(at(subject, 'file')))).toBe('ENOTDIR');
-    expect(codeOf(() => files.read(subject.directory))).toBe('EISDIR');
-    expect(codeOf(() => files.write(at(subject, 'file/below'), pattern(1)))).toBe(belowFileCode(subject));
+    expect(thrownCode(() => files.open(at(subject, 'file'), 'create'))).toBe('EEXIST');
+    expect(thrownCode(() => files.list(at(subject, 'file')))).toBe('ENOTDIR');
+    expect(thrownCode(() => files.read(subject.directory))).toBe('EISDIR');
+    expect(thrownCode(() => files.write(at(subject, 'file/below'), pattern(1)))).toBe(belowFileCode(subject));
   });
 }
 
@@ -198,10 +206,10 @@ function openFiles(make: MakeSubject): void {
     const { files } = subject.platform;
     files.write(at(subject, 'file'), pattern(10));
     const file = files.open(at(subject, 'file'), 'read');
-    expect(codeOf(() => file.write(0, pattern(1), 0, 1))).toBe('EBADF');
+    expect(thrownCode(() => file.write(0, pattern(1), 0, 1))).toBe('EBADF');
     file.close();
     file.close();
-    expect(codeOf(() => file.read(0, new Uint8Array(1), 0, 1))).toBeDefined();
+    expect(thrownCode(() => file.read(0, new Uint8Array(1), 0, 1))).toBeDefined();
     expect(files.read(at(subject, 'file'))).toEqual(pattern(10));
   });
 
@@ -247,7 +255,7 @@ function openFiles(make: MakeSubject): void {
     files.deleteFile(at(subject, 'deleted'));
     const replace = () => files.rename(at(subject, 'renamed'), at(subject, 'replaced'));
     if (isOnWindows(subject)) {
-      expect(codeOf(replace)).toBe('EPERM');
+      expect(thrownCode(replace)).toBe('EPERM');
       replaced.close();
       replace();
     } else {
@@ -317,8 +325,8 @@ function directories(make: MakeSubject): void {
     files.createDirectories(at(subject, 'a/b/c'));
     expect(files.kind(at(subject, 'a/b/c'))).toBe('directory');
     files.write(at(subject, 'file'), pattern(1));
-    expect(codeOf(() => files.createDirectories(at(subject, 'file')))).toBe('EEXIST');
-    expect(codeOf(() => files.createDirectories(at(subject, 'file/below')))).toBe(belowFileCode(subject));
+    expect(thrownCode(() => files.createDirectories(at(subject, 'file')))).toBe('EEXIST');
+    expect(thrownCode(() => files.createDirectories(at(subject, 'file/below')))).toBe(belowFileCode(subject));
   });
 
   test('lists the names of one directory in order', (subject) => {
@@ -345,8 +353,8 @@ function directories(make: MakeSubject): void {
     const { files } = subject.platform;
     files.write(at(subject, 'file'), pattern(1));
     files.syncDirectory(subject.directory);
-    expect(codeOf(() => files.syncDirectory(at(subject, 'missing')))).toBe('ENOENT');
-    expect(codeOf(() => files.syncDirectory(at(subject, 'file')))).toBe('ENOTDIR');
+    expect(thrownCode(() => files.syncDirectory(at(subject, 'missing')))).toBe('ENOENT');
+    expect(thrownCode(() => files.syncDirectory(at(subject, 'file')))).toBe('ENOTDIR');
   });
 
   test('renames a directory with its content', (subject) => {

@@ -24,9 +24,9 @@ export function hostConformance(name: string, make: MakeSubject): void {
     });
 
     test('interrupts a pattern that backtracks, and passes on other results and errors', ({ platform: { host } }) => {
-      expect(host.runWithin(20, () => /^(a+)+$/.test(`${'a'.repeat(60)}!`))).toBeUndefined();
-      expect(host.runWithin(10_000, () => undefined)).toEqual({ result: undefined });
-      expect(() => host.runWithin(10_000, () => JSON.parse('{'))).toThrow('JSON');
+      expect(host.runWithTimeout(20, () => /^(a+)+$/.test(`${'a'.repeat(60)}!`))).toBeUndefined();
+      expect(host.runWithTimeout(10_000, () => undefined)).toEqual({ result: undefined });
+      expect(() => host.runWithTimeout(10_000, () => JSON.parse('{'))).toThrow('JSON');
     });
 
     test('generates random int32 values', ({ platform: { host } }) => {
@@ -40,7 +40,7 @@ export function hostConformance(name: string, make: MakeSubject): void {
       const name = `conformance-${host.randomInt32()}`;
       expect(host.sharedMemory(name)).toBeUndefined();
       const memory = new SharedArrayBuffer(8);
-      host.offerSharedMemory(name, memory);
+      host.publishSharedMemory(name, memory);
       const found = host.sharedMemory(name);
       new Uint8Array(memory)[3] = 7;
       expect(found === undefined ? undefined : new Uint8Array(found)[3]).toBe(7);
@@ -65,7 +65,7 @@ export function namesConformance(name: string, make: MakeSubject): void {
     const test = withSubject(make);
 
     test('resolves the name of this host', async (subject) => {
-      const lookup = subject.platform.names.lookup('localhost');
+      const lookup = subject.platform.dns.lookup('localhost');
       expect(lookup.state).toBe('pending');
       await eventually(subject, 'look-up ends', () => lookup.state !== 'pending');
       expect(lookup.state).toBe('resolved');
@@ -74,7 +74,7 @@ export function namesConformance(name: string, make: MakeSubject): void {
       expect(first?.family).toBe(first?.address.includes(':') ? 'IPv6' : 'IPv4');
     });
 
-    test('resolves numeric addresses at once', ({ platform: { names } }) => {
+    test('resolves numeric addresses at once', ({ platform: { dns: names } }) => {
       expect(names.lookup('192.0.2.9')).toMatchObject({
         state: 'resolved',
         addresses: [{ family: 'IPv4', address: '192.0.2.9' }],
@@ -83,7 +83,7 @@ export function namesConformance(name: string, make: MakeSubject): void {
     });
 
     test('fails for a name that does not exist', async (subject) => {
-      const lookup = subject.platform.names.lookup('no-such-host.invalid');
+      const lookup = subject.platform.dns.lookup('no-such-host.invalid');
       await eventually(subject, 'look-up ends', () => lookup.state !== 'pending');
       expect(lookup.state).toBe('failed');
       expect(['ENOTFOUND', 'EAI_AGAIN']).toContain((lookup.error as { code?: string } | undefined)?.code);
@@ -147,8 +147,8 @@ export function threadsConformance(name: string, make: MakeSubject, modules: Thr
 
     test('a thread ends when it is terminated, and can be terminated twice', async (subject) => {
       const thread = subject.platform.threads.spawn('echo', modules.echo, undefined);
-      thread.holdProcess(false);
-      thread.holdProcess(true);
+      thread.setKeepAlive(false);
+      thread.setKeepAlive(true);
       await thread.terminate();
       await thread.terminate();
       expect(typeof (await thread.exited)).toBe('number');
@@ -257,17 +257,17 @@ export function diagnosticsConformance(name: string, make: MakeSubject): void {
     const test = withSubject(make);
 
     test('passes published objects to subscribers, unchanged and in order', ({ platform: { diagnostics } }) => {
-      const heard: unknown[] = [];
+      const published: unknown[] = [];
       const channel = diagnostics.channel('aeron:conformance:heard');
-      const unsubscribe = diagnostics.subscribe('aeron:conformance:heard', (message) => heard.push(message));
+      const unsubscribe = diagnostics.subscribe('aeron:conformance:heard', (message) => published.push(message));
       const [first, second] = [{}, {}];
       channel.publish(first);
       diagnostics.channel('aeron:conformance:heard').publish(second);
       unsubscribe();
       channel.publish({});
-      expect(heard).toHaveLength(2);
-      expect(heard[0]).toBe(first);
-      expect(heard[1]).toBe(second);
+      expect(published).toHaveLength(2);
+      expect(published[0]).toBe(first);
+      expect(published[1]).toBe(second);
     });
 
     test('reports whether a channel has subscribers', ({ platform: { diagnostics } }) => {
@@ -283,11 +283,11 @@ export function diagnosticsConformance(name: string, make: MakeSubject): void {
     });
 
     test('separates channels', ({ platform: { diagnostics } }) => {
-      const heard: unknown[] = [];
-      const unsubscribe = diagnostics.subscribe('aeron:conformance:one', (message) => heard.push(message));
+      const published: unknown[] = [];
+      const unsubscribe = diagnostics.subscribe('aeron:conformance:one', (message) => published.push(message));
       diagnostics.channel('aeron:conformance:other').publish('not for one');
       unsubscribe();
-      expect(heard).toEqual([]);
+      expect(published).toEqual([]);
     });
   });
 }

@@ -3,7 +3,7 @@
 
 import type { MapOptions, MappedFile } from '../platform.ts';
 import { SeededRandom } from '../sim/seeded-random.ts';
-import { codeOf, isOnWindows, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
+import { isOnWindows, type MakeSubject, pattern, type Subject, thrownCode, withSubject } from './subjects.ts';
 
 const PAGES = 4;
 
@@ -12,7 +12,7 @@ export function mapperConformance(name: string, make: MakeSubject): void {
   describe(`mapping: ${name}`, () => {
     creation(make);
     sharing(make);
-    refusals(make);
+    rejections(make);
     unmapping(make);
   });
 }
@@ -25,7 +25,7 @@ function fileLength({ platform }: Subject): number {
   return PAGES * platform.host.pageSize;
 }
 
-function bytesOf(mapped: MappedFile): Uint8Array {
+function mappedBytes(mapped: MappedFile): Uint8Array {
   return new Uint8Array(mapped.memory, mapped.memoryOffset, mapped.length);
 }
 
@@ -44,7 +44,7 @@ function creation(make: MakeSubject): void {
       expect(files.length(pathOf(subject))).toBe(length);
       expect([mapped.length, mapped.memory.byteLength, mapped.memoryOffset]).toEqual([length, length, 0]);
       expect(mapped.path).toBe(pathOf(subject));
-      expect(bytesOf(mapped).every((byte) => byte === 0)).toBe(true);
+      expect(mappedBytes(mapped).every((byte) => byte === 0)).toBe(true);
       mapped.unmap();
     });
   }
@@ -52,20 +52,20 @@ function creation(make: MakeSubject): void {
   test('an existing file is rejected and unchanged', (subject) => {
     const { mapper, files } = subject.platform;
     files.write(pathOf(subject), pattern(10));
-    expect(codeOf(() => mapper.create(pathOf(subject), 4096, { sparse: true }))).toBe('FILE_ACCESS');
+    expect(thrownCode(() => mapper.create(pathOf(subject), 4096, { sparse: true }))).toBe('FILE_ACCESS');
     expect(files.read(pathOf(subject))).toEqual(pattern(10));
   });
 
   test('an error for a missing directory names its path', (subject) => {
     const path = `${subject.directory}/missing/file`;
     expect(() => subject.platform.mapper.create(path, 4096, { sparse: true })).toThrow(path);
-    expect(codeOf(() => subject.platform.mapper.create(path, 4096, { sparse: true }))).toBe('FILE_ACCESS');
+    expect(thrownCode(() => subject.platform.mapper.create(path, 4096, { sparse: true }))).toBe('FILE_ACCESS');
   });
 
   test('invalid lengths are rejected and leave no file', (subject) => {
     const { mapper, files } = subject.platform;
     for (const length of [0, -1, 1.5, Number.NaN, 2 ** 60]) {
-      expect(codeOf(() => mapper.create(pathOf(subject), length, { sparse: true }))).toBe('MAPPING');
+      expect(thrownCode(() => mapper.create(pathOf(subject), length, { sparse: true }))).toBe('MAPPING');
     }
     expect(files.list(subject.directory)).toEqual([]);
   });
@@ -76,9 +76,9 @@ function sharing(make: MakeSubject): void {
 
   test('all mappings of a file show the same bytes, and so do reads and writes of the file', (subject) => {
     const { mapper, files } = subject.platform;
-    const one = bytesOf(create(subject));
-    const two = bytesOf(mapper.map(pathOf(subject), { access: 'read-write' }));
-    const reader = bytesOf(mapper.map(pathOf(subject), { access: 'read-only' }));
+    const one = mappedBytes(create(subject));
+    const two = mappedBytes(mapper.map(pathOf(subject), { access: 'read-write' }));
+    const reader = mappedBytes(mapper.map(pathOf(subject), { access: 'read-only' }));
     one[7] = 42;
     two[8] = 43;
     expect([two[7], one[8], reader[7], reader[8]]).toEqual([42, 43, 42, 43]);
@@ -105,11 +105,11 @@ function sharing(make: MakeSubject): void {
 
   test('a mapped range shows the bytes of its position in the file', (subject) => {
     const { mapper, host } = subject.platform;
-    const whole = bytesOf(create(subject));
+    const whole = mappedBytes(create(subject));
     const page = host.pageSize;
-    const start = bytesOf(mapper.map(pathOf(subject), { access: 'read-write', length: 100 }));
-    const middle = bytesOf(mapper.map(pathOf(subject), { access: 'read-write', offset: page, length: page }));
-    const rest = bytesOf(mapper.map(pathOf(subject), { access: 'read-only', offset: 2 * page }));
+    const start = mappedBytes(mapper.map(pathOf(subject), { access: 'read-write', length: 100 }));
+    const middle = mappedBytes(mapper.map(pathOf(subject), { access: 'read-write', offset: page, length: page }));
+    const rest = mappedBytes(mapper.map(pathOf(subject), { access: 'read-only', offset: 2 * page }));
     expect([start.length, middle.length, rest.length]).toEqual([100, page, 2 * page]);
     whole.set([1], 99);
     middle.set([2], 5);
@@ -121,19 +121,19 @@ function sharing(make: MakeSubject): void {
     const { mapper, files, host } = subject.platform;
     files.write(pathOf(subject), pattern(3 * host.pageSize));
     const header = mapper.map(pathOf(subject), { access: 'read-only', length: host.pageSize });
-    expect(bytesOf(header)).toEqual(pattern(host.pageSize));
+    expect(mappedBytes(header)).toEqual(pattern(host.pageSize));
     header.unmap();
     const whole = mapper.map(pathOf(subject), { access: 'read-write' });
     expect([whole.memory.byteLength, whole.length]).toEqual([3 * host.pageSize, 3 * host.pageSize]);
-    expect(bytesOf(whole)).toEqual(pattern(3 * host.pageSize));
+    expect(mappedBytes(whole)).toEqual(pattern(3 * host.pageSize));
   });
 
   test('random writes through several mappings and the file are visible in all of them', (subject) => {
     const { mapper, files } = subject.platform;
     const length = fileLength(subject);
     const model = new Uint8Array(length);
-    const mappings = [bytesOf(create(subject))];
-    mappings.push(bytesOf(mapper.map(pathOf(subject), { access: 'read-write' })));
+    const mappings = [mappedBytes(create(subject))];
+    mappings.push(mappedBytes(mapper.map(pathOf(subject), { access: 'read-write' })));
     const file = files.open(pathOf(subject), 'read-write');
     const random = new SeededRandom(20);
     for (let i = 0; i < 200; i++) {
@@ -149,7 +149,7 @@ function sharing(make: MakeSubject): void {
   });
 }
 
-function refusals(make: MakeSubject): void {
+function rejections(make: MakeSubject): void {
   const test = withSubject(make);
 
   test('a range that is empty, unaligned or beyond the end is rejected with its offset and length', (subject) => {
@@ -170,20 +170,20 @@ function refusals(make: MakeSubject): void {
     ];
     for (const range of bad) {
       const map = (): unknown => mapper.map(pathOf(subject), { access: 'read-only', ...range });
-      expect(codeOf(map)).toBe('MAPPING');
+      expect(thrownCode(map)).toBe('MAPPING');
       expect(map).toThrow(`fileLength=${2 * host.pageSize}`);
     }
   });
 
   test('an empty file is rejected', (subject) => {
     subject.platform.files.write(pathOf(subject), pattern(0));
-    expect(codeOf(() => subject.platform.mapper.map(pathOf(subject), { access: 'read-write' }))).toBe('MAPPING');
+    expect(thrownCode(() => subject.platform.mapper.map(pathOf(subject), { access: 'read-write' }))).toBe('MAPPING');
   });
 
   test('an error for a missing file or a directory names its path', (subject) => {
     const { mapper } = subject.platform;
     for (const path of [pathOf(subject), subject.directory]) {
-      expect(codeOf(() => mapper.map(path, { access: 'read-only' }))).toBe('FILE_ACCESS');
+      expect(thrownCode(() => mapper.map(path, { access: 'read-only' }))).toBe('FILE_ACCESS');
       expect(() => mapper.map(path, { access: 'read-only' })).toThrow(path);
     }
   });
@@ -195,14 +195,14 @@ function unmapping(make: MakeSubject): void {
   test('a file keeps its bytes after unmapping, can be unmapped twice, and can be mapped again', (subject) => {
     const { mapper, files } = subject.platform;
     const mapped = create(subject);
-    bytesOf(mapped)[3] = 77;
+    mappedBytes(mapped)[3] = 77;
     mapped.sync();
     mapped.unmap();
     mapped.unmap();
     mapped.sync();
     expect(mapped.memory.byteLength).toBe(0);
     expect(files.read(pathOf(subject))[3]).toBe(77);
-    expect(bytesOf(mapper.map(pathOf(subject), { access: 'read-only' }))[3]).toBe(77);
+    expect(mappedBytes(mapper.map(pathOf(subject), { access: 'read-only' }))[3]).toBe(77);
   });
 
   test('discarded pages read as zeros in every mapping, where the platform has holes', (subject) => {
@@ -210,10 +210,10 @@ function unmapping(make: MakeSubject): void {
     const page = host.pageSize;
     const mapped = mapper.create(pathOf(subject), 3 * page, { sparse: true });
     const other = mapper.map(pathOf(subject), { access: 'read-write' });
-    bytesOf(mapped).fill(7);
+    mappedBytes(mapped).fill(7);
     expect(mapped.discard(2 * page, 2 * page)).toBe(false);
     const left = mapped.discard(page, page) ? 0 : 7;
-    const bytes = bytesOf(other);
+    const bytes = mappedBytes(other);
     expect([page - 1, page, 2 * page - 1, 2 * page].map((offset) => bytes[offset])).toEqual([7, left, left, 7]);
     other.unmap();
     mapped.unmap();
@@ -222,7 +222,7 @@ function unmapping(make: MakeSubject): void {
 
   test('reading or writing a stale view is harmless', (subject) => {
     const mapped = create(subject);
-    const view = bytesOf(mapped);
+    const view = mappedBytes(mapped);
     const words = new Int32Array(mapped.memory);
     view.fill(1);
     mapped.unmap();
@@ -231,23 +231,23 @@ function unmapping(make: MakeSubject): void {
     expect([0, mapped.length]).toContain(view.length);
     // Calls on an empty view may throw, but must not end the process.
     for (const call of [() => view.fill(2), () => view.slice(), () => Atomics.add(words, 1, 1), () => view.at(-1)]) {
-      codeOf(call);
+      thrownCode(call);
     }
     expect([undefined, 2]).toContain(view[5]);
   });
 
   test('a mapping remains after its file is deleted, and is independent of a new file of that name', (subject) => {
     const { mapper, files } = subject.platform;
-    const old = bytesOf(create(subject));
+    const old = mappedBytes(create(subject));
     if (isOnWindows(subject)) {
-      expect(codeOf(() => files.deleteFile(pathOf(subject)))).toBe('EPERM');
+      expect(thrownCode(() => files.deleteFile(pathOf(subject)))).toBe('EPERM');
       return;
     }
     files.deleteFile(pathOf(subject));
-    const fresh = bytesOf(create(subject));
+    const fresh = mappedBytes(create(subject));
     old[0] = 1;
     expect(fresh[0]).toBe(0);
-    expect(bytesOf(mapper.map(pathOf(subject), { access: 'read-only' }))[0]).toBe(0);
+    expect(mappedBytes(mapper.map(pathOf(subject), { access: 'read-only' }))[0]).toBe(0);
     expect(old[0]).toBe(1);
   });
 
@@ -256,11 +256,11 @@ function unmapping(make: MakeSubject): void {
     create(subject).unmap();
     for (let i = 0; i < 300; i++) {
       const mapped = mapper.map(pathOf(subject), { access: 'read-write' });
-      const view = bytesOf(mapped);
+      const view = mappedBytes(mapped);
       view[i] = i;
       mapped.unmap();
     }
     const check = mapper.map(pathOf(subject), { access: 'read-only' });
-    expect([...bytesOf(check).subarray(250, 260)]).toEqual([250, 251, 252, 253, 254, 255, 0, 1, 2, 3]);
+    expect([...mappedBytes(check).subarray(250, 260)]).toEqual([250, 251, 252, 253, 254, 255, 0, 1, 2, 3]);
   });
 }

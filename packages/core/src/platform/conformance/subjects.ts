@@ -57,7 +57,7 @@ export function isOnWindows({ platform }: Subject): boolean {
 }
 
 /** The `code` of the error that the call throws; undefined when it returns. */
-export function codeOf(call: () => unknown): unknown {
+export function thrownCode(call: () => unknown): unknown {
   try {
     call();
     return undefined;

@@ -25,20 +25,20 @@ describe.each([
     statistics: 'anon 300\nfile 900\nshmem 100\nanon_thp 0\n',
   },
 ])('a cgroup of version $version', ({ own, root, limitFile, none, statistics }) => {
-  function limitAt(folder: string, limit: string) {
-    const path = `${root}${folder}/${limitFile}`;
+  function limitAt(directory: string, limit: string) {
+    const path = `${root}${directory}/${limitFile}`;
     const texts = new Map([
       ['/proc/self/cgroup', own],
       [`${root}/pod/app/${limitFile}`, none],
       [path, limit],
-      [`${root}${folder}/memory.stat`, statistics],
+      [`${root}${directory}/memory.stat`, statistics],
     ]);
     const read = cgroupReader((name) => texts.get(name) ?? '', MACHINE_BYTES);
     return { read, change: (text: string) => texts.set(path, text) };
   }
 
-  it.each(['/pod/app', '/pod', ''])('has the present limit of the folder "%s"', (folder) => {
-    const { read, change } = limitAt(folder, '1000\n');
+  it.each(['/pod/app', '/pod', ''])('has the present limit of the folder "%s"', (directory) => {
+    const { read, change } = limitAt(directory, '1000\n');
     expect(read()).toEqual({ limitBytes: 1000, sharedBytes: 100, processBytes: 300 });
     change('500\n');
     expect(read()?.limitBytes).toBe(500);

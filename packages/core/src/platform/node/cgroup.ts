@@ -42,21 +42,21 @@ export function cgroupReader(textOf: (path: string) => string, machineBytes: num
   const lines = textOf('/proc/self/cgroup');
   const version = VERSIONS.find(({ ownPath }) => ownPath.test(lines)) ?? VERSIONS[1];
   const names = (version.ownPath.exec(lines)?.[1] ?? '').replace(/\/$/, '').split('/');
-  const limitOf = (folder: string): number =>
-    Math.min(machineBytes, ...version.limitFiles.map((name) => Number(textOf(`${folder}/${name}`)) || machineBytes));
-  const folder = names
+  const limitOf = (directory: string): number =>
+    Math.min(machineBytes, ...version.limitFiles.map((name) => Number(textOf(`${directory}/${name}`)) || machineBytes));
+  const directory = names
     .map((_, index) => version.root + names.slice(0, index + 1).join('/'))
     .reduce((lowest, each) => (limitOf(each) < limitOf(lowest) ? each : lowest));
-  if (limitOf(folder) === machineBytes) {
+  if (limitOf(directory) === machineBytes) {
     return () => undefined;
   }
   return () => {
-    const statistics = textOf(`${folder}/memory.stat`);
-    const bytesOf = (line: RegExp): number => Number(line.exec(statistics)?.[1] ?? 0);
+    const statistics = textOf(`${directory}/memory.stat`);
+    const readStatBytes = (line: RegExp): number => Number(line.exec(statistics)?.[1] ?? 0);
     return {
-      limitBytes: limitOf(folder),
-      sharedBytes: bytesOf(version.shared),
-      processBytes: bytesOf(version.process),
+      limitBytes: limitOf(directory),
+      sharedBytes: readStatBytes(version.shared),
+      processBytes: readStatBytes(version.process),
     };
   };
 }

@@ -12,7 +12,7 @@
 
 import { hrtime } from 'node:process';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
-import { realTime, unfaked } from '@aeron/base/internal';
+import { originalGlobal, realTime } from '@aeron/base/internal';
 import type { Clock } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { isBunOrDeno } from './native/runtime.ts';
@@ -22,7 +22,7 @@ const PAUSES_KEY = 'aeron.clock.pauses';
 /** The indexes of the words that all threads share. The times in them are in ticks, and overflow after six years. */
 const REQUEST_COUNT = 0;
 const LAST_READING = 1;
-const LEFT_OUT = 2;
+const EXCLUDED_TICKS = 2;
 const TICK_NS = 100_000_000;
 /** If no thread reads the clock for more ticks than this, the gap counts as a pause. */
 const PAUSE_TICKS = 20;
@@ -34,7 +34,7 @@ const TWO_POW_32 = 4294967296;
 // `performance.now()`, allocates a number on Node 20.
 const reading = new BigInt64Array(1);
 const readingWords = new Uint32Array(reading.buffer);
-const readClock = unfaked('hrtime', hrtime).bigint;
+const readClock = originalGlobal('hrtime', hrtime).bigint;
 
 /** In Bun and Deno, `hrtime` counts from the start of each thread. Adding this makes the readings comparable. */
 function threadOriginNs(): bigint {
@@ -88,31 +88,31 @@ export class NodeClock implements Clock {
     if (realNs < (times[1] as number)) {
       return realNs - (times[0] as number);
     }
-    this.#lookForPause();
+    this.#detectPause();
     return (times[1] as number) - TICK_NS - (times[0] as number);
   }
 
-  leaveOutPauses(): () => void {
-    this.#lookForPause(); // Records a reading, so that the time before this request is not taken for a pause.
+  excludePauses(): () => void {
+    this.#detectPause(); // Records a reading, so that the time before this request is not taken for a pause.
     Atomics.add(this.#pauses, REQUEST_COUNT, 1);
     return () => void Atomics.sub(this.#pauses, REQUEST_COUNT, 1);
   }
 
-  #lookForPause(): void {
+  #detectPause(): void {
     const pauses = this.#pauses;
     for (;;) {
-      const leftOut = Atomics.load(pauses, LEFT_OUT);
+      const excludedTicks = Atomics.load(pauses, EXCLUDED_TICKS);
       const realNs = this.elapsedNs();
-      const now = (Math.floor(realNs / TICK_NS) - leftOut) | 0;
+      const now = (Math.floor(realNs / TICK_NS) - excludedTicks) | 0;
       const last = Atomics.load(pauses, LAST_READING);
-      if (Atomics.load(pauses, LEFT_OUT) !== leftOut) {
+      if (Atomics.load(pauses, EXCLUDED_TICKS) !== excludedTicks) {
         // This thread was suspended between the loads, and another thread has accounted for the pause. Read again.
         continue;
       }
       if (now - last > PAUSE_TICKS && Atomics.load(pauses, REQUEST_COUNT) > 0) {
-        Atomics.compareExchange(pauses, LEFT_OUT, leftOut, leftOut + now - last - COUNTED_TICKS);
+        Atomics.compareExchange(pauses, EXCLUDED_TICKS, excludedTicks, excludedTicks + now - last - COUNTED_TICKS);
       } else if (now <= last || Atomics.compareExchange(pauses, LAST_READING, last, now) === last) {
-        this.#times[0] = leftOut * TICK_NS;
+        this.#times[0] = excludedTicks * TICK_NS;
         this.#times[1] = realNs + TICK_NS;
         return;
       }

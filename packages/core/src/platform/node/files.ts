@@ -7,7 +7,13 @@ import { type CgroupMemory, type MemoryLimit, memoryLimitOf, usableBytesOf } fro
 import type { FileMode, FileSync, Files, OpenFile, PathKind } from '../platform.ts';
 import { BackgroundSyncs } from './background-syncs.ts';
 import { cgroupMemory } from './cgroup.ts';
-import { type FileAccess, isOfOtherUser, modesFor, openForWriting, refuseForeignLinks } from './native/file-access.ts';
+import {
+  type FileAccess,
+  isOwnedByOtherUser,
+  modesFor,
+  openForWriting,
+  rejectForeignLinks,
+} from './native/file-access.ts';
 import { NodeOpenFile } from './open-file.ts';
 import { blockingSync } from './thread-watch.ts';
 
@@ -67,15 +73,15 @@ export class NodeFiles implements Files {
     return process.platform === 'win32' ? undefined : Number(mode) & 0o777;
   }
 
-  isOfOtherUser(name: string): boolean {
-    return isOfOtherUser(fs.statSync(name, { bigint: true }));
+  isOwnedByOtherUser(name: string): boolean {
+    return isOwnedByOtherUser(fs.statSync(name, { bigint: true }));
   }
 
   // Does not use mkdir's `recursive` option: on file systems that reject new names with ENOENT, such as /proc, it never
   // returns (Node 20).
   createDirectories(name: string): void {
     const absolute = path.resolve(name);
-    refuseForeignLinks(absolute);
+    rejectForeignLinks(absolute);
     const existing = nearestExisting(absolute);
     let directory = existing;
     for (const part of path.relative(existing, absolute).split(path.sep)) {
@@ -104,7 +110,7 @@ export class NodeFiles implements Files {
         throw error;
       }
     } finally {
-      forgetLastStat();
+      clearLastStat();
     }
   }
 
@@ -132,7 +138,7 @@ export class NodeFiles implements Files {
 
   read(name: string): Uint8Array {
     const content = fs.readFileSync(name);
-    forgetLastStat();
+    clearLastStat();
     return new Uint8Array(content.buffer, content.byteOffset, content.byteLength);
   }
 
@@ -174,7 +180,7 @@ export class NodeFiles implements Files {
 
   canonical(name: string): string {
     const absolute = path.resolve(name);
-    refuseForeignLinks(absolute);
+    rejectForeignLinks(absolute);
     const existing = nearestExisting(absolute);
     return path.join(fs.realpathSync.native(existing), path.relative(existing, absolute)).replaceAll(path.sep, '/');
   }
@@ -200,7 +206,7 @@ function openDirectory(name: string): number {
  * follow symbolic links, which breaks a project of pnpm. So our own calls all have `bigint`. This function follows
  * those of Node's functions that call `stat` themselves, and replaces their result with that of a directory.
  */
-function forgetLastStat(): void {
+function clearLastStat(): void {
   try {
     fs.statSync(path.sep, { bigint: false });
   } catch {
@@ -232,7 +238,7 @@ function createDirectory(directory: string, access: FileAccess | undefined): voi
   try {
     fs.mkdirSync(directory, modes.directory);
   } catch (error) {
-    refuseForeignLinks(directory); // another user may have just put a link at this path
+    rejectForeignLinks(directory); // another user may have just put a link at this path
     const isThere = fs.statSync(directory, { bigint: true, throwIfNoEntry: false })?.isDirectory() ?? false;
     if (!isThere) {
       throw error;

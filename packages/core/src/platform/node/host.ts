@@ -7,16 +7,16 @@ import * as os from 'node:os';
 import { basename, dirname, isAbsolute, sep } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
-import { consoleLogger, errorRecord, passRecord, realTime, toError } from '@aeron/base/internal';
+import { consoleLogger, dispatchLogMessage, errorLogMessage, realTime, toError } from '@aeron/base/internal';
 import type { Host, ThreadWatch } from '../platform.ts';
 import { bootId } from './boot-id.ts';
 import { cgroupMemory } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
 import { canFreePages, pageSize } from './native/native-memory.ts';
 import { isBunOrDeno } from './native/runtime.ts';
+import { runWithTimeout } from './run-with-timeout.ts';
 import { isRunningThread, isWorkerId, portableThreadId } from './thread-ids.ts';
 import { NodeThreadWatch } from './thread-watch.ts';
-import { runWithin } from './time-limit.ts';
 
 const SHARED_MEMORY_DIRECTORY = '/dev/shm';
 
@@ -53,7 +53,7 @@ export class NodeHost implements Host {
   readonly pidNamespace = linkedNumber('/proc/self/ns/pid', /\[(\d+)\]$/);
 
   readonly bootId = bootId();
-  readonly runWithin = runWithin;
+  readonly runWithTimeout = runWithTimeout;
 
   get heapBytes(): number {
     // V8's `heap_size_limit` includes the young generation, which matters when the heap is small. So the configured
@@ -128,7 +128,7 @@ export class NodeHost implements Host {
     return memory instanceof SharedArrayBuffer ? memory : undefined;
   }
 
-  offerSharedMemory(name: string, memory: SharedArrayBuffer): void {
+  publishSharedMemory(name: string, memory: SharedArrayBuffer): void {
     // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
     setEnvironmentData(name, memory as unknown as string);
   }
@@ -163,7 +163,7 @@ function runExitCallbacks(): void {
       callback();
     } catch (error) {
       // Nobody else can handle it now, and the other callbacks must still run.
-      passRecord(consoleLogger(), errorRecord(toError(error), 'process', realTime.epochMs()));
+      dispatchLogMessage(consoleLogger(), errorLogMessage(toError(error), 'process', realTime.epochMs()));
     }
   }
 }

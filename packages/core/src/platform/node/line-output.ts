@@ -20,7 +20,7 @@ interface QueuedText {
   readonly lineCount: number;
 }
 
-class LineOutput {
+class NonBlockingOutput {
   readonly #descriptor: number;
   /** Undefined if writes can't block, or if this process can't have the thread. */
   #writer: WriterThread | undefined;
@@ -29,7 +29,7 @@ class LineOutput {
   #droppedCount = 0;
   #state: 'IDLE' | 'WRITING' | 'WAITING' = 'IDLE';
   /** Whether the output ends in the middle of a line, as it can when the disk fills up. */
-  #isInLine = false;
+  #isMidLine = false;
 
   /** @param mayBlock if true, a thread of its own does the writing. */
   constructor(descriptor: number, mayBlock: boolean) {
@@ -43,7 +43,7 @@ class LineOutput {
       this.#droppedCount++;
       return;
     }
-    const lineEnd = this.#isInLine && this.#queue.length === 0 ? '\n' : '';
+    const lineEnd = this.#isMidLine && this.#queue.length === 0 ? '\n' : '';
     const loss = this.#droppedCount === 0 ? '' : `${describeLoss(this.#droppedCount)}\n`;
     const bytes = new TextEncoder().encode(`${lineEnd}${loss}${line}\n`);
     this.#queue.push({ bytes, lineCount: this.#droppedCount + 1 });
@@ -56,7 +56,7 @@ class LineOutput {
 
   /** Writes what is left without the event loop. */
   flushAtExit(): void {
-    if (this.#state === 'WRITING' && !this.#writer?.takeBack(EXIT_WAIT_MS)) {
+    if (this.#state === 'WRITING' && !this.#writer?.reclaimWrite(EXIT_WAIT_MS)) {
       this.#queue.shift();
     }
     const sleeper = new Int32Array(new SharedArrayBuffer(4));
@@ -123,7 +123,7 @@ class LineOutput {
       return false;
     }
     if (typeof result === 'number') {
-      this.#isInLine = first.bytes[result - 1] !== NEWLINE;
+      this.#isMidLine = first.bytes[result - 1] !== NEWLINE;
       this.#queuedBytes -= result;
       first.bytes = first.bytes.subarray(result);
       if (first.bytes.length === 0) {
@@ -138,9 +138,9 @@ class LineOutput {
 }
 
 /** The outputs of this thread, by descriptor and by file. Two descriptors of one file share a queue, to keep order. */
-const outputs = new Map<number | string, LineOutput>();
+const outputs = new Map<number | string, NonBlockingOutput>();
 
-export function standardOutput(descriptor: 1 | 2): LineOutput {
+export function standardOutput(descriptor: 1 | 2): NonBlockingOutput {
   let output = outputs.get(descriptor);
   if (output === undefined) {
     const info = fstatSync(descriptor, { bigint: true });
@@ -151,14 +151,15 @@ export function standardOutput(descriptor: 1 | 2): LineOutput {
   return output;
 }
 
-function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): LineOutput {
+function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingOutput {
   // Linux opens a pipe or a terminal anew, so that no process that shares it can make it blocking again.
   const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   const own = isFile ? undefined : attempt(() => openSync(`/proc/self/fd/${descriptor}`, flags));
   // Otherwise we rely on Node, which makes a pipe or a socket non-blocking when it creates the stream for it.
   const isNonBlocking = (): boolean =>
     isPipe && process.platform !== 'win32' && process[descriptor === 1 ? 'stdout' : 'stderr'] !== undefined;
-  const output = typeof own === 'number' ? new LineOutput(own, false) : new LineOutput(descriptor, !isNonBlocking());
+  const output =
+    typeof own === 'number' ? new NonBlockingOutput(own, false) : new NonBlockingOutput(descriptor, !isNonBlocking());
   process.once('exit', () => output.flushAtExit());
   return output;
 }

@@ -12,7 +12,7 @@ import { NodeHost } from './host.ts';
 import { type ChooseMapperOptions, chooseMapper } from './mapping/choose-mapper.ts';
 import type { FileAccess } from './native/file-access.ts';
 import { NodeCryptography } from './node-cryptography.ts';
-import { NodeNames } from './node-names.ts';
+import { NodeDns } from './node-dns.ts';
 import { nodeWakePipes } from './node-wake-pipes.ts';
 import { NodeThreads } from './threads.ts';
 
@@ -35,7 +35,7 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
     mapper: chooseMapper(options.mapping, options.fileAccess),
     datagrams,
     wakePipes: nodeWakePipes(datagrams instanceof BatchTransport ? datagrams.readiness : undefined, options.fileAccess),
-    names: new NodeNames(),
+    dns: new NodeDns(),
     threads: new NodeThreads(),
     host: new NodeHost(),
     scheduler: new NodeScheduler(),
@@ -70,13 +70,13 @@ export class NodeScheduler implements Scheduler {
   /**
    * A timer that wakes the event loop. Without it, the loop could sleep although an unreferenced immediate is pending.
    */
-  #nudge: NodeJS.Timeout | undefined;
+  #wakeTimer: NodeJS.Timeout | undefined;
 
   soon(callback: () => void, keepAlive = true): unknown {
     const immediate = realTime.setImmediate(callback);
     if (!keepAlive) {
       immediate.unref();
-      this.#nudge = this.#nudge?.refresh() ?? realTime.setTimeout(() => undefined, 1).unref();
+      this.#wakeTimer = this.#wakeTimer?.refresh() ?? realTime.setTimeout(() => undefined, 1).unref();
     }
     return { cancel: () => realTime.clearImmediate(immediate) } satisfies Handle;
   }

@@ -26,7 +26,7 @@ export interface PolledSockets {
   /** @returns a descriptor that is readable while any of the sockets is readable; negative if there are no sockets. */
   prepareWait(): number;
   /** Set after a wait: true if no socket is readable. */
-  isQuiet: boolean;
+  isIdle: boolean;
 }
 
 export function nodeWakePipes(sockets: PolledSockets | undefined, access?: FileAccess): WakePipes | undefined {
@@ -73,8 +73,8 @@ class NodeWakePipes implements WakePipes {
     return Fifo.open(path, this.#native);
   }
 
-  yieldCore(): void {
-    this.#native.yieldCore();
+  yieldCpu(): void {
+    this.#native.yieldCpu();
   }
 
   readonly wait = (wakePipe: WakePipe | undefined, timeoutNs: number): WaitResult => {
@@ -86,7 +86,7 @@ class NodeWakePipes implements WakePipes {
     this.#timespec[2] = timeoutNs % NS_PER_SECOND;
     const count = this.#native.ppoll(polled, 3, this.#timespec, null);
     if (this.#sockets !== undefined) {
-      this.#sockets.isQuiet = count >= 0 && polled[SOCKETS + 1] === POLLIN;
+      this.#sockets.isIdle = count >= 0 && polled[SOCKETS + 1] === POLLIN;
     }
     if (count <= 0) {
       return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that has interrupted the call
@@ -159,7 +159,7 @@ class Fifo implements WakePipe, WakePipeWriter {
     this.#socket = new Socket(options).resume().unref();
   }
 
-  holdProcess(isHeld: boolean): void {
+  setKeepAlive(isHeld: boolean): void {
     if (isHeld) {
       this.#socket?.ref();
     } else {
@@ -186,7 +186,7 @@ export interface NativeCalls {
   read(descriptor: number, target: Uint8Array, length: number): number;
   write(descriptor: number, source: Uint8Array, length: number): number;
   ppoll(descriptors: Int32Array, count: number, timespec: Int32Array, signalMask: null): number;
-  yieldCore(): number;
+  yieldCpu(): number;
   /** The epoll descriptor of this thread's event loop. It is readable while the loop has events to deliver. */
   readonly eventLoopDescriptor: number;
 }
@@ -221,7 +221,7 @@ function bind(koffi: Koffi): NativeCalls {
     read: library.func('int read(int, void *, size_t)'),
     write: library.func('int write(int, void *, size_t)'),
     ppoll: library.func('int ppoll(void *, size_t, void *, void *)'),
-    yieldCore: library.func('int sched_yield()'),
+    yieldCpu: library.func('int sched_yield()'),
     eventLoopDescriptor: library.func('int uv_backend_fd(void *)')(loop[0]),
   };
 }

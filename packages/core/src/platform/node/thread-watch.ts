@@ -8,8 +8,8 @@ import type { ThreadTimes, ThreadWatch } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 
 /** Garbage collections shorter than this are ignored, because they can't explain a pause. */
-const MIN_COLLECTION_MS = 1;
-const KEPT_COLLECTIONS = 64;
+const MIN_GC_MS = 1;
+const MAX_GC_ENTRIES = 64;
 
 /** The total time that this thread has spent in blocking syncs. Each thread has its own instance of this module. */
 let syncingMs = 0;
@@ -26,7 +26,7 @@ export function blockingSync(sync: (descriptor: number) => void, descriptor: num
 
 export class NodeThreadWatch implements ThreadWatch {
   readonly #text = Buffer.alloc(128);
-  readonly #collections: { readonly startMs: number; readonly endMs: number }[] = [];
+  readonly #gcEntries: { readonly startMs: number; readonly endMs: number }[] = [];
   readonly #observer: PerformanceObserver | undefined;
   /** The descriptor of the file with the Linux scheduler's statistics for this thread. Undefined on other systems. */
   #descriptor: number | undefined;
@@ -41,11 +41,11 @@ export class NodeThreadWatch implements ThreadWatch {
     if (supportedEntryTypes?.includes('gc') === true) {
       this.#observer = new PerformanceObserver((list) => {
         for (const { startTime, duration } of list.getEntries()) {
-          if (duration >= MIN_COLLECTION_MS) {
-            this.#collections.push({ startMs: startTime, endMs: startTime + duration });
+          if (duration >= MIN_GC_MS) {
+            this.#gcEntries.push({ startMs: startTime, endMs: startTime + duration });
           }
         }
-        this.#collections.splice(0, this.#collections.length - KEPT_COLLECTIONS);
+        this.#gcEntries.splice(0, this.#gcEntries.length - MAX_GC_ENTRIES);
       });
       this.#observer.observe({ entryTypes: ['gc'] });
     }
@@ -60,11 +60,11 @@ export class NodeThreadWatch implements ThreadWatch {
     return { scheduler, syncingNs: syncingMs * NS_PER_MS };
   }
 
-  collectingNs(agoNs: number, durationNs: number): number {
+  gcNs(agoNs: number, durationNs: number): number {
     const fromMs = realTime.nowMs() - agoNs / NS_PER_MS;
     const toMs = fromMs + durationNs / NS_PER_MS;
     let sumMs = 0;
-    for (const { startMs, endMs } of this.#collections) {
+    for (const { startMs, endMs } of this.#gcEntries) {
       sumMs += Math.max(0, Math.min(endMs, toMs) - Math.max(startMs, fromMs));
     }
     return sumMs * NS_PER_MS;

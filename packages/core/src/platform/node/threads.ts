@@ -17,7 +17,7 @@ class NodeThread implements ThreadHandle {
   readonly name: string;
   readonly exited: Promise<number>;
   readonly #worker: Worker;
-  readonly #early: Error[] = [];
+  readonly #earlyErrors: Error[] = [];
   #onError: ((error: Error) => void) | undefined;
 
   constructor(name: string, module: string, data: unknown, heapMiB: number | undefined) {
@@ -29,7 +29,7 @@ class NodeThread implements ThreadHandle {
     const resourceLimits = maxOldGenerationSizeMb === undefined ? undefined : { maxOldGenerationSizeMb };
     // `Reflect.construct` hides this call from Turbopack, which treats the argument of `new Worker` as a pattern of
     // files to bundle, and fails on this argument.
-    this.#worker = Reflect.construct(Worker, [entryOf(module), { name, workerData: data, resourceLimits }]);
+    this.#worker = Reflect.construct(Worker, [entryUrlOf(module), { name, workerData: data, resourceLimits }]);
     trackWorker(this.#worker);
     this.#worker.once('online', restoreHeapOption).once('exit', restoreHeapOption);
     this.exited = new Promise((resolve) => {
@@ -53,12 +53,12 @@ class NodeThread implements ThreadHandle {
 
   onError(listener: (error: Error) => void): void {
     this.#onError = listener;
-    for (const error of this.#early.splice(0)) {
+    for (const error of this.#earlyErrors.splice(0)) {
       listener(error);
     }
   }
 
-  holdProcess(isHeld: boolean): void {
+  setKeepAlive(isHeld: boolean): void {
     if (isHeld) {
       this.#worker.ref();
     } else {
@@ -72,7 +72,7 @@ class NodeThread implements ThreadHandle {
 
   #deliver(error: Error): void {
     if (this.#onError === undefined) {
-      this.#early.push(error);
+      this.#earlyErrors.push(error);
     } else {
       this.#onError(error);
     }
@@ -114,7 +114,7 @@ function suspendHeapOption(): () => void {
  * The thread can't simply be started without that option. Node rejects process-wide options in an explicit list of
  * options, and reads NODE_OPTIONS anyway.
  */
-function entryOf(module: string): URL {
+function entryUrlOf(module: string): URL {
   const url = module.startsWith('file:') ? new URL(module) : pathToFileURL(module);
   const hasInputType = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((text) =>
     /--input[-_]type/.test(text),
@@ -176,12 +176,12 @@ function isError(value: unknown): value is Error {
  * loaded with `require`, because a thread can run either format.
  *
  * @param name the name of the entry module, without extension. In a build, the module lies beside the caller.
- * @param sourceFolder the module's folder in the sources, relative to the caller.
+ * @param sourceDirectory the module's folder in the sources, relative to the caller.
  * @param callerUrl `import.meta.url` of the caller. A CommonJS bundle has none.
  * @returns URL of the module.
  */
-export function threadModule(name: string, sourceFolder: string, callerUrl: string | undefined): string {
-  const entry = callerUrl?.endsWith('.ts') ? `${sourceFolder}/${name}.ts` : `./${name}.js`;
+export function threadModule(name: string, sourceDirectory: string, callerUrl: string | undefined): string {
+  const entry = callerUrl?.endsWith('.ts') ? `${sourceDirectory}/${name}.ts` : `./${name}.js`;
   return new URL(entry, installedUrl(callerUrl)).href;
 }
 

@@ -9,7 +9,7 @@ import { Worker } from 'node:worker_threads';
 const WRITE = { NONE: 0, POSTED: 1, RUNNING: 2 } as const;
 
 /** The program is a text, because a bundler could not find a file of its own. It imports nothing of ours. */
-const PROGRAM = `
+const WORKER_SOURCE = `
 const { parentPort, workerData: { descriptor, state } } = require('node:worker_threads');
 const { writeSync } = require('node:fs');
 parentPort.on('message', (bytes) => {
@@ -40,7 +40,13 @@ export class WriterThread {
   constructor(descriptor: number, onResult: (result: WriteResult) => void, onFailure: () => void) {
     // The options of the process would make the thread load the application's hooks.
     const workerData = { descriptor, state: this.#state };
-    this.#worker = new Worker(PROGRAM, { eval: true, execArgv: [], env: {}, workerData, name: 'aeron-log-writer' });
+    this.#worker = new Worker(WORKER_SOURCE, {
+      eval: true,
+      execArgv: [],
+      env: {},
+      workerData,
+      name: 'aeron-log-writer',
+    });
     this.#worker.on('error', onFailure).on('message', (result: WriteResult) => {
       this.#worker.unref();
       onResult(result);
@@ -59,7 +65,7 @@ export class WriterThread {
    *
    * @returns true if the thread has not begun it, so that it is left to the caller.
    */
-  takeBack(timeoutMs: number): boolean {
+  reclaimWrite(timeoutMs: number): boolean {
     if (Atomics.compareExchange(this.#state, 0, WRITE.POSTED, WRITE.NONE) === WRITE.POSTED) {
       return true;
     }

@@ -121,7 +121,7 @@ export class DiskFaults {
    * @param tear writes the first bytes of a torn write.
    * @throws SystemError if this call is to fail.
    */
-  strike(operation: DiskOperation, path: string, tear?: (keptLength: number) => void): void {
+  injectFault(operation: DiskOperation, path: string, tear?: (keptLength: number) => void): void {
     this.onCall?.(operation, path);
     const isReadOnly = this.readOnlyDirectory !== undefined && `${path}/`.startsWith(`${this.readOnlyDirectory}/`);
     if (isReadOnly && changesDisk(operation)) {

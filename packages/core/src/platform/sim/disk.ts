@@ -6,7 +6,7 @@
 
 import type { FileMode } from '../platform.ts';
 import { DiskFaults, type DiskOperation } from './disk-faults.ts';
-import { Inode, type UnsyncedFate } from './inode.ts';
+import { Inode, type UnsyncedOutcome } from './inode.ts';
 import type { MemoryPool } from './memory.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import { parentPath } from './sim-path.ts';
@@ -21,7 +21,7 @@ const DEFAULT_VOLUMES: readonly VolumeOptions[] = [
   { root: '/dev/shm', capacity: 16 * GIB, isVolatile: true },
 ];
 
-export type { UnsyncedFate };
+export type { UnsyncedOutcome };
 
 type Node = Inode | 'directory';
 type NameAndNode = readonly [path: string, node: Node | undefined];
@@ -31,7 +31,7 @@ export class SimulatedDisk {
   readonly faults: DiskFaults;
   readonly volumes: readonly Volume[];
   readonly #nodes = new Map<string, Node>();
-  readonly #journal = new NameJournal<Node>();
+  readonly #journal = new DirectoryJournal<Node>();
   readonly #random: SeededRandom;
   readonly #epochMs: () => number;
 
@@ -80,7 +80,7 @@ export class SimulatedDisk {
     const exists = this.#nodes.has(path);
     const operation = mode !== 'read' && mode !== 'read-write' && !exists ? 'create' : 'open';
     this.faults.checkPermission(operation, path, mode !== 'read');
-    this.faults.strike(operation, path);
+    this.faults.injectFault(operation, path);
     if (mode === 'create' && exists) {
       throw systemError('EEXIST', 'open', path);
     }
@@ -88,7 +88,7 @@ export class SimulatedDisk {
   }
 
   createDirectories(path: string): void {
-    this.faults.strike('create', path);
+    this.faults.injectFault('create', path);
     for (let end = path.indexOf('/', 1); ; end = path.indexOf('/', end + 1)) {
       const prefix = end < 0 ? path : path.slice(0, end);
       const node = this.#nodes.get(prefix);
@@ -106,7 +106,7 @@ export class SimulatedDisk {
 
   list(path: string): string[] {
     this.faults.checkPermission('list', path);
-    this.faults.strike('list', path);
+    this.faults.injectFault('list', path);
     const node = this.#nodes.get(path);
     if (node !== 'directory') {
       throw systemError(node === undefined ? this.#missingCode(path) : 'ENOTDIR', 'scandir', path);
@@ -120,7 +120,7 @@ export class SimulatedDisk {
   deleteFile(path: string): void {
     const inode = this.file('delete', path);
     this.faults.checkPermission('delete', path);
-    this.faults.strike('delete', path);
+    this.faults.injectFault('delete', path);
     this.#setNames([[path, undefined]]);
     inode.unlink();
   }
@@ -129,7 +129,7 @@ export class SimulatedDisk {
     if (!this.#nodes.has(path)) {
       return;
     }
-    this.faults.strike('delete', path);
+    this.faults.injectFault('delete', path);
     const deepestFirst = [...this.#below(path), path].sort((a, b) => b.length - a.length);
     for (const each of deepestFirst) {
       this.faults.checkPermission('delete', each);
@@ -145,7 +145,7 @@ export class SimulatedDisk {
     for (const path of [from, to]) {
       this.faults.checkPermission('rename', path);
     }
-    this.faults.strike('rename', from);
+    this.faults.injectFault('rename', from);
     const node = this.#nodes.get(from);
     const replaced = this.#nodes.get(to);
     this.#checkRename(from, to, node, replaced);
@@ -161,7 +161,7 @@ export class SimulatedDisk {
   }
 
   syncDirectory(path: string): void {
-    this.faults.strike('sync', path);
+    this.faults.injectFault('sync', path);
     this.startDirectorySync(path)();
   }
 
@@ -192,7 +192,7 @@ export class SimulatedDisk {
    * Sets the content of a file at once and durably. The rest of the file up to `length` is a hole. No fault affects
    * this call.
    */
-  plantFile(path: string, data: Uint8Array, length: number): void {
+  putDurableFile(path: string, data: Uint8Array, length: number): void {
     const inode = this.#nodes.has(path) ? this.file('open', path) : this.#create(path);
     inode.resize(0, inode.modifiedMs);
     inode.resize(length, inode.modifiedMs);
@@ -210,17 +210,17 @@ export class SimulatedDisk {
    */
   copyFrom(source: SimulatedDisk, isWanted: (path: string) => boolean): void {
     const copies = new Map<Node | undefined, Node>([['directory', 'directory']]);
-    const copyOf = (path: string, node: Node | undefined): Node | undefined => {
+    const cloneNode = (path: string, node: Node | undefined): Node | undefined => {
       if (node instanceof Inode && !copies.has(node)) {
         copies.set(node, node.copyTo(this.volumeOf(path)));
       }
       return copies.get(node);
     };
     for (const [path, node] of [...source.#nodes].filter(([each]) => isWanted(each))) {
-      this.#setName(path, copyOf(path, node));
+      this.#setName(path, cloneNode(path, node));
     }
     for (const changes of source.#journal.unsyncedChanges.filter((all) => all.every(({ path }) => isWanted(path)))) {
-      const copied = changes.map(({ path, before }) => ({ path, before: copyOf(path, before) }));
+      const copied = changes.map(({ path, before }) => ({ path, before: cloneNode(path, before) }));
       this.#journal.add(copied, this.#epochMs());
     }
   }
@@ -231,9 +231,9 @@ export class SimulatedDisk {
   }
 
   /** @throws SystemError if this sync of a file is to fail. */
-  strikeSync(path: string, inode: Inode | undefined): void {
+  injectSyncFault(path: string, inode: Inode | undefined): void {
     try {
-      this.faults.strike('sync', path);
+      this.faults.injectFault('sync', path);
     } catch (error) {
       if (this.faults.failedSyncDropsData && (error as { code?: string }).code === 'EIO') {
         inode?.dropUnsynced();
@@ -243,8 +243,8 @@ export class SimulatedDisk {
   }
 
   /** Applies a power failure to the disk. Call it after all processes of the host have ended. */
-  losePower(fate: UnsyncedFate): void {
-    this.#undoNames(this.#journal.takeLost(fate, this.#random, this.#epochMs()));
+  losePower(outcome: UnsyncedOutcome): void {
+    this.#undoNames(this.#journal.takeLost(outcome, this.#random, this.#epochMs()));
     for (const [path, node] of [...this.#nodes]) {
       const volume = this.volumeOf(path);
       if (volume.isVolatile && path !== volume.root) {
@@ -253,7 +253,7 @@ export class SimulatedDisk {
           node.unlink();
         }
       } else if (node instanceof Inode) {
-        node.losePower(fate, this.#random);
+        node.losePower(outcome, this.#random);
       }
     }
     for (const volume of this.volumes) {
@@ -298,7 +298,7 @@ export class SimulatedDisk {
     }
   }
 
-  #undoNames(changes: readonly NameChange<Node>[]): void {
+  #undoNames(changes: readonly DirectoryChange<Node>[]): void {
     const affected = new Set<Node | undefined>();
     for (const { path, before } of changes) {
       affected.add(this.#nodes.get(path)).add(before);
@@ -381,7 +381,7 @@ function prefixOf(path: string): string {
 const COMMIT_INTERVAL_MS = 5000;
 
 /** One name and what it referred to before the change; undefined if it did not exist. */
-export interface NameChange<Node> {
+export interface DirectoryChange<Node> {
   readonly path: string;
   readonly before: Node | undefined;
 }
@@ -390,18 +390,18 @@ interface Entry<Node> {
   readonly timeMs: number;
   readonly directories: readonly string[];
   /** All changes of one call: they survive together or not at all. */
-  readonly changes: readonly NameChange<Node>[];
+  readonly changes: readonly DirectoryChange<Node>[];
 }
 
-class NameJournal<Node> {
+class DirectoryJournal<Node> {
   #entries: Entry<Node>[] = [];
 
   /** The changes of each call, oldest call first. */
-  get unsyncedChanges(): (readonly NameChange<Node>[])[] {
+  get unsyncedChanges(): (readonly DirectoryChange<Node>[])[] {
     return this.#entries.map(({ changes }) => changes);
   }
 
-  add(changes: readonly NameChange<Node>[], nowMs: number): void {
+  add(changes: readonly DirectoryChange<Node>[], nowMs: number): void {
     this.#commitOld(nowMs);
     const directories = [...new Set(changes.map(({ path }) => parentPath(path)))];
     this.#entries.push({ timeMs: nowMs, directories, changes });
@@ -430,14 +430,14 @@ class NameJournal<Node> {
   }
 
   /** Empties the journal. @returns the changes that a power failure undoes, newest first. */
-  takeLost(fate: 'random' | 'lost' | 'kept', random: SeededRandom, nowMs: number): readonly NameChange<Node>[] {
+  takeLost(outcome: 'random' | 'lost' | 'kept', random: SeededRandom, nowMs: number): readonly DirectoryChange<Node>[] {
     this.#commitOld(nowMs);
     const entries = this.#entries;
     this.#entries = [];
-    if (fate === 'kept') {
+    if (outcome === 'kept') {
       return [];
     }
-    const survivorCount = fate === 'lost' ? 0 : random.nextInt(entries.length + 1);
+    const survivorCount = outcome === 'lost' ? 0 : random.nextInt(entries.length + 1);
     return entries
       .slice(survivorCount)
       .flatMap(({ changes }) => changes)
@@ -445,7 +445,7 @@ class NameJournal<Node> {
   }
 
   #commitOld(nowMs: number): void {
-    const firstYoung = this.#entries.findIndex(({ timeMs }) => nowMs - timeMs < COMMIT_INTERVAL_MS);
-    this.#entries.splice(0, firstYoung < 0 ? this.#entries.length : firstYoung);
+    const firstRecent = this.#entries.findIndex(({ timeMs }) => nowMs - timeMs < COMMIT_INTERVAL_MS);
+    this.#entries.splice(0, firstRecent < 0 ? this.#entries.length : firstRecent);
   }
 }

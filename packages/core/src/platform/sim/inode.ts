@@ -5,7 +5,7 @@
  */
 
 import { FileContent, type PinnedRange } from './file-content.ts';
-import { copyOf } from './memory.ts';
+import { pooledCopy } from './memory.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { Volume } from './volume.ts';
 
@@ -22,7 +22,7 @@ const scratch = new Uint8Array(SECTOR_LENGTH);
  * What happens to unsynced data in a power failure. With `random`, each sector is kept or lost at random, and a random
  * number of the latest name changes is lost.
  */
-export type UnsyncedFate = 'random' | 'lost' | 'kept';
+export type UnsyncedOutcome = 'random' | 'lost' | 'kept';
 
 interface Sector {
   readonly bytes: Uint8Array;
@@ -135,16 +135,16 @@ export class Inode {
     const missing = Math.max(0, wanted - this.allocated - this.volume.free);
     const length = Math.max(0, source.length - missing);
     this.allocate(wanted - missing);
-    this.#remember(position, length);
+    this.#saveDurableSector(position, length);
     this.content.write(position, source.subarray(0, length));
     this.#markWritten(position, length);
-    this.#forgetBadSectors(position, position + length);
+    this.#clearBadSectors(position, position + length);
     this.modifiedMs = nowMs;
     return length;
   }
 
   /** Makes the sector with this byte unreadable, until it is cut off or written as a whole. */
-  spoil(position: number): void {
+  markBadSector(position: number): void {
     this.#badSectors.add(Math.floor(position / SECTOR_LENGTH));
     this.#markWritten(position, 1);
   }
@@ -190,10 +190,10 @@ export class Inode {
   resize(length: number, nowMs: number): void {
     // The old content of holes need not be saved, because a hole reads as zeros both before and after the change.
     const dataEnd = Math.min(this.length, this.#writtenSectors.length * SECTOR_LENGTH);
-    this.#remember(length, Math.max(0, dataEnd - length));
+    this.#saveDurableSector(length, Math.max(0, dataEnd - length));
     this.content.resize(length);
-    this.#forgetWritten(length);
-    this.#forgetBadSectors(length, Number.POSITIVE_INFINITY);
+    this.#clearWritten(length);
+    this.#clearBadSectors(length, Number.POSITIVE_INFINITY);
     this.allocate(Math.min(this.allocated, length));
     this.modifiedMs = nowMs;
   }
@@ -262,7 +262,7 @@ export class Inode {
     this.#durableLength = this.length;
     for (const range of this.#writableRanges) {
       // The simulation can't see stores to mapped memory, so it assumes that the whole range changes after this sync.
-      this.#remember(range.offset, range.length);
+      this.#saveDurableSector(range.offset, range.length);
     }
   }
 
@@ -320,7 +320,7 @@ export class Inode {
     this.retain();
     const range = { offset, length };
     if (isWritable) {
-      this.#remember(offset, length);
+      this.#saveDurableSector(offset, length);
       this.#markWritten(offset, length);
       this.#writableRanges.add(range);
     }
@@ -333,7 +333,7 @@ export class Inode {
   }
 
   /** Replaces the content by what is on the disk. Call it after all processes have ended. */
-  losePower(fate: UnsyncedFate, random: SeededRandom): void {
+  losePower(fate: UnsyncedOutcome, random: SeededRandom): void {
     const keeps = (): boolean => fate === 'kept' || (fate === 'random' && random.chance(0.5));
     const length = this.length === this.#durableLength || keeps() ? this.length : this.#durableLength;
     this.#references = 0;
@@ -349,7 +349,7 @@ export class Inode {
     }
     this.#droppedSectors.clear();
     this.dropCache();
-    this.#forgetWritten(length);
+    this.#clearWritten(length);
     this.allocate(Math.min(this.allocated, length));
     this.#writableRanges.clear();
     this.sync();
@@ -359,7 +359,7 @@ export class Inode {
     return this.#writtenSectors[sector] === 1 || sector * SECTOR_LENGTH < this.#cachedEnd;
   }
 
-  #remember(position: number, length: number): void {
+  #saveDurableSector(position: number, length: number): void {
     if (this.volume.isVolatile || length === 0) {
       return;
     }
@@ -379,7 +379,7 @@ export class Inode {
     const bytes = this.#viewSector(sector);
     return Buffer.compare(bytes, EMPTY_SECTOR) === 0
       ? ZEROS
-      : { bytes: copyOf(bytes, 0, SECTOR_LENGTH), isWritten: true };
+      : { bytes: pooledCopy(bytes, 0, SECTOR_LENGTH), isWritten: true };
   }
 
   #hasContent(sector: number, { bytes, isWritten }: Sector): boolean {
@@ -408,13 +408,13 @@ export class Inode {
   }
 
   /** Marks the sectors after the new end of the file as unwritten, so that they are holes if the file grows again. */
-  #forgetWritten(length: number): void {
+  #clearWritten(length: number): void {
     this.#writtenSectors.fill(0, Math.ceil(length / SECTOR_LENGTH));
     this.#reservedLength = Math.min(this.#reservedLength, length);
     this.#cachedEnd = Math.min(this.#cachedEnd, length);
   }
 
-  #forgetBadSectors(start: number, end: number): void {
+  #clearBadSectors(start: number, end: number): void {
     for (const sector of this.#badSectors) {
       if (start <= sector * SECTOR_LENGTH && (sector + 1) * SECTOR_LENGTH <= end) {
         this.#badSectors.delete(sector);

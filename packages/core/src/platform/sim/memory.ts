@@ -18,7 +18,7 @@ let slab = new ArrayBuffer(0);
 let slabOffset = 0;
 
 /** Copies bytes. Short copies share an ArrayBuffer. */
-export function copyOf(source: Uint8Array, offset: number, length: number): Uint8Array {
+export function pooledCopy(source: Uint8Array, offset: number, length: number): Uint8Array {
   const copy = length <= MAX_HEAP_ARRAY_LENGTH || length > SLAB_LENGTH / 4 ? new Uint8Array(length) : fromSlab(length);
   copy.set(source.subarray(offset, offset + length));
   return copy;

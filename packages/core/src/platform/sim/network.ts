@@ -19,7 +19,7 @@ import {
 } from './network-model.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedHost } from './simulated-host.ts';
-import type { Place, SimulatedRouter } from './simulated-router.ts';
+import type { RouterEndpoint, SimulatedRouter } from './simulated-router.ts';
 import type { SimulatedSocket } from './simulated-socket.ts';
 
 /** Called for each datagram, once per receiving host. `drop` counts as lost. */
@@ -40,8 +40,10 @@ export class SimulatedNetwork {
   readonly sockets = new SocketTable();
   /** Maximum length of a datagram in bytes. Longer ones fail with EMSGSIZE. */
   datagramLengthMax = 65507;
-  /** The `runLimit` of all sockets. A value above 1 tests drivers that send and receive several datagrams at once. */
-  runLimit = 1;
+  /**
+   * The `maxBatchSize` of all sockets. A value above 1 tests drivers that send and receive several datagrams at once.
+   */
+  maxBatchSize = 1;
   /** Value of `burstLength` for sockets. */
   burstLength = UNBOUNDED_BURST;
   /**
@@ -56,7 +58,7 @@ export class SimulatedNetwork {
   readonly #events: EventQueue;
   readonly #random: SeededRandom;
   readonly #hosts = new Map<string, SimulatedHost>();
-  readonly #links = new Map<string, Link>();
+  readonly #links = new Map<string, NetworkLink>();
   readonly #models = new Map<string, LinkModel>();
   readonly #partitions = new Set<string>();
   #interceptor: Interceptor | undefined;
@@ -171,7 +173,7 @@ export class SimulatedNetwork {
         targetPort: target.port,
         targetHost: host.name,
       };
-      this.#carry(socket, host, datagram, route?.source);
+      this.#transmit(socket, host, datagram, route?.source);
     }
     return content.length;
   }
@@ -186,20 +188,25 @@ export class SimulatedNetwork {
   }
 
   /** @returns the source that the receiver sees, and the socket that the datagram really goes to. */
-  #route(from: Place, to: Place): { readonly source: Place; readonly target: Place } | 'dropped' {
+  #route(
+    from: RouterEndpoint,
+    to: RouterEndpoint,
+  ): { readonly source: RouterEndpoint; readonly target: RouterEndpoint } | 'dropped' {
     const { nowNs } = this.#events;
     const own = this.routers.find((router) => router.isInside(from.address));
-    const source = own === undefined || own.isInside(to.address) ? from : own.leave(from, to, nowNs);
-    let target: Place | undefined = to;
+    const source = own === undefined || own.isInside(to.address) ? from : own.routeOutbound(from, to, nowNs);
+    let target: RouterEndpoint | undefined = to;
     for (const router of this.routers) {
-      target = router === own ? target : target && router.enter(source, target, nowNs);
+      target = router === own ? target : target && router.routeInbound(source, target, nowNs);
     }
     return target === undefined ? 'dropped' : { source, target };
   }
 
-  #carry(socket: SimulatedSocket, host: SimulatedHost, datagram: DatagramInFlight, source?: Place): void {
+  #transmit(socket: SimulatedSocket, host: SimulatedHost, datagram: DatagramInFlight, source?: RouterEndpoint): void {
     const isLocal = host === socket.host;
-    const remoteAddress = isMulticast(datagram.targetAddress) ? addressLike(host, datagram) : datagram.targetAddress;
+    const remoteAddress = isMulticast(datagram.targetAddress)
+      ? addressOfSameFamily(host, datagram)
+      : datagram.targetAddress;
     if (!isLocal && this.#partitions.has(linkKey(datagram.sourceAddress, remoteAddress))) {
       this.counts.partitioned++;
       return;
@@ -210,7 +217,7 @@ export class SimulatedNetwork {
     }
     const link = this.#link(datagram.sourceAddress, remoteAddress, isLocal);
     const arriving = source ? { ...datagram, sourceAddress: source.address, sourcePort: source.port } : datagram;
-    link.carry(datagram.content.length, this.#events.nowNs, (delayNs) => {
+    link.transmit(datagram.content.length, this.#events.nowNs, (delayNs) => {
       this.#events.add(delayNs, () => this.#arrive(socket, host, arriving));
     });
   }
@@ -223,7 +230,7 @@ export class SimulatedNetwork {
     if (receivers.length === 0) {
       this.counts.unreachable++;
       if (!isMulticastTarget) {
-        sender.onRefused(datagram.targetAddress, datagram.targetPort);
+        sender.onRejected(datagram.targetAddress, datagram.targetPort);
       }
     }
     for (const receiver of receivers) {
@@ -245,8 +252,8 @@ export class SimulatedNetwork {
 
   #multicastHosts(socket: SimulatedSocket): readonly SimulatedHost[] {
     const { ttl = 1, loopback = true, interfaceAddress } = socket.options.multicast ?? { interfaceAddress: '' };
-    const staysHome = ttl === 0 || isLoopback(interfaceAddress);
-    const hosts = staysHome ? [socket.host] : [...new Set(this.#hosts.values())];
+    const isHostLocal = ttl === 0 || isLoopback(interfaceAddress);
+    const hosts = isHostLocal ? [socket.host] : [...new Set(this.#hosts.values())];
     return hosts.filter((host) => loopback || host !== socket.host);
   }
 
@@ -256,11 +263,11 @@ export class SimulatedNetwork {
     return link.backlog(this.#events.nowNs) > socket.sendBufferLength;
   }
 
-  #link(from: string, to: string, isLocal: boolean): Link {
+  #link(from: string, to: string, isLocal: boolean): NetworkLink {
     const key = isLocal ? `local ${from}` : linkKey(from, to);
     let link = this.#links.get(key);
     if (link === undefined) {
-      link = new Link(this.#modelOf(key), this.#random.fork(), this.counts);
+      link = new NetworkLink(this.#modelOf(key), this.#random.fork(), this.counts);
       this.#links.set(key, link);
     }
     return link;
@@ -292,7 +299,7 @@ function linkKey(from: string, to: string): string {
 }
 
 /** Returns the address of `host` that has the same family as the target. */
-function addressLike(host: SimulatedHost, datagram: DatagramInFlight): string {
+function addressOfSameFamily(host: SimulatedHost, datagram: DatagramInFlight): string {
   const isIPv6 = datagram.targetAddress.includes(':');
   return host.addresses.find((address) => address.includes(':') === isIPv6) ?? '';
 }
@@ -318,7 +325,7 @@ function sourceFor(socket: SimulatedSocket, target: SocketAddress): string {
 const BITS_PER_BYTE = 8;
 
 /** One direction of a link. It has its own random generator, so that other traffic does not change its decisions. */
-class Link {
+class NetworkLink {
   model: LinkModel;
   readonly #random: SeededRandom;
   readonly #counts: NetworkCounts;
@@ -341,7 +348,7 @@ class Link {
    * Sends a datagram over the link, which may lose or duplicate it. For each copy that gets through, `arrive` is called
    * with the delay of that copy.
    */
-  carry(length: number, nowNs: number, arrive: (delayNs: number) => void): void {
+  transmit(length: number, nowNs: number, arrive: (delayNs: number) => void): void {
     const { model } = this;
     const random = this.#random;
     const queueNs = this.#queue(length, nowNs);
@@ -428,8 +435,8 @@ class SocketTable {
     let bestRank = 0;
     for (const socket of this.#at(host, datagram.targetPort)) {
       const { address } = socket.options.bind;
-      const isMine = address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
-      const rank = isMine && acceptsSource(socket, datagram) ? rankOf(socket) : 0;
+      const isOwnSocket = address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
+      const rank = isOwnSocket && acceptsSource(socket, datagram) ? rankOf(socket) : 0;
       if (rank > 0 && rank >= bestRank) {
         best = socket;
         bestRank = rank;
@@ -447,9 +454,9 @@ class SocketTable {
     const isJoinedByHost = [...this.#portsOf(host).values()].some((sockets) => sockets.some(isJoined));
     return bound.filter((socket) => {
       const { address } = socket.options.bind;
-      const takesGroup = address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
+      const acceptsGroup = address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
       const isMember = socket.options.multicast?.group?.address === datagram.targetAddress;
-      return takesGroup && acceptsSource(socket, datagram) && (isMember ? isJoined(socket) : all && isJoinedByHost);
+      return acceptsGroup && acceptsSource(socket, datagram) && (isMember ? isJoined(socket) : all && isJoinedByHost);
     });
   }
 
@@ -476,8 +483,9 @@ class SocketTable {
     const { address, family } = socket.options.bind;
     return this.#at(socket.host, port).some((other) => {
       const { bind, reuseAddress = false } = other.options;
-      const meets = bind.family === family && (bind.address === address || other.isOnWildcard || isWildcard(address));
-      return meets && !(reuseAddress && (socket.options.reuseAddress ?? false));
+      const conflicts =
+        bind.family === family && (bind.address === address || other.isOnWildcard || isWildcard(address));
+      return conflicts && !(reuseAddress && (socket.options.reuseAddress ?? false));
     });
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { codeOf, pattern } from '../conformance/subjects.ts';
+import { pattern, thrownCode } from '../conformance/subjects.ts';
 import { SeededRandom } from './seeded-random.ts';
 import type { SimulatedPlatform } from './simulated-platform.ts';
 import { SimulatedWorld } from './simulated-world.ts';
@@ -198,7 +198,7 @@ describe('a full simulated disk', () => {
     const { files } = worldWithDisk(10_000).platform('host');
     files.write('/var/a', pattern(6000));
     expect(files.usableSpace('/var')).toBe(4000);
-    expect(codeOf(() => files.write('/var/b', pattern(6000)))).toBe('ENOSPC');
+    expect(thrownCode(() => files.write('/var/b', pattern(6000)))).toBe('ENOSPC');
     expect(files.length('/var/b')).toBe(4000);
     expect(files.usableSpace('/var')).toBe(0);
     files.deleteFile('/var/a');
@@ -208,7 +208,7 @@ describe('a full simulated disk', () => {
 
   it('rejects a reserved mapping without leaving a file, and accepts a sparse one', () => {
     const { files, mapper } = worldWithDisk(10_000).platform('host');
-    expect(codeOf(() => mapper.create('/var/log', 16_384, { sparse: false }))).toBe('STORAGE_SPACE');
+    expect(thrownCode(() => mapper.create('/var/log', 16_384, { sparse: false }))).toBe('STORAGE_SPACE');
     expect(files.kind('/var/log')).toBe('none');
     expect(mapper.create('/var/log', 16_384, { sparse: true }).length).toBe(16_384);
     expect(files.usableSpace('/var')).toBe(10_000);
@@ -217,10 +217,10 @@ describe('a full simulated disk', () => {
   it('rejects an allocation without enough space, and reserves the space of one that succeeds', () => {
     const { files } = worldWithDisk(10_000).platform('host');
     const file = files.open('/var/segment', 'create');
-    expect(codeOf(() => file.allocate(16_384))).toBe('ENOSPC');
+    expect(thrownCode(() => file.allocate(16_384))).toBe('ENOSPC');
     expect(file.length()).toBe(0);
     file.allocate(8192);
-    expect(codeOf(() => files.write('/var/other', pattern(4096)))).toBe('ENOSPC');
+    expect(thrownCode(() => files.write('/var/other', pattern(4096)))).toBe('ENOSPC');
     file.write(0, pattern(8192), 0, 8192);
   });
 
@@ -241,8 +241,8 @@ describe('faults of a simulated disk', () => {
     const { faults } = world.host('host').disk;
     faults.failNext({ operation: 'create', pathIncludes: 'logs', count: 2 }, 'EMFILE');
     files.write('/var/other', pattern(1));
-    expect(codeOf(() => files.write('/var/logs-1', pattern(1)))).toBe('EMFILE');
-    expect(codeOf(() => files.write('/var/logs-1', pattern(1)))).toBe('EMFILE');
+    expect(thrownCode(() => files.write('/var/logs-1', pattern(1)))).toBe('EMFILE');
+    expect(thrownCode(() => files.write('/var/logs-1', pattern(1)))).toBe('EMFILE');
     files.write('/var/logs-1', pattern(1));
   });
 
@@ -252,7 +252,7 @@ describe('faults of a simulated disk', () => {
       const { files, mapper } = world.platform('host');
       const { faults } = world.host('host').disk;
       faults.failNext({ after: callIndex }, 'EIO');
-      const code = codeOf(() => {
+      const code = thrownCode(() => {
         const file = files.open('/var/file', 'create');
         file.allocate(4096);
         file.write(0, pattern(10), 0, 10);
@@ -277,7 +277,7 @@ describe('faults of a simulated disk', () => {
     files.write('/var/file', new Uint8Array(100));
     const file = files.open('/var/file', 'read-write');
     world.host('host').disk.faults.tearNextWrite(30);
-    expect(codeOf(() => file.write(0, new Uint8Array(100).fill(1), 0, 100))).toBe('EIO');
+    expect(thrownCode(() => file.write(0, new Uint8Array(100).fill(1), 0, 100))).toBe('EIO');
     const content = files.read('/var/file');
     expect([content[29], content[30], content.length]).toEqual([1, 0, 100]);
   });
@@ -289,13 +289,13 @@ describe('faults of a simulated disk', () => {
     files.write('/var/dir/file', pattern(4096));
     world.host('host').disk.faults.permit('/var/dir', 'read-only');
     expect(files.read('/var/dir/file')).toEqual(pattern(4096));
-    expect(codeOf(() => files.write('/var/dir/file', pattern(1)))).toBe('EACCES');
-    expect(codeOf(() => files.deleteFile('/var/dir/file'))).toBe('EACCES');
-    expect(codeOf(() => files.createDirectories('/var/dir/new'))).toBe('EACCES');
-    expect(codeOf(() => mapper.map('/var/dir/file', { access: 'read-write' }))).toBe('FILE_ACCESS');
+    expect(thrownCode(() => files.write('/var/dir/file', pattern(1)))).toBe('EACCES');
+    expect(thrownCode(() => files.deleteFile('/var/dir/file'))).toBe('EACCES');
+    expect(thrownCode(() => files.createDirectories('/var/dir/new'))).toBe('EACCES');
+    expect(thrownCode(() => mapper.map('/var/dir/file', { access: 'read-write' }))).toBe('FILE_ACCESS');
     mapper.map('/var/dir/file', { access: 'read-only' });
     world.host('host').disk.faults.permit('/var/dir', 'none');
-    expect(codeOf(() => files.list('/var/dir'))).toBe('EACCES');
+    expect(thrownCode(() => files.list('/var/dir'))).toBe('EACCES');
   });
 
   it('occur at random at the configured rate', () => {
@@ -303,7 +303,7 @@ describe('faults of a simulated disk', () => {
     const { files } = world.platform('host');
     files.write('/var/file', pattern(10));
     world.host('host').disk.faults.errorRate = 0.3;
-    const codes = Array.from({ length: 200 }, () => codeOf(() => files.read('/var/file')));
+    const codes = Array.from({ length: 200 }, () => thrownCode(() => files.read('/var/file')));
     const failed = codes.filter((code) => code === 'EIO').length;
     expect(failed).toBeGreaterThan(50);
     expect(failed).toBeLessThan(150);
@@ -316,6 +316,6 @@ describe('volumes of a simulated disk', () => {
     const { files } = worldWithDisk(10_000).platform('host');
     files.write('/dev/shm/file', pattern(4000));
     expect([files.usableSpace('/dev/shm'), files.usableSpace('/var')]).toEqual([6000, 10_000]);
-    expect(codeOf(() => files.rename('/dev/shm/file', '/var/file'))).toBe('EXDEV');
+    expect(thrownCode(() => files.rename('/dev/shm/file', '/var/file'))).toBe('EXDEV');
   });
 });

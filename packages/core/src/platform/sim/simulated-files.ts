@@ -139,7 +139,7 @@ export class SimulatedFiles implements Files {
   }
 
   #stat(path: string): ReturnType<SimulatedDisk['find']> {
-    this.#disk.faults.strike('stat', canonicalPath(path));
+    this.#disk.faults.injectFault('stat', canonicalPath(path));
     return this.#disk.find(canonicalPath(path));
   }
 
@@ -158,7 +158,7 @@ export class SimulatedFiles implements Files {
     this.#afterSyncTime(-this.#disk.faults.extraSyncMs(path), () => {
       this.pendingSyncCount--;
       try {
-        this.#disk.strikeSync(path, inode);
+        this.#disk.injectSyncFault(path, inode);
         complete();
         sync.state = 'done';
       } catch (error) {
@@ -239,7 +239,7 @@ class SimulatedOpenFile implements OpenFile {
 
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
     const inode = this.#use('read');
-    this.#process.host.disk.faults.strike('read', this.path);
+    this.#process.host.disk.faults.injectFault('read', this.path);
     if (!inode.isReadable(position, length)) {
       throw systemError('EIO', 'read', this.path);
     }
@@ -250,7 +250,7 @@ class SimulatedOpenFile implements OpenFile {
     const inode = this.#use('write');
     const bytes = source.subarray(sourceOffset, sourceOffset + length);
     const nowMs = this.#process.host.epochMs();
-    this.#process.host.disk.faults.strike('write', this.path, (keptLength) => {
+    this.#process.host.disk.faults.injectFault('write', this.path, (keptLength) => {
       inode.write(position, bytes.subarray(0, keptLength), nowMs);
     });
     if (!inode.isWritable(position, length)) {
@@ -263,13 +263,13 @@ class SimulatedOpenFile implements OpenFile {
 
   truncate(length: number): void {
     const inode = this.#use('write');
-    this.#process.host.disk.faults.strike('truncate', this.path);
+    this.#process.host.disk.faults.injectFault('truncate', this.path);
     inode.resize(length, this.#process.host.epochMs());
   }
 
   allocate(length: number): void {
     const inode = this.#use('write');
-    this.#process.host.disk.faults.strike('allocate', this.path);
+    this.#process.host.disk.faults.injectFault('allocate', this.path);
     if (!inode.reserve(length, this.#process.host.epochMs())) {
       throw systemError('ENOSPC', 'fallocate', this.path);
     }
@@ -282,7 +282,7 @@ class SimulatedOpenFile implements OpenFile {
   sync(): void {
     const inode = this.#use('read');
     noteBlockingSync(this.path);
-    this.#process.host.disk.strikeSync(this.path, inode);
+    this.#process.host.disk.injectSyncFault(this.path, inode);
     this.#process.onBlockingSync?.();
     inode.sync();
   }
@@ -307,7 +307,7 @@ class SimulatedOpenFile implements OpenFile {
 
   #stat(): Inode {
     const inode = this.#use('read');
-    this.#process.host.disk.faults.strike('stat', this.path);
+    this.#process.host.disk.faults.injectFault('stat', this.path);
     return inode;
   }
 

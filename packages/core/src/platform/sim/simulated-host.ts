@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A simulated machine with a disk, addresses and processes. The resources of a process are released when it ends. */
 import type { NetworkInterface } from '../platform.ts';
-import type { SimulatedDisk, UnsyncedFate } from './disk.ts';
+import type { SimulatedDisk, UnsyncedOutcome } from './disk.ts';
 
 const FIRST_PID = 1000;
 
@@ -79,7 +79,7 @@ export class SimulatedHost {
   }
 
   /** Power failure: all processes end, volatile volumes are emptied, and unsynced data may be lost. */
-  losePower(fate: UnsyncedFate = 'random'): void {
+  losePower(fate: UnsyncedOutcome = 'random'): void {
     for (const each of [...this.#processes.values()]) {
       each.end();
     }

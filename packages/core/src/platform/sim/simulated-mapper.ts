@@ -72,7 +72,7 @@ export class SimulatedMapper implements FileMapper {
     const sync = (): void => {
       this.#process.assertAlive();
       try {
-        this.#process.host.disk.faults.strike('sync', canonicalPath(path));
+        this.#process.host.disk.faults.injectFault('sync', canonicalPath(path));
       } catch (error) {
         throw asFileError(error, 'sync', path);
       }

@@ -163,10 +163,10 @@ describe('a simulated network', () => {
     world.host('b');
     const unknown = open(world, 'a');
     unknown.send(pattern(4), 0, 4, { family: 'IPv4', address: '203.0.113.1', port: 1 });
-    const refused = open(world, 'a', { connect: { family: 'IPv4', address: B, port: 9 } });
-    expect(refused.send(pattern(4), 0, 4)).toBe(0 + 4);
+    const rejected = open(world, 'a', { connect: { family: 'IPv4', address: B, port: 9 } });
+    expect(rejected.send(pattern(4), 0, 4)).toBe(0 + 4);
     world.step(MS);
-    expect([refused.send(pattern(4), 0, 4), refused.send(pattern(4), 0, 4)]).toEqual([0, 4]);
+    expect([rejected.send(pattern(4), 0, 4), rejected.send(pattern(4), 0, 4)]).toEqual([0, 4]);
     world.step(MS);
     expect(world.network.counts.unreachable).toBe(2 + 1);
   });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The platform of a simulated process. */
 
-import { runWithin } from '../node/time-limit.ts';
+import { runWithTimeout } from '../node/run-with-timeout.ts';
 import type {
   Clock,
   Cryptography,
@@ -10,11 +10,11 @@ import type {
   Datagrams,
   DiagnosticChannel,
   Diagnostics,
+  Dns,
   FileMapper,
   Files,
   Host,
   Lag,
-  Names,
   NetworkInterface,
   Platform,
   Scheduler,
@@ -25,10 +25,10 @@ import type { EventQueue, SimulatedEvent } from './event-queue.ts';
 import type { SimulatedNetwork } from './network.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import { SimulatedCryptography, type UsedNonces } from './simulated-cryptography.ts';
+import type { SimulatedDns } from './simulated-dns.ts';
 import { SimulatedFiles } from './simulated-files.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 import { SIMULATED_PAGE_SIZE, SimulatedMapper } from './simulated-mapper.ts';
-import type { SimulatedNameService } from './simulated-names.ts';
 import { type BufferBounds, SimulatedSocket } from './simulated-socket.ts';
 import { type SimulatedThreadFunction, SimulatedThreads } from './simulated-threads.ts';
 import { SimulatedWakePipes } from './simulated-wake-pipes.ts';
@@ -37,14 +37,14 @@ import { SimulatedWakePipes } from './simulated-wake-pipes.ts';
 export interface SharedDependencies {
   readonly events: EventQueue;
   readonly network: SimulatedNetwork;
-  readonly names: SimulatedNameService;
+  readonly names: SimulatedDns;
   readonly nonces: UsedNonces;
   readonly threadFunctions: ReadonlyMap<string, SimulatedThreadFunction>;
   /** Creates the Lag of an agent. Undefined in a world whose agents run in a fixed order. */
   readonly newLag: (() => Lag) | undefined;
   readonly socketBuffers: BufferBounds;
   /** Virtual duration of one turn of the event loop, and of opening a socket. */
-  readonly loopTurnNs: number;
+  readonly loopIterationNs: number;
 }
 
 /** Options of a simulated process. */
@@ -65,7 +65,7 @@ export class SimulatedPlatform implements Platform {
   readonly files: Files;
   readonly mapper: FileMapper;
   readonly datagrams: Datagrams;
-  readonly names: Names;
+  readonly dns: Dns;
   readonly threads: SimulatedThreads;
   readonly host: Host;
   readonly cryptography: Cryptography;
@@ -89,7 +89,7 @@ export class SimulatedPlatform implements Platform {
     this.cryptography = new SimulatedCryptography(random, shared.nonces);
     this.mapper = new SimulatedMapper(owner);
     this.datagrams = new SimulatedDatagrams(owner, shared);
-    this.names = { lookup: (host) => shared.names.lookup(host) };
+    this.dns = { lookup: (host) => shared.names.lookup(host) };
     this.scheduler = this.#scheduler = new SimulatedScheduler(owner, shared, options.minTimerMs);
     // The disk has a scheduler of its own, because it goes on while the event loop is blocked.
     this.files = new SimulatedFiles(owner, new SimulatedScheduler(owner, shared, options.minTimerMs));
@@ -115,10 +115,10 @@ export class SimulatedPlatform implements Platform {
       isOwnThread: (id) => id === owner.pid,
       isDebugged: () => false,
       onExit: (callback) => owner.onExit(callback),
-      runWithin,
+      runWithTimeout,
       randomInt32: () => random.nextInt32(),
       sharedMemory: (name) => offered.get(name),
-      offerSharedMemory: (name, memory) => {
+      publishSharedMemory: (name, memory) => {
         offered.set(name, memory);
       },
     };
@@ -155,7 +155,7 @@ class SimulatedScheduler implements Scheduler {
   }
 
   soon(callback: () => void): unknown {
-    return this.#add(this.#shared.loopTurnNs, callback);
+    return this.#add(this.#shared.loopIterationNs, callback);
   }
 
   after(delayMs: number, callback: () => void): unknown {
@@ -205,10 +205,10 @@ class SimulatedDatagrams implements Datagrams {
 
   open(options: DatagramOptions): DatagramSocket {
     this.#process.assertAlive();
-    const { network, events, socketBuffers, loopTurnNs } = this.#shared;
+    const { network, events, socketBuffers, loopIterationNs } = this.#shared;
     const socket = new SimulatedSocket(network, this.#process.host, options, socketBuffers);
     const release = this.#process.own(() => socket.close());
-    events.add(loopTurnNs, () => socket.open(release));
+    events.add(loopIterationNs, () => socket.open(release));
     return socket;
   }
 

@@ -7,7 +7,7 @@
 import type { SimulatedHost } from './simulated-host.ts';
 
 /** The source or the target of a datagram. */
-export interface Place {
+export interface RouterEndpoint {
   readonly address: string;
   readonly port: number;
 }
@@ -21,14 +21,14 @@ export interface RouterModel {
    */
   readonly address?: string | undefined;
   /** The inside sockets that outside hosts may reach unasked, keyed by their port at the router's address. */
-  readonly published?: ReadonlyMap<number, Place>;
+  readonly published?: ReadonlyMap<number, RouterEndpoint>;
   /** A flow is forgotten when the inside has sent nothing on it for this time; default 30 s, as on Linux. */
   readonly timeoutNs?: number;
 }
 
-interface Flow {
-  readonly inner: Place;
-  readonly outer: Place;
+interface NatMapping {
+  readonly inner: RouterEndpoint;
+  readonly outer: RouterEndpoint;
   usedNs: number;
 }
 
@@ -39,8 +39,8 @@ const PORT_COUNT = 40_000;
 /** A simulated router. To use it, add it to the `routers` of the network. */
 export class SimulatedRouter {
   readonly #model: RouterModel;
-  readonly #byInner = new Map<string, Flow>();
-  readonly #byOuter = new Map<string, Flow>();
+  readonly #byInner = new Map<string, NatMapping>();
+  readonly #byOuter = new Map<string, NatMapping>();
   #address: string | undefined;
   #flowCount = 0;
 
@@ -61,7 +61,7 @@ export class SimulatedRouter {
   }
 
   /** Handles a datagram that leaves the inside network. @returns its source as the outside sees it. */
-  leave(source: Place, target: Place, nowNs: number): Place {
+  routeOutbound(source: RouterEndpoint, target: RouterEndpoint, nowNs: number): RouterEndpoint {
     const flow =
       this.#live(this.#byInner.get(flowKey(source, target)), nowNs) ??
       this.#open(source, this.#newOuter(source), target, nowNs);
@@ -74,7 +74,7 @@ export class SimulatedRouter {
    *
    * @returns its real target; undefined if the router drops it.
    */
-  enter(source: Place, target: Place, nowNs: number): Place | undefined {
+  routeInbound(source: RouterEndpoint, target: RouterEndpoint, nowNs: number): RouterEndpoint | undefined {
     if (target.address !== this.#address && !this.isInside(target.address)) {
       return target;
     }
@@ -83,23 +83,23 @@ export class SimulatedRouter {
     return (flow ?? (published && this.#open(published, target, source, nowNs)))?.inner;
   }
 
-  #newOuter(inner: Place): Place {
+  #newOuter(inner: RouterEndpoint): RouterEndpoint {
     const address = this.#address;
     return address === undefined ? inner : { address, port: FIRST_PORT + (this.#flowCount++ % PORT_COUNT) };
   }
 
-  #open(inner: Place, outer: Place, remote: Place, nowNs: number): Flow {
+  #open(inner: RouterEndpoint, outer: RouterEndpoint, remote: RouterEndpoint, nowNs: number): NatMapping {
     const flow = { inner, outer, usedNs: nowNs };
     this.#byInner.set(flowKey(inner, remote), flow);
     this.#byOuter.set(flowKey(outer, remote), flow);
     return flow;
   }
 
-  #live(flow: Flow | undefined, nowNs: number): Flow | undefined {
+  #live(flow: NatMapping | undefined, nowNs: number): NatMapping | undefined {
     return flow !== undefined && nowNs - flow.usedNs < (this.#model.timeoutNs ?? DEFAULT_TIMEOUT_NS) ? flow : undefined;
   }
 }
 
-function flowKey(near: Place, far: Place): string {
+function flowKey(near: RouterEndpoint, far: RouterEndpoint): string {
   return `${near.address} ${near.port} ${far.address} ${far.port}`;
 }

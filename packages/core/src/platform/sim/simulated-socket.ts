@@ -2,14 +2,14 @@
 /** A datagram socket of a simulated process. Like a real one, it is bound some time after it was opened. */
 import { isLoopback } from '@aeron/base/internal';
 import type {
+  DatagramBatchHandler,
   DatagramHandler,
   DatagramOptions,
-  DatagramRunHandler,
   DatagramSocket,
   SocketAddress,
 } from '../platform.ts';
 import { sendEach } from '../send-each.ts';
-import { copyOf } from './memory.ts';
+import { pooledCopy } from './memory.ts';
 import { isMulticast, isWildcard } from './network-model.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
@@ -34,7 +34,7 @@ export interface BufferBounds {
 
 /** The part of the network that a socket uses. */
 interface SocketNetwork {
-  readonly runLimit: number;
+  readonly maxBatchSize: number;
   readonly burstLength: number;
   readonly datagramLengthMax: number;
   readonly sockets: { bind(socket: SimulatedSocket): number | undefined; unbind(socket: SimulatedSocket): void };
@@ -59,11 +59,11 @@ export class SimulatedSocket implements DatagramSocket {
   readonly #network: SocketNetwork;
   readonly #waiting: Received[] = [];
   #waitingLength = 0;
-  #isRefused = false;
+  #isRejected = false;
   #release: () => void = () => {};
 
-  get runLimit(): number {
-    return this.#network.runLimit;
+  get maxBatchSize(): number {
+    return this.#network.maxBatchSize;
   }
 
   get burstLength(): number {
@@ -107,15 +107,17 @@ export class SimulatedSocket implements DatagramSocket {
     this.state = 'open';
   }
 
-  poll(handler: DatagramHandler, context: number, limit: number, onRun?: DatagramRunHandler): number {
+  poll(handler: DatagramHandler, context: number, limit: number, onBatch?: DatagramBatchHandler): number {
     let bytesReceived = 0;
     // The queue is checked anew in each iteration. It can grow during the poll, because a simulated attacker answers at
     // once.
     for (let count = 0; count < limit && this.#waiting.length > 0 && this.state === 'open'; count++) {
-      const runLength =
-        onRun !== undefined && this.runLimit > 1 && this.options.isBulkReceiver ? this.#offerRun(onRun, context) : 0;
-      if (runLength > 0) {
-        bytesReceived += runLength;
+      const batchLength =
+        onBatch !== undefined && this.maxBatchSize > 1 && this.options.isBulkReceiver
+          ? this.#offerBatch(onBatch, context)
+          : 0;
+      if (batchLength > 0) {
+        bytesReceived += batchLength;
         continue;
       }
       const { content, sourceAddress, sourcePort } = this.#waiting.shift() as Received;
@@ -131,18 +133,18 @@ export class SimulatedSocket implements DatagramSocket {
     if (length > this.#network.datagramLengthMax) {
       throw systemError('EMSGSIZE', 'send', `length=${length}`);
     }
-    if (this.state !== 'open' || this.#isRefused) {
-      this.#isRefused = false;
+    if (this.state !== 'open' || this.#isRejected) {
+      this.#isRejected = false;
       return 0;
     }
     const to = this.peer ?? target;
     if (to === undefined) {
       throw new Error('a socket that is not connected needs a target address');
     }
-    return this.#network.send(this, copyOf(source, offset, length), to) === length ? length : 0;
+    return this.#network.send(this, pooledCopy(source, offset, length), to) === length ? length : 0;
   }
 
-  sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
+  sendBatch(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
     return sendEach(this, source, offset, lengths, count, target);
   }
 
@@ -153,7 +155,7 @@ export class SimulatedSocket implements DatagramSocket {
     }
     this.reconnectError = undefined;
     this.peer = target;
-    this.#isRefused = false;
+    this.#isRejected = false;
   }
 
   close(): void {
@@ -183,32 +185,32 @@ export class SimulatedSocket implements DatagramSocket {
   /**
    * Called when a sent datagram finds no socket at its target. Only a connected socket notices that, at its next send.
    */
-  onRefused(address: string, port: number): void {
-    this.#isRefused ||= this.peer?.address === address && this.peer.port === port;
+  onRejected(address: string, port: number): void {
+    this.#isRejected ||= this.peer?.address === address && this.peer.port === port;
   }
 
   /**
-   * Joins waiting datagrams from one source, as the kernel does, and offers them to `onRun`. This happens only if the
-   * network's `runLimit` is above 1.
+   * Joins waiting datagrams from one source, as the kernel does, and offers them to `onBatch`. This happens only if the
+   * network's `maxBatchSize` is above 1.
    *
    * @returns the bytes that the handler has taken.
    */
-  #offerRun(onRun: DatagramRunHandler, context: number): number {
+  #offerBatch(onBatch: DatagramBatchHandler, context: number): number {
     const { content: first, sourceAddress, sourcePort } = this.#waiting[0] as Received;
     let count = 0;
     let length = 0;
-    for (const { content, ...source } of this.#waiting.slice(0, this.runLimit)) {
-      const isAlike = source.sourceAddress === sourceAddress && source.sourcePort === sourcePort;
+    for (const { content, ...source } of this.#waiting.slice(0, this.maxBatchSize)) {
+      const isSameSource = source.sourceAddress === sourceAddress && source.sourcePort === sourcePort;
       const fits =
         content.length > 0 && content.length <= first.length && length + content.length <= receiveBuffer.length;
-      if (!(isAlike && fits && length === count * first.length)) {
+      if (!(isSameSource && fits && length === count * first.length)) {
         break;
       }
       receiveBuffer.set(content, length);
       length += content.length;
       count++;
     }
-    if (count < 2 || !onRun(receiveBuffer, 0, length, sourceAddress, sourcePort, context, first.length)) {
+    if (count < 2 || !onBatch(receiveBuffer, 0, length, sourceAddress, sourcePort, context, first.length)) {
       return 0;
     }
     this.#waiting.splice(0, count);

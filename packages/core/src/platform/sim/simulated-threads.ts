@@ -22,12 +22,12 @@ const LAG_RATE = 0.08;
  * request and its answer overtake the agent.
  */
 const LONG_LAG_RATE = 0.25;
-const LONGEST_LAG_PASSES = 8;
+const MAX_LAG_PASSES = 8;
 /**
  * The longest lag in virtual time. Some simulations leave much time between passes, and there a lag of several passes
  * would cause timeouts.
  */
-const LONGEST_LAG_NS = 20 * NS_PER_MS;
+const MAX_LAG_NS = 20 * NS_PER_MS;
 
 /** The argument of a thread's function. `onExit` callbacks also run if the thread is terminated. */
 export interface SimulatedThreadContext extends ThreadContext {
@@ -98,7 +98,7 @@ class SimulatedThread implements ThreadHandle {
     }
   }
 
-  holdProcess(): void {
+  setKeepAlive(): void {
     // virtual time has no process to keep alive
   }
 
@@ -157,8 +157,8 @@ export class SimulatedLag implements Lag {
     if (this.#passesLeft > 0) {
       this.#passesLeft = this.#clock.nanoTime() < this.#endNs ? this.#passesLeft - 1 : 0;
     } else if (random.chance(LAG_RATE)) {
-      this.#passesLeft = random.chance(LONG_LAG_RATE) ? random.nextBetween(2, LONGEST_LAG_PASSES) : 1;
-      this.#endNs = this.#clock.nanoTime() + LONGEST_LAG_NS;
+      this.#passesLeft = random.chance(LONG_LAG_RATE) ? random.nextBetween(2, MAX_LAG_PASSES) : 1;
+      this.#endNs = this.#clock.nanoTime() + MAX_LAG_NS;
     }
     return this.#passesLeft > 0;
   }

@@ -13,7 +13,7 @@ export class SimulatedWakePipes implements WakePipes {
   /** How often this process has written to a wake pipe. A real process would make a system call each time. */
   wakeCount = 0;
   /** Whether the wake-ups that this process sends get lost, as if the process were killed just before each. */
-  losesRings = false;
+  dropsWakeUps = false;
   readonly wait = undefined;
   readonly #process: SimulatedProcess;
   readonly #scheduler: Scheduler;
@@ -39,7 +39,7 @@ export class SimulatedWakePipes implements WakePipes {
       listen: (added) => {
         listener = added;
       },
-      holdProcess: () => undefined,
+      setKeepAlive: () => undefined,
       close: this.#process.own(() => {
         listener = undefined;
         pipe.onWake = undefined;
@@ -51,7 +51,7 @@ export class SimulatedWakePipes implements WakePipes {
     let pipe = this.#process.host.wakePipes.get(canonicalPath(path));
     const wake = (): void => {
       this.wakeCount++;
-      if (!this.losesRings) {
+      if (!this.dropsWakeUps) {
         pipe?.onWake?.();
       }
     };
@@ -61,7 +61,7 @@ export class SimulatedWakePipes implements WakePipes {
     return pipe && { wake, close };
   }
 
-  yieldCore(): void {
+  yieldCpu(): void {
     // simulated processes do not compete for cores
   }
 }

@@ -26,7 +26,7 @@ describe('SimulatedWorld', () => {
   });
 
   it('survives callbacks that keep scheduling themselves', () => {
-    const world = new SimulatedWorld(1, { loopTurnNs: 1000 });
+    const world = new SimulatedWorld(1, { loopIterationNs: 1000 });
     const { scheduler } = world.platform('a');
     let turns = 0;
     const spin = (): void => {
@@ -62,7 +62,7 @@ describe('SimulatedWorld', () => {
     expect(world.host('x', { addresses: ['192.0.2.1'] }).addresses).toEqual(['192.0.2.1']);
     expect(() => world.host('y', { addresses: ['192.0.2.1'] })).toThrow('192.0.2.1');
     expect(one.host.pid).not.toBe(two.host.pid);
-    const lookup = one.names.lookup('x');
+    const lookup = one.dns.lookup('x');
     world.step(2 * MS);
     expect(lookup.addresses).toEqual([{ family: 'IPv4', address: '192.0.2.1' }]);
   });
@@ -71,7 +71,7 @@ describe('SimulatedWorld', () => {
     const world = new SimulatedWorld(1);
     world.names.latencyNs = 10 * MS;
     world.names.set('service', ['192.0.2.1']);
-    const { names } = world.platform('a');
+    const { dns: names } = world.platform('a');
     const moved = names.lookup('service');
     world.step(5 * MS);
     expect(moved.state).toBe('pending');

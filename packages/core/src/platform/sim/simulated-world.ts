@@ -10,14 +10,14 @@
 
 import type { NetworkInterface } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
-import { SimulatedDisk, type UnsyncedFate } from './disk.ts';
+import { SimulatedDisk, type UnsyncedOutcome } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
 import type { MemoryPool } from './memory.ts';
 import { SimulatedNetwork } from './network.ts';
 import { SeededRandom } from './seeded-random.ts';
 import { UsedNonces } from './simulated-cryptography.ts';
+import { SimulatedDns } from './simulated-dns.ts';
 import { SimulatedHost } from './simulated-host.ts';
-import { SimulatedNameService } from './simulated-names.ts';
 import { type SharedDependencies, SimulatedPlatform, type SimulatedProcessOptions } from './simulated-platform.ts';
 import type { BufferBounds } from './simulated-socket.ts';
 import { SimulatedLag, type SimulatedThreadFunction } from './simulated-threads.ts';
@@ -25,7 +25,7 @@ import type { VolumeOptions } from './volume.ts';
 
 const DEFAULT_EPOCH_MS = 1_700_000_000_000;
 const DEFAULT_SOCKET_BUFFERS: BufferBounds = { defaultLength: 212_992, lengthMax: 4 * 1024 * 1024 };
-const DEFAULT_LOOP_TURN_NS = 1_000;
+const DEFAULT_LOOP_ITERATION_NS = 1_000;
 
 /** Options of the world. */
 export interface SimulatedWorldOptions {
@@ -33,7 +33,7 @@ export interface SimulatedWorldOptions {
   readonly epochMs?: number;
   readonly socketBuffers?: BufferBounds;
   /** Virtual duration of one turn of an event loop. */
-  readonly loopTurnNs?: number;
+  readonly loopIterationNs?: number;
   /** Provides the memory of mapped files. */
   readonly memory?: MemoryPool | undefined;
   /**
@@ -58,7 +58,7 @@ export class SimulatedWorld {
   /** The random generator for the test's own use. The platforms have a separate generator. */
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
-  readonly names: SimulatedNameService;
+  readonly names: SimulatedDns;
   readonly nonces = new UsedNonces();
   readonly #events = new EventQueue();
   readonly #shared: SharedDependencies;
@@ -76,7 +76,7 @@ export class SimulatedWorld {
     this.#portRandom = this.random.fork();
     this.#startEpochMs = options.epochMs ?? DEFAULT_EPOCH_MS;
     this.network = new SimulatedNetwork(this.#events, this.#portRandom.fork());
-    this.names = new SimulatedNameService(this.#events);
+    this.names = new SimulatedDns(this.#events);
     // The simulated lags of agents have their own random generator, so that turning them off with `hasFixedOrder`
     // changes no other random decision.
     const lagRandom = new SeededRandom(-seed - 1);
@@ -89,7 +89,7 @@ export class SimulatedWorld {
       threadFunctions: this.#threadFunctions,
       newLag: options.hasFixedOrder ? undefined : () => new SimulatedLag(lagRandom.fork(), clock),
       socketBuffers: options.socketBuffers ?? DEFAULT_SOCKET_BUFFERS,
-      loopTurnNs: options.loopTurnNs ?? DEFAULT_LOOP_TURN_NS,
+      loopIterationNs: options.loopIterationNs ?? DEFAULT_LOOP_ITERATION_NS,
     };
   }
 
@@ -115,7 +115,7 @@ export class SimulatedWorld {
   }
 
   /** Simulates a power failure of a host. */
-  losePower(hostName: string, fate: UnsyncedFate = 'random'): void {
+  losePower(hostName: string, fate: UnsyncedOutcome = 'random'): void {
     this.host(hostName).losePower(fate);
   }
 

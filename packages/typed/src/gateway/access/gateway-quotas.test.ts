@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
-import { GatewayQuotas, OpenRate } from './gateway-quotas.ts';
+import { GatewayQuotas, OpenRateLimiter } from './gateway-quotas.ts';
 import { networkOf } from './sockets.ts';
 
 it('a full gateway evicts the largest holder of the caller that holds most, but not for one that wants more', () => {
@@ -37,7 +37,7 @@ it('whatever 20 callers take, the sum stays within the limit, and a further call
 });
 
 it('a caller opens a burst of sessions, and then only some in each second', () => {
-  const rate = new OpenRate(1000);
+  const rate = new OpenRateLimiter(1000);
   for (const length of [1000, 200]) {
     Array.from({ length }, () => rate.count('a'));
     expect(() => rate.count('a')).toThrow('too often');

@@ -7,23 +7,23 @@
 
 import { fail } from '@aeron/base/internal';
 import type { CallError } from '@aeron/thin-client/internal';
-import { GATEWAY_LIMITS } from '../plan/limits.ts';
-import { refusal } from './refusal.ts';
+import { GATEWAY_LIMITS } from '../config/limits.ts';
+import { rejection } from './rejection.ts';
 
 /** A caller may hold three times as much as remains free. So a single caller can take three quarters of the limit. */
-const HELD_PER_FREE = 3;
+const USED_PER_FREE = 3;
 /** The gateway counts as full when less than this part is free, which new connections need to show their tokens. */
 const FREE_FRACTION = 1 / 16;
 
 /** A WebSocket or an HTTP request. */
-export interface Holder {
+export interface QuotaHolder {
   /** Frees at once all that the holder has. The quota has forgotten the holder already. */
   evict(reason: CallError): void;
 }
 
 interface Account {
   readonly caller: string;
-  readonly amounts: Map<Holder, number>;
+  readonly amounts: Map<QuotaHolder, number>;
   held: number;
 }
 
@@ -45,10 +45,10 @@ export class GatewayQuotas {
    * @param amount negative to release.
    * @throws CallError LIMIT_REACHED, in which case nothing is added.
    */
-  add(caller: string, holder: Holder, amount: number): void {
-    const account = this.#accounts.get(caller) ?? { caller, amounts: new Map<Holder, number>(), held: 0 };
+  add(caller: string, holder: QuotaHolder, amount: number): void {
+    const account = this.#accounts.get(caller) ?? { caller, amounts: new Map<QuotaHolder, number>(), held: 0 };
     if (amount > 0) {
-      this.#makeRoom(account, amount);
+      this.#evictForCapacity(account, amount);
     }
     const before = account.amounts.get(holder) ?? 0;
     const after = Math.max(0, before + amount);
@@ -63,29 +63,29 @@ export class GatewayQuotas {
   }
 
   /** Releases all that a holder has. Idempotent. */
-  release(caller: string, holder: Holder): void {
+  release(caller: string, holder: QuotaHolder): void {
     this.add(caller, holder, Number.NEGATIVE_INFINITY);
   }
 
-  #makeRoom(account: Account, amount: number): void {
+  #evictForCapacity(account: Account, amount: number): void {
     const held = account.held + amount;
-    while (this.#freeAmount - amount < Math.max(held / HELD_PER_FREE, FREE_FRACTION * this.#limit)) {
+    while (this.#freeAmount - amount < Math.max(held / USED_PER_FREE, FREE_FRACTION * this.#limit)) {
       const largest = largestOf(this.#accounts.values(), (each) => each.held);
       if (largest === undefined || largest.held <= held) {
         break;
       }
       const [holder] = largestOf(largest.amounts, ([, each]) => each) ?? fail('an account has no holder');
-      const reason = this.#refusal('the gateway is full, and takes room from the caller that holds most', largest);
+      const reason = this.#rejection('the gateway is full, and takes room from the caller that holds most', largest);
       this.release(largest.caller, holder);
       holder.evict(reason);
     }
-    if (held > HELD_PER_FREE * (this.#freeAmount - amount)) {
-      throw this.#refusal('the caller has used up its quota of this gateway', account);
+    if (held > USED_PER_FREE * (this.#freeAmount - amount)) {
+      throw this.#rejection('the caller has used up its quota of this gateway', account);
     }
   }
 
-  #refusal(text: string, { caller, held }: Account): CallError {
-    return refusal('LIMIT_REACHED', `${text}: caller=${caller} held=${held} ${this.#name}=${this.#limit}`);
+  #rejection(text: string, { caller, held }: Account): CallError {
+    return rejection('LIMIT_REACHED', `${text}: caller=${caller} held=${held} ${this.#name}=${this.#limit}`);
   }
 }
 
@@ -99,7 +99,7 @@ function largestOf<Item>(items: Iterable<Item>, sizeOf: (item: Item) => number):
 }
 
 /** Bounds how fast each caller opens sessions and renews tokens. */
-export class OpenRate {
+export class OpenRateLimiter {
   readonly #burstCount: number;
   readonly #counts = new Map<string, number>();
 
@@ -112,7 +112,7 @@ export class OpenRate {
     const count = (this.#counts.get(caller) ?? 0) + 1;
     if (count > Math.max(this.#burstCount, GATEWAY_LIMITS.opensPerSecond)) {
       const details = `caller=${caller} opensPerSecond=${GATEWAY_LIMITS.opensPerSecond}`;
-      throw refusal('LIMIT_REACHED', `the caller connects too often: ${details}. Keep a client open for many calls`);
+      throw rejection('LIMIT_REACHED', `the caller connects too often: ${details}. Keep a client open for many calls`);
     }
     this.#counts.set(caller, count);
   }
@@ -132,7 +132,7 @@ export class OpenRate {
  * Keeps one queue for each name, and runs the tasks of a queue one after the other. So a flood of tasks delays only the
  * tasks with the same name.
  */
-export class Queues {
+export class SerialQueues {
   readonly #last = new Map<string, Promise<unknown>>();
 
   run<Result>(name: string, task: () => Promise<Result>): Promise<Result> {

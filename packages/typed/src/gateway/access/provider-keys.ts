@@ -2,7 +2,7 @@
 /** The public keys of an identity provider, from a file or a URL. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AeronError, ConfigurationError, withFields } from '@aeron/base/internal';
-import { messageOf } from '@aeron/thin-client/internal';
+import { errorMessageOf } from '@aeron/thin-client/internal';
 import {
   createLocalJWKSet,
   createRemoteJWKSet,
@@ -12,9 +12,9 @@ import {
   type JWTVerifyOptions,
   jwtVerify,
 } from 'jose';
-import { isUrl } from '../plan/plan.ts';
-import { type OnError, PassingRefusal } from './refusal.ts';
-import { Watched } from './watched.ts';
+import { isUrl } from '../config/gateway-config.ts';
+import { type OnError, TransientRejection } from './rejection.ts';
+import { WatchedFiles } from './watched-files.ts';
 
 const REFRESH_MS = 60_000;
 /**
@@ -43,7 +43,7 @@ export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
   if (isUrl(jwks)) {
     return new FetchedKeys(jwks, onError);
   }
-  const file = new Watched([jwks], (text) => createLocalJWKSet(JSON.parse(text)));
+  const file = new WatchedFiles([jwks], (text) => createLocalJWKSet(JSON.parse(text)));
   if (!file.value.jwks().keys.some(({ kty, use = 'sig', d }) => kty !== 'oct' && use === 'sig' && d === undefined)) {
     throw new ConfigurationError(
       withFields`the key set has no public key for signatures, so no token can match: jwks=${jwks}`,
@@ -55,7 +55,7 @@ export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
 /**
  * Verifies a token with each key that fits its header. Several keys fit if the token has no `kid`.
  *
- * @throws PassingRefusal if none of them has signed it; the errors of the library.
+ * @throws TransientRejection if none of them has signed it; the errors of the library.
  */
 export async function verifyWithAny(
   token: string,
@@ -78,7 +78,7 @@ export async function verifyWithAny(
       }
     }
   }
-  throw new PassingRefusal('unknown-key', 'the token is invalid: no key of the identity provider has signed it');
+  throw new TransientRejection('unknown-key', 'the token is invalid: no key of the identity provider has signed it');
 }
 
 /**
@@ -112,7 +112,7 @@ class FetchedKeys implements ProviderKeys {
     if (!this.#keys.fresh && this.#fetching !== undefined) {
       return Promise.race([this.#fetching, timeout()]);
     }
-    this.#next ??= Promise.race([this.#fetchInTurn(), timeout()]);
+    this.#next ??= Promise.race([this.#fetchSerially(), timeout()]);
     return this.#next;
   }
 
@@ -125,7 +125,7 @@ class FetchedKeys implements ProviderKeys {
     return this.#checkedText !== before;
   }
 
-  async #fetchInTurn(): Promise<boolean> {
+  async #fetchSerially(): Promise<boolean> {
     await this.#fetching;
     await sleep(Math.max(0, this.#fetchedMs + COOLDOWN_MS - performance.now()), undefined, { ref: false });
     this.#next = undefined;
@@ -140,7 +140,7 @@ class FetchedKeys implements ProviderKeys {
       this.#isDown = false;
     } catch (error) {
       if (!this.#isDown) {
-        const details = withFields`jwks=${this.#url}: ${messageOf((error as Error).cause ?? error)}`;
+        const details = withFields`jwks=${this.#url}: ${errorMessageOf((error as Error).cause ?? error)}`;
         this.#onError(
           new AeronError(
             'GATEWAY_KEYS',

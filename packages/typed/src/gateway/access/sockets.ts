@@ -6,7 +6,7 @@
  */
 import type { Socket } from 'node:net';
 import { parseIpAddress } from '@aeron/codecs/internal';
-import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import { GATEWAY_LIMITS } from '../config/limits.ts';
 
 /**
  * Added to the idle time. The HTTP server announces the idle time to the client and closes the connection soon after
@@ -14,7 +14,7 @@ import { GATEWAY_LIMITS } from '../plan/limits.ts';
  */
 const IDLE_SLACK_MS = 5000;
 
-export interface Line {
+export interface SocketState {
   readonly key: string;
   readonly socket: Socket;
   readonly network: string;
@@ -28,7 +28,7 @@ export interface Line {
  * Identifies a connection by its addresses. A TLS socket has no public link to its TCP socket, but both have the same
  * addresses.
  */
-const keyOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
+const socketKeyOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
 
 /**
  * Returns the network of an address: an IPv4 address itself, or the first 64 bits of an IPv6 address. A single host can
@@ -40,9 +40,9 @@ export function networkOf(address: string): string {
 
 export class Sockets {
   readonly #maxCount: number;
-  readonly #lines = new Map<string, Line>();
+  readonly #lines = new Map<string, SocketState>();
   /** The spare connections of each network, oldest first. */
-  readonly #spare = new Map<string, Set<Line>>();
+  readonly #unused = new Map<string, Set<SocketState>>();
 
   constructor(maxCount: number) {
     this.#maxCount = maxCount;
@@ -58,73 +58,76 @@ export class Sockets {
       socket.destroy(); // the peer has reset it already
       return true;
     }
-    const key = keyOf(socket);
+    const key = socketKeyOf(socket);
     const network = networkOf(socket.remoteAddress);
-    const line: Line = { key, socket, network, requests: new Set(), useCount: 0, deadlineMs: 0 };
+    const socketState: SocketState = { key, socket, network, requests: new Set(), useCount: 0, deadlineMs: 0 };
     this.#drop(this.#lines.get(key));
-    this.#lines.set(key, line);
-    this.#addSpare(line, GATEWAY_LIMITS.arrivalMs);
+    this.#lines.set(key, socketState);
+    this.#addUnused(socketState, GATEWAY_LIMITS.arrivalMs);
     socket.on('close', () => {
-      this.#drop(line);
+      this.#drop(socketState);
       // Node does not tell a pipelined request that its socket has closed.
-      line.requests.forEach((request) => void request.onClose());
+      socketState.requests.forEach((request) => void request.onClose());
     });
     if (this.#lines.size <= this.#maxCount) {
       return true;
     }
-    const [oldest] = [...this.#spare.values()].reduce((most, lines) => (lines.size > most.size ? lines : most));
+    const [oldest] = [...this.#unused.values()].reduce((most, lines) => (lines.size > most.size ? lines : most));
     this.#drop(oldest);
     return false;
   }
 
   /** @returns undefined if the connection has ended. */
-  find(socket: Socket): Line | undefined {
-    return this.#lines.get(keyOf(socket));
+  find(socket: Socket): SocketState | undefined {
+    return this.#lines.get(socketKeyOf(socket));
   }
 
-  use(line: Line): void {
-    line.useCount++;
-    this.#removeSpare(line);
+  use(socketState: SocketState): void {
+    socketState.useCount++;
+    this.#removeUnused(socketState);
   }
 
-  release(line: Line): void {
-    if (--line.useCount === 0 && !line.socket.destroyed) {
-      this.#addSpare(line, GATEWAY_LIMITS.idleMs + IDLE_SLACK_MS);
+  release(socketState: SocketState): void {
+    if (--socketState.useCount === 0 && !socketState.socket.destroyed) {
+      this.#addUnused(socketState, GATEWAY_LIMITS.idleMs + IDLE_SLACK_MS);
     }
   }
 
   /** Ends the spare connections whose deadlines are not after this time. */
   expire(nowMs: number): void {
-    for (const lines of this.#spare.values()) {
-      for (const line of lines) {
-        if (line.deadlineMs <= nowMs) {
-          this.#drop(line);
+    for (const lines of this.#unused.values()) {
+      for (const socketState of lines) {
+        if (socketState.deadlineMs <= nowMs) {
+          this.#drop(socketState);
         }
       }
     }
   }
 
   close(): void {
-    this.#lines.forEach((line) => void this.#drop(line));
+    this.#lines.forEach((socketState) => void this.#drop(socketState));
   }
 
-  #drop(line: Line | undefined): void {
-    if (line !== undefined && this.#lines.get(line.key) === line) {
-      this.#lines.delete(line.key);
-      this.#removeSpare(line);
-      line.socket.destroy();
+  #drop(socketState: SocketState | undefined): void {
+    if (socketState !== undefined && this.#lines.get(socketState.key) === socketState) {
+      this.#lines.delete(socketState.key);
+      this.#removeUnused(socketState);
+      socketState.socket.destroy();
     }
   }
 
-  #addSpare(line: Line, durationMs: number): void {
-    line.deadlineMs = performance.now() + durationMs;
-    this.#spare.set(line.network, (this.#spare.get(line.network) ?? new Set<Line>()).add(line));
+  #addUnused(socketState: SocketState, durationMs: number): void {
+    socketState.deadlineMs = performance.now() + durationMs;
+    this.#unused.set(
+      socketState.network,
+      (this.#unused.get(socketState.network) ?? new Set<SocketState>()).add(socketState),
+    );
   }
 
-  #removeSpare(line: Line): void {
-    const lines = this.#spare.get(line.network);
-    if (lines?.delete(line) && lines.size === 0) {
-      this.#spare.delete(line.network);
+  #removeUnused(socketState: SocketState): void {
+    const lines = this.#unused.get(socketState.network);
+    if (lines?.delete(socketState) && lines.size === 0) {
+      this.#unused.delete(socketState.network);
     }
   }
 }

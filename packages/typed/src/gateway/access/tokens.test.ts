@@ -9,7 +9,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { audienceOf, encodeKey, formatPeer, KEY_TOKEN_TYPE, type PeerEntry } from '@aeron/codecs/internal';
 import { signXEdDsa } from '@aeron/driver/tools/issue-token';
 import { MAX_TOKEN_LENGTH } from '@aeron/thin-client/internal';
-import type { GatewayPlan } from '../plan/plan.ts';
+import type { GatewayConfig } from '../config/gateway-config.ts';
 import { Tokens } from './tokens.ts';
 
 const ISSUER = 'https://login.example.com';
@@ -62,31 +62,31 @@ interface Gateway {
 async function withGateway(
   files: Files,
   test: (gateway: Gateway) => Promise<void>,
-  { claim, ...plan }: { claim?: string } & Partial<GatewayPlan> = {},
+  { claim, ...config }: { claim?: string } & Partial<GatewayConfig> = {},
 ) {
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-tokens-'));
-  const pathOf = (name: keyof Files) => (name in files ? join(folder, name) : undefined);
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-tokens-'));
+  const pathOf = (name: keyof Files) => (name in files ? join(directory, name) : undefined);
   const write = (changes: Files): void => {
     for (const [name, text] of Object.entries(changes)) {
-      writeFileSync(join(folder, name), text, { mode: 0o600 });
+      writeFileSync(join(directory, name), text, { mode: 0o600 });
     }
   };
   try {
     write(files);
     const provider = files.jwks && { jwks: pathOf('jwks'), issuer: ISSUER, audience: 'shop', claim };
     const paths = { peersFile: pathOf('peers'), revokedFile: pathOf('revoked') };
-    const tokens = new Tokens({ needsTokens: true, provider, ...paths, ...plan } as GatewayPlan, () => undefined);
+    const tokens = new Tokens({ needsTokens: true, provider, ...paths, ...config } as GatewayConfig, () => undefined);
     const change = (changes: Files): void => {
       write(changes);
       tokens.check();
     };
     const verdictOn: Gateway['verdictOn'] = async (token, bearer = newBearer()) => {
-      const verdict = tokens.admit(bearer, token).then(
+      const decision = tokens.admit(bearer, token).then(
         ({ caller }) => `caller ${caller}`,
         ({ message }: Error) => message,
       );
       for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; tokens.check()) {
-        const result = await Promise.race([verdict, sleep(1)]);
+        const result = await Promise.race([decision, sleep(1)]);
         if (result !== undefined) {
           return result;
         }
@@ -95,7 +95,7 @@ async function withGateway(
     };
     await test({ tokens, change, verdictOn });
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 
@@ -117,9 +117,9 @@ describe('the token of a key', () => {
     ['a client, without the time of its issue', {}, { iat: undefined }, 'the token is invalid'],
     ['a client, without an expiry', {}, { exp: undefined }, 'a token must expire'],
     ['a client, after its expiry', {}, { exp: 1 }, 'the token has expired'],
-  ] as const)('of %s', (_, entry, claims, verdict) => {
+  ] as const)('of %s', (_, entry, claims, decision) => {
     const { line, token } = newPeer({ cluster: 'production', ...entry }, claims);
-    const test = async ({ verdictOn }: Gateway) => expect(await verdictOn(token)).toContain(verdict);
+    const test = async ({ verdictOn }: Gateway) => expect(await verdictOn(token)).toContain(decision);
     return withGateway({ peers: line }, test, { cluster: 'production' });
   });
 
@@ -137,8 +137,8 @@ describe('the token of a key', () => {
     ],
     ['an unknown key', newPeer().token, 'was never in the peers file'],
     ['an identity provider', newProvider().issue(), 'the gateway has no identity provider'],
-  ])('is not replaced by %s', (_, token, verdict) =>
-    withGateway({ peers: billing.line }, async ({ verdictOn }) => expect(await verdictOn(token)).toContain(verdict)),
+  ])('is not replaced by %s', (_, token, decision) =>
+    withGateway({ peers: billing.line }, async ({ verdictOn }) => expect(await verdictOn(token)).toContain(decision)),
   );
 
   it.each([
@@ -216,8 +216,8 @@ describe('the token of a key', () => {
     ['a token of an unnamed cluster', billing.token, /^caller $/],
     ['a token of an identity provider', newProvider().issue(), /^caller $/],
     ['a token of a named cluster', newPeer({ cluster: 'production' }).token, /for another cluster/],
-  ])('is not needed by an open gateway, which gets %s', (_, token, verdict) =>
-    withGateway({}, async ({ verdictOn }) => expect(await verdictOn(token)).toMatch(verdict), { needsTokens: false }),
+  ])('is not needed by an open gateway, which gets %s', (_, token, decision) =>
+    withGateway({}, async ({ verdictOn }) => expect(await verdictOn(token)).toMatch(decision), { needsTokens: false }),
   );
 });
 
@@ -240,8 +240,8 @@ describe('the token of an identity provider', () => {
     [{ sub: 'ann lee' }, 'sub', 'caller user:ann lee'],
     [email, 'email', 'email_verified'],
     [{ ...email, email_verified: true }, 'email', 'caller user:ann@example.com'],
-  ] as const)('with %j and the claim %s', (claims, claim, verdict) =>
-    withGateway({ jwks }, async ({ verdictOn }) => expect(await verdictOn(issue(claims))).toContain(verdict), {
+  ] as const)('with %j and the claim %s', (claims, claim, decision) =>
+    withGateway({ jwks }, async ({ verdictOn }) => expect(await verdictOn(issue(claims))).toContain(decision), {
       claim,
     }),
   );
@@ -273,9 +273,9 @@ describe('the token of an identity provider', () => {
 
   it('does not get in if its key is withdrawn during the check of its signature', () =>
     withGateway({ jwks }, async ({ change, verdictOn }) => {
-      const verdict = verdictOn(issue());
+      const decision = verdictOn(issue());
       await Promise.resolve();
       change({ jwks: newProvider().jwks });
-      expect(await verdict).toContain('no key of the identity provider has signed it');
+      expect(await decision).toContain('no key of the identity provider has signed it');
     }));
 });

@@ -6,25 +6,25 @@
 
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { BlockList, isIPv6 } from 'node:net';
-import { AeronError, isName, withFields } from '@aeron/base/internal';
+import { AeronError, isValidName, withFields } from '@aeron/base/internal';
 import {
   audienceOf,
-  clustersOf,
   decodeKey,
   describeCluster,
+  distinctClusters,
   KEY_TOKEN_TYPE,
   type PeerEntry,
   parsePeers,
   verifyingKeyOf,
 } from '@aeron/codecs/internal';
-import { FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
-import { CallError, MAX_TOKEN_LENGTH, messageOf } from '@aeron/thin-client/internal';
+import { checkFormatVersion, FORMATS, parseFormatVersion } from '@aeron/core/internal';
+import { CallError, errorMessageOf, MAX_TOKEN_LENGTH } from '@aeron/thin-client/internal';
 import { decodeJwt, decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
-import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
-import { Queues } from './gateway-quotas.ts';
+import { type GatewayConfig, TOKEN_ADVICE } from '../config/gateway-config.ts';
+import { SerialQueues } from './gateway-quotas.ts';
 import { type ProviderKeys, providerKeys, verifyWithAny } from './provider-keys.ts';
-import { asCallError, type OnError, PassingRefusal, refusal } from './refusal.ts';
-import { Watched } from './watched.ts';
+import { asCallError, type OnError, rejection, TransientRejection } from './rejection.ts';
+import { WatchedFiles } from './watched-files.ts';
 
 /**
  * The prefix for the users of an identity provider. The name of a key has no colon, so the two kinds of names can't
@@ -51,7 +51,7 @@ const MAX_WAITING_COUNT = 256;
 const AUDIENCE_CLAIMS = ['aud', 'client_id', 'azp'];
 
 /** A token whose signature is valid. */
-export interface Pass {
+export interface VerifiedToken {
   readonly token: string;
   readonly caller: string;
   /** In ms since 1970. */
@@ -73,17 +73,17 @@ export interface Bearer {
   end(reason: CallError): void;
 }
 
-const ANYBODY: Pass = { token: '', caller: '', expiresMs: Number.POSITIVE_INFINITY };
+const ANONYMOUS: VerifiedToken = { token: '', caller: '', expiresMs: Number.POSITIVE_INFINITY };
 
 const EXPIRED = 'the token has expired';
 
 function unauthenticated(problem: string, caller?: string): CallError {
   const text = caller === undefined ? problem : `${problem}: caller=${caller}`;
-  return problem === EXPIRED ? new PassingRefusal('expired', text) : refusal('UNAUTHENTICATED', text);
+  return problem === EXPIRED ? new TransientRejection('expired', text) : rejection('UNAUTHENTICATED', text);
 }
 
 /** The key of a token is not in the peers file as it was last read. */
-class UnknownPeerRefusal extends CallError {
+class UnknownPeerRejection extends CallError {
   constructor() {
     const text = 'the key of the token is revoked, or was never in the peers file of the gateway';
     super('UNAUTHENTICATED', text, { outcome: 'not-applied' });
@@ -93,17 +93,17 @@ class UnknownPeerRefusal extends CallError {
 export const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
 
 export class Tokens {
-  readonly #plan: GatewayPlan;
+  readonly #config: GatewayConfig;
   readonly #onError: OnError;
-  readonly #peers: Watched<Map<string, PeerEntry & { verifyingKey?: KeyObject }>> | undefined;
-  readonly #revoked: Watched<Set<string>> | undefined;
+  readonly #peers: WatchedFiles<Map<string, PeerEntry & { verifyingKey?: KeyObject }>> | undefined;
+  readonly #revoked: WatchedFiles<Set<string>> | undefined;
   readonly #providerKeys: ProviderKeys | undefined;
-  readonly #bearers = new Map<Bearer, Pass>();
+  readonly #bearers = new Map<Bearer, VerifiedToken>();
   /**
    * The queues of signature checks. Each network has its own, so a flood of forged tokens delays only the network that
    * sends it.
    */
-  readonly #turns = new Queues();
+  readonly #verificationQueues = new SerialQueues();
   #checkCount = 0;
   #waitingCount = 0;
   /** The tokens that wait until `check` has read the files again. */
@@ -111,11 +111,11 @@ export class Tokens {
   /** The cluster of the member's key. If the member has none, the first keys in the peers file decide. */
   #cluster: string | undefined;
   /** The tokens whose signatures have been verified. A new map replaces this one when the keys change. */
-  #cache = new Map<string, Pass>();
+  #cache = new Map<string, VerifiedToken>();
 
   /** @throws ConfigurationError. */
-  constructor(plan: GatewayPlan, onError: OnError) {
-    const { peersFile, revokedFile, provider } = plan;
+  constructor(config: GatewayConfig, onError: OnError) {
+    const { peersFile, revokedFile, provider } = config;
     const peersOf = (text: string) => {
       const { peers, problems } = parsePeers(text);
       if (problems.length > 0) {
@@ -126,13 +126,13 @@ export class Tokens {
           ),
         );
       }
-      this.#cluster ??= plan.cluster ?? onlyClusterOf(peers);
+      this.#cluster ??= config.cluster ?? onlyClusterOf(peers);
       return new Map(peers.map((entry) => [entry.key, entry]));
     };
-    this.#plan = plan;
+    this.#config = config;
     this.#onError = onError;
-    this.#peers = peersFile === undefined ? undefined : new Watched([peersFile], peersOf);
-    this.#revoked = revokedFile === undefined ? undefined : new Watched([revokedFile], parseRevocations);
+    this.#peers = peersFile === undefined ? undefined : new WatchedFiles([peersFile], peersOf);
+    this.#revoked = revokedFile === undefined ? undefined : new WatchedFiles([revokedFile], parseRevocations);
     this.#providerKeys = provider && providerKeys(provider.jwks, onError);
   }
 
@@ -142,10 +142,10 @@ export class Tokens {
    *
    * @throws CallError UNAUTHENTICATED or UNAVAILABLE.
    */
-  async admit(bearer: Bearer, token: string | undefined): Promise<Pass> {
-    if (!this.#plan.needsTokens) {
-      refuseNamedCluster(token);
-      return ANYBODY;
+  async admit(bearer: Bearer, token: string | undefined): Promise<VerifiedToken> {
+    if (!this.#config.needsTokens) {
+      rejectNamedCluster(token);
+      return ANONYMOUS;
     }
     if (this.#peers === undefined && this.#providerKeys === undefined) {
       throw unauthenticated(`the cluster authenticates its clients, but nobody can issue tokens. ${TOKEN_ADVICE}`);
@@ -154,16 +154,17 @@ export class Tokens {
       const advice = 'Get one with `aeron-key token`, or from the identity provider';
       throw unauthenticated(`the gateway needs a token of at most ${MAX_TOKEN_LENGTH} characters. ${advice}`);
     }
-    const pass = this.#cache.get(token) ?? (await this.#withCurrentKeys(bearer, token));
-    const { caller } = this.#bearers.get(bearer) ?? pass;
-    const problem = caller === pass.caller ? this.#problemOf(pass, bearer) : 'the new token names another caller';
+    const verified = this.#cache.get(token) ?? (await this.#withCurrentKeys(bearer, token));
+    const { caller } = this.#bearers.get(bearer) ?? verified;
+    const problem =
+      caller === verified.caller ? this.#problemOf(verified, bearer) : 'the new token names another caller';
     if (problem !== undefined) {
-      throw unauthenticated(problem, pass.caller);
+      throw unauthenticated(problem, verified.caller);
     }
     if (!bearer.hasEnded) {
-      this.#bearers.set(bearer, pass);
+      this.#bearers.set(bearer, verified);
     }
-    return pass;
+    return verified;
   }
 
   release(bearer: Bearer): void {
@@ -180,13 +181,13 @@ export class Tokens {
       this.#cache = new Map();
     }
     this.#awaitingFiles.splice(0).forEach((resolve) => void resolve());
-    for (const [bearer, pass] of this.#bearers) {
-      const problem = this.#problemOf(pass, bearer);
+    for (const [bearer, verified] of this.#bearers) {
+      const problem = this.#problemOf(verified, bearer);
       if (problem !== undefined) {
-        bearer.end(unauthenticated(problem, pass.caller));
-      } else if (hasNewProviderKeys && pass.key === undefined) {
-        this.#inTurn(bearer, pass.token, 'the gateway').catch((error) => {
-          if (this.#bearers.get(bearer)?.token === pass.token) {
+        bearer.end(unauthenticated(problem, verified.caller));
+      } else if (hasNewProviderKeys && verified.key === undefined) {
+        this.#enqueueVerification(bearer, verified.token, 'the gateway').catch((error) => {
+          if (this.#bearers.get(bearer)?.token === verified.token) {
             bearer.end(asCallError(error, this.#onError));
           }
         });
@@ -195,7 +196,7 @@ export class Tokens {
   }
 
   /** Checks everything that can change after the signature was verified, such as expiry and revocation. */
-  #problemOf({ token, caller, expiresMs, id = '', key }: Pass, { address }: Bearer): string | undefined {
+  #problemOf({ token, caller, expiresMs, id = '', key }: VerifiedToken, { address }: Bearer): string | undefined {
     if (Date.now() >= expiresMs) {
       return EXPIRED;
     }
@@ -224,20 +225,20 @@ export class Tokens {
    * Verifies a token. If its key is unknown, the key may be new, so the token is refused only after the keys were read
    * again. It waits for that outside the queues, where it would delay the valid tokens of its network.
    */
-  async #withCurrentKeys(bearer: Bearer, token: string): Promise<Pass> {
+  async #withCurrentKeys(bearer: Bearer, token: string): Promise<VerifiedToken> {
     let refresh: Promise<boolean> | undefined;
     try {
-      return await this.#inTurn(bearer, token);
+      return await this.#enqueueVerification(bearer, token);
     } catch (error) {
-      if (error instanceof PassingRefusal && error.reason === 'unknown-key') {
+      if (error instanceof TransientRejection && error.reason === 'unknown-key') {
         // The fetch begins even if this token may not wait, or a stranger's tokens could keep a new key unknown.
         refresh = this.#providerKeys?.refresh?.();
-      } else if (!(error instanceof UnknownPeerRefusal)) {
+      } else if (!(error instanceof UnknownPeerRejection)) {
         throw error;
       }
     }
     if (this.#waitingCount >= MAX_WAITING_COUNT) {
-      throw refusal(
+      throw rejection(
         'UNAVAILABLE',
         `too many tokens with unknown keys wait for their check: count=${this.#waitingCount}`,
       );
@@ -246,41 +247,41 @@ export class Tokens {
     const isCurrent = await (refresh ?? new Promise((resolve) => this.#awaitingFiles.push(() => resolve(true))));
     this.#waitingCount--;
     if (!isCurrent) {
-      throw refusal('UNAVAILABLE', "the gateway can't fetch the keys of the identity provider");
+      throw rejection('UNAVAILABLE', "the gateway can't fetch the keys of the identity provider");
     }
-    return this.#inTurn(bearer, token);
+    return this.#enqueueVerification(bearer, token);
   }
 
-  #inTurn(bearer: Bearer, token: string, network = bearer.network): Promise<Pass> {
-    const verify = async (): Promise<Pass> => {
+  #enqueueVerification(bearer: Bearer, token: string, network = bearer.network): Promise<VerifiedToken> {
+    const verify = async (): Promise<VerifiedToken> => {
       while (!bearer.hasEnded) {
         const cache = this.#cache;
-        const pass = cache.get(token) ?? (await this.#verify(token));
+        const verified = cache.get(token) ?? (await this.#verify(token));
         // If the cache was replaced during the check, the token's key may have been removed, so the loop checks again.
         if (cache === this.#cache) {
           if (cache.size >= MAX_CACHED_COUNT) {
             cache.clear();
           }
-          cache.set(token, pass);
-          return pass;
+          cache.set(token, verified);
+          return verified;
         }
       }
-      throw refusal('ABORTED', 'the connection has ended');
+      throw rejection('ABORTED', 'the connection has ended');
     };
-    return this.#turns.run(`${network} ${this.#checkCount++ % CHECKS_PER_NETWORK}`, verify);
+    return this.#verificationQueues.run(`${network} ${this.#checkCount++ % CHECKS_PER_NETWORK}`, verify);
   }
 
-  async #verify(token: string): Promise<Pass> {
+  async #verify(token: string): Promise<VerifiedToken> {
     try {
       const { typ, kid } = headerOf(token);
-      refuseNewer(FORMATS.keyToken, versionOfText(FORMATS.keyToken, String(typ)));
+      checkFormatVersion(FORMATS.keyToken, parseFormatVersion(FORMATS.keyToken, String(typ)));
       return await (typ === KEY_TOKEN_TYPE ? this.#verifyByKey(token, kid ?? '') : this.#verifyByProvider(token));
     } catch (error) {
       if (error instanceof CallError) {
         throw error;
       }
       const hasExpired = (error as { code?: string }).code === 'ERR_JWT_EXPIRED';
-      throw unauthenticated(hasExpired ? EXPIRED : `the token is invalid: ${messageOf(error).slice(0, 200)}`);
+      throw unauthenticated(hasExpired ? EXPIRED : `the token is invalid: ${errorMessageOf(error).slice(0, 200)}`);
     }
   }
 
@@ -288,10 +289,10 @@ export class Tokens {
    * Verifies a token that was signed with a key from the peers file. The caller's name comes from that file, not from
    * the token, so the holder of a key can't pose as another caller.
    */
-  async #verifyByKey(token: string, key: string): Promise<Pass> {
+  async #verifyByKey(token: string, key: string): Promise<VerifiedToken> {
     const entry = this.#peers?.value.get(key);
     if (entry === undefined) {
-      throw new UnknownPeerRefusal();
+      throw new UnknownPeerRejection();
     }
     entry.verifyingKey ??= createPublicKey({
       format: 'jwk',
@@ -299,14 +300,14 @@ export class Tokens {
     });
     const expected = { algorithms: ['EdDSA'], audience: audienceOf(entry.cluster), requiredClaims: ['iat'] };
     const { payload } = await jwtVerify(token, entry.verifyingKey, expected);
-    return { ...passOf(token, entry.name, payload), key };
+    return { ...toVerifiedToken(token, entry.name, payload), key };
   }
 
-  async #verifyByProvider(token: string): Promise<Pass> {
-    if (this.#plan.provider === undefined || this.#providerKeys === undefined) {
+  async #verifyByProvider(token: string): Promise<VerifiedToken> {
+    if (this.#config.provider === undefined || this.#providerKeys === undefined) {
       throw unauthenticated('the token is not from `aeron-key token`, and the gateway has no identity provider');
     }
-    const { issuer, audience, claim = 'sub' } = this.#plan.provider;
+    const { issuer, audience, claim = 'sub' } = this.#config.provider;
     const expected = { issuer, algorithms: ALGORITHMS, clockTolerance: CLOCK_TOLERANCE_S };
     const payload = await verifyWithAny(token, this.#providerKeys.find, expected);
     const audienceClaim = AUDIENCE_CLAIMS.find((each) => payload[each] !== undefined) ?? 'aud';
@@ -316,13 +317,13 @@ export class Tokens {
     }
     const name = payload[claim];
     // A name must be usable within one line of the revocation file, and of a log.
-    if (typeof name !== 'string' || !isName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
+    if (typeof name !== 'string' || !isValidName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
       throw unauthenticated(`the token has no usable name: claim=${claim}`);
     }
     if (claim === 'email' && String(payload['email_verified']) !== 'true') {
       throw unauthenticated('the token does not say that its address is verified (email_verified): claim=email');
     }
-    return passOf(token, USER_PREFIX + name, payload);
+    return toVerifiedToken(token, USER_PREFIX + name, payload);
   }
 }
 
@@ -339,7 +340,7 @@ function headerOf(token: string): ReturnType<typeof decodeProtectedHeader> {
 }
 
 function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
-  const clusters = clustersOf(peers);
+  const clusters = distinctClusters(peers);
   if (clusters.length > 1) {
     const names = clusters.map(describeCluster);
     throw new Error(`the member has no key that names its cluster, so the file may have only one: clusters=${names}`);
@@ -348,11 +349,11 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
 }
 
 /** A gateway without tokens belongs to no named cluster, so it must not confirm the calls that are meant for one. */
-function refuseNamedCluster(token: string | undefined): void {
+function rejectNamedCluster(token: string | undefined): void {
   let audience: unknown;
   try {
-    const isOurs = token && token.length <= MAX_TOKEN_LENGTH && headerOf(token).typ === KEY_TOKEN_TYPE;
-    audience = isOurs ? decodeJwt(token).aud : undefined;
+    const isOwnCluster = token && token.length <= MAX_TOKEN_LENGTH && headerOf(token).typ === KEY_TOKEN_TYPE;
+    audience = isOwnCluster ? decodeJwt(token).aud : undefined;
   } catch {
     return; // a text that is no token names no cluster
   }
@@ -366,7 +367,7 @@ function refuseNamedCluster(token: string | undefined): void {
  * its trailing comment, because a name may contain `#`.
  */
 function parseRevocations(text: string): Set<string> {
-  refuseNewer(FORMATS.revocations, versionOfText(FORMATS.revocations, text));
+  checkFormatVersion(FORMATS.revocations, parseFormatVersion(FORMATS.revocations, text));
   const lines = text.split('\n').map((line) => line.trim());
   const names = lines.flatMap((line) => [line, (line.split(/\s#/)[0] as string).trimEnd()]);
   return new Set(names.flatMap((name) => (name === '' ? [] : [name, signedPartOf(name) || name])));
@@ -382,7 +383,7 @@ function signedPartOf(token: string): string {
   return /^[^.]+\.[^.]+\.(?=[^.]+$)/.exec(token)?.[0] ?? '';
 }
 
-function passOf(token: string, caller: string, { exp, jti }: JWTPayload): Pass {
+function toVerifiedToken(token: string, caller: string, { exp, jti }: JWTPayload): VerifiedToken {
   const expiresMs = Math.floor(1000 * (exp ?? Number.NaN));
   if (!Number.isSafeInteger(expiresMs)) {
     throw unauthenticated(`a token must expire: exp=${exp}`);

@@ -5,7 +5,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { FairQueue } from '../relay/fair-queue.ts';
 
 /** The objects of a connection, and an incomplete head or frame. */
@@ -19,36 +19,36 @@ const HANDSHAKE_BYTES = 64 * 1024;
 const READ_BYTES = 64 * 1024;
 const STRING_OVERHEAD_BYTES = 32;
 /** So many new connections may bring their requests in one turn of the event loop, before the others are paused. */
-const ARRIVALS_PER_TURN = 2;
+const ARRIVALS_PER_ITERATION = 2;
 /**
  * One read can hold 10,000 chunks or frames, and no parser can be stopped in it. If a new connection has sent more than
  * a head, and that has made a turn long, then the new connections of its network wait for a multiple of that time.
  */
-const LONG_TURN_MS = 4;
-const REST_PER_WORK = 3;
-const MAX_REST_MS = 200;
+const LONG_ITERATION_MS = 4;
+const PAUSE_PER_WORK = 3;
+const MAX_PAUSE_MS = 200;
 /**
  * Node accepts one connection per turn, and the kernel's queue is not fair. So while connections arrive, a network with
- * this many holders gets only one of `ACCEPT_TURN_COUNT` turns. The other turns are short, and empty that queue.
+ * this many holders gets only one of `ACCEPT_ITERATION_COUNT` turns. The other turns are short, and empty that queue.
  */
-const CROWDED_COUNT = 32;
-const ACCEPT_TURN_COUNT = 16;
+const CONGESTED_COUNT = 32;
+const ACCEPT_ITERATION_COUNT = 16;
 
 /** A connection that has sent no request yet, or a request. */
-interface Holder {
+interface PendingConnection {
   readonly network: string;
 }
 
 interface Network {
   bytes: number;
   /** Oldest first. */
-  readonly holders: Map<Holder, { readonly socket: Socket; readonly bytes: number }>;
+  readonly holders: Map<PendingConnection, { readonly socket: Socket; readonly bytes: number }>;
 }
 
 /** The memory that the head of a request takes. Node keeps a second copy of each name, in lower case. */
 export function headBytesOf({ url = '', rawHeaders }: IncomingMessage): number {
-  const bytesOf = ({ length }: string, index: number) => STRING_OVERHEAD_BYTES + (index % 2 === 0 ? 2 : 1) * length;
-  return rawHeaders.reduce((sum, text, index) => sum + bytesOf(text, index), url.length);
+  const charBytes = ({ length }: string, index: number) => STRING_OVERHEAD_BYTES + (index % 2 === 0 ? 2 : 1) * length;
+  return rawHeaders.reduce((sum, text, index) => sum + charBytes(text, index), url.length);
 }
 
 export class Unauthenticated {
@@ -58,14 +58,14 @@ export class Unauthenticated {
   readonly #networks = new Map<string, Network>();
   #bytes = 0;
   /** The connections without a request that have not been paused yet. */
-  readonly #reading = new Map<Holder, Socket>();
+  readonly #reading = new Map<PendingConnection, Socket>();
   /** The paused connections of each network. The first network has the next turn. */
-  readonly #paused = new Map<string, Map<Holder, Socket>>();
+  readonly #paused = new Map<string, Map<PendingConnection, Socket>>();
   /** The functions that begin the TLS handshakes of crowded networks. */
   readonly #handshakes = new FairQueue<() => void>();
   #hasAccepted = false;
-  #turnCount = 0;
-  readonly #restingNetworks = new Set<string>();
+  #iterationCount = 0;
+  readonly #throttledNetworks = new Set<string>();
   /** The first connection of this turn that has sent more than a head. */
   #longArrival: { readonly network: string; readonly startMs: number } | undefined;
   #arrivalCount = 0;
@@ -78,7 +78,7 @@ export class Unauthenticated {
   }
 
   /** @param beginHandshake only with TLS. It is called when the connection has its turn. */
-  addConnection(connection: Holder, socket: Socket, beginHandshake?: () => void): void {
+  addConnection(connection: PendingConnection, socket: Socket, beginHandshake?: () => void): void {
     const { network } = connection;
     const begin = (): void => {
       this.#handshakes.delete(network, begin);
@@ -92,8 +92,8 @@ export class Unauthenticated {
       this.remove(connection);
     });
     this.#hasAccepted = true;
-    this.#planTurn();
-    if (beginHandshake !== undefined && this.#isCrowded(network)) {
+    this.#scheduleIteration();
+    if (beginHandshake !== undefined && this.#isCongested(network)) {
       this.#handshakes.add(network, begin);
       this.#add(connection, socket, ACCEPTED_BYTES);
     } else {
@@ -102,39 +102,39 @@ export class Unauthenticated {
   }
 
   /** @param socket the socket from which the HTTP parser reads. With TLS, it exists only after the handshake. */
-  awaitRequest(connection: Holder, socket: Socket): void {
+  awaitRequest(connection: PendingConnection, socket: Socket): void {
     this.#reading.set(connection, socket);
-    if (this.#restingNetworks.has(connection.network)) {
+    if (this.#throttledNetworks.has(connection.network)) {
       // The HTTP server starts to read in the next tick, even from a socket that was paused before.
       process.nextTick(() => this.#reading.has(connection) && this.#pause(connection, socket));
     }
   }
 
-  addRequest(visit: Holder & { readonly headBytes: number }, { headers, socket }: IncomingMessage): void {
+  addRequest(access: PendingConnection & { readonly headBytes: number }, { headers, socket }: IncomingMessage): void {
     const isUnbounded = 'transfer-encoding' in headers;
     const bodyBytes = isUnbounded ? READ_BYTES : Math.min(READ_BYTES, Number(headers['content-length']) || 0);
-    this.#add(visit, socket, this.#connectionBytes + visit.headBytes + bodyBytes);
+    this.#add(access, socket, this.#connectionBytes + access.headBytes + bodyBytes);
   }
 
   /**
    * Notes that a connection has sent a request, valid or not. If many new connections do that at once, they go on one
    * per turn of the event loop. Otherwise the callers would wait until all those requests are parsed.
    */
-  onArrival(connection: Holder & { readonly socket: Socket }): void {
+  onArrival(connection: PendingConnection & { readonly socket: Socket }): void {
     if (!this.remove(connection)) {
       return;
     }
     if (connection.socket.bytesRead > GATEWAY_LIMITS.headBytes) {
       this.#longArrival ??= { network: connection.network, startMs: performance.now() };
     }
-    this.#planTurn();
-    if (++this.#arrivalCount >= ARRIVALS_PER_TURN) {
+    this.#scheduleIteration();
+    if (++this.#arrivalCount >= ARRIVALS_PER_ITERATION) {
       this.#reading.forEach((socket, each) => void this.#pause(each, socket));
     }
   }
 
   /** @returns whether the holder was counted. */
-  remove(holder: Holder): boolean {
+  remove(holder: PendingConnection): boolean {
     const network = this.#networks.get(holder.network);
     const held = network?.holders.get(holder);
     this.#reading.delete(holder);
@@ -153,7 +153,7 @@ export class Unauthenticated {
   }
 
   /** Makes room by closing the oldest connections of the network that holds most. */
-  #add(holder: Holder, socket: Socket, bytes: number): void {
+  #add(holder: PendingConnection, socket: Socket, bytes: number): void {
     const network = this.#networks.get(holder.network) ?? { bytes: 0, holders: new Map() };
     this.#networks.set(holder.network, network);
     const addedBytes = bytes - (network.holders.get(holder)?.bytes ?? 0);
@@ -169,45 +169,45 @@ export class Unauthenticated {
     }
   }
 
-  #isCrowded(network: string): boolean {
-    return (this.#networks.get(network)?.holders.size ?? 0) >= CROWDED_COUNT;
+  #isCongested(network: string): boolean {
+    return (this.#networks.get(network)?.holders.size ?? 0) >= CONGESTED_COUNT;
   }
 
-  #pause(connection: Holder, socket: Socket): void {
+  #pause(connection: PendingConnection, socket: Socket): void {
     const { network } = connection;
     this.#reading.delete(connection);
     this.#paused.set(network, (this.#paused.get(network) ?? new Map()).set(connection, socket.pause()));
   }
 
-  #restAfter(network: string, workMs: number): void {
-    if (workMs >= LONG_TURN_MS && !this.#restingNetworks.has(network)) {
-      this.#restingNetworks.add(network);
-      const onRested = (): void => {
-        this.#restingNetworks.delete(network);
-        this.#planTurn();
+  #throttleAfter(network: string, workMs: number): void {
+    if (workMs >= LONG_ITERATION_MS && !this.#throttledNetworks.has(network)) {
+      this.#throttledNetworks.add(network);
+      const onThrottleEnd = (): void => {
+        this.#throttledNetworks.delete(network);
+        this.#scheduleIteration();
       };
-      setTimeout(onRested, Math.min(MAX_REST_MS, REST_PER_WORK * workMs)).unref();
+      setTimeout(onThrottleEnd, Math.min(MAX_PAUSE_MS, PAUSE_PER_WORK * workMs)).unref();
     }
   }
 
-  #planTurn(): void {
-    this.#turn ??= setImmediate(() => this.#onTurn());
+  #scheduleIteration(): void {
+    this.#turn ??= setImmediate(() => this.#onIteration());
   }
 
-  #onTurn(): void {
+  #onIteration(): void {
     if (this.#longArrival !== undefined) {
-      this.#restAfter(this.#longArrival.network, performance.now() - this.#longArrival.startMs);
+      this.#throttleAfter(this.#longArrival.network, performance.now() - this.#longArrival.startMs);
       this.#longArrival = undefined;
     }
-    const isAccepting = this.#hasAccepted && ++this.#turnCount % ACCEPT_TURN_COUNT !== 0;
+    const isAccepting = this.#hasAccepted && ++this.#iterationCount % ACCEPT_ITERATION_COUNT !== 0;
     const mayRead = (network: string) =>
-      !(this.#restingNetworks.has(network) || (isAccepting && this.#isCrowded(network)));
+      !(this.#throttledNetworks.has(network) || (isAccepting && this.#isCongested(network)));
     const next = [...this.#paused].find(([network]) => mayRead(network));
     this.#hasAccepted = false;
     this.#arrivalCount = 0;
     this.#turn = undefined;
     if (isAccepting || next !== undefined || !this.#handshakes.isEmpty) {
-      this.#planTurn();
+      this.#scheduleIteration();
     }
     if (!isAccepting) {
       const [, [begin]] = this.#handshakes.nextTurn();

@@ -9,13 +9,13 @@ import {
   type CallRow,
   type Field,
   isBuiltInQuery,
-  NEEDED_RIGHTS,
+  REQUIRED_PERMISSIONS,
   type Request,
   SET_LIMIT,
   STATUS,
   type TopicLink,
 } from '@aeron/thin-client/internal';
-import type { CallDescription, ServiceDescription } from '../plan/service-description.ts';
+import type { CallDescription, ServiceDescription } from '../config/service-description.ts';
 import { JSON_TYPE } from './exchange.ts';
 import type { InputChecker } from './input-checker.ts';
 import { parseJson, toJson } from './json.ts';
@@ -48,7 +48,7 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
   maxBytes: BATCH_LENGTH,
   settings: {},
   fromId: 0,
-  isSentBack: false,
+  isRedriven: false,
   isForced: false,
 };
 /** A shorter input of a query costs less to parse than a precheck does. */
@@ -62,7 +62,7 @@ export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)
   .filter(([name, { fields }]) => !WITHOUT_ROUTE.includes(name) && !('reader' in fields))
   .map(([name, row]) => builtInRoute(name as BuiltInName, row));
 
-function builtInRoute(name: BuiltInName, { kind, doc, fields, result, right }: CallRow): Route {
+function builtInRoute(name: BuiltInName, { kind, doc, fields, result, permission: right }: CallRow): Route {
   const parameters = Object.entries<Field>(fields)
     .filter(([field]) => !(kind === 'request' && field === 'id'))
     .map(([field, kind]): [string, Parameter] => [
@@ -73,7 +73,7 @@ function builtInRoute(name: BuiltInName, { kind, doc, fields, result, right }: C
     id: name,
     method: 'POST',
     path: `/calls/${name}`,
-    doc: `${doc} Who may call it: ${NEEDED_RIGHTS[right]}`,
+    doc: `${doc} Who may call it: ${REQUIRED_PERMISSIONS[right]}`,
     isQuery: kind === 'query' || name === 'status',
     parameters: Object.fromEntries(parameters),
     result: { description: result.doc },
@@ -81,10 +81,10 @@ function builtInRoute(name: BuiltInName, { kind, doc, fields, result, right }: C
       if (isBuiltInQuery(name)) {
         return toJson(await link.query(name, input as never, { signal }));
       }
-      const answer = await (kind === 'command'
+      const response = await (kind === 'command'
         ? link.calls.command(name, undefined, input, { signal })
-        : link.calls.ask((id) => ({ type: REQUEST_TYPES[name], id, ...input }) as Request, name, { signal }));
-      return toJson(result.unpack(answer));
+        : link.calls.sendRequest((id) => ({ type: REQUEST_TYPES[name], id, ...input }) as Request, name, { signal }));
+      return toJson(result.unpack(response));
     },
   };
 }
@@ -155,8 +155,8 @@ function inputOf({ body }: RouteCall): unknown {
  * may have been applied. Only the schema could tell whether this is the same call.
  */
 async function precheck({ link, signal, exchange }: RouteCall, name: string, key?: string): Promise<number> {
-  const question = { name, idempotencyKey: key ?? null };
-  const { isForbidden, isKeyUsed, version } = await link.query('aeron.precheck', question, { signal });
+  const request = { name, idempotencyKey: key ?? null };
+  const { isForbidden, isKeyUsed, version } = await link.query('aeron.precheck', request, { signal });
   if (isForbidden) {
     const text = `${name}: the caller has no permission: name=${name} caller=${exchange.caller}`;
     throw new CallError('FORBIDDEN', text, { outcome: isKeyUsed ? 'unknown' : 'not-applied' });

@@ -10,14 +10,14 @@ import {
   type CallTransport,
   type ClientHost,
   encodeControlFrame,
-  messageOf,
+  errorMessageOf,
   type OpenFrameSocket,
   openGatewayTransport,
   portableHost,
   TopicLink,
 } from '@aeron/thin-client/internal';
-import { type OnError, refusal } from '../access/refusal.ts';
-import type { Entrance } from '../relay/relay-dependencies.ts';
+import { type OnError, rejection } from '../access/rejection.ts';
+import type { RelayAcceptor } from '../relay/relay-dependencies.ts';
 
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
 /** The timeout for connecting. It is longer than an election takes. */
@@ -37,14 +37,14 @@ interface Entry {
 }
 
 export class Clients {
-  readonly #entrance: Entrance;
+  readonly #acceptor: RelayAcceptor;
   readonly #host: ClientHost;
   readonly #entries = new Map<string, Entry>();
   /** For each caller without a running request, the time at which it became idle. Oldest first. */
   readonly #idleMs = new Map<string, number>();
 
-  constructor(entrance: Entrance, onError: OnError) {
-    this.#entrance = entrance;
+  constructor(acceptor: RelayAcceptor, onError: OnError) {
+    this.#acceptor = acceptor;
     // A restore of the cluster is not reported here, because each of thousands of clients would report it. The requests
     // that the restore ends get their own errors.
     this.#host = portableHost((error) => isAeronError(error, 'CLUSTER_INCARNATION_CHANGED') || onError(error));
@@ -61,7 +61,7 @@ export class Clients {
       // After the cluster has refused the caller, this transport never connects again. Forget it, so that the next
       // request opens a new one.
       if (isAeronError((error as Error).cause, 'AUTHENTICATION_REJECTED') && this.#entries.get(caller) === entry) {
-        this.#forget(caller);
+        this.#remove(caller);
       }
       throw error;
     } finally {
@@ -74,16 +74,16 @@ export class Clients {
   onSecond(): void {
     for (const [caller, idleMs] of this.#idleMs) {
       if (this.#idleMs.size > MAX_IDLE_COUNT || performance.now() > idleMs + IDLE_MS) {
-        this.#forget(caller);
+        this.#remove(caller);
       }
     }
   }
 
   close(): void {
-    this.#entries.forEach((_, caller) => void this.#forget(caller));
+    this.#entries.forEach((_, caller) => void this.#remove(caller));
   }
 
-  #forget(caller: string): void {
+  #remove(caller: string): void {
     this.#entries.get(caller)?.closing.abort();
     this.#entries.delete(caller);
     this.#idleMs.delete(caller);
@@ -92,8 +92,8 @@ export class Clients {
   #open(caller: string): Entry {
     const closing = new AbortController();
     const { signal } = closing;
-    const plan = { open: pipeTo(this.#entrance, caller), host: this.#host, timeoutMs: CONNECT_MS, signal };
-    const opened = openGatewayTransport(plan).then(
+    const config = { open: pipeTo(this.#acceptor, caller), host: this.#host, timeoutMs: CONNECT_MS, signal };
+    const opened = openGatewayTransport(config).then(
       (transport) => {
         signal.addEventListener('abort', () => void transport.close());
         // The client registers with the service only at its first command, so a caller that only reads costs the
@@ -101,8 +101,8 @@ export class Clients {
         return { transport, link: new TopicLink(transport, new Calls(transport)) };
       },
       (error) => {
-        this.#forget(caller);
-        throw error instanceof CallError ? error : refusal('UNAVAILABLE', messageOf(error));
+        this.#remove(caller);
+        throw error instanceof CallError ? error : rejection('UNAVAILABLE', errorMessageOf(error));
       },
     );
     const entry = { opened, closing, useCount: 0 };
@@ -115,7 +115,7 @@ export class Clients {
  * Connects a client to the relay within this thread. Neither end may be called back while it is sending, so every
  * delivery to the client is deferred to a microtask.
  */
-function pipeTo(entrance: Entrance, caller: string): OpenFrameSocket {
+function pipeTo(acceptor: RelayAcceptor, caller: string): OpenFrameSocket {
   return (listener) => {
     const socket = {
       bufferedLength: 0,
@@ -123,7 +123,7 @@ function pipeTo(entrance: Entrance, caller: string): OpenFrameSocket {
       close: () => connection.close(),
     };
     listener.onOpen();
-    const connection = entrance.accept(caller, {
+    const connection = acceptor.accept(caller, {
       bufferedLength: 0,
       send: (frame) => queueMicrotask(() => listener.onFrame(frame)),
       pause() {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The HTTP status and the body for each error. */
 import { CallError, type CallErrorCode } from '@aeron/thin-client/internal';
-import { textOf } from '../access/refusal.ts';
+import { rejectionMessage } from '../access/rejection.ts';
 import { toJson } from './json.ts';
 
 /** The HTTP status for the errors that a service declares. */
@@ -22,18 +22,18 @@ export const STATUSES: Readonly<Record<CallErrorCode, number>> = {
   FENCED: 409,
   OUT_OF_ORDER: 409,
   INCARNATION_CHANGED: 409,
-  MESSAGES_GONE: 410,
+  MESSAGES_DELETED: 410,
   KEY_REUSED: 422,
   INVALID_VALUE: 422,
   LIMIT_REACHED: 429,
   HANDLER_FAILED: 500,
-  MESSAGES_DAMAGED: 500,
+  MESSAGES_CORRUPT: 500,
   SESSION_LOST: 502,
   UNAVAILABLE: 503,
   NOT_STARTED: 503,
-  CLIENT_FORGOTTEN: 503,
+  CLIENT_EXPIRED: 503,
   BEING_REPAIRED: 503,
-  TOO_OLD: 503,
+  TOO_STALE: 503,
   NOT_STANDBY: 503,
   ABORTED: 503,
   CLOSED: 503,
@@ -60,5 +60,5 @@ export function statusOf(error: CallError): number {
 
 export function errorBodyOf(error: CallError): string {
   const { code, outcome, data } = error;
-  return JSON.stringify({ code, outcome, message: textOf(error), data: toJson(data) });
+  return JSON.stringify({ code, outcome, message: rejectionMessage(error), data: toJson(data) });
 }

@@ -69,13 +69,13 @@ it('a value that is converted in steps is the same as one that is decoded at onc
     try {
       return JSON.parse(make());
     } catch {
-      return 'refused';
+      return 'rejected';
     }
   };
-  const property = fc.property(value, fc.option(fc.tuple(fc.nat(8), fc.nat(255)), { freq: 2 }), (given, damage) => {
+  const property = fc.property(value, fc.option(fc.tuple(fc.nat(8), fc.nat(255)), { freq: 2 }), (given, corruption) => {
     const bytes = Buffer.from(encode(given));
-    if (damage !== null) {
-      bytes[damage[0]] = damage[1];
+    if (corruption !== null) {
+      bytes[corruption[0]] = corruption[1];
     }
     const inSteps = (): string => {
       for (const steps = packedToJson(bytes); ; ) {
@@ -87,7 +87,7 @@ it('a value that is converted in steps is the same as one that is decoded at onc
     };
     const results = [parsed(inSteps), parsed(() => JSON.stringify(toJson(decode(bytes))))];
     // Damaged values can differ, because the library decodes invalid UTF-8 together with the bytes that follow it.
-    const [found, expected] = results.map((result) => (damage === null ? result : result === 'refused'));
+    const [found, expected] = results.map((result) => (corruption === null ? result : result === 'rejected'));
     expect(found).toEqual(expected);
   });
   fc.assert(property, { numRuns: 300, seed: 1 });

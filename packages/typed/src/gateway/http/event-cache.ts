@@ -3,8 +3,8 @@
  * Encodes messages as server-sent events, once for all streams. A stream finds only the events of records that the
  * cluster has given to that stream, so this cache decides nothing about rights.
  */
-import { type Run, recordEndOf } from '@aeron/thin-client/internal';
-import { runToJson } from './messages.ts';
+import { type RecordBatch, recordEndOf } from '@aeron/thin-client/internal';
+import { batchToJson } from './messages.ts';
 import { JSON_GROWTH, type Steps } from './packed-json.ts';
 
 /** The memory for all entries, and for those that are only kept for streams that may come later. */
@@ -36,14 +36,14 @@ export class EventCache {
   #unusedLength = 0;
 
   /** Call `trim` once the user has noted the entry. */
-  acquire(topic: string, run: Run, user: EventUser): Events {
-    const key = `${run.offset} ${run.timeMs} ${run.fingerprint} ${run.records.length} ${topic}`;
+  acquire(topic: string, batch: RecordBatch, user: EventUser): Events {
+    const key = `${batch.offset} ${batch.timeMs} ${batch.fingerprint} ${batch.records.length} ${topic}`;
     let entry = this.#entries.get(key);
-    if (entry === undefined || Buffer.compare(entry.records, run.records) !== 0) {
+    if (entry === undefined || Buffer.compare(entry.records, batch.records) !== 0) {
       this.#drop(entry);
-      const records = new Uint8Array(run.records);
+      const records = new Uint8Array(batch.records);
       const length = encodingLengthOf(records);
-      entry = { key, records, users: new Set(), value: encode(topic, { ...run, records }), length };
+      entry = { key, records, users: new Set(), value: encode(topic, { ...batch, records }), length };
       this.#entries.set(key, entry);
       this.#length += length;
     }
@@ -111,8 +111,8 @@ function encodingLengthOf(records: Uint8Array): number {
   return length;
 }
 
-function* encode(topic: string, run: Run): Steps<Uint8Array> {
-  const messages = yield* runToJson(topic, run);
+function* encode(topic: string, batch: RecordBatch): Steps<Uint8Array> {
+  const messages = yield* batchToJson(topic, batch);
   const text = messages.map(({ checkpoint, json }) => `id: ${checkpoint}\ndata: ${json}\n\n`).join('');
   yield;
   // The buffer is not from Node's pool, where it would keep its neighbours in memory.

@@ -8,30 +8,30 @@
  */
 import { fail } from '@aeron/base/internal';
 import {
-  ANSWER_FRAME,
   type CallErrorCode,
-  checkpointText,
   DEFAULT_TIMEOUT_MS,
   decode,
-  decodeAnswer,
   decodeControlFrame,
+  decodeResponse,
   encode,
   encodeControlFrame,
-  frameOf,
+  encodeFrame,
+  formatCheckpoint,
   type Outcome,
-  type Place,
   QUERY,
   QUERY_FRAME,
   READ_RESULT,
+  RESPONSE_FRAME,
   requestFields,
   resultOf,
+  type TopicCursor,
 } from '@aeron/thin-client/internal';
-import { refusal } from '../access/refusal.ts';
-import type { Connection, Entrance, Peer } from '../relay/relay-dependencies.ts';
+import { rejection } from '../access/rejection.ts';
+import type { Connection, Peer, RelayAcceptor } from '../relay/relay-dependencies.ts';
 import type { Task, TimeSlices } from '../relay/time-slices.ts';
 import type { EventCache, Events, EventUser } from './event-cache.ts';
 import type { Exchange } from './exchange.ts';
-import type { Wanted } from './route.ts';
+import type { ReadSelection } from './route.ts';
 
 /**
  * The most bytes of one read. This is small, because short messages grow many times longer as JSON.
@@ -49,7 +49,7 @@ const PING = encodeControlFrame({ type: 'ping' });
 
 /** What all event streams of a gateway share. */
 export interface StreamDependencies {
-  readonly entrance: Entrance;
+  readonly acceptor: RelayAcceptor;
   readonly slices: TimeSlices;
   readonly cache: EventCache;
 }
@@ -61,13 +61,13 @@ export class EventStream implements Peer, Task, EventUser {
   readonly #dependencies: StreamDependencies;
   readonly #exchange: Exchange;
   readonly #connection: Connection;
-  readonly #wanted: Wanted;
+  readonly #wanted: ReadSelection;
   readonly #heartbeat: NodeJS.Timeout;
   /** Where the next read begins. Undefined until the first answer. */
-  #place: Place | undefined;
+  #cursor: TopicCursor | undefined;
   #readId = 0;
   /** Whether the next read waits for the socket, or for a repair. */
-  #isResting = false;
+  #isPaused = false;
   #ageMs = 0;
   /** The events of the last read, and how many of them are encoded. */
   #events: Events[] = [];
@@ -77,13 +77,13 @@ export class EventStream implements Peer, Task, EventUser {
   /** The memory of the events that the cache has dropped, for which the caller pays. */
   #droppedLength = 0;
 
-  constructor(exchange: Exchange, dependencies: StreamDependencies, caller: string, wanted: Wanted) {
+  constructor(exchange: Exchange, dependencies: StreamDependencies, caller: string, wanted: ReadSelection) {
     this.caller = caller;
     this.topic = wanted.topic;
     this.#dependencies = dependencies;
     this.#exchange = exchange;
     this.#wanted = wanted;
-    this.#connection = dependencies.entrance.accept(caller, this);
+    this.#connection = dependencies.acceptor.accept(caller, this);
     this.#heartbeat = setInterval(() => this.#onHeartbeat(), HEARTBEAT_MS);
   }
 
@@ -100,7 +100,7 @@ export class EventStream implements Peer, Task, EventUser {
 
   onOutcome(requestId: number, outcome: Outcome): void {
     try {
-      this.#onAnswer(requestId, outcome);
+      this.#onResponse(requestId, outcome);
     } catch (error) {
       this.#exchange.fail(error);
     }
@@ -151,19 +151,19 @@ export class EventStream implements Peer, Task, EventUser {
   #write(): void {
     const unsent = this.#unsent;
     const parts: Uint8Array[] = [];
-    let room = WRITE_LENGTH;
-    while (room > 0 && unsent.length > 0) {
+    let capacity = WRITE_LENGTH;
+    while (capacity > 0 && unsent.length > 0) {
       const bytes = unsent.shift() as Uint8Array;
-      if (bytes.length > room) {
-        unsent.unshift(bytes.subarray(room));
+      if (bytes.length > capacity) {
+        unsent.unshift(bytes.subarray(capacity));
       }
-      parts.push(bytes.length > room ? bytes.subarray(0, room) : bytes);
-      room -= bytes.length;
+      parts.push(bytes.length > capacity ? bytes.subarray(0, capacity) : bytes);
+      capacity -= bytes.length;
     }
     // A view keeps its whole entry in memory. That is safe only inside an event, where the socket ends with the stream.
-    const view = room < 0 && parts.length === 1 ? parts[0] : undefined;
+    const view = capacity < 0 && parts.length === 1 ? parts[0] : undefined;
     if (parts.length > 0 && !this.#exchange.hasEnded) {
-      this.#exchange.stream(view ?? Buffer.concat(parts), room >= 0, this.#onSent);
+      this.#exchange.stream(view ?? Buffer.concat(parts), capacity >= 0, this.#onSent);
     }
   }
 
@@ -191,18 +191,18 @@ export class EventStream implements Peer, Task, EventUser {
     if (this.#exchange.hasEnded) {
       return;
     }
-    if (frame[0] === ANSWER_FRAME) {
-      const { id, outcome } = decodeAnswer(decode(frame.subarray(1))) ?? fail('the answer to a read is malformed');
-      this.#onAnswer(id, outcome);
+    if (frame[0] === RESPONSE_FRAME) {
+      const { id, outcome } = decodeResponse(decode(frame.subarray(1))) ?? fail('the answer to a read is malformed');
+      this.#onResponse(id, outcome);
       return;
     }
     const control = decodeControlFrame(frame);
-    if (control?.type === 'refused') {
-      throw refusal(control.code as CallErrorCode, control.message);
+    if (control?.type === 'rejected') {
+      throw rejection(control.code as CallErrorCode, control.message);
     }
     if (control?.type === 'ready') {
       this.#connection.onFrame(encodeControlFrame({ type: 'begin', round: control.round }));
-      if (!this.#isResting) {
+      if (!this.#isPaused) {
         this.#read();
       }
     }
@@ -210,11 +210,11 @@ export class EventStream implements Peer, Task, EventUser {
 
   readonly #read = (): void => {
     const { topic, from, only } = this.#wanted;
-    const place = this.#place;
+    const cursor = this.#cursor;
     // The first read never waits for messages, so a refusal can still be sent as an HTTP status. That read is kept
     // short, because the gateway does not share it with other readers.
-    const [reader, maxBytes] = place === undefined ? [null, 0] : [1, READ_LENGTH];
-    const input = { topic, from: place ?? from, maxBytes, only, reader, consumer: null, epoch: 0 };
+    const [reader, maxBytes] = cursor === undefined ? [null, 0] : [1, READ_LENGTH];
+    const input = { topic, from: cursor ?? from, maxBytes, only, reader, consumer: null, epoch: 0 };
     const fields = requestFields({
       type: QUERY,
       id: ++this.#readId,
@@ -222,42 +222,45 @@ export class EventStream implements Peer, Task, EventUser {
       traceparent: undefined,
       input,
     });
-    this.#isResting = false;
-    this.#connection.onFrame(frameOf(QUERY_FRAME, encode(fields)));
+    this.#isPaused = false;
+    this.#connection.onFrame(encodeFrame(QUERY_FRAME, encode(fields)));
   };
 
-  #onAnswer(id: number, outcome: Outcome): void {
-    if (id !== this.#readId || this.#isResting) {
+  #onResponse(id: number, outcome: Outcome): void {
+    if (id !== this.#readId || this.#isPaused) {
       return;
     }
-    this.#isResting = true;
+    this.#isPaused = true;
     if (outcome.code === 'BEING_REPAIRED') {
       setTimeout(this.#read, REPAIR_WAIT_MS);
       return;
     }
     const result = READ_RESULT.unpack(resultOf('aeron.read', outcome, 'not-applied'));
-    if (this.#place !== undefined && result.start.offset !== this.#place.offset) {
-      throw refusal('UNAVAILABLE', `the stream has lost its place, and must be resumed: offset=${this.#place.offset}`);
+    if (this.#cursor !== undefined && result.start.offset !== this.#cursor.offset) {
+      throw rejection(
+        'UNAVAILABLE',
+        `the stream has lost its place, and must be resumed: offset=${this.#cursor.offset}`,
+      );
     }
-    const head = this.#place === undefined ? `retry: ${RECONNECT_MS}\n` : '';
-    this.#place = result.next;
+    const head = this.#cursor === undefined ? `retry: ${RECONNECT_MS}\n` : '';
+    this.#cursor = result.next;
     // If there are no messages, send only an id. Otherwise a stream from "now" that breaks before its first message
     // would reconnect at a later place.
-    const text = result.runs.length === 0 ? `${head}id: ${checkpointText(result.next)}\n\n` : head;
+    const text = result.batches.length === 0 ? `${head}id: ${formatCheckpoint(result.next)}\n\n` : head;
     const { cache, slices } = this.#dependencies;
     this.#unsent = text === '' ? [] : [Buffer.from(text)];
-    this.#events = result.runs.map((run) => cache.acquire(this.#wanted.topic, run, this));
+    this.#events = result.batches.map((batch) => cache.acquire(this.#wanted.topic, batch, this));
     cache.trim();
-    const length = result.runs.reduce((sum, { records }) => sum + records.length, 0);
+    const length = result.batches.reduce((sum, { records }) => sum + records.length, 0);
     slices[length > INLINE_LENGTH ? 'queue' : 'run'](this);
   }
 
   #onHeartbeat(): void {
     this.#connection.onFrame(PING);
     this.#ageMs += HEARTBEAT_MS;
-    if (this.#place === undefined && this.#ageMs >= DEFAULT_TIMEOUT_MS) {
-      this.#exchange.fail(refusal('TIMEOUT', `the cluster has not answered: timeoutMs=${DEFAULT_TIMEOUT_MS}`));
-    } else if (this.#place !== undefined && !this.#isResting) {
+    if (this.#cursor === undefined && this.#ageMs >= DEFAULT_TIMEOUT_MS) {
+      this.#exchange.fail(rejection('TIMEOUT', `the cluster has not answered: timeoutMs=${DEFAULT_TIMEOUT_MS}`));
+    } else if (this.#cursor !== undefined && !this.#isPaused) {
       this.#exchange.response.write(':\n\n');
     }
   }

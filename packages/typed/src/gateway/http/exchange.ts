@@ -2,10 +2,10 @@
 /** One HTTP request with its answer. It bounds the time and the memory that both take. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { CallError } from '@aeron/thin-client/internal';
-import { type Gate, Visit } from '../access/gate.ts';
-import { asCallError, refusal, textOf } from '../access/refusal.ts';
-import type { Line } from '../access/sockets.ts';
-import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import { type AccessControl, ClientAccess } from '../access/access-control.ts';
+import { asCallError, rejection, rejectionMessage } from '../access/rejection.ts';
+import type { SocketState } from '../access/sockets.ts';
+import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { errorBodyOf, RequestError, statusOf } from './errors.ts';
 import { JSON_GROWTH, type Steps } from './packed-json.ts';
 
@@ -18,9 +18,9 @@ export const STREAM_TYPE = 'text/event-stream';
 const FREE_LENGTH = 4096;
 /** What a chunk of a body takes in memory besides its bytes. */
 const CHUNK_OVERHEAD_LENGTH = 256;
-const CLIENT_HAS_GONE = refusal('ABORTED', 'the client has gone');
+const CLIENT_DISCONNECTED = rejection('ABORTED', 'the client has gone');
 
-export class Exchange extends Visit {
+export class Exchange extends ClientAccess {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   /** The writer of an event stream, if the answer is one. It is closed when the answer ends. */
@@ -37,8 +37,8 @@ export class Exchange extends Visit {
   /** The timer for the deadline by which the client must take the data that has been written. */
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(gate: Gate, line: Line, request: IncomingMessage, response: ServerResponse) {
-    super(gate, line, request);
+  constructor(accessControl: AccessControl, line: SocketState, request: IncomingMessage, response: ServerResponse) {
+    super(accessControl, line, request);
     this.request = request;
     this.response = response;
     response.on('close', () => this.onClose());
@@ -75,7 +75,9 @@ export class Exchange extends Visit {
   }
 
   end(reason: CallError): void {
-    this.fail(this.#mayHaveApplied ? new CallError(reason.code, textOf(reason), { outcome: 'unknown' }) : reason);
+    this.fail(
+      this.#mayHaveApplied ? new CallError(reason.code, rejectionMessage(reason), { outcome: 'unknown' }) : reason,
+    );
     this.#ending.abort(reason);
   }
 
@@ -85,7 +87,7 @@ export class Exchange extends Visit {
     this.source?.close();
     clearTimeout(this.#timer);
     if (this.#isRunning) {
-      this.#ending.abort(CLIENT_HAS_GONE);
+      this.#ending.abort(CLIENT_DISCONNECTED);
     } else {
       super.onClose();
     }
@@ -96,14 +98,14 @@ export class Exchange extends Visit {
     const { request, signal } = this;
     const chunks: Buffer[] = [];
     let length = 0;
-    requireShort(Number(request.headers['content-length'] ?? 0));
+    requireWithinLimit(Number(request.headers['content-length'] ?? 0));
     return new Promise((done, fail) => {
       signal.throwIfAborted();
       signal.addEventListener('abort', () => fail(signal.reason));
       const onData = (chunk: Buffer): void => {
         try {
           length += chunk.length;
-          requireShort(length);
+          requireWithinLimit(length);
           this.hold(CHUNK_OVERHEAD_LENGTH + chunk.length);
           chunks.push(chunk);
         } catch (error) {
@@ -124,7 +126,7 @@ export class Exchange extends Visit {
     this.request.resume();
   }
 
-  answer(status: number, json: string): void {
+  respond(status: number, json: string): void {
     if (this.hasEnded) {
       return;
     }
@@ -132,7 +134,7 @@ export class Exchange extends Visit {
     try {
       this.hold(length > FREE_LENGTH ? length : 0);
     } catch (error) {
-      this.end(asCallError(error, this.gate.onError));
+      this.end(asCallError(error, this.accessControl.onError));
       return;
     }
     // The connection is kept alive only for a known caller. The connection of an unknown caller has a short deadline,
@@ -147,8 +149,8 @@ export class Exchange extends Visit {
    *
    * @param length the bytes of the messages.
    */
-  async answerInSteps(length: number, steps: Steps<string>): Promise<void> {
-    const { caller = '', gate } = this;
+  async respondInSteps(length: number, steps: Steps<string>): Promise<void> {
+    const { caller = '', accessControl } = this;
     const finish = () =>
       new Promise<string>((done, fail) => {
         const step = (): boolean => {
@@ -163,22 +165,22 @@ export class Exchange extends Visit {
             return false;
           }
         };
-        gate.slices.run({ caller, step });
+        accessControl.slices.run({ caller, step });
       });
     try {
       if (length <= FREE_LENGTH) {
-        return this.answer(200, await finish());
+        return this.respond(200, await finish());
       }
       // A caller's long answers are made one after the other, because each takes much memory until it is complete.
       this.hold(length);
-      await gate.conversions.run(caller, async () => {
+      await accessControl.conversions.run(caller, async () => {
         this.hold(this.hasEnded ? 0 : JSON_GROWTH * length);
         const json = await finish();
         this.hold(-(1 + JSON_GROWTH) * length);
-        this.answer(200, json);
+        this.respond(200, json);
       });
     } catch (error) {
-      this.end(asCallError(error, gate.onError));
+      this.end(asCallError(error, accessControl.onError));
     }
   }
 
@@ -207,7 +209,7 @@ export class Exchange extends Visit {
 
   /** Answers with an error, or ends the stream with it. */
   fail(thrown: unknown): void {
-    const error = asCallError(thrown, this.gate.onError);
+    const error = asCallError(thrown, this.accessControl.onError);
     if (this.hasEnded) {
       return;
     }
@@ -228,7 +230,7 @@ export class Exchange extends Visit {
     } else if (status === 429 || status === 503) {
       this.response.setHeader('retry-after', '1');
     }
-    this.answer(status, errorBodyOf(error));
+    this.respond(status, errorBodyOf(error));
   }
 
   #finish(text: string): void {
@@ -247,7 +249,7 @@ export class Exchange extends Visit {
   }
 }
 
-function requireShort(length: number): void {
+function requireWithinLimit(length: number): void {
   if (length > GATEWAY_LIMITS.bodyLength) {
     throw new RequestError(413, `the body is too long: length=${length} maxLength=${GATEWAY_LIMITS.bodyLength}`);
   }

@@ -6,10 +6,10 @@ import { unescape as unescapeQuery } from 'node:querystring';
 import { FORMATS } from '@aeron/core/internal';
 import { DROPPED_UPGRADE } from '@aeron/thin-client/internal';
 import { TrieRouter } from 'hono/router/trie-router';
-import type { Gate } from '../access/gate.ts';
-import { refusal, versionRefusal } from '../access/refusal.ts';
-import { GATEWAY_LIMITS } from '../plan/limits.ts';
-import type { Entrance } from '../relay/relay-dependencies.ts';
+import type { AccessControl } from '../access/access-control.ts';
+import { rejection, versionRejection } from '../access/rejection.ts';
+import { GATEWAY_LIMITS } from '../config/limits.ts';
+import type { RelayAcceptor } from '../relay/relay-dependencies.ts';
 import { BUILT_IN_ROUTES, encodeSegment, serviceRoutes } from './call-routes.ts';
 import { Clients } from './clients.ts';
 import { RequestError } from './errors.ts';
@@ -19,8 +19,8 @@ import { Exchange, JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { InputChecker } from './input-checker.ts';
 import { parsedBytesOf, parseJson } from './json.ts';
 import { openApiOf } from './openapi.ts';
-import { hasRoomFor, headRefusalOf } from './request.ts';
-import { type Route, valuesOf } from './route.ts';
+import { hasCapacityFor, headRejectionOf } from './request.ts';
+import { checkParameters, type Route } from './route.ts';
 import { TOPIC_ROUTES } from './topic-routes.ts';
 import { WORK_ROUTES } from './work-routes.ts';
 
@@ -32,21 +32,21 @@ const DECODED_GROWTH = 2;
 export class HttpApi {
   readonly clients: Clients;
   readonly #checker: InputChecker;
-  readonly #gate: Gate;
-  readonly #entrance: Entrance;
+  readonly #accessControl: AccessControl;
+  readonly #acceptor: RelayAcceptor;
   readonly #router = new TrieRouter<Route>();
   readonly #openApi: string;
   readonly #streams: StreamDependencies;
 
-  constructor(gate: Gate, entrance: Entrance) {
-    this.#checker = new InputChecker(gate.plan.checkChannel);
-    const ofService = serviceRoutes(gate.plan.service, this.#checker);
+  constructor(accessControl: AccessControl, acceptor: RelayAcceptor) {
+    this.#checker = new InputChecker(accessControl.config.checkChannel);
+    const ofService = serviceRoutes(accessControl.config.service, this.#checker);
     const routes = [...ofService, ...TOPIC_ROUTES, ...WORK_ROUTES, ...BUILT_IN_ROUTES];
-    this.clients = new Clients(entrance, gate.onError);
-    this.#gate = gate;
-    this.#entrance = entrance;
-    this.#streams = { entrance, slices: gate.slices, cache: new EventCache() };
-    this.#openApi = JSON.stringify(openApiOf(routes, gate.plan));
+    this.clients = new Clients(acceptor, accessControl.onError);
+    this.#accessControl = accessControl;
+    this.#acceptor = acceptor;
+    this.#streams = { acceptor, slices: accessControl.slices, cache: new EventCache() };
+    this.#openApi = JSON.stringify(openApiOf(routes, accessControl.config));
     for (const each of routes) {
       this.#router.add('ALL', each.path.replace(/\{(\w+)\}/g, ':$1'), each);
     }
@@ -58,12 +58,12 @@ export class HttpApi {
   }
 
   onRequest(request: IncomingMessage, response: ServerResponse): void {
-    const line = this.#gate.sockets.find(request.socket);
-    if (line === undefined || !hasRoomFor(line, request)) {
+    const line = this.#accessControl.sockets.find(request.socket);
+    if (line === undefined || !hasCapacityFor(line, request)) {
       request.socket.destroy();
       return;
     }
-    const exchange = new Exchange(this.#gate, line, request, response);
+    const exchange = new Exchange(this.#accessControl, line, request, response);
     void exchange.run(() => this.#serve(exchange));
   }
 
@@ -73,24 +73,24 @@ export class HttpApi {
     response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
     if (path === '/ready') {
       // Anybody may call this route. So the answer omits why the gateway is not ready, because that text names members.
-      const isReady = this.#entrance.obstacle === undefined;
-      return exchange.answer(isReady ? 200 : 503, JSON.stringify({ isReady }));
+      const isReady = this.#acceptor.unavailableReason === undefined;
+      return exchange.respond(isReady ? 200 : 503, JSON.stringify({ isReady }));
     }
-    const refused = headRefusalOf(request) ?? this.#gate.refusalOf(request);
-    if (refused !== undefined) {
-      throw refused;
+    const rejected = headRejectionOf(request) ?? this.#accessControl.rejectionOf(request);
+    if (rejected !== undefined) {
+      throw rejected;
     }
     if ('sec-websocket-key' in request.headers) {
       throw new RequestError(426, DROPPED_UPGRADE);
     }
     if (allowOrigin(exchange) === 'preflight') {
-      return exchange.answer(200, '{}');
+      return exchange.respond(200, '{}');
     }
     checkVersion(String(request.headers['aeron-version'] ?? 1));
     // Parsed text can take many times its length. So nothing is parsed before a wait, unless it is charged.
     const { caller } = await exchange.admit(tokenOf(request, search));
     if (path === '/openapi.json' && request.method === 'GET') {
-      return exchange.answer(200, this.#openApi);
+      return exchange.respond(200, this.#openApi);
     }
     exchange.hold(DECODED_GROWTH * (path.length + search.length));
     const [found, headValues] = this.#route(exchange, path, search);
@@ -102,14 +102,18 @@ export class HttpApi {
     );
     const input = {
       ...headValues,
-      ...valuesOf(found.parameters, 'body', found.content === undefined && body.length > 0 ? parseJson(body) : {}),
+      ...checkParameters(
+        found.parameters,
+        'body',
+        found.content === undefined && body.length > 0 ? parseJson(body) : {},
+      ),
     };
     if (exchange.hasEnded) {
       return;
     }
     const wanted = request.headers.accept?.includes(STREAM_TYPE) ? found.streamOf?.(input) : undefined;
     if (wanted !== undefined) {
-      this.#gate.opens.count(caller);
+      this.#accessControl.opens.count(caller);
       exchange.source = new EventStream(exchange, this.#streams, caller, wanted);
       return;
     }
@@ -119,7 +123,7 @@ export class HttpApi {
         exchange.beginChange();
       }
       const result = await found.run({ ...client, exchange, signal, body, mediaType }, input);
-      exchange.answer(200, JSON.stringify(result ?? null));
+      exchange.respond(200, JSON.stringify(result ?? null));
     });
   }
 
@@ -127,9 +131,9 @@ export class HttpApi {
   #route(exchange: Exchange, path: string, search: string): [Route, object] {
     const [found, names] = this.#find(exchange, path);
     const values = {
-      ...valuesOf(found.parameters, 'path', names),
-      ...valuesOf(found.parameters, 'query', queryValuesOf(found, search)),
-      ...valuesOf(found.parameters, 'header', headerValuesOf(found, exchange.request)),
+      ...checkParameters(found.parameters, 'path', names),
+      ...checkParameters(found.parameters, 'query', queryValuesOf(found, search)),
+      ...checkParameters(found.parameters, 'header', headerValuesOf(found, exchange.request)),
     };
     return [found, values];
   }
@@ -140,14 +144,17 @@ export class HttpApi {
    * @returns the route, and the values of its path parameters.
    */
   #find({ request: { method }, response }: Exchange, path: string): [Route, object] {
-    const parts = partsOf(path, '/', 'path').map((part) => encodeSegment(decoded(part)));
+    const parts = splitUrlPart(path, '/', 'path').map((part) => encodeSegment(decoded(part)));
     const [matches] = this.#router.match('ALL', parts.join('/'));
     const [found, names = {}] = matches.find(([each]) => each.method === method) ?? [];
     if (found !== undefined) {
       return [found, Object.fromEntries(Object.entries(names).map(([name, part]) => [name, decoded(String(part))]))];
     }
     if (matches.length === 0) {
-      throw refusal('UNKNOWN_CALL', `there is no such route: path=${path.slice(0, 200)}. /openapi.json lists them all`);
+      throw rejection(
+        'UNKNOWN_CALL',
+        `there is no such route: path=${path.slice(0, 200)}. /openapi.json lists them all`,
+      );
     }
     const allowed = matches.map(([each]) => each.method).join(', ');
     response.setHeader('allow', allowed);
@@ -181,12 +188,12 @@ function allowOrigin({ request: { method, headers }, response }: Exchange): 'pre
  */
 function tokenOf({ method, headers }: IncomingMessage, search: string): string | undefined {
   const mayBeInUrl = method === 'GET' && headers.accept?.includes(STREAM_TYPE);
-  const inUrl = () => parametersOf(search).find(([name]) => name === TOKEN_PARAMETER)?.[1];
+  const inUrl = () => parseQuery(search).find(([name]) => name === TOKEN_PARAMETER)?.[1];
   return /^bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? (mayBeInUrl ? inUrl() : undefined);
 }
 
 /** Splits a part of the URL. The number of parts is limited, because each costs far more than its characters. */
-function partsOf(text: string, separator: string, what: 'path' | 'query'): string[] {
+function splitUrlPart(text: string, separator: string, what: 'path' | 'query'): string[] {
   const { urlPartCount } = GATEWAY_LIMITS;
   const parts = text.split(separator, urlPartCount + 1);
   if (parts.length > urlPartCount) {
@@ -199,13 +206,13 @@ function partsOf(text: string, separator: string, what: 'path' | 'query'): strin
  * Decodes a query as `URLSearchParams` does. That class builds a text with many plus signs from as many strings, which
  * take 16 times its length.
  */
-function parametersOf(search: string): [name: string, value: string][] {
-  const textOf = (encoded: string): string => unescapeQuery(encoded.split('+').join(' '));
-  return partsOf(search, '&', 'query')
+function parseQuery(search: string): [name: string, value: string][] {
+  const rejectionMessage = (encoded: string): string => unescapeQuery(encoded.split('+').join(' '));
+  return splitUrlPart(search, '&', 'query')
     .filter((part) => part !== '')
     .map((part) => {
       const [name = '', value = ''] = part.split(/=(.*)/s);
-      return [textOf(name), textOf(value)];
+      return [rejectionMessage(name), rejectionMessage(value)];
     });
 }
 
@@ -213,7 +220,7 @@ function decoded(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
-    throw refusal('INVALID_INPUT', `the path has a malformed escape: part=${part.slice(0, 200)}`);
+    throw rejection('INVALID_INPUT', `the path has a malformed escape: part=${part.slice(0, 200)}`);
   }
 }
 
@@ -237,9 +244,9 @@ function mediaTypeOf({ content }: Route, { headers }: IncomingMessage, body: Buf
 
 function queryValuesOf({ parameters }: Route, search: string): object {
   const values = new Map<string, unknown>();
-  for (const [name, text] of parametersOf(search).filter(([each]) => each !== TOKEN_PARAMETER)) {
+  for (const [name, text] of parseQuery(search).filter(([each]) => each !== TOKEN_PARAMETER)) {
     if (values.has(name)) {
-      throw refusal('INVALID_INPUT', `the query has a parameter twice: name=${name}`);
+      throw rejection('INVALID_INPUT', `the query has a parameter twice: name=${name}`);
     }
     const isNumber = Object.hasOwn(parameters, name) && /^\d+$/.test(text) && !parameters[name]?.kind.accepts(text);
     values.set(name, isNumber ? Number(text) : text);
@@ -255,23 +262,26 @@ function queryValuesOf({ parameters }: Route, search: string): object {
 function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMessage): object {
   const names = Object.keys(parameters).filter((name) => parameters[name]?.in === 'header');
   const given = [...names, ...(isQuery ? [] : ['idempotency-key'])].filter((name) => name in headers);
-  return Object.fromEntries(given.map((name) => [name, utf8Of(String(headers[name]))]));
+  return Object.fromEntries(given.map((name) => [name, decodeUtf8Header(String(headers[name]))]));
 }
 
 /**
  * Decodes a header as UTF-8 if it is valid UTF-8. Node reads headers as Latin-1, but an idempotency key must be the
  * same string as when our own client sends it.
  */
-function utf8Of(header: string): string {
+function decodeUtf8Header(header: string): string {
   const bytes = Buffer.from(header, 'latin1');
   return isUtf8(bytes) ? bytes.toString() : header;
 }
 
 function checkVersion(text: string): void {
-  const refused = /^[1-9]\d{0,3}$/.test(text)
-    ? versionRefusal(FORMATS.http, Number(text))
-    : refusal('INVALID_INPUT', `the version must be a whole number from 1 to 9999: aeron-version=${text.slice(0, 20)}`);
-  if (refused !== undefined) {
-    throw refused;
+  const rejected = /^[1-9]\d{0,3}$/.test(text)
+    ? versionRejection(FORMATS.http, Number(text))
+    : rejection(
+        'INVALID_INPUT',
+        `the version must be a whole number from 1 to 9999: aeron-version=${text.slice(0, 20)}`,
+      );
+  if (rejected !== undefined) {
+    throw rejected;
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { BroadcastChannel } from 'node:worker_threads';
-import type { InputQuestion } from '../plan/input-checks.ts';
+import type { InputCheckRequest } from '../config/input-checks.ts';
 import type { Exchange } from './exchange.ts';
 import { InputChecker } from './input-checker.ts';
 
@@ -11,7 +11,7 @@ it('after a slow check, only its caller waits for long', async () => {
   const service = new BroadcastChannel(name);
   const asked: unknown[] = [];
   service.onmessage = (event) => {
-    const [id, { input }] = (event as { data: [string, InputQuestion] }).data;
+    const [id, { input }] = (event as { data: [string, InputCheckRequest] }).data;
     asked.push(input);
     service.postMessage([id, { stored: input, durationMs: input === 'eve' ? HOUR_MS : 0 }]);
   };

@@ -3,29 +3,29 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { BroadcastChannel } from 'node:worker_threads';
-import { DEFAULT_TIMEOUT_MS, LONGEST_MESSAGE } from '@aeron/thin-client/internal';
-import { Queues } from '../access/gateway-quotas.ts';
-import { refusal } from '../access/refusal.ts';
-import type { InputAnswer, InputQuestion } from '../plan/input-checks.ts';
+import { DEFAULT_TIMEOUT_MS, MAX_ERROR_MESSAGE_LENGTH } from '@aeron/thin-client/internal';
+import { SerialQueues } from '../access/gateway-quotas.ts';
+import { rejection } from '../access/rejection.ts';
+import type { InputCheckRequest, InputCheckResponse } from '../config/input-checks.ts';
 import type { Exchange } from './exchange.ts';
 
 /**
  * After a check, the checker rests three times as long as the check took. So input checks use at most a quarter of the
  * time of the service's thread. The limit is needed because they run outside the cluster's admission.
  */
-const REST_PER_WORK = 3;
-const MIN_REST_MS = 4;
+const PAUSE_PER_WORK = 3;
+const MIN_PAUSE_MS = 4;
 /** After a slow check, all callers wait at most this long. Only the caller that has caused it waits for the rest. */
-const MAX_COMMON_REST_MS = 250;
+const MAX_SHARED_PAUSE_MS = 250;
 
 export class InputChecker {
   readonly #channelName: string;
   #channel: BroadcastChannel | undefined;
-  readonly #ofCallers = new Queues();
-  readonly #ofAll = new Queues();
+  readonly #ofCallers = new SerialQueues();
+  readonly #ofAll = new SerialQueues();
   /** The callers that rest after a slow check. */
-  readonly #rests = new Map<string, Promise<unknown>>();
-  #restUntilMs = 0;
+  readonly #throttled = new Map<string, Promise<unknown>>();
+  #throttledUntilMs = 0;
 
   constructor(channelName: string) {
     this.#channelName = channelName;
@@ -38,54 +38,54 @@ export class InputChecker {
   /**
    * Checks the input of one command.
    *
-   * @param questionOf builds the question. It is called only when this check has its turn, because parsed JSON can take
-   * many times the memory of its text.
+   * @param createRequest builds the question. It is called only when this check has its turn, because parsed JSON can
+   * take many times the memory of its text.
    * @returns the input in the form in which it goes into the log.
    * @throws CallError.
    */
-  check(exchange: Exchange, questionOf: () => InputQuestion): Promise<unknown> {
+  check(exchange: Exchange, createRequest: () => InputCheckRequest): Promise<unknown> {
     const { caller = '', signal } = exchange;
     const onTimeout = (): void =>
       exchange.end(
-        refusal('TIMEOUT', `the service of this member has not checked the input: timeoutMs=${DEFAULT_TIMEOUT_MS}`),
+        rejection('TIMEOUT', `the service of this member has not checked the input: timeoutMs=${DEFAULT_TIMEOUT_MS}`),
       );
     const timer = setTimeout(onTimeout, DEFAULT_TIMEOUT_MS).unref();
-    const askInTurn = async (): Promise<unknown> => {
-      await this.#rests.get(caller);
-      return this.#ofAll.run('', () => this.#ask(caller, questionOf, signal));
+    const enqueueCheck = async (): Promise<unknown> => {
+      await this.#throttled.get(caller);
+      return this.#ofAll.run('', () => this.#ask(caller, createRequest, signal));
     };
-    return this.#ofCallers.run(caller, askInTurn).finally(() => clearTimeout(timer));
+    return this.#ofCallers.run(caller, enqueueCheck).finally(() => clearTimeout(timer));
   }
 
-  async #ask(caller: string, questionOf: () => InputQuestion, signal: AbortSignal): Promise<unknown> {
-    const restMs = this.#restUntilMs - performance.now();
-    if (restMs >= MIN_REST_MS) {
-      await pause(restMs);
+  async #ask(caller: string, createRequest: () => InputCheckRequest, signal: AbortSignal): Promise<unknown> {
+    const pauseMs = this.#throttledUntilMs - performance.now();
+    if (pauseMs >= MIN_PAUSE_MS) {
+      await pause(pauseMs);
     }
     signal.throwIfAborted();
-    const question = questionOf();
-    const startMs = Math.max(this.#restUntilMs, performance.now());
-    const { stored, failure, durationMs } = await new Promise<InputAnswer>((resolve) => {
+    const request = createRequest();
+    const startMs = Math.max(this.#throttledUntilMs, performance.now());
+    const { stored, failure, durationMs } = await new Promise<InputCheckResponse>((resolve) => {
       // The id is random, because an answer for an earlier gateway thread that has failed may still arrive on this
       // channel.
       const id = randomUUID();
       this.#channel ??= new BroadcastChannel(this.#channelName);
       this.#channel.onmessage = (event) => {
-        const [answeredId, answer] = (event as { data: [string, InputAnswer] }).data;
-        if (answeredId === id) {
-          resolve(answer);
+        const [completedId, response] = (event as { data: [string, InputCheckResponse] }).data;
+        if (completedId === id) {
+          resolve(response);
         }
       };
-      this.#channel.postMessage([id, question]);
+      this.#channel.postMessage([id, request]);
     });
-    const fullRestMs = REST_PER_WORK * durationMs;
-    this.#restUntilMs = Math.min(startMs + durationMs + fullRestMs, performance.now() + MAX_COMMON_REST_MS);
-    if (fullRestMs > MAX_COMMON_REST_MS) {
-      const rested = pause(fullRestMs, undefined, { ref: false }).then(() => this.#rests.delete(caller));
-      this.#rests.set(caller, rested);
+    const fullPauseMs = PAUSE_PER_WORK * durationMs;
+    this.#throttledUntilMs = Math.min(startMs + durationMs + fullPauseMs, performance.now() + MAX_SHARED_PAUSE_MS);
+    if (fullPauseMs > MAX_SHARED_PAUSE_MS) {
+      const resumed = pause(fullPauseMs, undefined, { ref: false }).then(() => this.#throttled.delete(caller));
+      this.#throttled.set(caller, resumed);
     }
     if (failure !== undefined) {
-      throw refusal(failure.code, `${question.name}: ${failure.text.slice(0, LONGEST_MESSAGE)}`);
+      throw rejection(failure.code, `${request.name}: ${failure.text.slice(0, MAX_ERROR_MESSAGE_LENGTH)}`);
     }
     return stored;
   }

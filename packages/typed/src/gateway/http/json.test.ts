@@ -5,7 +5,7 @@ const parse = (text: string) => parseJson(Buffer.from(text));
 
 it('each kind of plain data comes back as it was', () => {
   const tagged = [Buffer.of(0, 255), -(2n ** 70n), new Date(5), new Date(-1e15), Number.NaN, -1 / 0];
-  const value = { tagged, alike: [{ $date: 1n }, { $$bytes: 'a' }, { $bigint: '1', other: null }] };
+  const value = { tagged, matching: [{ $date: 1n }, { $$bytes: 'a' }, { $bigint: '1', other: null }] };
   expect(parse(JSON.stringify(toJson(value)))).toEqual(value);
 });
 

@@ -5,8 +5,8 @@
  * back unchanged. See docs/internals/typed-services.md#the-gateway.
  */
 import { isDate } from 'node:util/types';
-import { MAX_DECODED_DEPTH, messageOf, SLOTS_PER_VALUE, slotCountOf } from '@aeron/thin-client/internal';
-import { refusal } from '../access/refusal.ts';
+import { errorMessageOf, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from '@aeron/thin-client/internal';
+import { rejection } from '../access/rejection.ts';
 
 /** The most values of a JSON text. No value with more fits into a message. */
 const MAX_VALUE_COUNT = 65_536;
@@ -81,7 +81,7 @@ export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): 
       slotCount += slotCountOf(names.pop() ?? []);
     } else if (byte === QUOTE) {
       textStart = at + 1;
-      at = textEndOf(bytes, textStart);
+      at = stringEndOf(bytes, textStart);
     } else if (byte === COLON) {
       addName(names.at(-1), digitsAt(bytes, textStart), count);
     }
@@ -99,19 +99,19 @@ function addName(names: string[] | undefined, digits: string, valueCount: number
 
 function requireFewValues(count: number, slotCount: number, depth: number, maxInputValues: number): void {
   if (count > 2 * maxInputValues) {
-    throw refusal('INVALID_INPUT', `the body has too many values: maxInputValues=${maxInputValues}`);
+    throw rejection('INVALID_INPUT', `the body has too many values: maxInputValues=${maxInputValues}`);
   }
   if (count + slotCount / SLOTS_PER_VALUE > MAX_VALUE_COUNT) {
     const note = slotCount > 0 ? '. A property whose name is an integer can count as a hundred values' : '';
-    throw refusal('INVALID_INPUT', `the body has too many values: maxValues=${MAX_VALUE_COUNT}${note}`);
+    throw rejection('INVALID_INPUT', `the body has too many values: maxValues=${MAX_VALUE_COUNT}${note}`);
   }
   if (depth > MAX_DECODED_DEPTH) {
-    throw refusal('INVALID_INPUT', `the body is nested too deeply: maxDepth=${MAX_DECODED_DEPTH}`);
+    throw rejection('INVALID_INPUT', `the body is nested too deeply: maxDepth=${MAX_DECODED_DEPTH}`);
   }
 }
 
 /** @returns the position of the quote that ends a string. */
-function textEndOf(bytes: Buffer, start: number): number {
+function stringEndOf(bytes: Buffer, start: number): number {
   let at = start;
   while (at < bytes.length && bytes[at] !== QUOTE) {
     at += bytes[at] === BACKSLASH ? 2 : 1;
@@ -138,7 +138,7 @@ export function parseJson(bytes: Uint8Array, what = 'the body'): unknown {
   try {
     return fromJson(JSON.parse(decoder.decode(bytes)), 0);
   } catch (error) {
-    throw refusal('INVALID_INPUT', `${what} is not valid JSON: ${messageOf(error)}`);
+    throw rejection('INVALID_INPUT', `${what} is not valid JSON: ${errorMessageOf(error)}`);
   }
 }
 

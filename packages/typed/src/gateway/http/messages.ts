@@ -4,15 +4,15 @@ import { isUtf8 } from 'node:buffer';
 import {
   bufferOf,
   COUNT,
-  checkpointText,
   type DecodedRecord,
   decodeRecord,
   dueMsOf,
   EVENTS_TOPIC,
+  errorMessageOf,
+  formatCheckpoint,
   type JsonSchema,
-  messageOf,
   type ReadResult,
-  type Run,
+  type RecordBatch,
   recordEndOf,
 } from '@aeron/thin-client/internal';
 import { toJson } from './json.ts';
@@ -55,7 +55,7 @@ export interface JsonMessage {
 export function* messageToJson(
   topic: string,
   record: DecodedRecord,
-  { offset, timeMs }: Pick<Run, 'offset' | 'timeMs'>,
+  { offset, timeMs }: Pick<RecordBatch, 'offset' | 'timeMs'>,
   more: object,
 ): Steps<string> {
   const { key, id, headers } = record;
@@ -78,28 +78,32 @@ function* contentsOf(topic: string, { value: bytes, isPacked }: DecodedRecord): 
     const value = yield* packedToJson(bytes);
     return topic.startsWith(EVENTS_TOPIC) && value.startsWith('{"') ? value.slice(1, -1) : `"value":${value}`;
   } catch (error) {
-    return JSON.stringify({ value: toJson(bytes), problem: messageOf(error) }).slice(1, -1);
+    return JSON.stringify({ value: toJson(bytes), problem: errorMessageOf(error) }).slice(1, -1);
   }
 }
 
-export function* runToJson(topic: string, run: Run, maxCount = Number.POSITIVE_INFINITY): Steps<JsonMessage[]> {
-  const { timeMs, fingerprint } = run;
-  const records = bufferOf(run.records);
+export function* batchToJson(
+  topic: string,
+  batch: RecordBatch,
+  maxCount = Number.POSITIVE_INFINITY,
+): Steps<JsonMessage[]> {
+  const { timeMs, fingerprint } = batch;
+  const records = bufferOf(batch.records);
   const messages: JsonMessage[] = [];
   for (let start = 0; start < records.length && messages.length < maxCount; start = recordEndOf(records, start)) {
-    const offset = run.offset + messages.length;
-    const checkpoint = checkpointText({ offset: offset + 1, fingerprint });
+    const offset = batch.offset + messages.length;
+    const checkpoint = formatCheckpoint({ offset: offset + 1, fingerprint });
     const json = yield* messageToJson(topic, decodeRecord(records, start), { offset, timeMs }, { checkpoint });
     messages.push({ checkpoint, json });
   }
   return messages;
 }
 
-export function* pageToJson(topic: string, { runs, next }: ReadResult, maxCount: number): Steps<string> {
+export function* pageToJson(topic: string, { batches, next }: ReadResult, maxCount: number): Steps<string> {
   const messages: JsonMessage[] = [];
-  for (const run of runs) {
-    messages.push(...(yield* runToJson(topic, run, maxCount - messages.length)));
+  for (const batch of batches) {
+    messages.push(...(yield* batchToJson(topic, batch, maxCount - messages.length)));
   }
-  const place = messages[maxCount - 1]?.checkpoint ?? checkpointText(next);
-  return `{"messages":[${messages.map(({ json }) => json).join()}],"next":${JSON.stringify(place)}}`;
+  const cursor = messages[maxCount - 1]?.checkpoint ?? formatCheckpoint(next);
+  return `{"messages":[${messages.map(({ json }) => json).join()}],"next":${JSON.stringify(cursor)}}`;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The OpenAPI document of a gateway, from its routes. */
 import { CALL_ERRORS, type CallErrorCode, type JsonSchema } from '@aeron/thin-client/internal';
-import type { GatewayPlan } from '../plan/plan.ts';
+import type { GatewayConfig } from '../config/gateway-config.ts';
 import { DECLARED_STATUS, STATUSES } from './errors.ts';
 import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { objectOf, type Parameter, type Route } from './route.ts';
@@ -13,7 +13,7 @@ const STREAM = {
   description: 'Each event has a message as its data, and the checkpoint as its id. The event "failure" has an error.',
 };
 
-export function openApiOf(routes: readonly Route[], { service, needsTokens }: GatewayPlan): object {
+export function openApiOf(routes: readonly Route[], { service, needsTokens }: GatewayConfig): object {
   const paths: Record<string, object> = {};
   const schemas: Record<string, JsonSchema> = { Error: errorSchemaOf(service.errors) };
   /** Moves a schema that refers to its own parts into `components/schemas`, so that its `$ref`s can be resolved. */

@@ -12,7 +12,7 @@ const STEP_LENGTH = 1024;
 /** The texts of this many fields are joined, because each takes far more memory than its characters. */
 const JOIN_COUNT = 64;
 const [FIXED_MAP, FIXED_ARRAY, ARRAY_16, MAP_16] = [0x80, 0x90, 0xdc, 0xde];
-const [TEXT_16, TEXT_32] = [0xda, 0xdb];
+const [STRING_16, STRING_32] = [0xda, 0xdb];
 const NIL = 0xc0;
 const MALFORMED = 'the stored value is not valid MessagePack';
 
@@ -81,8 +81,8 @@ function* mapToJson(items: Uint8Array, depth: number): Steps<string> {
 
 /** Accepts the same keys as `decode`. A long key that is no text is refused unread. */
 function nameOf(key: Uint8Array): string {
-  const isLongText = key[0] === TEXT_16 || key[0] === TEXT_32;
-  const name = key.length <= STEP_LENGTH || isLongText ? decode(key) : undefined;
+  const isLongString = key[0] === STRING_16 || key[0] === STRING_32;
+  const name = key.length <= STEP_LENGTH || isLongString ? decode(key) : undefined;
   if ((typeof name !== 'string' && typeof name !== 'number') || name === '__proto__') {
     throw new Error(MALFORMED);
   }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Bounds what Node's HTTP parser keeps of a request before the gateway has looked at it. */
 import { IncomingMessage } from 'node:http';
-import type { Line } from '../access/sockets.ts';
+import type { SocketState } from '../access/sockets.ts';
 import { headBytesOf } from '../access/unauthenticated.ts';
-import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { RequestError } from './errors.ts';
 
 const MAX_EARLY_CHUNK_COUNT = 32;
@@ -60,7 +60,7 @@ export class Request extends IncomingMessage {
 }
 
 /** Whether a connection may have this request in addition to those that wait for their answers. */
-export function hasRoomFor({ requests }: Line, request: IncomingMessage): boolean {
+export function hasCapacityFor({ requests }: SocketState, request: IncomingMessage): boolean {
   let waitingBytes = 0;
   for (const { caller, headBytes } of requests) {
     waitingBytes += caller === undefined ? headBytes : 0;
@@ -71,7 +71,7 @@ export function hasRoomFor({ requests }: Line, request: IncomingMessage): boolea
   );
 }
 
-export function headRefusalOf({ rawHeaders, headers, httpVersion }: IncomingMessage): RequestError | undefined {
+export function headRejectionOf({ rawHeaders, headers, httpVersion }: IncomingMessage): RequestError | undefined {
   if (rawHeaders.length > 2 * GATEWAY_LIMITS.headerCount) {
     return new RequestError(431, `the request has too many headers: maxCount=${GATEWAY_LIMITS.headerCount}`);
   }

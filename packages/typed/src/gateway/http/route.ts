@@ -18,7 +18,7 @@ import {
   type TopicLink,
   type ValueOf,
 } from '@aeron/thin-client/internal';
-import { refusal } from '../access/refusal.ts';
+import { rejection } from '../access/rejection.ts';
 import type { Client } from './clients.ts';
 import type { Exchange } from './exchange.ts';
 import { parseTime } from './json.ts';
@@ -42,7 +42,7 @@ export type RouteInput<Named extends RouteParameters> = {
     | (Named[Name] extends { default: infer Value } ? Value : never);
 };
 
-export type Wanted = Pick<CallInput<'aeron.read'>, 'topic' | 'from' | 'only'>;
+export type ReadSelection = Pick<CallInput<'aeron.read'>, 'topic' | 'from' | 'only'>;
 
 export interface RouteCall extends Client {
   readonly exchange: Exchange;
@@ -66,7 +66,7 @@ export interface Route<Named extends RouteParameters = RouteParameters> {
   readonly maxInputValues?: number;
   readonly result: JsonSchema;
   /** Returns the topic, start and filter to follow if the client accepts an event stream. */
-  streamOf?(input: RouteInput<Named>): Wanted;
+  streamOf?(input: RouteInput<Named>): ReadSelection;
   /**
    * Handles a request.
    *
@@ -80,8 +80,8 @@ export function route<const Named extends RouteParameters>(row: Route<Named>): R
   return row as unknown as Route;
 }
 
-export function optional<Kind extends Field>(place: Parameter['in'], kind: Kind, doc: string) {
-  return { in: place, kind, doc, default: undefined };
+export function optional<Kind extends Field>(cursor: Parameter['in'], kind: Kind, doc: string) {
+  return { in: cursor, kind, doc, default: undefined };
 }
 
 export function idempotencyKey(doc: string) {
@@ -94,14 +94,14 @@ export const objectOf = (properties: Record<string, JsonSchema>, required = Obje
   required,
 });
 
-export const msOf = (given: number | string): number =>
+export const parseMs = (given: number | string): number =>
   typeof given === 'string' ? (parseDurationMs(given) ?? Number.NaN) : given;
 
 export function duration(minMs: number, maxMs: number): Field<number | string> {
   const fits = (ms: unknown): boolean => COUNT.accepts(ms) && ms >= minMs && ms <= maxMs;
   return field(
     `from ${minMs} to ${maxMs} ms, as a number or as a text such as "30s"`,
-    (value) => fits(typeof value === 'string' && /\D$/.test(value) ? msOf(value) : value),
+    (value) => fits(typeof value === 'string' && /\D$/.test(value) ? parseMs(value) : value),
     {
       anyOf: [
         { type: 'integer', minimum: minMs, maximum: maxMs },
@@ -114,16 +114,16 @@ export function duration(minMs: number, maxMs: number): Field<number | string> {
 /** The duration for which a request may wait. It is below a minute, because proxies end a request after that time. */
 export const WAIT = duration(0, MAX_WAIT_MS);
 
-export const PLACE = field<string>(
+export const POSITION = field<string>(
   '"start", "now", a checkpoint, "offset:12", or a time such as 2030-01-31T14:05:00Z',
-  (value) => typeof value === 'string' && parsePlace(value) !== undefined,
+  (value) => typeof value === 'string' && parsePosition(value) !== undefined,
   {
     type: 'string',
     anyOf: [{ pattern: '^(start|now|offset:[0-9]{1,15}|[0-9]{1,15}-[0-9a-f]{1,8})$' }, { format: 'date-time' }],
   },
 );
 
-export function parsePlace(text: string): Start | undefined {
+export function parsePosition(text: string): Start | undefined {
   const offset = /^offset:(\d{1,15})$/.exec(text)?.[1];
   const timeMs = parseTime(text)?.getTime();
   if (text === 'start' || text === 'now') {
@@ -137,14 +137,14 @@ export function parsePlace(text: string): Start | undefined {
  *
  * @throws CallError INVALID_INPUT.
  */
-export function valuesOf(parameters: RouteParameters, place: Parameter['in'], given: unknown): object {
-  const rows = Object.entries(parameters).filter(([, row]) => row.in === place);
+export function checkParameters(parameters: RouteParameters, cursor: Parameter['in'], given: unknown): object {
+  const rows = Object.entries(parameters).filter(([, row]) => row.in === cursor);
   const checked = rows.filter(([name, row]) => !('default' in row) || Object.hasOwn(Object(given), name));
   const fields: Fields = Object.fromEntries(checked.map(([name, { kind }]) => [name, kind]));
   const problem = fieldProblemOf(fields, given);
   if (problem !== undefined) {
     const known = rows.map(([name]) => name).join(', ') || 'no fields';
-    throw refusal('INVALID_INPUT', `${problem}. The ${place} has ${known}`);
+    throw rejection('INVALID_INPUT', `${problem}. The ${cursor} has ${known}`);
   }
   return { ...Object.fromEntries(rows.map(([name, row]) => [name, row.default])), ...Object(given) };
 }

@@ -6,6 +6,7 @@ import {
   between,
   type CallInput,
   COUNT,
+  encodeMessage,
   FLAG,
   field,
   hasCode,
@@ -14,14 +15,13 @@ import {
   type OpenedTopic,
   PLAIN_NAME,
   type ReadResult,
-  recordOf,
   requireOwner,
   type Schema,
+  stringUpTo,
   TOPIC_NAME,
   type TopicLink,
-  textUpTo,
 } from '@aeron/thin-client/internal';
-import { refusal } from '../access/refusal.ts';
+import { rejection } from '../access/rejection.ts';
 import { RequestError } from './errors.ts';
 import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { parseJson, parseTime } from './json.ts';
@@ -30,15 +30,15 @@ import {
   duration,
   idempotencyKey,
   longPoll,
-  msOf,
   objectOf,
   optional,
-  PLACE,
-  parsePlace,
+  POSITION,
+  parseMs,
+  parsePosition,
+  type ReadSelection,
   type RouteCall,
   route,
   WAIT,
-  type Wanted,
 } from './route.ts';
 
 const MAX_PAGE_COUNT = 1000;
@@ -48,7 +48,7 @@ const REOPEN_MS = 1000;
  * schemas, and the leader checks the input of a query.
  */
 export const ANY_VALUE: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
-const LONG_TEXT = textUpTo(8192);
+const LONG_STRING = stringUpTo(8192);
 const EVENT_NAMES = BUILT_IN_CALLS['aeron.read'].fields.only;
 const TIME = field<string>(
   'a time such as 2030-01-31T14:05:00Z',
@@ -76,7 +76,7 @@ const publish = route({
     ...OF_TOPIC,
     ...idempotencyKey('The id of the message. The topic drops a later one with the same id.'),
     key: optional('query', NAME, 'Workers get the messages of one key in their order.'),
-    headers: optional('query', LONG_TEXT, 'The headers of the message, as a JSON object of texts.'),
+    headers: optional('query', LONG_STRING, 'The headers of the message, as a JSON object of texts.'),
     delay: optional('query', duration(0, MAX_DURATION_MS), 'Workers get the message this much later.'),
     at: optional('query', TIME, 'Workers get the message at this time.'),
     owner: optional('query', NAME, 'The caller that must own the topic, which is then not created.'),
@@ -93,14 +93,16 @@ const publish = route({
     const optionsOf = () => ({
       id,
       key,
-      delay: delay === undefined ? delay : msOf(delay),
+      delay: delay === undefined ? delay : parseMs(delay),
       at: at === undefined ? at : parseTime(at),
       headers: headers === undefined ? headers : (parseJson(Buffer.from(headers), 'headers') as Record<string, string>),
     });
     // The body is parsed only after the leader was asked for the topic, which it refuses to a caller without rights.
     let record: Uint8Array | undefined;
     const build = (): Uint8Array => {
-      record ??= isJson ? recordOf(ANY_VALUE, parseJson(body), optionsOf()) : recordOf(undefined, body, optionsOf());
+      record ??= isJson
+        ? encodeMessage(ANY_VALUE, parseJson(body), optionsOf())
+        : encodeMessage(undefined, body, optionsOf());
       return record;
     };
     const send = async (opened: OpenedTopic) => {
@@ -113,7 +115,7 @@ const publish = route({
         );
       }
       const checked = build();
-      const records = encoding === 'bytes' && isJson ? recordOf(undefined, body, optionsOf()) : checked;
+      const records = encoding === 'bytes' && isJson ? encodeMessage(undefined, body, optionsOf()) : checked;
       const { offset, duplicates } = await link.command('aeron.publish', { topic, records }, { signal });
       return { offset: duplicates[0]?.offset ?? offset, isDuplicate: duplicates.length > 0 };
     };
@@ -157,43 +159,43 @@ const read = route({
   isQuery: true,
   parameters: {
     ...OF_TOPIC,
-    from: { in: 'query', kind: PLACE, default: 'start', doc: `Where to begin: ${PLACE.doc}.` },
-    'last-event-id': optional('header', PLACE, 'Replaces from. An EventSource sends it when it connects again.'),
+    from: { in: 'query', kind: POSITION, default: 'start', doc: `Where to begin: ${POSITION.doc}.` },
+    'last-event-id': optional('header', POSITION, 'Replaces from. An EventSource sends it when it connects again.'),
     limit: optional('query', between(1, MAX_PAGE_COUNT), `The most messages of a page; default ${MAX_PAGE_COUNT}.`),
     wait: optional('query', WAIT, 'How long a page waits at the end of the topic; default 0.'),
-    only: optional('query', LONG_TEXT, 'For $events: their names, with commas between them.'),
+    only: optional('query', LONG_STRING, 'For $events: their names, with commas between them.'),
   },
   result: objectOf({
     messages: messagesSchemaOf({ checkpoint: text('The place behind this message.') }),
     next: text('The parameter from for the next page. Only a page without messages is the last one.'),
   }),
-  streamOf({ topic, from, 'last-event-id': place = from, limit, wait, only }) {
+  streamOf({ topic, from, 'last-event-id': cursor = from, limit, wait, only }) {
     if ((limit ?? wait) !== undefined) {
-      throw refusal('INVALID_INPUT', `an event stream has no end: limit=${limit} wait=${wait}`);
+      throw rejection('INVALID_INPUT', `an event stream has no end: limit=${limit} wait=${wait}`);
     }
-    return wantedOf(topic, place, only);
+    return readSelectionOf(topic, cursor, only);
   },
-  async run(call, { topic, from, 'last-event-id': place = from, limit = MAX_PAGE_COUNT, wait = 0, only }) {
-    const input = { ...wantedOf(topic, place, only), maxBytes: 0, reader: null, consumer: null, epoch: 0 };
+  async run(call, { topic, from, 'last-event-id': cursor = from, limit = MAX_PAGE_COUNT, wait = 0, only }) {
+    const input = { ...readSelectionOf(topic, cursor, only), maxBytes: 0, reader: null, consumer: null, epoch: 0 };
     call.link.loopCount++;
     try {
-      const page = await readPage(call, input, msOf(wait));
-      const length = page.runs.reduce((sum, { records }) => sum + records.length, 0);
-      await call.exchange.answerInSteps(length, pageToJson(topic, page, limit));
+      const page = await readPage(call, input, parseMs(wait));
+      const length = page.batches.reduce((sum, { records }) => sum + records.length, 0);
+      await call.exchange.respondInSteps(length, pageToJson(topic, page, limit));
     } finally {
       call.link.loopCount--;
     }
   },
 });
 
-function wantedOf(topic: string, place: string, only: string | undefined): Wanted {
+function readSelectionOf(topic: string, cursor: string, only: string | undefined): ReadSelection {
   // The list is checked before the request waits for the leader, because it takes many times the memory of its text.
   const names = only?.split(',') ?? null;
   const count = names?.length;
   if (!EVENT_NAMES.accepts(names)) {
-    throw refusal('INVALID_INPUT', `the list of events is invalid: count=${count}. Send ${EVENT_NAMES.doc}`);
+    throw rejection('INVALID_INPUT', `the list of events is invalid: count=${count}. Send ${EVENT_NAMES.doc}`);
   }
-  return { topic, from: parsePlace(place) ?? fail('a place was not checked'), only: names };
+  return { topic, from: parsePosition(cursor) ?? fail('a place was not checked'), only: names };
 }
 
 async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<ReadResult> {
@@ -202,15 +204,15 @@ async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<R
   let result = await link.query('aeron.read', readAt(input.from), { signal });
   // One read skips only a limited number of events that the caller does not want or may not see. So read on until there
   // is a message, or the end is reached.
-  if (result.runs.length === 0 && result.next.offset > result.start.offset) {
+  if (result.batches.length === 0 && result.next.offset > result.start.offset) {
     const end = await link.query('aeron.locate', { topic: input.topic, from: 'now' }, { signal });
-    while (result.runs.length === 0 && result.next.offset < end.offset) {
+    while (result.batches.length === 0 && result.next.offset < end.offset) {
       result = await link.query('aeron.read', readAt(result.next), { signal });
     }
   }
-  if (result.runs.length === 0 && waitMs > 0) {
+  if (result.batches.length === 0 && waitMs > 0) {
     await longPoll(call, waitMs, async (reader, waiting) => {
-      while (result.runs.length === 0) {
+      while (result.batches.length === 0) {
         result = await link.query('aeron.read', { ...readAt(result.next), reader }, waiting);
       }
     });

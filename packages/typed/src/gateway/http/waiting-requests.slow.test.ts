@@ -7,8 +7,8 @@ import { defineService } from '@aeron/thin-client';
 import { http } from '../../../../../tests/support/gateway-http.ts';
 import { variants } from '../../../../../tests/support/variants.ts';
 import { GatewayQuotas } from '../access/gateway-quotas.ts';
+import { resolveGatewayConfig } from '../config/gateway-config.ts';
 import { listen } from '../listener/listen.ts';
-import { planGateway } from '../plan/plan.ts';
 import { Exchange } from './exchange.ts';
 import { TOPIC_ROUTES } from './topic-routes.ts';
 import { WORK_ROUTES } from './work-routes.ts';
@@ -27,13 +27,13 @@ const head = (line: string, more = ''): string => `${line} HTTP/1.1\r\nhost: loc
 const fill = (unit: string, length = 15_000): string => ''.padEnd(length, unit);
 
 function start() {
-  const plan = planGateway(true, {
+  const config = resolveGatewayConfig(true, {
     defaultPort: 0,
     hasAuthenticator: false,
     rules: defineService({ version: 1 }).rules,
   });
   const connection = { onFrame: () => undefined, close: () => undefined };
-  return listen(plan, { obstacle: undefined, accept: () => connection }, console.error);
+  return listen(config, { unavailableReason: undefined, accept: () => connection }, console.error);
 }
 
 function usedBytes(): number {
@@ -129,13 +129,13 @@ it('a refused request keeps no body while its answer waits behind another', asyn
 it('refuses a URL with too many parts, and quotes little of a request', async () => {
   const { url, close } = await start();
   try {
-    const answers = [
+    const responses = [
       await http(`${url}/topics?${fill('a&', 100)}`),
       await http(`${url}${fill('/a', 100)}`),
       await http(`${url}/topics`, { headers: { origin: fill('a') } }),
     ];
-    expect(answers.map(({ status }) => status)).toEqual([414, 414, 403]);
-    expect(JSON.stringify(answers[2]?.body).length).toBeLessThan(1200);
+    expect(responses.map(({ status }) => status)).toEqual([414, 414, 403]);
+    expect(JSON.stringify(responses[2]?.body).length).toBeLessThan(1200);
   } finally {
     await close();
   }

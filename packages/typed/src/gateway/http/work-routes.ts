@@ -5,7 +5,7 @@
  * any gateway. See docs/internals/typed-services.md#the-gateway.
  */
 import { randomInt } from 'node:crypto';
-import { fail, mixText } from '@aeron/base/internal';
+import { fail, mixHashString } from '@aeron/base/internal';
 import {
   between,
   bufferOf,
@@ -22,22 +22,22 @@ import {
   matching,
   oneOf,
   PLAIN_NAME,
-  REPEAT_REASONS,
+  REDELIVERY_REASONS,
   recordEndOf,
-  textUpTo,
+  stringUpTo,
   type WorkReport,
 } from '@aeron/thin-client/internal';
-import { refusal, textOf } from '../access/refusal.ts';
+import { rejection, rejectionMessage } from '../access/rejection.ts';
 import { messagesSchemaOf, messageToJson, text } from './messages.ts';
 import type { Steps } from './packed-json.ts';
 import {
   duration,
   longPoll,
-  msOf,
   objectOf,
   optional,
-  PLACE,
-  parsePlace,
+  POSITION,
+  parseMs,
+  parsePosition,
   type RouteCall,
   route,
   WAIT,
@@ -69,20 +69,20 @@ const LAST_TAKE = {
   received: 0,
   isStopping: true,
   concurrency: MAX_COUNT,
-  aheadCount: 0,
-  runLength: 1,
+  prefetchCount: 0,
+  keyBatchLength: 1,
   maxBytes: 0,
   leaseMs: 1,
   clockMs: 0,
   done: [],
   failed: [],
-  returned: [],
+  released: [],
   extended: [],
 };
 
 type Named = Pick<CallInput<'aeron.take'>, 'topic' | 'consumer'>;
 type Worker = Named & { readonly instance: number };
-type Held = { readonly lease: number; readonly id: number };
+type LeasedReceipt = { readonly lease: number; readonly id: number };
 
 /**
  * Returns a hash of incarnation, topic and consumer, which is part of each receipt. Message ids repeat across consumers
@@ -90,7 +90,7 @@ type Held = { readonly lease: number; readonly id: number };
  * unrelated message.
  */
 function scopeOf({ transport }: RouteCall, { topic, consumer }: Named): number {
-  return mixText(0, `${transport.incarnationId()} ${topic} ${consumer}`) >>> 0;
+  return mixHashString(0, `${transport.incarnationId()} ${topic} ${consumer}`) >>> 0;
 }
 
 const take = route({
@@ -104,7 +104,7 @@ const take = route({
     limit: { in: 'body', kind: between(1, MAX_COUNT), default: 1, doc: 'The most messages.' },
     wait: { in: 'body', kind: WAIT, default: '10s', doc: 'How long to wait for the first one.' },
     deadline: DEADLINE,
-    from: { in: 'body', kind: PLACE, default: 'start', doc: 'Where a new consumer begins.' },
+    from: { in: 'body', kind: POSITION, default: 'start', doc: 'Where a new consumer begins.' },
     maxDeliveries: optional('body', between(1), 'So many failures make a dead letter. Give it with each take.'),
     backoff: optional('body', ANY_DURATION, 'The wait after the first failure. Give it with each take.'),
     maxBackoff: optional('body', ANY_DURATION, 'The longest wait after a failure. Give it with each take.'),
@@ -114,24 +114,24 @@ const take = route({
       receipt: text('Names this delivery for ack, fail and extend.'),
       deliveryCount: COUNT.schema,
       isLastDelivery: FLAG.schema,
-      repeatReason: { enum: [...REPEAT_REASONS, null] },
+      redeliveryReason: { enum: [...REDELIVERY_REASONS, null] },
     }),
   }),
   async run(call, { topic, consumer, limit, wait, deadline, from, maxDeliveries = null, backoff, maxBackoff }) {
     const { link, signal, exchange } = call;
     const worker = { topic, consumer, instance: randomInt(2 ** 48 - 1) };
-    const leaseMs = msOf(deadline);
+    const leaseMs = parseMs(deadline);
     const joining = {
       ...worker,
       host: `http ${exchange.address}`,
       pid: 0,
       maxDeliveries,
-      backoffMs: backoff === undefined ? null : msOf(backoff),
-      maxBackoffMs: maxBackoff === undefined ? null : msOf(maxBackoff),
+      backoffMs: backoff === undefined ? null : parseMs(backoff),
+      maxBackoffMs: maxBackoff === undefined ? null : parseMs(maxBackoff),
     };
     // The commands get no abort signal. They go on after the client has gone, because the messages that they lease must
     // be given back.
-    await link.withStart(topic, parsePlace(from) ?? fail('a place was not checked'), signal, (start) =>
+    await link.withStart(topic, parsePosition(from) ?? fail('a place was not checked'), signal, (start) =>
       link.command('aeron.join', { ...joining, from: start }),
     );
     const scope = scopeOf(call, worker);
@@ -139,7 +139,7 @@ const take = route({
     let leased: Leased | undefined;
     try {
       await link.command('aeron.take', { ...worker, ...credit });
-      leased = await longPoll(call, Math.max(MIN_WAIT_MS, msOf(wait)), async (reader, waiting) => {
+      leased = await longPoll(call, Math.max(MIN_WAIT_MS, parseMs(wait)), async (reader, waiting) => {
         for (;;) {
           const received = await link.query(
             'aeron.receive',
@@ -158,7 +158,7 @@ const take = route({
       }
     }
     const messages = leased === undefined ? [] : await confirm(call, worker, leased, leaseMs, scope);
-    await exchange.answerInSteps(leased?.records.length ?? 0, takenToJson(messages));
+    await exchange.respondInSteps(leased?.records.length ?? 0, takenToJson(messages));
   },
 });
 
@@ -177,22 +177,22 @@ function* takenToJson(messages: readonly Steps<string>[]): Steps<string> {
  */
 async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leaseMs: number, scope: number) {
   const { lease, ids, hidden, unread, offsets, timesMs, maxDeliveries } = leased;
-  const repeats = new Map(leased.repeats.map((repeat) => [repeat.index, repeat]));
+  const repeats = new Map(leased.redeliveries.map((repeat) => [repeat.index, repeat]));
   const shown = [...ids.entries()].filter(([index]) => !hidden.includes(index));
   const { lost } = await link.command('aeron.take', {
     ...worker,
     ...LAST_TAKE,
     received: lease,
     done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
-    returned: [{ lease, ids: unread }],
+    released: [{ lease, ids: unread }],
     // Extending the messages reveals which of them have gone to other workers meanwhile, because the answer lists those
-    // in `lost`. A possible poison message gets `isTrial`, so that it is blamed if this worker is lost. Only then can
-    // it become a dead letter.
+    // in `lost`. A possible poison message gets `isIsolated`, so that it is blamed if this worker is lost. Only then
+    // can it become a dead letter.
     extended: shown.map(([index, id]) => ({
       lease,
       id,
       durationMs: leaseMs,
-      isTrial: !!repeats.get(index)?.isPossiblePoison,
+      isIsolated: !!repeats.get(index)?.isPossiblePoison,
     })),
   });
   const records = bufferOf(leased.records);
@@ -201,14 +201,14 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     const record = decodeRecord(records, start);
     const { deliveryCount = 1, isLast = maxDeliveries === 1, reason = null } = repeats.get(index) ?? {};
     start = recordEndOf(records, start);
-    const place = { offset: offsets[index] as number, timeMs: timesMs[index] as number };
+    const cursor = { offset: offsets[index] as number, timeMs: timesMs[index] as number };
     const more = {
       receipt: [worker.instance, lease, id, scope].join('-'),
       deliveryCount,
       isLastDelivery: isLast,
-      repeatReason: reason,
+      redeliveryReason: reason,
     };
-    return lost.includes(id) ? [] : [messageToJson(worker.topic, record, place, more)];
+    return lost.includes(id) ? [] : [messageToJson(worker.topic, record, cursor, more)];
   });
 }
 
@@ -221,20 +221,20 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
 async function report(
   call: RouteCall,
   { topic, consumer, receipts }: Named & { readonly receipts: readonly string[] },
-  reportOf: (held: Held[]) => Partial<WorkReport>,
+  reportOf: (held: LeasedReceipt[]) => Partial<WorkReport>,
 ): Promise<string[]> {
-  const byWorker = new Map<number, Map<string, Held>>();
+  const byWorker = new Map<number, Map<string, LeasedReceipt>>();
   const ownScope = scopeOf(call, { topic, consumer });
   for (const receipt of receipts) {
     const [instance = 0, lease = 0, id = 0, scope] = receipt.split('-').map(Number);
     if (scope !== ownScope) {
-      throw refusal('FENCED', `the receipt is from another consumer, or from before a restore: receipt=${receipt}`);
+      throw rejection('FENCED', `the receipt is from another consumer, or from before a restore: receipt=${receipt}`);
     }
     byWorker.set(instance, (byWorker.get(instance) ?? new Map()).set(receipt, { lease, id }));
   }
   if (byWorker.size > MAX_REPORTED_TAKES) {
     const details = `count=${byWorker.size} maxCount=${MAX_REPORTED_TAKES}`;
-    throw refusal('INVALID_INPUT', `the receipts are from too many takes: ${details}`);
+    throw rejection('INVALID_INPUT', `the receipts are from too many takes: ${details}`);
   }
   const reports = Array.from(byWorker, async ([instance, held]) => {
     const input = { topic, consumer, instance, ...LAST_TAKE, ...reportOf([...held.values()]) };
@@ -246,7 +246,9 @@ async function report(
   return Promise.all(reports).then(
     (lists) => lists.flat(),
     (error) =>
-      Promise.reject(mayHaveApplied ? new CallError(error.code, textOf(error), { outcome: 'unknown' }) : error),
+      Promise.reject(
+        mayHaveApplied ? new CallError(error.code, rejectionMessage(error), { outcome: 'unknown' }) : error,
+      ),
   );
 }
 
@@ -273,7 +275,7 @@ export const WORK_ROUTES = [
     isQuery: false,
     parameters: {
       ...OF_RECEIPTS,
-      error: { in: 'body', kind: textUpTo(MAX_ERROR_LENGTH), default: 'the worker has given no reason' },
+      error: { in: 'body', kind: stringUpTo(MAX_ERROR_LENGTH), default: 'the worker has given no reason' },
       retry: optional(
         'body',
         either(oneOf('never'), ANY_DURATION),
@@ -282,7 +284,7 @@ export const WORK_ROUTES = [
     },
     result: objectOf({}),
     async run(call, { error, retry = null, ...input }) {
-      const next = retry === null || retry === 'never' ? retry : msOf(retry);
+      const next = retry === null || retry === 'never' ? retry : parseMs(retry);
       await report(call, input, (held) => ({
         failed: held.map((each) => ({ ...each, reason: 'failed', error, next })),
       }));
@@ -298,7 +300,7 @@ export const WORK_ROUTES = [
     parameters: { ...OF_RECEIPTS, deadline: DEADLINE },
     result: objectOf({ lost: { type: 'array', items: RECEIPT.schema } }),
     async run(call, { deadline, ...input }) {
-      const extension = { durationMs: msOf(deadline), isTrial: false };
+      const extension = { durationMs: parseMs(deadline), isIsolated: false };
       return {
         lost: await report(call, input, (held) => ({ extended: held.map((each) => ({ ...each, ...extension })) })),
       };

@@ -10,17 +10,17 @@ import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { AeronError, ConfigurationError, withFields } from '@aeron/base/internal';
 import { type ComponentLogger, FORMATS, resolveHost } from '@aeron/core/internal';
-import { type CallError, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH, messageOf } from '@aeron/thin-client/internal';
+import { type CallError, errorMessageOf, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH } from '@aeron/thin-client/internal';
 import { WebSocketServer } from 'ws';
-import { Gate } from '../access/gate.ts';
-import { type OnError, refusal, versionRefusal } from '../access/refusal.ts';
-import { Watched } from '../access/watched.ts';
+import { AccessControl } from '../access/access-control.ts';
+import { type OnError, rejection, versionRejection } from '../access/rejection.ts';
+import { WatchedFiles } from '../access/watched-files.ts';
+import type { GatewayConfig } from '../config/gateway-config.ts';
+import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { errorBodyOf, RequestError, statusOf } from '../http/errors.ts';
 import { HttpApi } from '../http/http-api.ts';
-import { headRefusalOf, Request } from '../http/request.ts';
-import { GATEWAY_LIMITS } from '../plan/limits.ts';
-import type { GatewayPlan } from '../plan/plan.ts';
-import type { Entrance } from '../relay/relay-dependencies.ts';
+import { headRejectionOf, Request } from '../http/request.ts';
+import type { RelayAcceptor } from '../relay/relay-dependencies.ts';
 import { WebSocketPeer } from './web-socket.ts';
 
 const CHECK_INTERVAL_MS = 1000;
@@ -64,63 +64,68 @@ const WEB_SOCKET_OPTIONS = {
  * @throws ConfigurationError if a file or the address can't be used.
  */
 export async function listen(
-  plan: GatewayPlan,
-  entrance: Entrance,
+  config: GatewayConfig,
+  acceptor: RelayAcceptor,
   onError: OnError,
   logger?: ComponentLogger,
 ): Promise<{ url: string; close(): Promise<void> }> {
-  const maxConnections = Math.min(plan.maxConnections, Math.floor(descriptorLimit() / 2));
-  const gate = new Gate({ ...plan, maxConnections }, onError, logger);
-  const { server, renewCertificate } = serverOf(plan, onError);
+  const maxConnections = Math.min(config.maxConnections, Math.floor(descriptorLimit() / 2));
+  const accessControl = new AccessControl({ ...config, maxConnections }, onError, logger);
+  const { server, renewCertificate } = serverOf(config, onError);
   const webSockets = new WebSocketServer(WEB_SOCKET_OPTIONS);
-  const api = new HttpApi(gate, entrance);
+  const api = new HttpApi(accessControl, acceptor);
   server.maxHeadersCount = GATEWAY_LIMITS.headerCount + 1; // Node drops further headers, and one more shows the excess
-  watchConnections(server, gate);
+  watchConnections(server, accessControl);
   server.on('checkExpectation', (request, response) => api.onRequest(request, response));
   server.on('request', (request, response) => api.onRequest(request, response));
   server.on('clientError', ({ code, message }: NodeJS.ErrnoException, socket: Socket) => {
-    const line = gate.sockets.find(socket);
+    const line = accessControl.sockets.find(socket);
     if (line !== undefined) {
-      gate.unauthenticated.onArrival(line);
+      accessControl.unauthenticated.onArrival(line);
     }
     // Only errors of the HTTP parser get an answer. No earlier request may be open, or the client would take the answer
     // for the response to that request.
     if (code?.startsWith('HPE_') && socket.writable && line?.requests.size === 0) {
       const status = code === 'HPE_HEADER_OVERFLOW' ? 431 : 400;
-      refuseOnSocket(socket, new RequestError(status, `the request is not valid HTTP: ${message}`));
+      rejectOnSocket(socket, new RequestError(status, `the request is not valid HTTP: ${message}`));
     } else {
       socket.destroy();
     }
   });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
-    const line = gate.sockets.find(socket);
-    const refused = headRefusalOf(request) ?? gate.refusalOf(request) ?? protocolRefusalOf(request);
+    const line = accessControl.sockets.find(socket);
+    const rejected = headRejectionOf(request) ?? accessControl.rejectionOf(request) ?? protocolRejectionOf(request);
     if (line === undefined || socket.destroyed || line.requests.size > 0) {
       socket.destroy();
-    } else if (refused !== undefined) {
-      gate.unauthenticated.onArrival(line);
-      refuseOnSocket(socket, refused);
+    } else if (rejected !== undefined) {
+      accessControl.unauthenticated.onArrival(line);
+      rejectOnSocket(socket, rejected);
     } else {
-      webSockets.handleUpgrade(request, socket, head, (made) => new WebSocketPeer(gate, line, request, made, entrance));
+      webSockets.handleUpgrade(
+        request,
+        socket,
+        head,
+        (made) => new WebSocketPeer(accessControl, line, request, made, acceptor),
+      );
     }
   });
-  const port = await bind(server, plan, onError);
+  const port = await bind(server, config, onError);
   server.on('error', onError);
   const timer = setInterval(() => {
-    gate.onSecond();
+    accessControl.onSecond();
     api.clients.onSecond();
     renewCertificate();
   }, CHECK_INTERVAL_MS);
-  const host = ['0.0.0.0', '[::]'].includes(plan.host) ? 'localhost' : plan.host;
+  const host = ['0.0.0.0', '[::]'].includes(config.host) ? 'localhost' : config.host;
   return {
-    url: `${plan.tls === undefined ? 'http' : 'https'}://${host}:${port}`,
+    url: `${config.tls === undefined ? 'http' : 'https'}://${host}:${port}`,
     async close() {
       clearInterval(timer);
       const closed = new Promise((resolve) => server.close(resolve));
-      const reason = refusal('UNAVAILABLE', 'the gateway is ending');
-      gate.visits.forEach((visit) => void visit.end(reason));
-      gate.sockets.expire(Number.POSITIVE_INFINITY);
-      const overdue = setTimeout(() => gate.sockets.close(), CLOSE_MS);
+      const reason = rejection('UNAVAILABLE', 'the gateway is ending');
+      accessControl.accesses.forEach((access) => void access.end(reason));
+      accessControl.sockets.expire(Number.POSITIVE_INFINITY);
+      const overdue = setTimeout(() => accessControl.sockets.close(), CLOSE_MS);
       await closed;
       clearTimeout(overdue);
       api.close();
@@ -129,24 +134,24 @@ export async function listen(
 }
 
 /** Counts each connection from its first byte, which may be that of a TLS handshake. */
-function watchConnections(server: Server, gate: Gate): void {
-  const { sockets, unauthenticated, plan } = gate;
+function watchConnections(server: Server, accessControl: AccessControl): void {
+  const { sockets, unauthenticated, config } = accessControl;
   // Node's own listener begins the handshake, which costs many times more than accepting. It has to wait for its turn.
   const [beginHandshake] =
-    plan.tls === undefined ? [] : (server.listeners('connection') as ((socket: Socket) => void)[]);
+    config.tls === undefined ? [] : (server.listeners('connection') as ((socket: Socket) => void)[]);
   if (beginHandshake !== undefined) {
     server.off('connection', beginHandshake).on('secureConnection', (socket: Socket) => socket.resume());
   }
   server.on('connection', (socket: Socket) => {
     if (!sockets.add(socket)) {
-      gate.warnOfFull(withFields`maxConnections=${plan.maxConnections} address=${socket.remoteAddress}`);
+      accessControl.warnIfFull(withFields`maxConnections=${config.maxConnections} address=${socket.remoteAddress}`);
     }
     const line = sockets.find(socket);
     if (line !== undefined) {
       unauthenticated.addConnection(line, socket, beginHandshake?.bind(server, socket));
     }
   });
-  server.on(plan.tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
+  server.on(config.tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
     const line = sockets.find(socket);
     if (line !== undefined) {
       unauthenticated.awaitRequest(line, socket);
@@ -154,11 +159,11 @@ function watchConnections(server: Server, gate: Gate): void {
   });
 }
 
-function serverOf({ tls }: GatewayPlan, onError: OnError): { server: Server; renewCertificate(): void } {
+function serverOf({ tls }: GatewayConfig, onError: OnError): { server: Server; renewCertificate(): void } {
   if (tls === undefined) {
     return { server: createServer(SERVER_OPTIONS), renewCertificate: () => undefined };
   }
-  const files = new Watched([tls.certFile, tls.keyFile], (cert, key) => {
+  const files = new WatchedFiles([tls.certFile, tls.keyFile], (cert, key) => {
     // A renewal writes the two files one after the other, so certificate and key may not match yet.
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) {
       throw new Error('the key is not that of the certificate');
@@ -172,18 +177,18 @@ function serverOf({ tls }: GatewayPlan, onError: OnError): { server: Server; ren
 }
 
 /** @returns the port. */
-async function bind(server: Server, plan: GatewayPlan, onError: OnError): Promise<number> {
-  const { host, port, isDefaultPort } = plan;
+async function bind(server: Server, config: GatewayConfig, onError: OnError): Promise<number> {
+  const { host, port, isDefaultPort } = config;
   try {
     await once(server.listen({ host: await resolveHost(host), port, backlog: BACKLOG }), 'listening');
     return (server.address() as AddressInfo).port;
   } catch (cause) {
     const address = `${host}:${port}`;
-    const problem = withFields`the gateway can't listen: address=${address}: ${messageOf(cause)}`;
+    const problem = withFields`the gateway can't listen: address=${address}: ${errorMessageOf(cause)}`;
     if (!isDefaultPort) {
       throw new ConfigurationError(problem, { cause });
     }
-    const freePort = await bind(server, { ...plan, port: 0, isDefaultPort: false }, onError);
+    const freePort = await bind(server, { ...config, port: 0, isDefaultPort: false }, onError);
     onError(
       new AeronError(
         'ENDPOINT_UNAVAILABLE',
@@ -204,15 +209,15 @@ function descriptorLimit(): number {
   return Number(/^Max open files +(\d+)/m.exec(text)?.[1] ?? assumed);
 }
 
-function protocolRefusalOf({ headers }: IncomingMessage): CallError | undefined {
+function protocolRejectionOf({ headers }: IncomingMessage): CallError | undefined {
   const offered = headers['sec-websocket-protocol'] ?? '';
   return offered.split(',').some((name) => name.trim() === GATEWAY_PROTOCOL)
     ? undefined
-    : (versionRefusal(FORMATS.gatewayFrames, Number(/aeron\.v(\d+)/.exec(offered)?.[1])) ??
-        refusal('INVALID_MESSAGE', `a WebSocket must offer the subprotocol ${GATEWAY_PROTOCOL}: offered=${offered}`));
+    : (versionRejection(FORMATS.gatewayFrames, Number(/aeron\.v(\d+)/.exec(offered)?.[1])) ??
+        rejection('INVALID_MESSAGE', `a WebSocket must offer the subprotocol ${GATEWAY_PROTOCOL}: offered=${offered}`));
 }
 
-function refuseOnSocket(socket: Socket, error: CallError): void {
+function rejectOnSocket(socket: Socket, error: CallError): void {
   const status = statusOf(error);
   const body = errorBodyOf(error);
   const headers = `connection: close\r\ncontent-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}`;

@@ -17,7 +17,7 @@ it.each<[string, (second: number) => number | undefined, { isProxied?: true; isP
   let second = 1;
   const ping = jest.fn();
   const liveness = new Liveness({ isProxied, isPaused: () => isPaused, segmentCount: () => segmentsAt(second), ping });
-  while (second < 300 && liveness.review()) {
+  while (second < 300 && liveness.check()) {
     second++;
   }
   expect([second < 300 ? second : NEVER, ping.mock.calls.length]).toEqual([deadSecond, 1]);
@@ -26,8 +26,8 @@ it.each<[string, (second: number) => number | undefined, { isProxied?: true; isP
 it('takes data that has waited during a pause for no sign of life', () => {
   let isPaused = true;
   const liveness = new Liveness({ isProxied: false, isPaused: () => isPaused, segmentCount: () => 1, ping: jest.fn() });
-  Array.from({ length: 9 }, () => liveness.review());
+  Array.from({ length: 9 }, () => liveness.check());
   isPaused = false;
   liveness.onData();
-  expect([liveness.review(), liveness.review()]).toEqual([true, false]);
+  expect([liveness.check(), liveness.check()]).toEqual([true, false]);
 });

@@ -7,13 +7,13 @@
 
 export const LIVENESS_INTERVAL_MS = 1000;
 /** After this many reviews without data, the client gets a ping. A browser answers it even if its page is asleep. */
-const PING_REVIEW_COUNT = 3;
-export const DEAD_REVIEW_COUNT = 10;
+const PING_CHECK_COUNT = 3;
+export const DEAD_CHECK_COUNT = 10;
 /**
- * So many of the last `DEAD_REVIEW_COUNT` reviews must have found new segments. A few prove nothing, because a tunnel
+ * So many of the last `DEAD_CHECK_COUNT` reviews must have found new segments. A few prove nothing, because a tunnel
  * acknowledges the last answers to a dead client, and may send rare keep-alives of its own.
  */
-const MIN_SIGN_COUNT = 5;
+const MIN_KEEPALIVE_COUNT = 5;
 
 export interface WatchedSocket {
   /** Whether a proxy is known to be the other end of the TCP connection. */
@@ -27,11 +27,11 @@ export interface WatchedSocket {
 
 export class Liveness {
   readonly #socket: WatchedSocket;
-  #silentCount = 0;
+  #idleCount = 0;
   #segmentCount: number | undefined;
   #wasPaused = false;
-  /** The values of `#silentCount` at the recent reviews that have found new segments. */
-  #signs: number[] = [];
+  /** The values of `#idleCount` at the recent reviews that have found new segments. */
+  #keepalives: number[] = [];
 
   constructor(socket: WatchedSocket) {
     this.#socket = socket;
@@ -40,35 +40,35 @@ export class Liveness {
   onData(): void {
     // Data that has waited in the kernel during a pause may come from a client that has died since.
     if (!this.#wasPaused || this.#segmentCount === undefined || this.#segmentCount !== this.#socket.segmentCount()) {
-      this.#silentCount = 0;
+      this.#idleCount = 0;
       this.#wasPaused = false;
     }
   }
 
   /** Call it every LIVENESS_INTERVAL_MS. @returns false if the client counts as dead. */
-  review(): boolean {
+  check(): boolean {
     const socket = this.#socket;
-    const count = ++this.#silentCount;
+    const count = ++this.#idleCount;
     const isPaused = socket.isPaused();
-    if (count === PING_REVIEW_COUNT || (this.#wasPaused && !isPaused)) {
+    if (count === PING_CHECK_COUNT || (this.#wasPaused && !isPaused)) {
       socket.ping();
     }
     this.#wasPaused = isPaused;
-    if (count < PING_REVIEW_COUNT && !isPaused) {
+    if (count < PING_CHECK_COUNT && !isPaused) {
       return true;
     }
     const before = this.#segmentCount;
     this.#segmentCount = socket.segmentCount();
     const hasNewSegments = this.#segmentCount !== before;
-    if (count <= PING_REVIEW_COUNT) {
-      this.#signs = [];
+    if (count <= PING_CHECK_COUNT) {
+      this.#keepalives = [];
     } else if (isPaused && (hasNewSegments || before === undefined)) {
-      this.#silentCount = PING_REVIEW_COUNT; // the client's data may be waiting in the kernel
-      this.#signs = [];
+      this.#idleCount = PING_CHECK_COUNT; // the client's data may be waiting in the kernel
+      this.#keepalives = [];
     } else if (hasNewSegments && !socket.isProxied) {
-      this.#signs.push(count);
+      this.#keepalives.push(count);
     }
-    this.#signs = this.#signs.filter((each) => each > count - DEAD_REVIEW_COUNT);
-    return this.#silentCount <= DEAD_REVIEW_COUNT || this.#signs.length >= MIN_SIGN_COUNT;
+    this.#keepalives = this.#keepalives.filter((each) => each > count - DEAD_CHECK_COUNT);
+    return this.#idleCount <= DEAD_CHECK_COUNT || this.#keepalives.length >= MIN_KEEPALIVE_COUNT;
   }
 }

@@ -4,35 +4,35 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { receivedSegmentCount } from '@aeron/core/internal';
 import {
-  ANSWER_FRAME,
   type CallError,
   decodeControlFrame,
   encodeControlFrame,
-  frameOf,
+  encodeFrame,
   hasTooManyValues,
   MAX_FRAME_LENGTH,
   MAX_TOKEN_LENGTH,
   MESSAGE_FRAME,
   PART_FRAME,
   QUERY_FRAME,
+  RESPONSE_FRAME,
 } from '@aeron/thin-client/internal';
 import type { WebSocket } from 'ws';
-import { type Gate, Visit } from '../access/gate.ts';
-import { asCallError, PassingRefusal, refusal, textOf } from '../access/refusal.ts';
-import type { Line } from '../access/sockets.ts';
-import { GATEWAY_LIMITS } from '../plan/limits.ts';
-import type { Connection, Entrance, Peer } from '../relay/relay-dependencies.ts';
-import { DEAD_REVIEW_COUNT, LIVENESS_INTERVAL_MS, Liveness } from './liveness.ts';
+import { type AccessControl, ClientAccess } from '../access/access-control.ts';
+import { asCallError, rejection, rejectionMessage, TransientRejection } from '../access/rejection.ts';
+import type { SocketState } from '../access/sockets.ts';
+import { GATEWAY_LIMITS } from '../config/limits.ts';
+import type { Connection, Peer, RelayAcceptor } from '../relay/relay-dependencies.ts';
+import { DEAD_CHECK_COUNT, LIVENESS_INTERVAL_MS, Liveness } from './liveness.ts';
 
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
 const [SPLIT_KIND] = encodeControlFrame({ type: 'split' });
 const PONG = encodeControlFrame({ type: 'pong' });
 /** A part of this length crosses a network of 40 kbit/s before the client gives the gateway up. */
-const ANSWER_PART_LENGTH = 16 * 1024;
+const RESPONSE_PART_LENGTH = 16 * 1024;
 /** The longest ping or pong of the WebSocket protocol, on the wire. */
 const MAX_PING_LENGTH = 131;
 /** The most bytes that a client may send before its token is accepted. */
-const MAX_STRANGER_LENGTH = 2 * MAX_TOKEN_LENGTH;
+const MAX_UNAUTHENTICATED_LENGTH = 2 * MAX_TOKEN_LENGTH;
 /** What a chunk from the socket takes in memory besides its bytes. It matters if a client sends single bytes. */
 const CHUNK_OVERHEAD_LENGTH = 256;
 const MAX_CONTROL_VALUES = 64;
@@ -54,10 +54,10 @@ const NORMAL_CLOSURE = 1000;
 const wireLengthOf = ({ length }: Uint8Array): number => length + (length < 126 ? 6 : length < 65_536 ? 8 : 14);
 const uncork = (socket: Socket): void => socket.uncork();
 
-export class WebSocketPeer extends Visit implements Peer {
+export class WebSocketPeer extends ClientAccess implements Peer {
   readonly #webSocket: WebSocket;
   readonly #socket: Socket;
-  readonly #entrance: Entrance;
+  readonly #acceptor: RelayAcceptor;
   #connection: Connection | undefined;
   /**
    * The number of `open` frames whose answers have not been sent yet. It is limited, so that a client that does not
@@ -65,7 +65,7 @@ export class WebSocketPeer extends Visit implements Peer {
    */
   #openCount = 0;
   #opening: Promise<void> | undefined;
-  #strangerLength = 0;
+  #unauthenticatedLength = 0;
   /**
    * The bytes received since the last complete message. Pings and pongs count too, because they can arrive in the same
    * chunk as a fragment, and a buffered fragment keeps its whole chunk in memory.
@@ -76,18 +76,24 @@ export class WebSocketPeer extends Visit implements Peer {
   #unsentCount = 0;
   #wantsParts = false;
   /** Whether a chunk of a long frame has arrived since the last review, and nothing was sent after it. */
-  #owesPong = false;
+  #needsPong = false;
   readonly #liveness: Liveness;
-  #reviews: NodeJS.Timeout | undefined;
+  #checks: NodeJS.Timeout | undefined;
   readonly #onSent = (): unknown => this.#unsentCount--;
 
-  constructor(gate: Gate, line: Line, request: IncomingMessage, webSocket: WebSocket, entrance: Entrance) {
-    super(gate, line, request);
+  constructor(
+    accessControl: AccessControl,
+    line: SocketState,
+    request: IncomingMessage,
+    webSocket: WebSocket,
+    acceptor: RelayAcceptor,
+  ) {
+    super(accessControl, line, request);
     this.#webSocket = webSocket;
     this.#socket = request.socket;
-    this.#entrance = entrance;
+    this.#acceptor = acceptor;
     this.#liveness = new Liveness({
-      isProxied: gate.isProxied(request),
+      isProxied: accessControl.isProxied(request),
       isPaused: () => webSocket.isPaused,
       segmentCount: () => receivedSegmentCount(this.#socket),
       ping: () => webSocket.ping(),
@@ -104,14 +110,14 @@ export class WebSocketPeer extends Visit implements Peer {
   }
 
   send(frame: Uint8Array): void {
-    this.#owesPong = false;
-    if (!this.#wantsParts || frame[0] !== ANSWER_FRAME || frame.length <= ANSWER_PART_LENGTH) {
+    this.#needsPong = false;
+    if (!this.#wantsParts || frame[0] !== RESPONSE_FRAME || frame.length <= RESPONSE_PART_LENGTH) {
       this.#write(frame);
       return;
     }
-    for (let start = 1; start < frame.length; start += ANSWER_PART_LENGTH) {
-      const end = start + ANSWER_PART_LENGTH;
-      this.#write(frameOf(end < frame.length ? PART_FRAME : ANSWER_FRAME, frame.subarray(start, end)));
+    for (let start = 1; start < frame.length; start += RESPONSE_PART_LENGTH) {
+      const end = start + RESPONSE_PART_LENGTH;
+      this.#write(encodeFrame(end < frame.length ? PART_FRAME : RESPONSE_FRAME, frame.subarray(start, end)));
     }
   }
 
@@ -145,23 +151,25 @@ export class WebSocketPeer extends Visit implements Peer {
   end(reason: CallError): void {
     if (!this.hasEnded) {
       this.#connection?.close();
-      const passing = reason instanceof PassingRefusal && { reason: reason.reason };
-      this.send(encodeControlFrame({ type: 'refused', code: reason.code, message: textOf(reason), ...passing }));
+      const transient = reason instanceof TransientRejection && { reason: reason.reason };
+      this.send(
+        encodeControlFrame({ type: 'rejected', code: reason.code, message: rejectionMessage(reason), ...transient }),
+      );
       this.close();
     }
   }
 
   override onClose(): void {
     super.onClose();
-    clearInterval(this.#reviews);
+    clearInterval(this.#checks);
     this.#connection?.close();
   }
 
-  #review(): void {
-    if (!this.#liveness.review()) {
-      const durationMs = DEAD_REVIEW_COUNT * LIVENESS_INTERVAL_MS;
-      this.end(refusal('UNAVAILABLE', `the client was blocked or cut off: durationMs=${durationMs}`));
-    } else if (this.#owesPong && !this.hasEnded && this.#webSocket.bufferedAmount === 0) {
+  #check(): void {
+    if (!this.#liveness.check()) {
+      const durationMs = DEAD_CHECK_COUNT * LIVENESS_INTERVAL_MS;
+      this.end(rejection('UNAVAILABLE', `the client was blocked or cut off: durationMs=${durationMs}`));
+    } else if (this.#needsPong && !this.hasEnded && this.#webSocket.bufferedAmount === 0) {
       this.send(PONG); // the client's pings wait behind its long frame
     }
   }
@@ -174,7 +182,7 @@ export class WebSocketPeer extends Visit implements Peer {
     try {
       const isControl = frame[0] !== MESSAGE_FRAME && frame[0] !== QUERY_FRAME;
       if (isControl && hasTooManyValues(frame.subarray(1), MAX_CONTROL_VALUES)) {
-        throw refusal('INVALID_MESSAGE', `a control frame has too many values: maxValues=${MAX_CONTROL_VALUES}`);
+        throw rejection('INVALID_MESSAGE', `a control frame has too many values: maxValues=${MAX_CONTROL_VALUES}`);
       }
       if (!isBinary || frame[0] === OPEN_KIND || this.#opening === undefined) {
         this.#onOpen(frame, isBinary);
@@ -193,10 +201,10 @@ export class WebSocketPeer extends Visit implements Peer {
   #onOpen(frame: Buffer, isBinary: boolean): void {
     const open = isBinary ? decodeControlFrame(frame) : undefined;
     if (open?.type !== 'open') {
-      throw refusal('INVALID_MESSAGE', `expected binary frames, and a valid "open" first: kind=${frame[0]}`);
+      throw rejection('INVALID_MESSAGE', `expected binary frames, and a valid "open" first: kind=${frame[0]}`);
     }
     if (++this.#openCount > GATEWAY_LIMITS.pipelinedCount) {
-      throw refusal('LIMIT_REACHED', `too many tokens wait for their answers: count=${this.#openCount}`);
+      throw rejection('LIMIT_REACHED', `too many tokens wait for their answers: count=${this.#openCount}`);
     }
     this.#opening = Promise.resolve(this.#opening)
       .then(() => this.#open(open.token ?? undefined))
@@ -205,11 +213,11 @@ export class WebSocketPeer extends Visit implements Peer {
 
   async #open(token: string | undefined): Promise<void> {
     const { caller, expiresMs } = await this.admit(token);
-    this.gate.opens.count(caller);
+    this.accessControl.opens.count(caller);
     const expiresInMs = Number.isFinite(expiresMs) ? Math.max(0, expiresMs - Date.now()) : null;
     this.#webSocket.send(encodeControlFrame({ type: 'accepted', caller, expiresInMs }), () => this.#openCount--);
-    this.#connection ??= this.#entrance.accept(caller, this);
-    this.#reviews ??= setInterval(() => this.#review(), LIVENESS_INTERVAL_MS);
+    this.#connection ??= this.#acceptor.accept(caller, this);
+    this.#checks ??= setInterval(() => this.#check(), LIVENESS_INTERVAL_MS);
   }
 
   /**
@@ -234,18 +242,20 @@ export class WebSocketPeer extends Visit implements Peer {
     const partLength = this.#completedLength > 0 ? Math.min(leftLength, length) : leftLength;
     this.#completedLength = 0;
     this.#liveness.onData();
-    this.#owesPong ||= partLength > 0 && length > MAX_PING_LENGTH;
+    this.#needsPong ||= partLength > 0 && length > MAX_PING_LENGTH;
     if (this.#connection === undefined || this.hasEnded) {
-      this.#strangerLength += CHUNK_OVERHEAD_LENGTH + length;
-      if (this.#strangerLength > MAX_STRANGER_LENGTH) {
-        this.end(refusal('INVALID_MESSAGE', `too much has come before a token: length=${this.#strangerLength}`));
+      this.#unauthenticatedLength += CHUNK_OVERHEAD_LENGTH + length;
+      if (this.#unauthenticatedLength > MAX_UNAUTHENTICATED_LENGTH) {
+        this.end(
+          rejection('INVALID_MESSAGE', `too much has come before a token: length=${this.#unauthenticatedLength}`),
+        );
         this.#webSocket.pause();
       }
       return;
     }
     try {
       if (partLength > 2 * MAX_FRAME_LENGTH) {
-        throw refusal('INVALID_MESSAGE', `the fragments of a frame are too long: length=${partLength}`);
+        throw rejection('INVALID_MESSAGE', `the fragments of a frame are too long: length=${partLength}`);
       }
       this.hold(partLength - this.#partLength);
       this.#partLength = partLength;
@@ -263,6 +273,6 @@ export class WebSocketPeer extends Visit implements Peer {
   }
 
   #fail(error: unknown): void {
-    this.end(asCallError(error, this.gate.onError));
+    this.end(asCallError(error, this.accessControl.onError));
   }
 }

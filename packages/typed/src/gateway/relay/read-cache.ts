@@ -5,7 +5,13 @@
  * and answers the other callers with a reference, which this cache resolves. A caller gets only messages that its own
  * reference covers, so the cache decides nothing about rights. See docs/internals/typed-services.md#the-gateway.
  */
-import { type CallInput, type Outcome, READ_RESULT, type ReadResult, RUN_LENGTH } from '@aeron/thin-client/internal';
+import {
+  BATCH_OVERHEAD_LENGTH,
+  type CallInput,
+  type Outcome,
+  READ_RESULT,
+  type ReadResult,
+} from '@aeron/thin-client/internal';
 import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
 
@@ -40,7 +46,7 @@ export class ReadCache {
   /** Reads in a caller's session. The outcome is never a reference. @returns a function that cancels the read. */
   read(session: Session, input: CallInput<'aeron.read'>, onOutcome: OnOutcome): () => void {
     const resolve = (reference: ReadResult, deadlineMs: number): void => {
-      const entry = this.#entryOf(keyOf(input, reference));
+      const entry = this.#entryOf(cacheKeyOf(input, reference));
       const nowMs = this.#host.nowMs();
       if (entry.result !== undefined && entry.result.next.offset <= reference.next.offset) {
         onOutcome({ code: null, result: READ_RESULT.pack(entry.result) }, true);
@@ -53,9 +59,9 @@ export class ReadCache {
         cancel = this.#await(entry, () => resolve(reference, deadlineMs));
       }
     };
-    let cancel = this.#sessions.ask(session, 'aeron.read', input, (outcome) => {
+    let cancel = this.#sessions.sendQuery(session, 'aeron.read', input, (outcome) => {
       const result = outcome.code === null ? READ_RESULT.unpack(outcome.result) : undefined;
-      if (result?.runs[0]?.records.length === 0) {
+      if (result?.batches[0]?.records.length === 0) {
         resolve(result, this.#host.nowMs() + MAX_WAIT_MS);
       } else {
         onOutcome(outcome);
@@ -71,16 +77,21 @@ export class ReadCache {
   }
 
   #fetch(session: Session, input: CallInput<'aeron.read'>, reference: ReadResult, onOutcome: OnOutcome) {
-    return this.#sessions.ask(session, 'aeron.read', { ...input, reader: null, epoch: 0 }, (outcome) => {
-      const key = keyOf(input, reference);
+    return this.#sessions.sendQuery(session, 'aeron.read', { ...input, reader: null, epoch: 0 }, (outcome) => {
+      const key = cacheKeyOf(input, reference);
       const result = outcome.code === null ? READ_RESULT.unpack(outcome.result) : undefined;
       onOutcome(outcome);
       const entry = this.#entries.get(key);
-      if (result !== undefined && keyOf(input, result) === key && entry !== undefined && entry.result === undefined) {
+      if (
+        result !== undefined &&
+        cacheKeyOf(input, result) === key &&
+        entry !== undefined &&
+        entry.result === undefined
+      ) {
         entry.result = result;
         this.#grow(
           entry,
-          result.runs.reduce((sum, { records }) => sum + RUN_LENGTH + records.length, 0),
+          result.batches.reduce((sum, { records }) => sum + BATCH_OVERHEAD_LENGTH + records.length, 0),
         );
         for (const wake of entry.waiting) {
           wake();
@@ -127,6 +138,6 @@ export class ReadCache {
 }
 
 /** The time and the fingerprint tell apart the messages of a new topic with the name of a deleted one. */
-function keyOf({ topic, epoch }: CallInput<'aeron.read'>, { start, runs: [first] }: ReadResult): string {
+function cacheKeyOf({ topic, epoch }: CallInput<'aeron.read'>, { start, batches: [first] }: ReadResult): string {
   return `${epoch} ${start.offset} ${first?.timeMs} ${first?.fingerprint} ${topic}`;
 }

@@ -37,9 +37,9 @@ export interface Connection {
 }
 
 /** The relay, as the servers for WebSocket and HTTP see it. */
-export interface Entrance {
+export interface RelayAcceptor {
   /** Why the gateway can't reach a leader. Undefined while it can. */
-  readonly obstacle: string | undefined;
+  readonly unavailableReason: string | undefined;
   /**
    * Opens a session for a client whose token has been checked. The peer then gets `ready`, `away` or `refused`.
    *
@@ -51,7 +51,7 @@ export interface Entrance {
 /** The gateway's own session with the cluster. Each call that returns false has sent nothing, and may be repeated. */
 export interface Upstream {
   /** Why no leader takes messages; undefined while one does. Once it is set, it stays set until `onLeader`. */
-  readonly obstacle: string | undefined;
+  readonly unavailableReason: string | undefined;
   readonly incarnationId: string | undefined;
   /** The longest message that `offer` takes, in bytes. */
   readonly maxRequestBytes: number;
@@ -75,13 +75,13 @@ export interface UpstreamListener {
   onOpened(connectionId: number, sessionId: number): void;
   onClosed(connectionId: number, code: CallErrorCode, message: string): void;
   /** The leader asks the gateway to hold back the messages of this caller, or to send them again. */
-  onHeld(caller: string, isHeld: boolean): void;
+  onThrottled(caller: string, isHeld: boolean): void;
   /**
    * Receives a message from the service for one session.
    *
    * @param message valid only during the call.
    */
-  onAnswer(sessionId: number, message: Uint8Array): void;
+  onResponse(sessionId: number, message: Uint8Array): void;
 }
 
 export type RelayHost = Pick<ClientHost, 'nowMs' | 'randomInt32' | 'after' | 'report'>;

@@ -2,9 +2,9 @@
 import {
   decodeControlFrame,
   encodeControlFrame,
-  frameOf,
+  encodeFrame,
   MESSAGE_FRAME,
-  type Place,
+  type TopicCursor,
 } from '@aeron/thin-client/internal';
 import { encodeRecord } from '@aeron/thin-client/wire/records';
 import fc from 'fast-check';
@@ -17,13 +17,13 @@ function start() {
   const timers = new Set<() => void>();
   const sent: string[] = [];
   const upstream = {
-    obstacle: undefined as string | undefined,
-    hasRoom: true,
+    unavailableReason: undefined as string | undefined,
+    hasCapacity: true,
     incarnationId: 'incarnation',
     maxRequestBytes: 100_000,
     openSession: () => true,
     closeSession: () => true,
-    offer: (sessionId: number, [first]: Uint8Array) => upstream.hasRoom && sent.push(`${sessionId}:${first}`) > 0,
+    offer: (sessionId: number, [first]: Uint8Array) => upstream.hasCapacity && sent.push(`${sessionId}:${first}`) > 0,
     close: async () => undefined,
   };
   const after = (_: number, run: () => void) => timers.add(run) && (() => void timers.delete(run));
@@ -33,7 +33,7 @@ function start() {
     leader = listener;
     return upstream;
   });
-  expect(relay.obstacle).toBeUndefined();
+  expect(relay.unavailableReason).toBeUndefined();
   leader.onLeader(0, true);
   const connect = (caller: string) => {
     const heard: string[] = [];
@@ -42,7 +42,7 @@ function start() {
       send(frame: Uint8Array) {
         const control = decodeControlFrame(frame);
         peer.bufferedLength += frame.length;
-        heard.push(control?.type === 'refused' ? control.code : (control?.type ?? 'answer'));
+        heard.push(control?.type === 'rejected' ? control.code : (control?.type ?? 'answer'));
       },
       pause: () => heard.push('pause'),
       resume: () => heard.push('resume'),
@@ -51,7 +51,7 @@ function start() {
     const connection = relay.accept(caller, peer);
     const begin = (round: number) => connection.onFrame(encodeControlFrame({ type: 'begin', round }));
     const send = (mark: number, length = 1, count = 1) => {
-      for (const frame of Array(count).fill(frameOf(MESSAGE_FRAME, Buffer.alloc(length, mark)))) {
+      for (const frame of Array(count).fill(encodeFrame(MESSAGE_FRAME, Buffer.alloc(length, mark)))) {
         connection.onFrame(frame);
       }
     };
@@ -86,12 +86,12 @@ it('drops the requests that a client has sent before it knew of the new leader',
 it('gives callers turns at a full stream, however many connections they have', () => {
   const { upstream, sent, connect, runTimers } = start();
   const clients = ['heavy', 'heavy', 'light'].map(connect);
-  upstream.hasRoom = false;
+  upstream.hasCapacity = false;
   for (const { send } of clients) {
     send(1, 70_000);
     send(2, 70_000);
   }
-  upstream.hasRoom = true;
+  upstream.hasCapacity = true;
   runTimers();
   expect(sent).toEqual(['1:1', '3:1', '2:1', '3:2', '1:2', '2:2']);
   expect(clients[0]?.heard).toEqual(['ready', 'pause', 'pong', 'resume']);
@@ -100,9 +100,9 @@ it('gives callers turns at a full stream, however many connections they have', (
 it('tells a client once that the leader is away, and then sends it to another gateway', () => {
   const { upstream, connect, runTimers } = start();
   const { heard } = connect('ann');
-  upstream.obstacle = 'no leader';
+  upstream.unavailableReason = 'no leader';
   Array.from({ length: 20 }, runTimers);
-  expect(heard).toEqual(['ready', 'away', 'UNAVAILABLE', 'close']);
+  expect(heard).toEqual(['ready', 'unavailable', 'UNAVAILABLE', 'close']);
 });
 
 it('refuses a request that the log would not take', () => {
@@ -116,14 +116,14 @@ it('refuses a request that the log would not take', () => {
 it('closes a connection whose unread answers keep growing', () => {
   const { leader, connect } = start();
   const { heard } = connect('ann');
-  Array.from({ length: 40 }, () => leader.onAnswer(1, new Uint8Array(1024 ** 2)));
+  Array.from({ length: 40 }, () => leader.onResponse(1, new Uint8Array(1024 ** 2)));
   expect(heard.filter((each) => each !== 'answer')).toEqual(['ready', 'pause', 'LIMIT_REACHED', 'close']);
 });
 
 it('bounds the memory of empty requests that wait', () => {
   const { leader, connect } = start();
   const clients = Array.from({ length: 70 }, () => connect('eve'));
-  leader.onHeld('eve', true);
+  leader.onThrottled('eve', true);
   for (const { send } of clients) {
     send(0, 0, 9000); // so many fit one read from a socket
   }
@@ -142,22 +142,26 @@ it('a tail gives each record once, from any place and in answers of any length',
     encodeRecord({ key: undefined, id: undefined, headers: {}, value: Buffer.alloc(offset, offset), isPacked: false });
   const batchCounts = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1 });
   const property = fc.property(batchCounts, fc.nat(), fc.nat(200), (counts, start, maxBytes) => {
-    const places: Place[] = [{ offset: 0, fingerprint: 0 }];
+    const places: TopicCursor[] = [{ offset: 0, fingerprint: 0 }];
     const tail = new TopicTail({ offset: 0, fingerprint: 0 });
     for (const [fingerprint, count] of counts.entries()) {
       const { offset } = tail.end;
       const offsets = Array.from({ length: count }, (_, index) => offset + index);
-      const runs = [{ offset, timeMs: 0, fingerprint, records: Buffer.concat(offsets.map(recordOf)) }];
+      const batches = [{ offset, timeMs: 0, fingerprint, records: Buffer.concat(offsets.map(recordOf)) }];
       places.push(...offsets.map((each) => ({ offset: each + 1, fingerprint })));
-      tail.add({ runs, start: tail.end, next: { offset: offset + count, fingerprint } }, 0);
+      tail.add({ batches, start: tail.end, next: { offset: offset + count, fingerprint } }, 0);
     }
-    for (let place = places[start % places.length] as Place; place.offset < tail.end.offset; ) {
-      const { runs = [], next = place } = tail.read(place, maxBytes) ?? {};
-      const expected = places.slice(place.offset, next.offset).map(({ offset }) => recordOf(offset));
-      const records = Buffer.concat(runs.map((run) => run.records));
-      expect([runs[0]?.offset, records, next]).toEqual([place.offset, Buffer.concat(expected), places[next.offset]]);
+    for (let cursor = places[start % places.length] as TopicCursor; cursor.offset < tail.end.offset; ) {
+      const { batches = [], next = cursor } = tail.read(cursor, maxBytes) ?? {};
+      const expected = places.slice(cursor.offset, next.offset).map(({ offset }) => recordOf(offset));
+      const records = Buffer.concat(batches.map((run) => run.records));
+      expect([batches[0]?.offset, records, next]).toEqual([
+        cursor.offset,
+        Buffer.concat(expected),
+        places[next.offset],
+      ]);
       expect(expected.length === 1 || records.length <= maxBytes).toBe(true);
-      place = next;
+      cursor = next;
     }
     tail.trim(Number.POSITIVE_INFINITY, 1);
     expect([tail.length, tail.read(tail.end, 1)]).toEqual([0, undefined]);

@@ -7,8 +7,6 @@
 
 import { AeronError, withFields } from '@aeron/base/internal';
 import {
-  ANSWER_FRAME,
-  answerFields,
   BUILT_IN_CALLS,
   type CallErrorCode,
   type ControlFrame,
@@ -17,33 +15,35 @@ import {
   decodeRequest,
   encode,
   encodeControlFrame,
-  frameOf,
+  encodeFrame,
   MAX_MESSAGE_LENGTH,
   MESSAGE_FRAME,
   mapOf,
   type Outcome,
   QUERY,
   QUERY_FRAME,
+  RESPONSE_FRAME,
+  responseFields,
 } from '@aeron/thin-client/internal';
-import type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
+import type { Connection, Peer, RelayAcceptor, RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
 import { type Session, type SessionListener, Sessions, WAITING_OVERHEAD_LENGTH } from './sessions.ts';
 import { type Follower, type FollowerOwner, SharedReads } from './shared-reads.ts';
 import { type Task, TimeSlices } from './time-slices.ts';
 
-const REVIEW_INTERVAL_MS = 1000;
+const CHECK_INTERVAL_MS = 1000;
 const DRAIN_INTERVAL_MS = 5;
 /**
- * A review runs once a second. After `AWAY_REVIEW_COUNT` reviews without a leader, the client is told so. After
- * `GIVE_UP_REVIEW_COUNT`, its connection is closed, so that it tries another gateway.
+ * A review runs once a second. After `UNAVAILABLE_CHECK_COUNT` reviews without a leader, the client is told so. After
+ * `TIMEOUT_CHECK_COUNT`, its connection is closed, so that it tries another gateway.
  */
-const AWAY_REVIEW_COUNT = 3;
-const GIVE_UP_REVIEW_COUNT = 10;
+const UNAVAILABLE_CHECK_COUNT = 3;
+const TIMEOUT_CHECK_COUNT = 10;
 /**
  * A silent client is disconnected after this many reviews. So a client whose event loop is blocked stays connected for
  * as long as it would over UDP (docs/internals/typed-services.md#consumers). The listener notices a dead machine much
  * sooner.
  */
-const SILENT_REVIEW_COUNT = 300;
+const IDLE_CHECK_COUNT = 300;
 /** The relay stops reading a client's requests while more than this many bytes of its answers are unread. */
 const PAUSE_LENGTH = 1024 ** 2;
 /** The most memory for unread answers and unsent requests, for one connection and for all connections together. */
@@ -60,12 +60,12 @@ const MAX_TEXT_LENGTH = 1000;
 const READ_INPUT = mapOf(BUILT_IN_CALLS['aeron.read'].fields);
 const STOP_INPUT = mapOf(BUILT_IN_CALLS['aeron.stop'].fields);
 
-export class Relay implements Entrance {
+export class Relay implements RelayAcceptor {
   readonly #host: RelayHost;
   readonly #connect: (listener: UpstreamListener) => Upstream;
   readonly #connections = new Set<RelayedConnection>();
   #dependencies: RelayDependencies | undefined;
-  #cancelReview: (() => void) | undefined;
+  #cancelCheck: (() => void) | undefined;
   #uncheckedLength = 0;
   #hasWarned = false;
 
@@ -78,8 +78,8 @@ export class Relay implements Entrance {
     this.#connect = connect;
   }
 
-  get obstacle(): string | undefined {
-    return this.#start().sessions.upstream.obstacle;
+  get unavailableReason(): string | undefined {
+    return this.#start().sessions.upstream.unavailableReason;
   }
 
   /** Starts to open the gateway's session with the cluster, without waiting for a client. */
@@ -95,7 +95,7 @@ export class Relay implements Entrance {
 
   /** Closes the connections of all clients. Call it only after the last call of `accept`. */
   async close(): Promise<void> {
-    this.#cancelReview?.();
+    this.#cancelCheck?.();
     this.#dependencies?.sessions.interrupt();
     for (const connection of this.#connections) {
       connection.onClosed('UNAVAILABLE', 'the gateway is ending');
@@ -115,21 +115,21 @@ export class Relay implements Entrance {
         onGrowth: (connection, length) => this.#onGrowth(connection, length),
         onEnd: (connection) => this.#connections.delete(connection),
       };
-      this.#review(this.#dependencies);
+      this.#check(this.#dependencies);
     }
     return this.#dependencies;
   }
 
-  #review(dependencies: RelayDependencies): void {
-    const { obstacle } = dependencies.sessions.upstream;
-    this.#cancelReview = this.#host.after(REVIEW_INTERVAL_MS, () => this.#review(dependencies));
+  #check(dependencies: RelayDependencies): void {
+    const { unavailableReason } = dependencies.sessions.upstream;
+    this.#cancelCheck = this.#host.after(CHECK_INTERVAL_MS, () => this.#check(dependencies));
     this.#hasWarned = false;
-    if (obstacle !== undefined) {
+    if (unavailableReason !== undefined) {
       dependencies.sessions.interrupt();
     }
-    dependencies.reads.review();
+    dependencies.reads.check();
     for (const connection of this.#connections) {
-      connection.review(obstacle);
+      connection.check(unavailableReason);
     }
   }
 
@@ -217,7 +217,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   #maxRequestBytes = 0;
   #isPaused = false;
   #leaderlessCount = 0;
-  #silentCount = 0;
+  #idleCount = 0;
 
   constructor(dependencies: RelayDependencies, caller: string, peer: Peer) {
     this.caller = caller;
@@ -231,7 +231,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   }
 
   onFrame(frame: Uint8Array): void {
-    this.#silentCount = 0;
+    this.#idleCount = 0;
     if (this.#state === 'closed') {
       return;
     }
@@ -243,7 +243,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
     }
     if (inbox.length > 0) {
       this.#dependencies.onGrowth(this, length);
-      this.#regulate();
+      this.#applyBackpressure();
     }
   }
 
@@ -260,7 +260,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
       this.onClosed('UNAVAILABLE', 'the gateway has failed. Its log has the cause');
     }
     if (this.#isPaused && this.#inbox.length === 0) {
-      this.#regulate();
+      this.#applyBackpressure();
     }
     return this.#inbox.length > 0;
   }
@@ -284,18 +284,19 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
     }
   }
 
-  review(obstacle: string | undefined): void {
+  check(unavailableReason: string | undefined): void {
     if (this.#state === 'leaderless') {
-      const cause = obstacle?.slice(0, MAX_TEXT_LENGTH) ?? 'the leader has not answered the request for a session';
-      if (++this.#leaderlessCount === AWAY_REVIEW_COUNT) {
-        this.#send(encodeControlFrame({ type: 'away', cause }));
-      } else if (this.#leaderlessCount === GIVE_UP_REVIEW_COUNT) {
+      const cause =
+        unavailableReason?.slice(0, MAX_TEXT_LENGTH) ?? 'the leader has not answered the request for a session';
+      if (++this.#leaderlessCount === UNAVAILABLE_CHECK_COUNT) {
+        this.#send(encodeControlFrame({ type: 'unavailable', cause }));
+      } else if (this.#leaderlessCount === TIMEOUT_CHECK_COUNT) {
         this.onClosed('UNAVAILABLE', cause);
       }
     } else if (this.session.waitingLength > 0) {
       this.#send(encodeControlFrame({ type: 'pong' }));
-    } else if (++this.#silentCount > SILENT_REVIEW_COUNT) {
-      this.onClosed('UNAVAILABLE', `the client was silent: durationMs=${SILENT_REVIEW_COUNT * REVIEW_INTERVAL_MS}`);
+    } else if (++this.#idleCount > IDLE_CHECK_COUNT) {
+      this.onClosed('UNAVAILABLE', `the client was silent: durationMs=${IDLE_CHECK_COUNT * CHECK_INTERVAL_MS}`);
     }
   }
 
@@ -313,28 +314,28 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   onInterrupted(): void {
     this.#state = 'leaderless';
     this.#endFollowers();
-    this.#regulate();
+    this.#applyBackpressure();
   }
 
   onClosed(code: CallErrorCode, message: string): void {
     if (this.#state !== 'closed') {
       this.close();
-      this.#peer.send(encodeControlFrame({ type: 'refused', code, message }));
+      this.#peer.send(encodeControlFrame({ type: 'rejected', code, message }));
       this.#peer.close();
     }
   }
 
-  onAnswer(message: Uint8Array): void {
-    this.#send(frameOf(ANSWER_FRAME, message));
+  onResponse(message: Uint8Array): void {
+    this.#send(encodeFrame(RESPONSE_FRAME, message));
   }
 
   onDrained(): void {
-    this.#regulate();
+    this.#applyBackpressure();
   }
 
-  answer(requestId: number, outcome: Outcome): void {
+  respond(requestId: number, outcome: Outcome): void {
     if (this.#peer.onOutcome === undefined) {
-      this.onAnswer(encode(answerFields(requestId, outcome)));
+      this.onResponse(encode(responseFields(requestId, outcome)));
     } else if (this.#state !== 'closed') {
       this.#peer.onOutcome(requestId, outcome);
     }
@@ -360,7 +361,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
     }
     if (this.session.waitingLength > 0) {
       this.#dependencies.onGrowth(this, this.session.waitingLength - waitingLength);
-      this.#regulate();
+      this.#applyBackpressure();
     }
   }
 
@@ -395,7 +396,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
       const { heldBytes } = this;
       this.#peer.send(frame);
       this.#dependencies.onGrowth(this, this.heldBytes - heldBytes);
-      this.#regulate();
+      this.#applyBackpressure();
     }
   }
 
@@ -403,7 +404,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
    * Pauses or resumes reading from the client. It pauses while requests wait for the leader, or while the client has
    * too many unread answers.
    */
-  #regulate(): void {
+  #applyBackpressure(): void {
     if (this.#state === 'closed') {
       return;
     }
@@ -412,7 +413,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
       this.awaitsDrain = true;
       this.#dependencies.host.after(DRAIN_INTERVAL_MS, () => {
         this.awaitsDrain = false;
-        this.#regulate();
+        this.#applyBackpressure();
         this.#dependencies.reads.resume(this);
       });
     }

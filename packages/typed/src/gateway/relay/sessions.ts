@@ -9,7 +9,7 @@ import {
   type CallErrorCode,
   type CallInput,
   decode,
-  decodeAnswer,
+  decodeResponse,
   encode,
   type Outcome,
   QUERY,
@@ -19,7 +19,7 @@ import type { RelayHost, Upstream, UpstreamListener } from './relay-dependencies
 
 const RETRY_DELAY_MS = 1;
 /** A caller sends about this many bytes in its turn. */
-const TURN_LENGTH = 64 * 1024;
+const QUANTUM_LENGTH = 64 * 1024;
 /** The heap that a queued message takes in addition to its bytes. */
 export const WAITING_OVERHEAD_LENGTH = 256;
 /**
@@ -51,13 +51,13 @@ export interface SessionListener {
    *
    * @param message valid only during the call.
    */
-  onAnswer(message: Uint8Array): void;
+  onResponse(message: Uint8Array): void;
   /** No message of the session waits any more. */
   onDrained(): void;
 }
 
 /** The sessions of one caller. */
-class Line {
+class CallerSessions {
   readonly caller: string;
   /** The sessions that have a queued message, in the order of their turns. */
   readonly busy = new Set<Session>();
@@ -84,12 +84,12 @@ function detached(bytes: Uint8Array): Uint8Array {
 
 export interface Session {
   readonly connectionId: number;
-  readonly line: Line;
+  readonly callerSessions: CallerSessions;
   /** Undefined for the gateway's own session. */
   readonly listener: SessionListener | undefined;
   readonly waiting: Set<Queued>;
   /** The gateway's own queries in this session that have no answer yet, by their ids. */
-  readonly asked: Map<number, (outcome: Outcome) => void>;
+  readonly pendingQueries: Map<number, (outcome: Outcome) => void>;
   /** The ids of the `aeron.follow` that were sent and have no answer yet, including cancelled ones. */
   readonly followIds: number[];
   /** Whether any leader was asked to open the session. */
@@ -110,9 +110,9 @@ export class Sessions implements UpstreamListener {
   readonly #host: RelayHost;
   readonly #byConnection = new Map<number, Session>();
   readonly #byId = new Map<number, Session>();
-  readonly #lines = new Map<string, Line>();
-  readonly #busyLines = new Set<Line>();
-  readonly #heldCallers = new Set<string>();
+  readonly #lines = new Map<string, CallerSessions>();
+  readonly #busyCallers = new Set<CallerSessions>();
+  readonly #throttledCallers = new Set<string>();
   /** The connections for which the request to open or close a session has not been sent yet. */
   readonly #unannounced = new Set<number>();
   #nextConnectionId = 0;
@@ -134,7 +134,7 @@ export class Sessions implements UpstreamListener {
 
   /** Closes a session, and drops its queued messages. */
   close(session: Session): void {
-    const { connectionId, line } = session;
+    const { connectionId, callerSessions } = session;
     if (this.#byConnection.delete(connectionId)) {
       this.#detach(session);
       if (session.wasAnnounced) {
@@ -142,8 +142,8 @@ export class Sessions implements UpstreamListener {
       } else {
         this.#unannounced.delete(connectionId);
       }
-      if (--line.sessionCount === 0) {
-        this.#lines.delete(line.caller);
+      if (--callerSessions.sessionCount === 0) {
+        this.#lines.delete(callerSessions.caller);
       }
     }
   }
@@ -154,18 +154,18 @@ export class Sessions implements UpstreamListener {
    * @returns its entry in the queue, if it has to wait.
    */
   send(session: Session, message: Uint8Array, isQuery: boolean, followId?: number): Queued | undefined {
-    const { line } = session;
+    const { callerSessions } = session;
     if (
       session.id === undefined ||
-      (line.busy.size === 0 && this.#offer(session, message, isQuery, followId) === 'sent')
+      (callerSessions.busy.size === 0 && this.#offer(session, message, isQuery, followId) === 'sent')
     ) {
       return undefined;
     }
     const queued = { message: detached(message), isQuery, followId };
     session.waiting.add(queued);
     session.waitingLength += WAITING_OVERHEAD_LENGTH + message.length;
-    line.busy.add(session);
-    this.#busyLines.add(line);
+    callerSessions.busy.add(session);
+    this.#busyCallers.add(callerSessions);
     this.#retrySoon();
     return queued;
   }
@@ -176,7 +176,7 @@ export class Sessions implements UpstreamListener {
    *
    * @returns a function that cancels the query, and takes it out of the queue if it is still there.
    */
-  ask<Name extends BuiltInQuery>(
+  sendQuery<Name extends BuiltInQuery>(
     session: Session,
     name: Name,
     input: CallInput<Name>,
@@ -184,12 +184,12 @@ export class Sessions implements UpstreamListener {
   ): () => void {
     const id = this.newOwnId();
     if (onOutcome !== undefined && session.id !== undefined) {
-      session.asked.set(id, onOutcome);
+      session.pendingQueries.set(id, onOutcome);
     }
     const message = encode(requestFields({ type: QUERY, id, name, traceparent: undefined, input })).slice();
     const queued = this.send(session, message, true, name === 'aeron.follow' ? id : undefined);
     return () => {
-      session.asked.delete(id);
+      session.pendingQueries.delete(id);
       if (queued !== undefined) {
         this.#dequeue(session, queued);
       }
@@ -206,7 +206,7 @@ export class Sessions implements UpstreamListener {
     const opened = [...this.#byId.values()];
     this.#cancelRetry?.();
     this.#cancelRetry = undefined;
-    this.#heldCallers.clear();
+    this.#throttledCallers.clear();
     this.#unannounced.clear();
     for (const session of opened) {
       this.#detach(session);
@@ -243,50 +243,50 @@ export class Sessions implements UpstreamListener {
     this.#byConnection.get(connectionId)?.listener?.onClosed(code, message);
   }
 
-  onHeld(caller: string, isHeld: boolean): void {
+  onThrottled(caller: string, isHeld: boolean): void {
     if (isHeld) {
-      this.#heldCallers.add(caller);
+      this.#throttledCallers.add(caller);
     } else {
-      this.#heldCallers.delete(caller);
+      this.#throttledCallers.delete(caller);
       this.#sendWaiting();
     }
   }
 
-  onAnswer(sessionId: number, message: Uint8Array): void {
+  onResponse(sessionId: number, message: Uint8Array): void {
     const session = this.#byId.get(sessionId);
     // The message is copied first, because the bytes in the outcome are views into it, and the receiver may keep them.
-    const answer = message[1] === UINT_64 ? decodeAnswer(decode(new Uint8Array(message))) : undefined;
-    if (answer === undefined || answer.id < FIRST_OWN_ID) {
-      session?.listener?.onAnswer(message);
+    const response = message[1] === UINT_64 ? decodeResponse(decode(new Uint8Array(message))) : undefined;
+    if (response === undefined || response.id < FIRST_OWN_ID) {
+      session?.listener?.onResponse(message);
       return;
     }
-    const onOutcome = session?.asked.get(answer.id);
-    session?.asked.delete(answer.id);
-    if (session?.followIds.includes(answer.id)) {
-      session.followIds.splice(session.followIds.indexOf(answer.id), 1);
-      this.#endFollows(session.line, 1);
+    const onOutcome = session?.pendingQueries.get(response.id);
+    session?.pendingQueries.delete(response.id);
+    if (session?.followIds.includes(response.id)) {
+      session.followIds.splice(session.followIds.indexOf(response.id), 1);
+      this.#endFollows(session.callerSessions, 1);
     }
-    onOutcome?.(answer.outcome);
+    onOutcome?.(response.outcome);
   }
 
-  #endFollows(line: Line, count: number): void {
-    line.followCount -= count;
-    if (count > 0 && line.busy.size > 0) {
+  #endFollows(callerSessions: CallerSessions, count: number): void {
+    callerSessions.followCount -= count;
+    if (count > 0 && callerSessions.busy.size > 0) {
       this.#retrySoon();
     }
   }
 
   #newSession(caller: string, listener: SessionListener | undefined): Session {
-    const line = this.#lines.get(caller) ?? new Line(caller);
-    line.sessionCount++;
-    this.#lines.set(caller, line);
+    const callerSessions = this.#lines.get(caller) ?? new CallerSessions(caller);
+    callerSessions.sessionCount++;
+    this.#lines.set(caller, callerSessions);
     const connectionId = this.#nextConnectionId++;
     return {
       connectionId,
-      line,
+      callerSessions,
       listener,
       waiting: new Set(),
-      asked: new Map(),
+      pendingQueries: new Map(),
       followIds: [],
       wasAnnounced: false,
       waitingLength: 0,
@@ -301,10 +301,10 @@ export class Sessions implements UpstreamListener {
       session.id = undefined;
     }
     session.waiting.clear();
-    session.asked.clear();
+    session.pendingQueries.clear();
     session.waitingLength = 0;
     this.#markIdle(session);
-    this.#endFollows(session.line, session.followIds.splice(0).length);
+    this.#endFollows(session.callerSessions, session.followIds.splice(0).length);
   }
 
   #dequeue(session: Session, queued: Queued): void {
@@ -318,9 +318,9 @@ export class Sessions implements UpstreamListener {
   }
 
   #markIdle(session: Session): void {
-    session.line.busy.delete(session);
-    if (session.line.busy.size === 0) {
-      this.#busyLines.delete(session.line);
+    session.callerSessions.busy.delete(session);
+    if (session.callerSessions.busy.size === 0) {
+      this.#busyCallers.delete(session.callerSessions);
     }
   }
 
@@ -339,7 +339,7 @@ export class Sessions implements UpstreamListener {
     const { upstream } = this;
     for (const connectionId of this.#unannounced) {
       const session = this.#byConnection.get(connectionId);
-      const caller = session?.line.caller;
+      const caller = session?.callerSessions.caller;
       if (!(caller === undefined ? upstream.closeSession(connectionId) : upstream.openSession(connectionId, caller))) {
         this.#retrySoon();
         return;
@@ -364,19 +364,23 @@ export class Sessions implements UpstreamListener {
    * set, where this loop reaches it again.
    */
   #sendWaiting(): void {
-    for (const line of this.#busyLines) {
-      if (this.#takeTurn(line) > 0 && this.#busyLines.delete(line) && line.busy.size > 0) {
-        this.#busyLines.add(line);
+    for (const callerSessions of this.#busyCallers) {
+      if (
+        this.#sendQuantum(callerSessions) > 0 &&
+        this.#busyCallers.delete(callerSessions) &&
+        callerSessions.busy.size > 0
+      ) {
+        this.#busyCallers.add(callerSessions);
       }
     }
   }
 
   /** @returns the length of what the caller has sent. */
-  #takeTurn(line: Line): number {
+  #sendQuantum(callerSessions: CallerSessions): number {
     let sentLength = 0;
-    for (const session of line.busy) {
+    for (const session of callerSessions.busy) {
       const [first] = session.waiting;
-      if (first === undefined || sentLength >= TURN_LENGTH) {
+      if (first === undefined || sentLength >= QUANTUM_LENGTH) {
         break;
       }
       const result = this.#offer(session, first.message, first.isQuery, first.followId);
@@ -388,34 +392,38 @@ export class Sessions implements UpstreamListener {
       }
       sentLength += WAITING_OVERHEAD_LENGTH + first.message.length;
       this.#dequeue(session, first);
-      if (line.busy.delete(session)) {
-        line.busy.add(session);
+      if (callerSessions.busy.delete(session)) {
+        callerSessions.busy.add(session);
       }
     }
     return sentLength;
   }
 
   #offer(
-    { id, line, followIds }: Session,
+    { id, callerSessions, followIds }: Session,
     message: Uint8Array,
     isQuery: boolean,
     followId: number | undefined,
   ): 'sent' | 'later' | 'held' {
-    if (id === undefined || this.#heldCallers.has(line.caller) || line.followCount >= MAX_FOLLOW_COUNT) {
+    if (
+      id === undefined ||
+      this.#throttledCallers.has(callerSessions.caller) ||
+      callerSessions.followCount >= MAX_FOLLOW_COUNT
+    ) {
       return 'held';
     }
     const nowMs = this.#host.nowMs();
-    if (nowMs >= line.periodEndMs) {
-      line.periodEndMs = nowMs + PERIOD_MS;
-      line.periodCount = 0;
+    if (nowMs >= callerSessions.periodEndMs) {
+      callerSessions.periodEndMs = nowMs + PERIOD_MS;
+      callerSessions.periodCount = 0;
     }
-    if (line.periodCount === PERIOD_MESSAGE_COUNT || !this.upstream.offer(id, message, isQuery)) {
+    if (callerSessions.periodCount === PERIOD_MESSAGE_COUNT || !this.upstream.offer(id, message, isQuery)) {
       return 'later';
     }
-    line.periodCount++;
+    callerSessions.periodCount++;
     if (followId !== undefined) {
       followIds.push(followId);
-      line.followCount++;
+      callerSessions.followCount++;
     }
     return 'sent';
   }

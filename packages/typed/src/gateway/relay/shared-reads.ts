@@ -15,16 +15,16 @@ import {
   type Failure,
   failure,
   type Outcome,
-  type Place,
   READ_RESULT,
   type ReadResult,
   type Start,
+  type TopicCursor,
 } from '@aeron/thin-client/internal';
-import { OwnQueries } from './own-queries.ts';
+import { GatewayQueries } from './gateway-queries.ts';
 import { ReadCache } from './read-cache.ts';
 import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
-import { type Task, type TimeSlices, TURN_MS } from './time-slices.ts';
+import { ITERATION_MS, type Task, type TimeSlices } from './time-slices.ts';
 import { TopicTail } from './topic-tail.ts';
 
 /** The most requests of one follower that may wait. The leader has the same limit. */
@@ -45,7 +45,7 @@ const MIN_READ_LENGTH = 4 * 1024;
  * A budget in bytes that limits the size of answers. It is divided by the number of followers, either those of the
  * caller or those of the shared read. The result is roughly the limit for one answer.
  */
-const ANSWERS_LENGTH = 16 * 1024 ** 2;
+const RESPONSES_LENGTH = 16 * 1024 ** 2;
 /**
  * The memory limit for the tails of all shared reads, and how long a tail keeps a message. A tail holds the newest
  * messages of a topic.
@@ -56,7 +56,7 @@ const TAIL_AGE_MS = 3000;
 const BUSY_TAIL_AGE_MS = 30_000;
 /**
  * A follower that is behind by more than this many messages keeps several reads in flight, if their answers fit into
- * `ANSWERS_LENGTH`.
+ * `RESPONSES_LENGTH`.
  */
 const BACKLOG_COUNT = 1000;
 
@@ -73,7 +73,7 @@ export interface FollowerOwner {
    */
   readonly awaitsDrain: boolean;
   /** Sends an answer to the client. This call may close the connection. */
-  answer(requestId: number, outcome: Outcome): void;
+  respond(requestId: number, outcome: Outcome): void;
 }
 
 /** One client's loop that reads a topic and waits for new messages. */
@@ -87,10 +87,10 @@ export interface Follower extends Task {
    * The place at which the follower's last answer ended. Undefined until the leader has resolved where the follower
    * starts.
    */
-  place: Place | undefined;
+  cursor: TopicCursor | undefined;
   shared: SharedRead | undefined;
   /** Set while the follower reads a backlog. This function passes its waiting requests on to the leader. */
-  askMore?: (() => void) | undefined;
+  requestMore?: (() => void) | undefined;
   /** Set while it waits for a query in its own session. */
   cancelQuery: (() => void) | undefined;
 }
@@ -116,16 +116,16 @@ export class SharedReads {
   readonly #host: RelayHost;
   readonly #reads = new Map<string, SharedRead>();
   readonly #slices: TimeSlices;
-  readonly #own: OwnQueries;
+  readonly #own: GatewayQueries;
   readonly #cache: ReadCache;
-  readonly #callerCounts = new WeakMap<Session['line'], number>();
+  readonly #callerCounts = new WeakMap<Session['callerSessions'], number>();
   #followerCount = 0;
 
   constructor(sessions: Sessions, host: RelayHost, slices: TimeSlices) {
     this.#sessions = sessions;
     this.#host = host;
     this.#slices = slices;
-    this.#own = new OwnQueries(sessions);
+    this.#own = new GatewayQueries(sessions);
     this.#cache = new ReadCache(sessions, host);
     sessions.onInterrupted = () => {
       this.#own.reset();
@@ -151,10 +151,10 @@ export class SharedReads {
     }
     if (follower.requestIds.length === MAX_REQUESTS_PER_FOLLOWER) {
       const text = `too many reads of one loop wait: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
-      owner.answer(requestId, failure('LIMIT_REACHED', text));
+      owner.respond(requestId, failure('LIMIT_REACHED', text));
     } else {
       follower.requestIds.push(requestId);
-      follower.askMore?.();
+      follower.requestMore?.();
       this.#advance(follower);
     }
     return true;
@@ -173,7 +173,7 @@ export class SharedReads {
     }
     if (outcome !== undefined) {
       for (const requestId of requestIds) {
-        owner.answer(requestId, outcome);
+        owner.respond(requestId, outcome);
       }
     }
   }
@@ -192,7 +192,7 @@ export class SharedReads {
   }
 
   /** Drops old messages from the tails. Call it about once a second. */
-  review(): void {
+  check(): void {
     for (const shared of this.#reads.values()) {
       // One long message can exceed a tail's share. Without it, each follower that is due would fetch its own copy.
       this.#trim(shared, { keepsLength: shared.due.size > 0 });
@@ -202,25 +202,25 @@ export class SharedReads {
   /** Answers as many requests as the tail has messages for, and asks the leader for what is missing. */
   #advance(follower: Follower): void {
     while (follower.requestIds.length > 0 && follower.cancelQuery === undefined && !follower.owner.awaitsDrain) {
-      const { place, shared } = follower;
-      if (place === undefined || shared === undefined) {
-        this.#askToFollow(follower);
-      } else if (place.offset >= shared.tail.end.offset) {
+      const { cursor, shared } = follower;
+      if (cursor === undefined || shared === undefined) {
+        this.#requestFollow(follower);
+      } else if (cursor.offset >= shared.tail.end.offset) {
         shared.waiting.add(follower);
-        this.#fetch(shared, follower, place);
+        this.#fetch(shared, follower, cursor);
         return;
       } else {
         const sharingCount = Math.max(shared.followers.size, this.#countOf(follower.owner));
         const maxBytes = Math.min(follower.input.maxBytes, readLengthFor(sharingCount));
-        const result = shared.tail.read(place, maxBytes);
+        const result = shared.tail.read(cursor, maxBytes);
         const backlogEndOffset = shared.tail.end.offset - BACKLOG_COUNT;
-        const hasRoom = sharingCount * MAX_REQUESTS_PER_FOLLOWER * maxBytes <= ANSWERS_LENGTH;
+        const hasCapacity = sharingCount * MAX_REQUESTS_PER_FOLLOWER * maxBytes <= RESPONSES_LENGTH;
         if (result !== undefined) {
           this.#deliver(follower, result);
-        } else if (place.offset < backlogEndOffset && hasRoom) {
-          this.#readBacklog(follower, place, backlogEndOffset, maxBytes);
+        } else if (cursor.offset < backlogEndOffset && hasCapacity) {
+          this.#readBacklog(follower, cursor, backlogEndOffset, maxBytes);
         } else {
-          this.#readAlone(follower, place, maxBytes);
+          this.#readSeparately(follower, cursor, maxBytes);
         }
       }
     }
@@ -229,27 +229,27 @@ export class SharedReads {
   #deliver(follower: Follower, result: ReadResult): void {
     const requestId = follower.requestIds.shift();
     if (requestId !== undefined) {
-      follower.place = result.next;
-      follower.owner.answer(requestId, { code: null, result: READ_RESULT.pack(result) });
+      follower.cursor = result.next;
+      follower.owner.respond(requestId, { code: null, result: READ_RESULT.pack(result) });
     }
   }
 
-  #askToFollow(follower: Follower): void {
+  #requestFollow(follower: Follower): void {
     const { topic, from, only } = follower.input;
-    this.#askFor(follower, 'aeron.follow', { topic, from: follower.place ?? from }, (result) => {
-      const { start, end, audience, isReadAlike } = result as CallResult<'aeron.follow'>;
+    this.#requestFor(follower, 'aeron.follow', { topic, from: follower.cursor ?? from }, (result) => {
+      const { start, end, audience, hasSameVisibility } = result as CallResult<'aeron.follow'>;
       // A filter costs the leader work. So a filtered read is shared only among the followers of one caller, and its
       // work is charged to that caller.
-      const caller = isReadAlike && only === null ? undefined : follower.caller;
+      const caller = hasSameVisibility && only === null ? undefined : follower.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
       // After a change of rights, all followers come back from about the same place. The new read begins
       // there, or each of them would fetch the messages since then by itself.
-      const isBack = follower.place !== undefined && end.offset - start.offset <= BACKLOG_COUNT;
-      const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, isBack ? start : end);
+      const hasCaughtUp = follower.cursor !== undefined && end.offset - start.offset <= BACKLOG_COUNT;
+      const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, hasCaughtUp ? start : end);
       this.#reads.set(key, shared);
       shared.followers.add(follower);
       follower.shared = shared;
-      follower.place = start;
+      follower.cursor = start;
     });
   }
 
@@ -258,66 +258,66 @@ export class SharedReads {
    * answer continues where the previous one ended. After any unexpected answer, this method falls back to a single
    * read, which finds the cause.
    */
-  #readBacklog(follower: Follower, from: Place, endOffset: number, maxBytes: number): void {
+  #readBacklog(follower: Follower, from: TopicCursor, endOffset: number, maxBytes: number): void {
     const { owner, requestIds } = follower;
     const { topic, only } = follower.input;
     const input = { topic, from, maxBytes, only, reader: this.#sessions.newOwnId(), consumer: null, epoch: 0 };
     const cancels: (() => void)[] = [];
-    let place = from;
+    let cursor = from;
     const stop = (): void => {
       follower.cancelQuery = undefined;
-      follower.askMore = undefined;
+      follower.requestMore = undefined;
       for (const cancel of cancels) {
         cancel();
       }
-      this.#sessions.ask(owner.session, 'aeron.stop', { reader: input.reader });
+      this.#sessions.sendQuery(owner.session, 'aeron.stop', { reader: input.reader });
     };
-    const askMore = (): void => {
-      while (place.offset < endOffset && cancels.length < requestIds.length && !owner.awaitsDrain) {
-        cancels.push(this.#sessions.ask(owner.session, 'aeron.read', input, onOutcome));
+    const requestMore = (): void => {
+      while (cursor.offset < endOffset && cancels.length < requestIds.length && !owner.awaitsDrain) {
+        cancels.push(this.#sessions.sendQuery(owner.session, 'aeron.read', input, onOutcome));
       }
-      if (follower.cancelQuery === stop && (cancels.length === 0 || place.offset >= endOffset)) {
+      if (follower.cancelQuery === stop && (cancels.length === 0 || cursor.offset >= endOffset)) {
         stop();
         this.#advance(follower);
       }
     };
     const onOutcome = (outcome: Outcome): void => {
       const result = outcome.code === null ? READ_RESULT.unpack(outcome.result) : undefined;
-      if (result?.start.offset === place.offset && result.next.offset > place.offset) {
+      if (result?.start.offset === cursor.offset && result.next.offset > cursor.offset) {
         cancels.shift()?.();
-        place = result.next;
+        cursor = result.next;
         this.#deliver(follower, result);
-        askMore();
+        requestMore();
       } else {
         stop();
-        this.#readAlone(follower, place, maxBytes);
+        this.#readSeparately(follower, cursor, maxBytes);
       }
     };
     follower.cancelQuery = stop;
-    follower.askMore = askMore;
-    askMore();
+    follower.requestMore = requestMore;
+    requestMore();
   }
 
-  #readAlone(follower: Follower, from: Place, maxBytes: number): void {
+  #readSeparately(follower: Follower, from: TopicCursor, maxBytes: number): void {
     const { topic, only } = follower.input;
     const input = { topic, from, maxBytes, only, reader: null, consumer: null, epoch: 0 };
-    this.#askFor(follower, 'aeron.read', input, (fields) => {
+    this.#requestFor(follower, 'aeron.read', input, (fields) => {
       const result = READ_RESULT.unpack(fields);
       if (result.next.offset > from.offset) {
         this.#deliver(follower, result);
       } else if (follower.shared !== undefined) {
-        this.#dissolve(follower.shared); // the shared tail belongs to a deleted topic with the same name
+        this.#closeSharedRead(follower.shared); // the shared tail belongs to a deleted topic with the same name
       }
     });
   }
 
-  #askFor<Name extends 'aeron.follow' | 'aeron.read'>(
+  #requestFor<Name extends 'aeron.follow' | 'aeron.read'>(
     follower: Follower,
     name: Name,
     input: CallInput<Name>,
     onResult: (result: unknown) => void,
   ): void {
-    follower.cancelQuery = this.#sessions.ask(follower.owner.session, name, input, (outcome) => {
+    follower.cancelQuery = this.#sessions.sendQuery(follower.owner.session, name, input, (outcome) => {
       follower.cancelQuery = undefined;
       if (outcome.code === null) {
         onResult(outcome.result);
@@ -332,11 +332,11 @@ export class SharedReads {
    * Asks the leader for the messages after the tail. It is called only while a follower waits, so slow followers cause
    * no work.
    */
-  #fetch(shared: SharedRead, follower: Follower, from: Place): void {
+  #fetch(shared: SharedRead, follower: Follower, from: TopicCursor): void {
     if (shared.cancelQuery !== undefined) {
       return;
     }
-    if (shared.caller === undefined && !this.#own.hasRoom) {
+    if (shared.caller === undefined && !this.#own.hasCapacity) {
       this.#own.wait(follower);
       return;
     }
@@ -374,15 +374,16 @@ export class SharedReads {
    * on, and each follower asks again in its own session.
    */
   #onFailure(shared: SharedRead, outcome: Failure): void {
-    const isAboutRights = outcome.code === 'FENCED' || (outcome.code === 'FORBIDDEN' && shared.caller === undefined);
-    const failed = [...shared.waiting].filter(({ place }) => place?.offset === shared.tail.end.offset);
-    for (const follower of isAboutRights ? [] : failed) {
+    const isPermissionError =
+      outcome.code === 'FENCED' || (outcome.code === 'FORBIDDEN' && shared.caller === undefined);
+    const failed = [...shared.waiting].filter(({ cursor }) => cursor?.offset === shared.tail.end.offset);
+    for (const follower of isPermissionError ? [] : failed) {
       this.end(follower, outcome);
     }
-    this.#dissolve(shared);
+    this.#closeSharedRead(shared);
   }
 
-  #dissolve(shared: SharedRead): void {
+  #closeSharedRead(shared: SharedRead): void {
     this.#stopReader(shared);
     this.#reads.delete(shared.key);
     for (const follower of shared.followers) {
@@ -398,7 +399,7 @@ export class SharedReads {
     shared?.waiting.delete(follower);
     shared?.due.delete(follower);
     if (shared?.followers.size === 0) {
-      this.#dissolve(shared);
+      this.#closeSharedRead(shared);
     } else if (shared?.reader?.session === owner.session) {
       this.#stopReader(shared);
       this.#wake(shared, { isLater: true });
@@ -413,7 +414,7 @@ export class SharedReads {
     if (reader !== undefined && shared.caller === undefined) {
       this.#own.stop(reader.startedBy, reader.id);
     } else if (reader !== undefined) {
-      this.#sessions.ask(reader.session, 'aeron.stop', { reader: reader.id });
+      this.#sessions.sendQuery(reader.session, 'aeron.stop', { reader: reader.id });
     }
   }
 
@@ -425,7 +426,7 @@ export class SharedReads {
    */
   #wake(shared: SharedRead, { isLater = false } = {}): void {
     const { waiting, due } = shared;
-    const endMs = this.#host.nowMs() + TURN_MS;
+    const endMs = this.#host.nowMs() + ITERATION_MS;
     const woken = [...waiting];
     waiting.clear();
     for (const follower of woken) {
@@ -441,7 +442,7 @@ export class SharedReads {
   }
 
   #newFollower(owner: FollowerOwner, id: number, input: FollowInput): Follower {
-    const { caller } = owner.session.line;
+    const { caller } = owner.session.callerSessions;
     const step = (): boolean => {
       follower.shared?.due.delete(follower);
       this.#advance(follower);
@@ -455,7 +456,7 @@ export class SharedReads {
       input,
       step,
       requestIds: [],
-      place: undefined,
+      cursor: undefined,
       shared: undefined,
       cancelQuery: undefined,
     };
@@ -472,18 +473,18 @@ export class SharedReads {
   }
 
   #countOf({ session }: FollowerOwner): number {
-    return this.#callerCounts.get(session.line) ?? 0;
+    return this.#callerCounts.get(session.callerSessions) ?? 0;
   }
 
   #count(owner: FollowerOwner, change: number): void {
-    this.#callerCounts.set(owner.session.line, this.#countOf(owner) + change);
+    this.#callerCounts.set(owner.session.callerSessions, this.#countOf(owner) + change);
     this.#followerCount += change;
   }
 }
 
 function newSharedRead(
   { key, audience, caller }: Pick<SharedRead, 'key' | 'audience' | 'caller'>,
-  end: Place,
+  end: TopicCursor,
 ): SharedRead {
   const tail = new TopicTail(end);
   return {
@@ -506,5 +507,5 @@ function weightOf({ only }: FollowInput): number {
 }
 
 function readLengthFor(sharingCount: number): number {
-  return Math.max(MIN_READ_LENGTH, Math.min(MAX_READ_LENGTH, Math.floor(ANSWERS_LENGTH / sharingCount)));
+  return Math.max(MIN_READ_LENGTH, Math.min(MAX_READ_LENGTH, Math.floor(RESPONSES_LENGTH / sharingCount)));
 }

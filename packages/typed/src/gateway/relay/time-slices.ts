@@ -8,10 +8,10 @@ import { FairQueue } from './fair-queue.ts';
 import type { RelayHost } from './relay-dependencies.ts';
 
 /** After queued work has run for this long, the thread reads its sockets. */
-export const TURN_MS = 1;
+export const ITERATION_MS = 1;
 /** After a caller's queued work has run for this long, the next caller's runs. */
 const SLICE_MS = 0.25;
-/** In each period, a caller may work for `TURN_MS` without queueing. */
+/** In each period, a caller may work for `ITERATION_MS` without queueing. */
 const PERIOD_MS = 4;
 const RANDOM_COUNT = 1024;
 
@@ -46,11 +46,11 @@ export class TimeSlices {
   readonly #host: RelayHost;
   readonly #queue = new FairQueue<Task>();
   readonly #byTopic = new FairQueue<Task>();
-  #isTurnOfTopic = false;
+  #isTopicNext = false;
   /** The time that each caller has worked without queueing in this period. */
   readonly #spentMs = new Map<string, number>();
   #periodEndMs = 0;
-  #hasNextTurn = false;
+  #isScheduled = false;
 
   constructor(host: RelayHost) {
     this.#host = host;
@@ -59,7 +59,7 @@ export class TimeSlices {
   /** Runs a task at once as far as its caller has time left, and queues the rest. */
   run(task: Task): void {
     const { caller } = task;
-    let isLeft = true;
+    let hasMoreWork = true;
     if (!this.#queue.has(caller)) {
       const startMs = this.#host.nowMs();
       if (startMs >= this.#periodEndMs) {
@@ -68,17 +68,17 @@ export class TimeSlices {
       }
       const earlierMs = this.#spentMs.get(caller) ?? 0;
       let spentMs = earlierMs;
-      while (isLeft && spentMs < TURN_MS) {
-        isLeft = task.step();
+      while (hasMoreWork && spentMs < ITERATION_MS) {
+        hasMoreWork = task.step();
         spentMs = earlierMs + this.#host.nowMs() - startMs;
       }
       this.#spentMs.set(caller, spentMs);
-      if (spentMs >= TURN_MS) {
+      if (spentMs >= ITERATION_MS) {
         // One step can outlast the period, which must not give its caller new time.
         this.#periodEndMs += spentMs - earlierMs;
       }
     }
-    if (isLeft) {
+    if (hasMoreWork) {
       this.queue(task);
     }
   }
@@ -87,7 +87,7 @@ export class TimeSlices {
   queue(task: Task): void {
     this.#queue.add(task.caller, task);
     this.#byTopic.add(task.topic ?? '', task);
-    this.#planTurn();
+    this.#scheduleIteration();
   }
 
   cancel(task: Task): void {
@@ -95,23 +95,23 @@ export class TimeSlices {
     this.#byTopic.delete(task.topic ?? '', task);
   }
 
-  #planTurn(): void {
-    if (!(this.#hasNextTurn || this.#queue.isEmpty)) {
-      this.#hasNextTurn = true;
+  #scheduleIteration(): void {
+    if (!(this.#isScheduled || this.#queue.isEmpty)) {
+      this.#isScheduled = true;
       this.#host.after(0, () => {
-        for (const endMs = this.#host.nowMs() + TURN_MS; !this.#queue.isEmpty && this.#host.nowMs() < endMs; ) {
+        for (const endMs = this.#host.nowMs() + ITERATION_MS; !this.#queue.isEmpty && this.#host.nowMs() < endMs; ) {
           this.#runSlice();
         }
-        this.#hasNextTurn = false;
-        this.#planTurn();
+        this.#isScheduled = false;
+        this.#scheduleIteration();
       });
     }
   }
 
   #runSlice(): void {
     const endMs = this.#host.nowMs() + SLICE_MS;
-    this.#isTurnOfTopic = !this.#isTurnOfTopic && this.#byTopic.callerCount > 1;
-    const [, tasks] = (this.#isTurnOfTopic ? this.#byTopic : this.#queue).nextTurn();
+    this.#isTopicNext = !this.#isTopicNext && this.#byTopic.callerCount > 1;
+    const [, tasks] = (this.#isTopicNext ? this.#byTopic : this.#queue).nextTurn();
     // A task stays first until it is done, because tasks that are half done take much memory.
     for (const task of tasks) {
       while (task.step()) {

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The newest messages of a topic, as one shared read has fetched them. It has no gaps, and does no I/O. */
 
-import { type Place, type ReadResult, RUN_LENGTH, type Run, recordEndOf } from '@aeron/thin-client/internal';
+import {
+  BATCH_OVERHEAD_LENGTH,
+  type ReadResult,
+  type RecordBatch,
+  recordEndOf,
+  type TopicCursor,
+} from '@aeron/thin-client/internal';
 
 /** What an answer takes on the heap besides its runs. */
 const CHUNK_OVERHEAD_LENGTH = 512;
@@ -12,12 +18,12 @@ interface Chunk extends ReadResult {
 }
 
 export class TopicTail {
-  end: Place;
+  end: TopicCursor;
   /** The memory that it takes, in bytes. */
   length = 0;
   readonly #chunks: Chunk[] = [];
 
-  constructor(end: Place) {
+  constructor(end: TopicCursor) {
     this.end = end;
   }
 
@@ -27,7 +33,10 @@ export class TopicTail {
    * @param result must begin at `end`.
    */
   add(result: ReadResult, nowMs: number): void {
-    const length = result.runs.reduce((sum, { records }) => sum + RUN_LENGTH + records.length, CHUNK_OVERHEAD_LENGTH);
+    const length = result.batches.reduce(
+      (sum, { records }) => sum + BATCH_OVERHEAD_LENGTH + records.length,
+      CHUNK_OVERHEAD_LENGTH,
+    );
     this.#chunks.push({ ...result, length, fetchedMs: nowMs });
     this.length += length;
     this.end = result.next;
@@ -49,48 +58,48 @@ export class TopicTail {
    *
    * @returns undefined if the tail begins after `start`.
    */
-  read(start: Place, maxBytes: number): ReadResult | undefined {
+  read(start: TopicCursor, maxBytes: number): ReadResult | undefined {
     const firstIndex = this.#chunks.findLastIndex((chunk) => chunk.start.offset <= start.offset);
     if (firstIndex < 0) {
       return undefined;
     }
-    const runs: Run[] = [];
+    const batches: RecordBatch[] = [];
     let next = start;
-    let room = maxBytes;
-    for (const run of this.#runsFrom(firstIndex)) {
-      const part = partOf(run, start.offset, room - RUN_LENGTH, runs.length === 0);
+    let capacity = maxBytes;
+    for (const batch of this.#batchesFrom(firstIndex)) {
+      const part = sliceBatch(batch, start.offset, capacity - BATCH_OVERHEAD_LENGTH, batches.length === 0);
       if (part.run.records.length > 0) {
-        runs.push(part.run);
-        room -= RUN_LENGTH + part.run.records.length;
-        next = { offset: part.nextOffset, fingerprint: run.fingerprint };
+        batches.push(part.run);
+        capacity -= BATCH_OVERHEAD_LENGTH + part.run.records.length;
+        next = { offset: part.nextOffset, fingerprint: batch.fingerprint };
       }
       if (part.isCut) {
-        return { runs, start, next };
+        return { batches, start, next };
       }
     }
-    return { runs, start, next: this.end };
+    return { batches, start, next: this.end };
   }
 
-  *#runsFrom(firstIndex: number): Generator<Run> {
+  *#batchesFrom(firstIndex: number): Generator<RecordBatch> {
     for (let index = firstIndex; index < this.#chunks.length; index++) {
-      yield* this.#chunks[index]?.runs ?? [];
+      yield* this.#chunks[index]?.batches ?? [];
     }
   }
 }
 
-/** Returns the records of a run from `firstOffset` on, as many as fit into `room` bytes. */
-function partOf(run: Run, firstOffset: number, room: number, needsOne: boolean) {
-  const { records } = run;
-  let { offset } = run;
+/** Returns the records of a run from `firstOffset` on, as many as fit into `capacity` bytes. */
+function sliceBatch(batch: RecordBatch, firstOffset: number, capacity: number, needsOne: boolean) {
+  const { records } = batch;
+  let { offset } = batch;
   let start = 0;
   for (; offset < firstOffset && start < records.length; offset++) {
     start = recordEndOf(records, start);
   }
   let end = start;
   let nextOffset = offset;
-  while (end < records.length && (recordEndOf(records, end) - start <= room || (needsOne && end === start))) {
+  while (end < records.length && (recordEndOf(records, end) - start <= capacity || (needsOne && end === start))) {
     end = recordEndOf(records, end);
     nextOffset++;
   }
-  return { run: { ...run, offset, records: records.subarray(start, end) }, nextOffset, isCut: end < records.length };
+  return { run: { ...batch, offset, records: records.subarray(start, end) }, nextOffset, isCut: end < records.length };
 }

@@ -4,7 +4,7 @@
  * and the loss of messages (docs/internals/typed-services.md#topics).
  */
 
-import { EVERY_CALLER, RESOURCES, TOPIC_RIGHTS } from '@aeron/thin-client/internal';
+import { EVERY_CALLER, RESOURCES, TOPIC_PERMISSIONS } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { Grants } from '../store/grants.ts';
 import { rootOf, type Topic } from '../store/topic.ts';
@@ -26,62 +26,64 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       };
     },
 
-    'aeron.grant'({ topics: { grants }, requireRoom }, grant) {
-      const earlier = grants.rightsOf(grant.caller, grant.topics);
-      if (grant.rights.length === 0) {
-        reject('INVALID_INPUT', `a grant needs at least one right: known=${TOPIC_RIGHTS}`);
+    'aeron.grant'({ topics: { grants }, requireCapacity }, grant) {
+      const earlier = grants.permissionsOf(grant.caller, grant.topics);
+      if (grant.permissions.length === 0) {
+        reject('INVALID_INPUT', `a grant needs at least one right: known=${TOPIC_PERMISSIONS}`);
       }
       if (earlier.length === 0) {
-        requireRoom('grants', { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit });
+        requireCapacity('grants', { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit });
       }
-      const rights = TOPIC_RIGHTS.filter((right) => earlier.includes(right) || grant.rights.includes(right));
-      return () => grants.set({ ...grant, rights });
+      const permissions = TOPIC_PERMISSIONS.filter(
+        (permission) => earlier.includes(permission) || grant.permissions.includes(permission),
+      );
+      return () => grants.set({ ...grant, permissions });
     },
 
     'aeron.revoke'({ topics }, grant) {
-      const earlier = topics.grants.rightsOf(grant.caller, grant.topics);
-      const rights = earlier.filter((right) => !grant.rights.includes(right));
+      const earlier = topics.grants.permissionsOf(grant.caller, grant.topics);
+      const permissions = earlier.filter((permission) => !grant.permissions.includes(permission));
       // Revoking nothing is an error, so that an operator who has mistyped a name does not believe that a right is
       // gone.
-      if (rights.length === earlier.length) {
-        const details = `caller=${grant.caller} rights=${grant.rights} topics=${grant.topics}`;
+      if (permissions.length === earlier.length) {
+        const details = `caller=${grant.caller} rights=${grant.permissions} topics=${grant.topics}`;
         reject('INVALID_INPUT', `there is no such grant: ${details}. Name it as aeron-topics grants shows it`);
       }
       return () => {
-        topics.grants.set({ ...grant, rights });
-        topics.onRightsChange();
+        topics.grants.set({ ...grant, permissions });
+        topics.onPermissionChange();
       };
     },
 
-    'aeron.removeCaller'(call, { caller, heir, isForced }) {
+    'aeron.removeCaller'(call, { caller, newOwner, isForced }) {
       const {
         guard,
         state,
         topics,
-        moment: { nowMs },
+        entryContext: { nowMs },
       } = call;
-      if (caller === guard.caller || caller === heir || caller === EVERY_CALLER || heir === EVERY_CALLER) {
+      if (caller === guard.caller || caller === newOwner || caller === EVERY_CALLER || newOwner === EVERY_CALLER) {
         const rule = 'the caller to remove must be one key, and differ from your own and from the heir';
-        reject('INVALID_INPUT', `${rule}: caller=${caller} heir=${heir} ownName=${guard.caller}`);
+        reject('INVALID_INPUT', `${rule}: caller=${caller} heir=${newOwner} ownName=${guard.caller}`);
       }
       const all = [...topics.all.values()];
       const owned = all.filter(({ owner }) => owner === caller);
-      if (heir === null && !isForced) {
+      if (newOwner === null && !isForced) {
         requireUnusedByOthers(topics, caller);
       }
       return () => {
         const consumerCount = topics.ownerUsage.consumerNames.amountOf(caller);
-        const grantCount = takeRights(topics, caller);
-        const removed = heir === null ? owned.slice(0, DELETED_TOPICS_PER_COMMAND) : owned;
-        if (heir === null) {
+        const grantCount = revokeAllPermissions(topics, caller);
+        const removed = newOwner === null ? owned.slice(0, DELETED_TOPICS_PER_COMMAND) : owned;
+        if (newOwner === null) {
           deleteOwned(topics, caller, removed, nowMs);
         } else {
-          all.forEach((topic) => void topics.passOn(topic, caller, heir));
+          all.forEach((topic) => void topics.transferOwnership(topic, caller, newOwner));
         }
-        leaveRemainingTopics(call, caller, heir);
-        topics.ownerUsage.forgetDeleted(({ owner }) => owner === caller);
+        leaveRemainingTopics(call, caller, newOwner);
+        topics.ownerUsage.expireDeleted(({ owner }) => owner === caller);
         state.keys.delete({ owner: caller });
-        state.clients.forget(caller);
+        state.clients.remove(caller);
         const topicCount = removed.filter(({ kind }) => kind === 'messages').length;
         return { topicCount, consumerCount, grantCount, hasMore: removed.length < owned.length };
       };
@@ -95,13 +97,13 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
         reject('INVALID_INPUT', `the topic has no such part, or retention has deleted it: ${details}. Verify it again`);
       }
       return () => {
-        topic.log.giveUp(loss);
+        topic.log.abandon(loss);
         for (const consumer of rootOf(topic).consumers.values()) {
           if (consumer.kind === 'shared') {
             new SharedWork(call, consumer).onMove();
           }
         }
-        topics.onProgress(topic, call.moment.nowMs);
+        topics.onProgress(topic, call.entryContext.nowMs);
       };
     },
   };
@@ -109,7 +111,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
 /** @throws Rejection INVALID_INPUT. */
 function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
   const others = new Grants();
-  for (const grant of grants.all().filter((each) => each.caller !== caller && each.rights.includes('read'))) {
+  for (const grant of grants.all().filter((each) => each.caller !== caller && each.permissions.includes('read'))) {
     others.set({ ...grant, caller: EVERY_CALLER });
   }
   for (const topic of all.values()) {
@@ -121,7 +123,7 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
       (topic.owner === caller && isUsedByOthers(topic, others.allows(EVERY_CALLER, 'read', topic.name)))
     ) {
       const details = `topic=${topic.name}${consumer === undefined ? '' : ` consumer=${consumer.name}`} caller=${caller}`;
-      const advice = 'Pass its topics and consumers on to another caller with --heir, or delete them with --force';
+      const advice = 'Pass its topics and consumers on to another caller with --new-owner, or delete them with --force';
       reject(
         'INVALID_INPUT',
         `other callers may use a ${consumer ? 'consumer' : 'topic'} of this caller: ${details}. ${advice}`,
@@ -140,8 +142,8 @@ function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
   if (topic.kind === 'deadLetters') {
     return consumers.some(isOther);
   }
-  const letters = Array.from(topic.deadLetters.values(), ({ owner }) => owner);
-  const users = [...consumers, ...letters, ...(topic.settings.access.read ?? [])];
+  const deadLetters = Array.from(topic.deadLetters.values(), ({ owner }) => owner);
+  const users = [...consumers, ...deadLetters, ...(topic.settings.access.read ?? [])];
   return isGrantedToOthers || topic.isOwnerMember || topic.hasOtherPublishers || users.some(isOther);
 }
 
@@ -150,10 +152,10 @@ function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
  *
  * @returns the number of deleted grants.
  */
-function takeRights(topics: Topics, caller: string): number {
+function revokeAllPermissions(topics: Topics, caller: string): number {
   const grants = topics.grants.of(caller);
   for (const grant of grants) {
-    topics.grants.set({ ...grant, rights: [] });
+    topics.grants.set({ ...grant, permissions: [] });
   }
   for (const topic of topics.all.values()) {
     const lists = Object.entries(topic.settings.access).map(([action, names]) => [
@@ -162,7 +164,7 @@ function takeRights(topics: Topics, caller: string): number {
     ]);
     topic.settings = { ...topic.settings, access: Object.fromEntries(lists) };
   }
-  topics.onRightsChange();
+  topics.onPermissionChange();
   return grants.length;
 }
 
@@ -186,12 +188,12 @@ function deleteOwned(topics: Topics, caller: string, owned: readonly Topic[], no
  * Removes the caller from the topics that remain. Its messages stay in them, but no longer count against its quota. Its
  * workers lose the messages that they hold.
  */
-function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: string, heir: string | null): void {
+function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: string, newOwner: string | null): void {
   const { state, topics } = call;
-  state.keys.passOnIds(caller, heir ?? '');
+  state.keys.transferIds(caller, newOwner ?? '');
   for (const topic of topics.all.values()) {
     if (topic.kind === 'messages') {
-      topics.ownerUsage.passOnPublished(topic, caller, heir);
+      topics.ownerUsage.transferPublished(topic, caller, newOwner);
     }
     for (const consumer of topic.consumers.values()) {
       if (consumer.kind === 'shared') {

@@ -15,7 +15,7 @@ import {
   resultCodecOf,
 } from '@aeron/thin-client/internal';
 import { type Execution, reject } from '../../machine/budgets.ts';
-import { requireRoom } from '../../machine/caller-quotas.ts';
+import { requireCapacity } from '../../machine/caller-quotas.ts';
 import { ADMIN_COMMANDS } from './admin-commands.ts';
 import type { CommandHandlers } from './command-handler.ts';
 import { CONSUMER_COMMANDS } from './consumer-commands.ts';
@@ -71,7 +71,7 @@ export function checkRequest(
   isInLog: boolean,
 ): Execution {
   return dependencies.executor.runBuiltIn(isInLog, () => {
-    new Guard(dependencies, session, isInLog).requireRight(name);
+    new Guard(dependencies, session, isInLog).requirePermission(name);
     return PASSED;
   });
 }
@@ -89,7 +89,7 @@ export function prepare<Name extends BuiltInCommand>(
   isInLog: boolean,
 ): () => CallResult<Name> {
   const { executor, state } = dependencies;
-  const { rules, moment } = executor;
+  const { rules, entryContext } = executor;
   if (idempotencyKey !== null || step !== undefined) {
     reject('INVALID_INPUT', `a built-in command takes no idempotency key, and no sink can run it: name=${name}`);
   }
@@ -103,8 +103,8 @@ export function prepare<Name extends BuiltInCommand>(
       state,
       topics: state.topics,
       rules,
-      moment,
-      requireRoom,
+      entryContext,
+      requireCapacity,
     },
     valid,
   );

@@ -13,10 +13,10 @@ import {
   grantKeyOf,
   MAX_VALUE_LENGTH,
   type Outcome,
-  type Place,
   type ReadResult,
   resultCodecOf,
   type Start,
+  type TopicCursor,
 } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { timedInfoOf } from '../store/consumer-waits.ts';
@@ -24,7 +24,7 @@ import { consumerOf, type Topic, topicInfo } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';
 import { inspectConsumer } from './inspect-consumer.ts';
-import { answerLengthOf, readFrom, verifyFrom } from './read-messages.ts';
+import { readFrom, responseLengthOf, verifyFrom } from './read-messages.ts';
 import type { TopicDependencies } from './topic-host.ts';
 import { openedOf } from './topic-settings.ts';
 import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
@@ -57,7 +57,7 @@ type QueryHandlers = {
 const HANDLERS: QueryHandlers = {
   'aeron.topics'({ topics, guard }, page) {
     const isListed = (topic: Topic): boolean =>
-      (topic.kind === 'messages' || topic.log.nextOffset > 0) && guard.maySee(topic);
+      (topic.kind === 'messages' || topic.log.nextOffset > 0) && guard.mayDescribe(topic);
     return pageOf(topics.all, page, (topic) => (isListed(topic) ? topicInfo(topic) : undefined));
   },
 
@@ -69,7 +69,7 @@ const HANDLERS: QueryHandlers = {
     const topic = topics.get(input.topic);
     const { nowMs } = dependencies.time;
     return pageOf(topic.consumers, input, (each) =>
-      guard.maySeeConsumer(topic, each.name) ? timedInfoOf(topics, topic, each, nowMs) : undefined,
+      guard.mayDescribeConsumer(topic, each.name) ? timedInfoOf(topics, topic, each, nowMs) : undefined,
     );
   },
 
@@ -79,7 +79,7 @@ const HANDLERS: QueryHandlers = {
       return rejectConsumer();
     }
     const { nowMs } = dependencies.time;
-    const maxBytes = answerLengthOf(origin.session);
+    const maxBytes = responseLengthOf(origin.session);
     return inspectConsumer(topics, topic, consumerOf(topic, input.consumer), { nowMs, maxBytes });
   },
 
@@ -89,7 +89,7 @@ const HANDLERS: QueryHandlers = {
       typeof given === 'object' && 'ageMs' in given
         ? { timeMs: Math.max(0, dependencies.time.nowMs - given.ageMs) }
         : given;
-    const isAhead = (placeOf(from)?.offset ?? 0) > topic.log.nextOffset;
+    const isAhead = (cursorOf(from)?.offset ?? 0) > topic.log.nextOffset;
     return isAhead && mayCatchUp(origin) ? WAITS : topics.readerOf(topic).locate(from);
   },
 
@@ -100,7 +100,7 @@ const HANDLERS: QueryHandlers = {
       start: topics.readerOf(topic).locate(from),
       end: topic.log.end,
       audience,
-      isReadAlike: guard.isReadAlike(topic),
+      hasSameVisibility: guard.hasSameVisibility(topic),
     };
   },
 
@@ -178,7 +178,7 @@ const HANDLERS: QueryHandlers = {
 };
 
 /** @returns undefined if the query waits, and is answered later. */
-export function answerBuiltIn<Name extends BuiltInQuery>(
+export function respondToBuiltIn<Name extends BuiltInQuery>(
   dependencies: TopicDependencies,
   origin: QueryOrigin,
   name: Name,
@@ -208,15 +208,15 @@ function readAtStandby(
   { from, reader }: CallInput<'aeron.read'>,
   readNow: () => ReadResult,
 ): ReadResult | typeof WAITS {
-  const place = placeOf(from);
-  if (place !== undefined && place.offset > log.nextOffset && ageMs > 0) {
-    return mayWait ? WAITS : { runs: [], start: place, next: place };
+  const cursor = cursorOf(from);
+  if (cursor !== undefined && cursor.offset > log.nextOffset && ageMs > 0) {
+    return mayWait ? WAITS : { batches: [], start: cursor, next: cursor };
   }
   const result = readNow();
-  return mayWait && reader !== null && place?.offset === log.nextOffset ? WAITS : result;
+  return mayWait && reader !== null && cursor?.offset === log.nextOffset ? WAITS : result;
 }
 
-function placeOf(from: Start | 'last'): Place | undefined {
+function cursorOf(from: Start | 'last'): TopicCursor | undefined {
   return typeof from === 'object' && 'offset' in from ? from : undefined;
 }
 
@@ -235,11 +235,11 @@ function pageOf<Item, Row>(
   describe: (item: Item) => Row | undefined,
 ): Row[] {
   const rows: Row[] = [];
-  let room = Math.min(maxBytes, MAX_VALUE_LENGTH);
+  let capacity = Math.min(maxBytes, MAX_VALUE_LENGTH);
   for (const [, item] of [...items].filter(([name]) => name > after).sort(([a], [b]) => (a < b ? -1 : 1))) {
     const row = describe(item);
-    room -= row === undefined ? 0 : encode(row).length;
-    if (rows.length === MAX_PAGE_COUNT || (room < 0 && rows.length > 0)) {
+    capacity -= row === undefined ? 0 : encode(row).length;
+    if (rows.length === MAX_PAGE_COUNT || (capacity < 0 && rows.length > 0)) {
       break;
     }
     if (row !== undefined) {

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The form of the handlers of built-in commands. */
 
-import type { Moment } from '@aeron/cluster/internal';
-import type { BUILT_IN_CALLS, BuiltInCommand, CallInput, CallResult, RulesInForce } from '@aeron/thin-client/internal';
+import type { EntryTime } from '@aeron/cluster/internal';
+import type {
+  BUILT_IN_CALLS,
+  BuiltInCommand,
+  CallInput,
+  CallResult,
+  EffectiveRules,
+} from '@aeron/thin-client/internal';
 import type { Usage } from '../../machine/caller-quotas.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';
@@ -14,14 +20,14 @@ export interface CommandCall<Name extends BuiltInCommand> {
   readonly sessionId: number;
   readonly state: TopicState;
   readonly topics: Topics;
-  readonly rules: RulesInForce;
-  readonly moment: Moment;
+  readonly rules: EffectiveRules;
+  readonly entryContext: EntryTime;
   /**
    * Checks that a resource has room. It accepts only the resources that the command's row lists in `grows`.
    *
    * @throws Rejection LIMIT_REACHED.
    */
-  readonly requireRoom: (resource: (typeof BUILT_IN_CALLS)[Name]['grows'][number], usage: Usage) => void;
+  readonly requireCapacity: (resource: (typeof BUILT_IN_CALLS)[Name]['grows'][number], usage: Usage) => void;
 }
 
 /**

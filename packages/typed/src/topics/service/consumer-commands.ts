@@ -29,7 +29,7 @@ import {
   deadLettersOf,
   offsetOf,
   type RootTopic,
-  refuseEvicted,
+  rejectEvicted,
   rejectKind,
   type SharedConsumer,
   type SingleConsumer,
@@ -41,15 +41,15 @@ import { SharedWork } from './shared-work.ts';
 import { TOPIC_COMMANDS } from './topic-commands.ts';
 
 type ConsumerCommand =
-  `aeron.${'acquire' | 'commit' | 'commitLate' | 'join' | 'take' | 'finish' | 'reset' | 'dropConsumer' | 'redeliver'}`;
+  `aeron.${'acquire' | 'commit' | 'commitLate' | 'join' | 'take' | 'finish' | 'reset' | 'dropConsumer' | 'redrive'}`;
 
 const NO_POLICY: RetryPolicy = { maxDeliveries: null, backoffMs: null, maxBackoffMs: null };
 
 export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   'aeron.acquire'(call, { topic: topicName, consumer: name, from, instance, hasOwnCheckpoint, host, pid }) {
-    const { topics, sessionId, moment } = call;
+    const { topics, sessionId, entryContext } = call;
     const topic = topics.get(topicName);
-    refuseEvicted(topic, name, instance);
+    rejectEvicted(topic, name, instance);
     const existing = topic.consumers.get(name);
     if (existing?.kind === 'shared') {
       return rejectKind(topic, existing);
@@ -66,17 +66,20 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       }
       const offset = Math.max(consumer.offset, consumer.lateOffset);
       const lost = offset < topic.log.nextOffset && !consumer.isReset ? consumer.origin : null;
-      const epoch = topics.nextToken(moment.nowMs);
+      const epoch = topics.nextToken(entryContext.nowMs);
       Object.assign(consumer, { offset, lateOffset: 0, epoch, instance, hasOwnCheckpoint, isReset: false });
       topics.sessions.assign(consumer, sessionId);
       consumer.origin = originOf(host, pid);
-      topics.onProgress(topic, moment.nowMs);
+      topics.onProgress(topic, entryContext.nowMs);
       const { initialOffset, skipped } = consumer;
       return { epoch, offset, initialOffset, isNew: existing === undefined, lost, skipped };
     };
   },
 
-  'aeron.commit'({ topics, sessionId, moment }, { topic: topicName, consumer: name, epoch, offset, isLast, error }) {
+  'aeron.commit'(
+    { topics, sessionId, entryContext },
+    { topic: topicName, consumer: name, epoch, offset, isLast, error },
+  ) {
     const topic = topics.get(topicName);
     const fenced = consumerOf(topic, name);
     if (isLast && fenced.kind === 'single' && fenced.isReset && fenced.epoch === epoch) {
@@ -96,7 +99,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       // taken it meanwhile.
       topics.sessions.assign(consumer, isLast ? null : sessionId);
       consumer.origin = isLast ? null : consumer.origin;
-      topics.onProgress(topic, moment.nowMs);
+      topics.onProgress(topic, entryContext.nowMs);
       return consumer.lateOffset;
     };
   },
@@ -124,15 +127,15 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     if (topic.kind === 'deadLetters') {
       reject('INVALID_INPUT', `dead letters can be read, consumed or sent back, but not shared: topic=${topicName}`);
     }
-    refuseEvicted(topic, name, id);
+    rejectEvicted(topic, name, id);
     const existing = topic.consumers.has(name) ? sharedConsumerOf(topic, name) : undefined;
     const info = existing ?? checkNewConsumer(call, topic, name, from);
     const known = existing?.deliveries.workers.instances.get(id);
     if (!topic.deadLetters.has(name)) {
-      call.requireRoom('topicNames', ownerUsage.topicNames.usageOf(info.owner, RESOURCES.topicNames.limit));
+      call.requireCapacity('topicNames', ownerUsage.topicNames.usageOf(info.owner, RESOURCES.topicNames.limit));
     }
     if (known === undefined) {
-      call.requireRoom('workers', ownerUsage.workers.usageOf(info.owner, RESOURCES.workers.limit));
+      call.requireCapacity('workers', ownerUsage.workers.usageOf(info.owner, RESOURCES.workers.limit));
     } else if (known.caller !== guard.caller) {
       reject('INVALID_INPUT', `the worker of another caller has this number: consumer=${name} instance=${id}`);
     }
@@ -157,8 +160,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   'aeron.take'(call, input) {
     const consumer = sharedConsumerOf(call.topics.get(input.topic), input.consumer);
     const { caller } = call.guard;
-    requireShort('done', input.done);
-    requireShort('returned', input.returned);
+    requireWithinLimit('done', input.done);
+    requireWithinLimit('released', input.released);
     return () => {
       consumer.hasOtherUsers ||= caller !== consumer.owner;
       return new SharedWork(call, consumer).take(input, caller, call.sessionId);
@@ -166,7 +169,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   },
 
   'aeron.finish'(call, { topic, consumer: name, lease, id, outputs }) {
-    const { topics, guard, moment } = call;
+    const { topics, guard, entryContext } = call;
     const consumer = sharedConsumerOf(topics.get(topic), name);
     // All outputs are checked before any is stored. So two outputs must not share a topic, or the second check would
     // miss the first output.
@@ -174,10 +177,10 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       reject('INVALID_INPUT', `two outputs name the same topic: topic=${topic} consumer=${name} id=${id}`);
     }
     const publishes = outputs.map((output) => {
-      guard.requireRight('aeron.publish', output);
+      guard.requirePermission('aeron.publish', output);
       // The cast is safe: outputs have no message ids, so the publish never needs room for idempotency keys.
-      const requireRoom = call.requireRoom as (resource: string, usage: Usage) => void;
-      const publish = TOPIC_COMMANDS['aeron.publish']({ ...call, requireRoom }, output);
+      const requireCapacity = call.requireCapacity as (resource: string, usage: Usage) => void;
+      const publish = TOPIC_COMMANDS['aeron.publish']({ ...call, requireCapacity }, output);
       requireNoIds(output.records);
       return publish;
     });
@@ -186,15 +189,15 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       if (deliveries.isOpen(lease, id)) {
         publishes.forEach((publish) => void publish());
       }
-      deliveries.done(lease, id, moment.nowMs);
-      deliveries.tidy(lease);
+      deliveries.done(lease, id, entryContext.nowMs);
+      deliveries.compactLease(lease);
       topics.dueWork.add(consumer);
     };
   },
 
   'aeron.reset'(call, { topic: topicName, consumer: name, from, isForced }) {
     const { topics } = call;
-    const { nowMs } = call.moment;
+    const { nowMs } = call.entryContext;
     const topic = topics.get(topicName);
     const consumer = consumerOf(topic, name);
     const offset = offsetOf(topic, from);
@@ -214,7 +217,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
         consumer.skipped = [];
         consumer.lastError = null;
       } else {
-        keepSentBack(consumer);
+        keepRedriven(consumer);
         consumer.deliveries.reset();
         new SharedWork(call, consumer).onMove();
         topics.onProgress(consumer.dead, nowMs);
@@ -224,13 +227,13 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     };
   },
 
-  'aeron.dropConsumer'({ topics, moment: { nowMs } }, { topic: topicName, consumer: name }) {
+  'aeron.dropConsumer'({ topics, entryContext: { nowMs } }, { topic: topicName, consumer: name }) {
     const topic = topics.get(topicName);
     const consumer = topic.consumers.get(name);
     const dead = deadLettersOf(topic, name);
     return () => {
       if (consumer?.kind === 'shared') {
-        keepSentBack(consumer);
+        keepRedriven(consumer);
         topics.onProgress(consumer.dead, nowMs);
       }
       if (consumer !== undefined) {
@@ -243,13 +246,13 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     };
   },
 
-  'aeron.redeliver'(call, { topic: topicName, consumer: name }) {
+  'aeron.redrive'(call, { topic: topicName, consumer: name }) {
     const topic = call.topics.get(topicName);
     const consumer = sharedConsumerOf(topic, name);
     const { dead } = consumer;
     return () => {
       const count = deadLetterCountOf(topic, name);
-      dead.sentBackOffset = dead.log.nextOffset;
+      dead.redriveOffset = dead.log.nextOffset;
       new SharedWork(call, consumer).onMove();
       return count;
     };
@@ -260,7 +263,7 @@ type NewConsumer = Pick<Consumer, 'name' | 'owner' | 'hasOtherUsers' | 'evicted'
 
 /** @throws Rejection LIMIT_REACHED or UNKNOWN_CONSUMER, and what `offsetOf` throws. */
 function checkNewConsumer(
-  { guard, topics, requireRoom }: Omit<CommandCall<'aeron.acquire'>, 'state'>,
+  { guard, topics, requireCapacity }: Omit<CommandCall<'aeron.acquire'>, 'state'>,
   topic: Topic,
   name: string,
   from: KnownStart | null,
@@ -269,13 +272,13 @@ function checkNewConsumer(
     reject('UNKNOWN_CONSUMER', `the consumer is new, and needs a place to begin: topic=${topic.name} consumer=${name}`);
   }
   const owner = consumerOwnerOf(topic, name) ?? guard.caller;
-  requireRoom('consumerNames', topics.ownerUsage.consumerNames.usageOf(owner, RESOURCES.consumerNames.limit));
-  requireRoom('topicConsumers', topic.consumerQuotas.usageOf(owner, RESOURCES.topicConsumers.limit));
+  requireCapacity('consumerNames', topics.ownerUsage.consumerNames.usageOf(owner, RESOURCES.consumerNames.limit));
+  requireCapacity('topicConsumers', topic.consumerQuotas.usageOf(owner, RESOURCES.topicConsumers.limit));
   return { name, owner, hasOtherUsers: false, evicted: [], offset: offsetOf(topic, from) };
 }
 
-function addSharedConsumer({ topics, moment }: CommandCall<'aeron.join'>, topic: RootTopic, info: NewConsumer) {
-  const dead = topic.deadLetters.get(info.name) ?? topics.createDeadLetters(topic, info.name, info.owner, moment);
+function addSharedConsumer({ topics, entryContext }: CommandCall<'aeron.join'>, topic: RootTopic, info: NewConsumer) {
+  const dead = topic.deadLetters.get(info.name) ?? topics.createDeadLetters(topic, info.name, info.owner, entryContext);
   return topics.addConsumer<SharedConsumer>(topic, {
     kind: 'shared',
     ...info,
@@ -284,10 +287,10 @@ function addSharedConsumer({ topics, moment }: CommandCall<'aeron.join'>, topic:
     deliveries: new Deliveries(topics.keySeed, topics.scalars.lastToken + 1),
     dueMs: null,
     isAtLimit: false,
-    deadOffset: dead.sentBackOffset,
+    deadOffset: dead.redriveOffset,
     messageIndex: new MessageIndex(info.offset),
-    deadLetterIndex: new MessageIndex(dead.sentBackOffset),
-    letter: null,
+    deadLetterIndex: new MessageIndex(dead.redriveOffset),
+    deadLetter: null,
   });
 }
 
@@ -325,7 +328,7 @@ function newSingleConsumer(info: NewConsumer, firstEpoch: number): SingleConsume
  *
  * @throws Rejection INVALID_INPUT.
  */
-function requireShort(name: string, lists: CallInput<'aeron.take'>['done']): void {
+function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']): void {
   const count = lists.reduce((sum, { ids }) => sum + ids.length, 0);
   if (count > MAX_TAKE_COUNT) {
     reject(
@@ -353,8 +356,8 @@ function requireNoIds(records: Uint8Array): void {
  * Call it when a consumer is reset or dropped. The dead letters that were sent back but are not done then count as dead
  * letters again.
  */
-function keepSentBack(consumer: SharedConsumer): void {
+function keepRedriven(consumer: SharedConsumer): void {
   const { dead } = consumer;
   consumer.deadOffset = dead.doneOffset;
-  dead.sentBackOffset = dead.doneOffset;
+  dead.redriveOffset = dead.doneOffset;
 }

@@ -18,12 +18,12 @@ import {
   decodeRecord,
   EVENTS_TOPIC,
   fieldProblemOf,
-  type NeededRight,
   type OpenedTopic,
   parseTopicName,
+  type RequiredPermission,
   TOPIC_ACTIONS,
   type TopicName,
-  type TopicRight,
+  type TopicPermission,
 } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { identityOf, isMember, mayBeMember } from '../../machine/identity.ts';
@@ -41,15 +41,16 @@ interface Subject {
   readonly consumer?: string | null;
 }
 
-type RoleRight = 'none' | 'member' | 'admin';
-type RightOnTopic = Exclude<NeededRight, RoleRight>;
+type RolePermission = 'none' | 'member' | 'admin';
+type PermissionOnTopic = Exclude<RequiredPermission, RolePermission>;
 
 /**
  * If a service declares the permission `topics`, that permission alone can give these rights, without a grant. This
  * does not apply to a right for which the topic has an ACL.
  */
-const OPENED_RIGHTS: readonly TopicRight[] = ['create', 'publish', 'read', 'consume'];
-const USUAL_RIGHTS = 'For RIGHTS, write publish, read or read,consume, and add create if the caller creates the topic';
+const SERVICE_GRANTED_PERMISSIONS: readonly TopicPermission[] = ['create', 'publish', 'read', 'consume'];
+const DEFAULT_PERMISSIONS =
+  'For RIGHTS, write publish, read or read,consume, and add create if the caller creates the topic';
 
 /** The rights of one session for one call. Each `require` throws a Rejection FORBIDDEN. */
 export class Guard {
@@ -85,7 +86,7 @@ export class Guard {
       reject('INVALID_INPUT', problem);
     }
     const valid = input as CallInput<Name> & Subject;
-    this.requireRight(name, valid);
+    this.requirePermission(name, valid);
     return valid;
   }
 
@@ -93,22 +94,22 @@ export class Guard {
    * Requires the right that `BUILT_IN_CALLS` lists for the call. The call's input fields must already have been
    * checked.
    */
-  requireRight(name: BuiltInName, { topic, consumer = null }: Subject = {}): void {
-    const { right } = BUILT_IN_CALLS[name];
-    if (right === 'none' || right === 'member' || right === 'admin') {
-      if (!this.#hasRole(right)) {
+  requirePermission(name: BuiltInName, { topic, consumer = null }: Subject = {}): void {
+    const { permission } = BUILT_IN_CALLS[name];
+    if (permission === 'none' || permission === 'member' || permission === 'admin') {
+      if (!this.#hasRole(permission)) {
         reject('FORBIDDEN', `this call is for operators: name=${name} caller=${this.caller}. Use the key of a member`);
       }
       return;
     }
     const topicName = topic ?? fail(`a call about a topic names none: name=${name}`);
-    if (!this.#may(right, parseTopicName(topicName), consumer)) {
-      this.#refuse(right, topicName, consumer);
+    if (!this.#may(permission, parseTopicName(topicName), consumer)) {
+      this.#reject(permission, topicName, consumer);
     }
   }
 
   /** Whether the caller may see the topic in a list, and its settings. */
-  maySee(topic: Topic): boolean {
+  mayDescribe(topic: Topic): boolean {
     return this.#may('see', nameOf(topic), null);
   }
 
@@ -120,7 +121,7 @@ export class Guard {
    * Whether the caller may see a consumer of a topic that it can read. Reading the events needs no grant, so a consumer
    * of the events is shown only to the callers that may use it.
    */
-  maySeeConsumer(topic: Topic, consumer: string): boolean {
+  mayDescribeConsumer(topic: Topic, consumer: string): boolean {
     return rootOf(topic).kind === 'messages' || this.#mayUseEventConsumer(topic.name, consumer);
   }
 
@@ -129,8 +130,8 @@ export class Guard {
     if (isOwnerMember || owner === this.caller) {
       return 'trusted';
     }
-    const isVouchedFor = this.#isOpen() || TOPIC_ACTIONS.some((right) => this.#isGranted(right, name));
-    return !isVouchedFor && this.#has('create', name) ? 'contested' : 'foreign';
+    const isTrustedOwner = this.#isOpen() || TOPIC_ACTIONS.some((permission) => this.#isGranted(permission, name));
+    return !isTrustedOwner && this.#has('create', name) ? 'contested' : 'foreign';
   }
 
   /**
@@ -159,7 +160,7 @@ export class Guard {
   }
 
   /** Whether only grants, ACLs and ownership decide who reads the topic, and all its readers see the same messages. */
-  isReadAlike(topic: Topic): boolean {
+  hasSameVisibility(topic: Topic): boolean {
     const { events, permissions } = this.#host.rules;
     if (rootOf(topic).kind === 'messages') {
       return !this.#isOpen() && !permissions.has('*');
@@ -184,8 +185,8 @@ export class Guard {
     return this.#host.rules.permissions.has('topics');
   }
 
-  #hasRole(right: RoleRight): boolean {
-    switch (right) {
+  #hasRole(permission: RolePermission): boolean {
+    switch (permission) {
       case 'none':
         return true;
       case 'member':
@@ -195,33 +196,39 @@ export class Guard {
     }
   }
 
-  #may(right: RightOnTopic, name: TopicName, consumer: string | null): boolean {
+  #may(permission: PermissionOnTopic, name: TopicName, consumer: string | null): boolean {
     if (name.rootName === EVENTS_TOPIC) {
-      return this.#mayWithEvents(right, name, consumer);
+      return this.#mayAccessEvents(permission, name, consumer);
     }
-    return this.#waysOf(right, name, consumer).some((way) => way.every((each) => this.#has(each, name.rootName)));
+    return this.#permissionSetsOf(permission, name, consumer).some((way) =>
+      way.every((each) => this.#has(each, name.rootName)),
+    );
   }
 
   /** @returns alternative sets of rights. The caller needs all rights of one set. The first set is the usual one. */
-  #waysOf(right: RightOnTopic, name: TopicName, consumer: string | null): readonly (readonly TopicRight[])[] {
+  #permissionSetsOf(
+    permission: PermissionOnTopic,
+    name: TopicName,
+    consumer: string | null,
+  ): readonly (readonly TopicPermission[])[] {
     const isDeadLetters = name.deadLettersOf !== undefined;
-    switch (right) {
+    switch (permission) {
       case 'create':
       case 'manage':
-        return [[right]];
+        return [[permission]];
       case 'see':
         return isDeadLetters ? [['read'], ['manage']] : [['read'], ['manage'], ['publish']];
       case 'publish':
         return isDeadLetters ? [] : [['publish']];
       case 'read':
       case 'consume':
-        return [consumer === null ? ['read'] : this.#rightsToUse(name, consumer)];
+        return [consumer === null ? ['read'] : this.#permissionsToUse(name, consumer)];
       case 'delete':
-        return isDeadLetters ? [['manage'], this.#rightsToUse(name, null)] : [['manage']];
+        return isDeadLetters ? [['manage'], this.#permissionsToUse(name, null)] : [['manage']];
     }
   }
 
-  #rightsToUse(name: TopicName, consumer: string | null): readonly TopicRight[] {
+  #permissionsToUse(name: TopicName, consumer: string | null): readonly TopicPermission[] {
     const ownsAll = consumersAffectedBy(name, consumer).every((each) => this.#owns(each.topic, each.consumer));
     return ownsAll ? ['read', 'consume'] : ['read', 'consume', 'share'];
   }
@@ -229,11 +236,11 @@ export class Guard {
   /**
    * Checks a right on the topic of events. That topic has no owner and no ACLs, so the service's permissions decide.
    */
-  #mayWithEvents(right: RightOnTopic, name: TopicName, consumer: string | null): boolean {
+  #mayAccessEvents(permission: PermissionOnTopic, name: TopicName, consumer: string | null): boolean {
     const isDeadLetters = name.deadLettersOf !== undefined;
     const mayUseAll = () =>
       consumersAffectedBy(name, consumer).every((each) => this.#mayUseEventConsumer(each.topic, each.consumer));
-    switch (right) {
+    switch (permission) {
       case 'create':
       case 'publish':
         return false;
@@ -262,7 +269,7 @@ export class Guard {
 
   #mayUseEventConsumer(topic: string, consumer: string): boolean {
     const { events, limits } = this.#host.rules;
-    // A caller needs no permission for its own consumer, with two exceptions. With `whenEventsFull: 'refuse'`, a
+    // A caller needs no permission for its own consumer, with two exceptions. With `whenEventsFull: 'reject'`, a
     // consumer that is behind can make the commands of other callers fail. And a service without events has nothing to
     // consume.
     const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
@@ -272,24 +279,25 @@ export class Guard {
   }
 
   /** Whether the caller has one right on the topic with this name, which need not exist. */
-  #has(right: TopicRight, name: string): boolean {
-    if ((this.#isReplica() && right !== 'read') || (right === 'create' && !this.#host.rules.hasTopics)) {
+  #has(permission: TopicPermission, name: string): boolean {
+    if ((this.#isReplica() && permission !== 'read') || (permission === 'create' && !this.#host.rules.hasTopics)) {
       return false;
     }
-    const isGiven = this.#isGranted(right, name) || this.#isLetIn(right, this.#topics.all.get(name));
-    return isGiven && this.#allows('topics', { action: right, topic: name }, true);
+    const isGiven =
+      this.#isGranted(permission, name) || this.#isAllowedByService(permission, this.#topics.all.get(name));
+    return isGiven && this.#allows('topics', { action: permission, topic: name }, true);
   }
 
-  #isGranted(right: TopicRight, name: string): boolean {
-    return this.isMember || this.#topics.grants.allows(this.caller, right, name);
+  #isGranted(permission: TopicPermission, name: string): boolean {
+    return this.isMember || this.#topics.grants.allows(this.caller, permission, name);
   }
 
-  #isLetIn(right: TopicRight, topic: Topic | undefined): boolean {
-    const isOpened = this.#isOpen() && OPENED_RIGHTS.includes(right);
-    if (topic === undefined || right === 'create') {
+  #isAllowedByService(permission: TopicPermission, topic: Topic | undefined): boolean {
+    const isOpened = this.#isOpen() && SERVICE_GRANTED_PERMISSIONS.includes(permission);
+    if (topic === undefined || permission === 'create') {
       return isOpened;
     }
-    const list = topic.settings.access[right];
+    const list = topic.settings.access[permission];
     // A topic that a member has created belongs to the members. A client is not its owner, even if it has the same name
     // as that member, or if both have no name.
     const isOwner = topic.owner === this.caller && !rootOf(topic).isOwnerMember;
@@ -307,23 +315,26 @@ export class Guard {
   }
 
   /** Throws the refusal. It reveals that a topic does not exist only to a caller that may create that topic. */
-  #refuse(right: RightOnTopic, topic: string, consumer: string | null): never {
+  #reject(permission: PermissionOnTopic, topic: string, consumer: string | null): never {
     const name = parseTopicName(topic);
     if (!this.#topics.all.has(name.rootName) && this.#has('create', name.rootName)) {
       reject('UNKNOWN_TOPIC', `there is no such topic: topic=${topic}`);
     }
-    const details = `action=${right} topic=${topic}${consumer === null ? '' : ` consumer=${consumer}`} caller=${this.caller}`;
-    return reject('FORBIDDEN', `the caller may not do this: ${details}. ${this.#adviceFor(right, name, consumer)}`);
+    const details = `action=${permission} topic=${topic}${consumer === null ? '' : ` consumer=${consumer}`} caller=${this.caller}`;
+    return reject(
+      'FORBIDDEN',
+      `the caller may not do this: ${details}. ${this.#adviceFor(permission, name, consumer)}`,
+    );
   }
 
   /**
    * Returns the advice for a refusal. The advice must not reveal whether a topic or a consumer exists that the caller
    * may not see.
    */
-  #adviceFor(right: RightOnTopic, name: TopicName, consumer: string | null): string {
+  #adviceFor(permission: PermissionOnTopic, name: TopicName, consumer: string | null): string {
     const { rootName } = name;
-    const [way] = this.#waysOf(right, name, consumer);
-    if (way === undefined || (rootName === EVENTS_TOPIC && right === 'publish')) {
+    const [way] = this.#permissionSetsOf(permission, name, consumer);
+    if (way === undefined || (rootName === EVENTS_TOPIC && permission === 'publish')) {
       return 'Only the cluster writes events and dead letters';
     }
     if (this.#isReplica() && way.some((each) => each !== 'read')) {
@@ -343,13 +354,13 @@ export class Guard {
     if (this.caller === '') {
       return 'A caller needs a key or a principal before it can get a grant';
     }
-    const adviceOf = (rights: string) =>
-      `An operator allows it with: aeron-topics grant ${this.caller} ${rights} ${rootName}`;
+    const adviceOf = (permissions: string) =>
+      `An operator allows it with: aeron-topics grant ${this.caller} ${permissions} ${rootName}`;
     if (this.#isReplica()) {
       return `The key of a replica can only read. ${adviceOf('read')}`;
     }
-    if (right === 'see') {
-      return `${adviceOf('RIGHTS')}. ${USUAL_RIGHTS}`;
+    if (permission === 'see') {
+      return `${adviceOf('RIGHTS')}. ${DEFAULT_PERMISSIONS}`;
     }
     return `${adviceOf(missing.join())}${missing.includes('share') ? '. That covers all consumers of the topic' : ''}`;
   }

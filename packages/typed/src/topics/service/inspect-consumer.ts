@@ -12,22 +12,22 @@ import {
   MAX_INSPECTED_MESSAGES,
   type WaitingMessage,
 } from '@aeron/thin-client/internal';
-import { BEHIND, DELAYED, DYING, ENDED, HELD, IS_SENT_BACK, RETRY } from '../store/message-table.ts';
+import { BEHIND, DEAD_LETTERING, DELAYED, ENDED, HELD, IS_REDRIVEN, RETRY } from '../store/message-table.ts';
 import type { Consumer, SharedConsumer, SingleConsumer, Topic } from '../store/topic.ts';
 import type { TopicReader } from '../store/topic-reader.ts';
 import type { Topics } from '../store/topics.ts';
 import { MAX_READ_LENGTH } from './read-messages.ts';
-import { homeOf, isStored } from './shared-work.ts';
+import { isStored, storingTopicOf } from './shared-work.ts';
 
 type Listed = Omit<WaitingMessage, 'timeMs' | 'key'>;
 
-const UNTRIED = { isSentBack: false, deliveryCount: 0, lastError: null, nextAttemptMs: null, instance: null };
+const NOT_ATTEMPTED = { isRedriven: false, deliveryCount: 0, lastError: null, nextAttemptMs: null, instance: null };
 const STATES: Readonly<Record<number, WaitingMessage['state']>> = {
   [DELAYED]: 'delayed',
   [BEHIND]: 'behind',
   [RETRY]: 'retry',
   [HELD]: 'held',
-  [DYING]: 'dying',
+  [DEAD_LETTERING]: 'dead-lettering',
 };
 
 export function inspectConsumer(
@@ -41,35 +41,35 @@ export function inspectConsumer(
       ? nextOfSingle(topic, consumer)
       : oldestOfShared(consumer, nowMs, topics.scalars.timeAheadMs);
   const ofMessages = topics.readerOf(topic);
-  const ofLetters = consumer.kind === 'single' ? ofMessages : topics.readerOf(consumer.dead);
+  const ofDeadLetters = consumer.kind === 'single' ? ofMessages : topics.readerOf(consumer.dead);
   const described = listed
     .slice(0, MAX_INSPECTED_MESSAGES)
-    .map((each) => ({ ...each, ...infoAt(each.isSentBack ? ofLetters : ofMessages, each.offset) }));
-  const messages = fitting(described, (3 * maxBytes) / 4);
+    .map((each) => ({ ...each, ...infoAt(each.isRedriven ? ofDeadLetters : ofMessages, each.offset) }));
+  const messages = rowsThatFit(described, (3 * maxBytes) / 4);
   const isHolder = ({ id }: InstanceInfo): number => Number(messages.some(({ instance }) => instance === id));
   const instances = instancesOf(consumer).sort((a, b) => isHolder(b) - isHolder(a));
   return {
     nowMs,
-    instances: fitting(instances.slice(0, MAX_INSPECTED_INSTANCES), maxBytes / 4),
-    messages: messages.sort((a, b) => Number(b.isSentBack) - Number(a.isSentBack) || a.offset - b.offset),
+    instances: rowsThatFit(instances.slice(0, MAX_INSPECTED_INSTANCES), maxBytes / 4),
+    messages: messages.sort((a, b) => Number(b.isRedriven) - Number(a.isRedriven) || a.offset - b.offset),
   };
 }
 
 function instancesOf(consumer: Consumer): InstanceInfo[] {
   if (consumer.kind === 'shared') {
     const { instances } = consumer.deliveries.workers;
-    return Array.from(instances.values(), ({ id, host, pid, heldCount, sessionId }) => ({
+    return Array.from(instances.values(), ({ id, host, pid, inFlightCount, sessionId }) => ({
       id,
       host,
       pid,
-      heldCount,
+      inFlightCount,
       isConnected: sessionId !== null,
     }));
   }
   const { sessionId, origin, instance: id } = consumer;
   return sessionId === null || origin === null
     ? []
-    : [{ id, host: origin.host, pid: origin.pid, heldCount: null, isConnected: true }];
+    : [{ id, host: origin.host, pid: origin.pid, inFlightCount: null, isConnected: true }];
 }
 
 function nextOfSingle(topic: Topic, consumer: SingleConsumer): Listed[] {
@@ -79,7 +79,7 @@ function nextOfSingle(topic: Topic, consumer: SingleConsumer): Listed[] {
   const state = consumer.lastError === null ? 'ready' : 'stopped';
   const next = sessionId === null ? ({ state, lastError } as const) : ({ state: 'held', lastError, instance } as const);
   return offsetsFrom(topic, first, topic.log.nextOffset).map((offset, index) => ({
-    ...UNTRIED,
+    ...NOT_ATTEMPTED,
     offset,
     ...(index === 0 ? next : { state: 'behind' }),
   }));
@@ -100,15 +100,15 @@ function oldestOfShared(consumer: SharedConsumer, nowMs: number, aheadMs: number
       rows.push(row);
     }
   }
-  const unseen = (isSentBack: boolean, first: number, end: number): Listed[] =>
-    offsetsFrom(homeOf(consumer, { isSentBack }), first, end).map((offset) => {
-      const dueMs = isSentBack ? 0 : messageIndex.dueMsAt(offset, aheadMs);
+  const unseen = (isRedriven: boolean, first: number, end: number): Listed[] =>
+    offsetsFrom(storingTopicOf(consumer, { isRedriven }), first, end).map((offset) => {
+      const dueMs = isRedriven ? 0 : messageIndex.dueMsAt(offset, aheadMs);
       const wait = dueMs > nowMs ? { state: 'delayed' as const, nextAttemptMs: dueMs } : { state: 'ready' as const };
-      return { ...UNTRIED, isSentBack, offset, ...wait };
+      return { ...NOT_ATTEMPTED, isRedriven, offset, ...wait };
     });
   return [
     ...[...firsts, ...others].map((row) => listedOf(consumer, row, nowMs)),
-    ...unseen(true, deadOffset, dead.sentBackOffset),
+    ...unseen(true, deadOffset, dead.redriveOffset),
     ...unseen(false, consumer.offset, dead.root.log.nextOffset),
   ];
 }
@@ -119,11 +119,12 @@ function listedOf({ deliveries }: SharedConsumer, row: number, nowMs: number): L
   const isLost = deliveries.reasonOf(row) === 'lost';
   return {
     offset: offset[row],
-    isSentBack: (flags[row] & IS_SENT_BACK) !== 0,
+    isRedriven: (flags[row] & IS_REDRIVEN) !== 0,
     state: STATES[state[row]] ?? (isWaiting ? 'retry' : 'ready'),
     deliveryCount: deliveryCount[row],
     lastError:
-      (deliveries.dying.get(id[row])?.error ?? deliveries.errorOf(row)) || (isLost ? 'its worker was lost' : null),
+      (deliveries.pendingDeadLetters.get(id[row])?.error ?? deliveries.errorOf(row)) ||
+      (isLost ? 'its worker was lost' : null),
     nextAttemptMs: isWaiting ? mark[row] : null,
     instance: state[row] === HELD ? (deliveries.workers.leases.get(mark[row])?.instance.id ?? null) : null,
   };
@@ -145,10 +146,10 @@ function infoAt(reader: TopicReader, offset: number): Pick<WaitingMessage, 'time
 }
 
 /** The first rows that fit, but at least one. */
-function fitting<Row>(rows: readonly Row[], length: number): Row[] {
-  let room = length;
+function rowsThatFit<Row>(rows: readonly Row[], length: number): Row[] {
+  let capacity = length;
   return rows.filter((row, index) => {
-    room -= encode(row).length;
-    return index === 0 || room >= 0;
+    capacity -= encode(row).length;
+    return index === 0 || capacity >= 0;
   });
 }

@@ -5,25 +5,25 @@
  * read. See docs/internals/typed-services.md#topics.
  */
 
-import { storedForm } from '@aeron/core/internal';
+import { storedCodec } from '@aeron/core/internal';
 import { encode } from '@aeron/thin-client/internal';
 import type { LeaderEntrySubject } from '../store/leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, indexRowsOf } from '../store/message-index.ts';
 import { reachedAgeLimitsOf } from '../store/retention.ts';
 import type { SharedConsumer, Topic } from '../store/topic.ts';
-import type { Cut } from '../store/topic-log.ts';
+import type { Trim } from '../store/topic-log.ts';
 import type { Topics } from '../store/topics.ts';
-import { witnessedMsOf } from '../store/wall-time.ts';
+import { verifiedTimeMsOf } from '../store/wall-time.ts';
 import { originOf } from './read-messages.ts';
 import {
   AHEAD_LENGTH,
-  homeOf,
+  type DeadLetterPart,
+  deadLetterStartOf,
   isStored,
-  type LetterPart,
-  letterStartOf,
   SharedWork,
   sourceOf,
-  type WorkFindings,
+  storingTopicOf,
+  type WorkReads,
   wantedCountOf,
 } from './shared-work.ts';
 import type { TopicDependencies } from './topic-host.ts';
@@ -35,8 +35,8 @@ const MAX_LEADER_ENTRY_LENGTH = 128 * 1024;
  * carry.
  */
 const LEADER_ENTRY_FIELDS_LENGTH = 1500;
-const LETTER_FIELDS_LENGTH = 128;
-const MAX_LETTER_COUNT = 128;
+const DEAD_LETTER_FIELDS_LENGTH = 128;
+const MAX_DEAD_LETTER_COUNT = 128;
 /**
  * With the default settings, one leader entry describes about this many messages. If a consumer has a larger backlog,
  * the leader offers several leader entries at once.
@@ -44,27 +44,27 @@ const MAX_LETTER_COUNT = 128;
 const LEADER_ENTRY_ROW_COUNT = 700;
 const MAX_LEADING_COUNT = 7;
 
-interface Findings extends Partial<WorkFindings> {
-  readonly retention?: { readonly topicId: number; readonly witnessedMs: number; readonly cut: Cut | null };
+interface LeaderReads extends Partial<WorkReads> {
+  readonly retention?: { readonly topicId: number; readonly verifiedTimeMs: number; readonly trim: Trim | null };
 }
 
 /**
- * The message of a leader entry. `findings` is what the leader has read. It is null in the copy that a follower offers,
- * which reaches the log if that follower becomes the leader. If `isLeading` is true, the entry has only a part of a
- * message index, and another leader entry follows it.
+ * The message of a leader entry. `leaderReads` is what the leader has read. It is null in the copy that a follower
+ * offers, which reaches the log if that follower becomes the leader. If `isLeading` is true, the entry has only a part
+ * of a message index, and another leader entry follows it.
  */
 type LeaderEntry = readonly [type: typeof LEADER_ENTRY, subject: object, findings: object | null, isLeading: boolean];
 
-const SUBJECT = storedForm<LeaderEntrySubject>({ owner: 'owner', topic: 'topic', consumer: 'consumer' });
+const SUBJECT = storedCodec<LeaderEntrySubject>({ owner: 'owner', topic: 'topic', consumer: 'consumer' });
 
-const FINDINGS = storedForm<Findings>({
+const LEADER_READS = storedCodec<LeaderReads>({
   retention: [
     'retention',
     {
       topicId: 'topicId',
-      witnessedMs: 'witnessedMs',
-      cut: [
-        'cut',
+      verifiedTimeMs: 'verifiedTimeMs',
+      trim: [
+        'trim',
         {
           firstOffset: 'firstOffset',
           firstFingerprint: 'firstFingerprint',
@@ -75,8 +75,8 @@ const FINDINGS = storedForm<Findings>({
     },
   ],
   messageIndex: ['messageIndex', { topicId: 'topicId', offset: 'offset', rows: 'rows' }],
-  letters: [
-    'letters',
+  deadLetters: [
+    'deadLetters',
     {
       topicId: 'topicId',
       offset: 'offset',
@@ -102,17 +102,17 @@ export function offerLeaderEntries({ cluster, executor, state: { topics }, time 
     const { consumer } = find(topics, subject);
     const wantedCount = consumer === undefined ? 0 : wantedCountOf(topics, consumer);
     const leadingCount = Math.min(Math.max(0, Math.ceil(wantedCount / LEADER_ENTRY_ROW_COUNT) - 1), MAX_LEADING_COUNT);
-    let findings: Findings[] = [];
+    let leaderReads: LeaderReads[] = [];
     cluster.asQuery(() => {
-      const room = Math.min(MAX_LEADER_ENTRY_LENGTH, cluster.maxOfferLength) - LEADER_ENTRY_FIELDS_LENGTH;
-      findings =
+      const capacity = Math.min(MAX_LEADER_ENTRY_LENGTH, cluster.maxOfferLength) - LEADER_ENTRY_FIELDS_LENGTH;
+      leaderReads =
         consumer === undefined
-          ? [retentionOf(topics, subject, witnessedMsOf(topics.scalars, executor.moment.nowMs, time.ownClock))]
-          : workFindingsOf(topics, consumer, leadingCount, room);
+          ? [retentionOf(topics, subject, verifiedTimeMsOf(topics.scalars, executor.entryContext.nowMs, time.ownClock))]
+          : readForWork(topics, consumer, leadingCount, capacity);
     });
-    const stored = findings.map(FINDINGS.encode);
+    const stored = leaderReads.map(LEADER_READS.encode);
     for (let index = 0; index <= leadingCount; index++) {
-      cluster.offerOwn(
+      cluster.offerFromLeader(
         encode([
           LEADER_ENTRY,
           SUBJECT.encode(subject),
@@ -125,30 +125,30 @@ export function offerLeaderEntries({ cluster, executor, state: { topics }, time 
 }
 
 export function onLeaderEntry(
-  { executor: { moment, rules }, state }: TopicDependencies,
+  { executor: { entryContext, rules }, state }: TopicDependencies,
   leaderEntry: LeaderEntry,
 ): void {
-  const [, storedSubject, findings, isLeading] = leaderEntry;
+  const [, storedSubject, leaderReads, isLeading] = leaderEntry;
   const subject = SUBJECT.decode(storedSubject);
   const { topics } = state;
   const { topic, consumer } = find(topics, subject);
-  const { retention, messageIndex = null, letters = [] } = FINDINGS.decode(findings ?? {});
+  const { retention, messageIndex = null, deadLetters = [] } = LEADER_READS.decode(leaderReads ?? {});
   if (consumer !== undefined) {
-    const work = new SharedWork({ state, moment, rules }, consumer);
-    const mayReadOn = work.onLeaderEntry({ messageIndex, letters });
+    const work = new SharedWork({ state, entryContext, rules }, consumer);
+    const mayReadOn = work.onLeaderEntry({ messageIndex, deadLetters });
     if (!isLeading) {
       // A long dead letter arrives in parts, over several leader entries. Until it is complete, its consumer keeps its
       // turn for leader entries. So only a few consumers hold partial letters in memory.
-      topics.leaderEntries.onLeaderEntry(subject, consumer.letter !== null && consumer.owner === subject.owner);
+      topics.leaderEntries.onLeaderEntry(subject, consumer.deadLetter !== null && consumer.owner === subject.owner);
       work.serve(mayReadOn);
     }
   }
   if (consumer !== undefined || isLeading) {
     return;
   }
-  topics.leaderEntries.onLeaderEntry(subject, findings === null);
+  topics.leaderEntries.onLeaderEntry(subject, leaderReads === null);
   if (retention !== undefined && topic?.log.scalars.topicId === retention.topicId) {
-    topics.deleteOld(topic, retention.witnessedMs, retention.cut, moment.nowMs);
+    topics.deleteOld(topic, retention.verifiedTimeMs, retention.trim, entryContext.nowMs);
   }
 }
 
@@ -158,24 +158,30 @@ function find({ all }: Topics, subject: LeaderEntrySubject) {
   return { topic, consumer: consumer?.kind === 'shared' ? consumer : undefined };
 }
 
-function retentionOf(topics: Topics, subject: LeaderEntrySubject, witnessedMs: number): Findings {
+function retentionOf(topics: Topics, subject: LeaderEntrySubject, verifiedTimeMs: number): LeaderReads {
   const { topic } = find(topics, subject);
   return topic === undefined || subject.consumer !== null
     ? {}
-    : { retention: { topicId: topic.log.scalars.topicId, witnessedMs, cut: findCut(topics, topic, witnessedMs) } };
+    : {
+        retention: {
+          topicId: topic.log.scalars.topicId,
+          verifiedTimeMs,
+          trim: findTrim(topics, topic, verifiedTimeMs),
+        },
+      };
 }
 
 /**
  * Reads what a shared consumer needs from the topic's files, and spreads these findings over several leader entries.
  * The last entry is filled first, so its part of the message index is empty only if nothing could be read.
  */
-function workFindingsOf(topics: Topics, consumer: SharedConsumer, leadingCount: number, room: number): Findings[] {
+function readForWork(topics: Topics, consumer: SharedConsumer, leadingCount: number, capacity: number): LeaderReads[] {
   const { topic, messageIndex } = sourceOf(consumer);
-  const partCount = Math.min(LEADER_ENTRY_ROW_COUNT, Math.floor(room / INDEX_ROW_LENGTH));
-  const lastCount = consumer.deliveries.dying.size > 0 ? Math.ceil(partCount / 4) : partCount;
+  const partCount = Math.min(LEADER_ENTRY_ROW_COUNT, Math.floor(capacity / INDEX_ROW_LENGTH));
+  const lastCount = consumer.deliveries.pendingDeadLetters.size > 0 ? Math.ceil(partCount / 4) : partCount;
   const count = Math.min(wantedCountOf(topics, consumer), leadingCount * partCount + lastCount);
   const rows = readIndexRows(topics, consumer, count);
-  const parts: WorkFindings['messageIndex'][] = [];
+  const parts: WorkReads['messageIndex'][] = [];
   for (let end = rows.length / INDEX_ROW_LENGTH; parts.length <= leadingCount; ) {
     const start = Math.max(0, end - (parts.length === 0 ? lastCount : partCount));
     const part = rows.subarray(start * INDEX_ROW_LENGTH, end * INDEX_ROW_LENGTH);
@@ -183,14 +189,16 @@ function workFindingsOf(topics: Topics, consumer: SharedConsumer, leadingCount: 
     end = start;
   }
   const last = parts.pop() ?? null;
-  const letters = readLetters(topics, consumer, room - (last?.rows.length ?? 0));
-  return [...parts.map((part) => ({ messageIndex: part })), { messageIndex: count === 0 ? null : last, letters }];
+  const deadLetters = readDeadLetters(topics, consumer, capacity - (last?.rows.length ?? 0));
+  return [...parts.map((part) => ({ messageIndex: part })), { messageIndex: count === 0 ? null : last, deadLetters }];
 }
 
-function findCut(topics: Topics, topic: Topic, nowMs: number): Cut | null {
+function findTrim(topics: Topics, topic: Topic, nowMs: number): Trim | null {
   const reader = topics.readerOf(topic);
-  const cuts = reachedAgeLimitsOf(topic, nowMs).flatMap((each) => reader.cutBefore(each.timeMs, each.keptOffset) ?? []);
-  return cuts.sort((a, b) => b.firstOffset - a.firstOffset)[0] ?? null;
+  const trims = reachedAgeLimitsOf(topic, nowMs).flatMap(
+    (each) => reader.trimBefore(each.timeMs, each.retainedOffset) ?? [],
+  );
+  return trims.sort((a, b) => b.firstOffset - a.firstOffset)[0] ?? null;
 }
 
 /** Reads the next rows for the consumer's message index from the files. It stops before a damaged message. */
@@ -212,27 +220,27 @@ function readIndexRows(topics: Topics, consumer: SharedConsumer, count: number):
   return Buffer.concat(parts);
 }
 
-function readLetters(topics: Topics, consumer: SharedConsumer, maxLength: number): LetterPart[] {
-  const parts: LetterPart[] = [];
-  let room = maxLength;
-  for (const delivery of consumer.deliveries.dying.values()) {
+function readDeadLetters(topics: Topics, consumer: SharedConsumer, maxLength: number): DeadLetterPart[] {
+  const parts: DeadLetterPart[] = [];
+  let capacity = maxLength;
+  for (const delivery of consumer.deliveries.pendingDeadLetters.values()) {
     const isFirst = parts.length === 0;
-    room -= LETTER_FIELDS_LENGTH;
-    if (parts.length === MAX_LETTER_COUNT || (!isFirst && delivery.length > room)) {
+    capacity -= DEAD_LETTER_FIELDS_LENGTH;
+    if (parts.length === MAX_DEAD_LETTER_COUNT || (!isFirst && delivery.length > capacity)) {
       break;
     }
     const { offset } = delivery;
-    const home = homeOf(consumer, delivery);
-    const start = isFirst ? letterStartOf(consumer, delivery) : 0;
-    const batch = isStored(home, offset) ? topics.readerOf(home).batchAt(offset) : undefined;
+    const storingTopic = storingTopicOf(consumer, delivery);
+    const start = isFirst ? deadLetterStartOf(consumer, delivery) : 0;
+    const batch = isStored(storingTopic, offset) ? topics.readerOf(storingTopic).batchAt(offset) : undefined;
     const origin = batch && originOf(batch, delivery);
     const found = origin && {
       originOffset: origin.offset,
       timeMs: origin.timeMs,
-      bytes: origin.record.subarray(start, start + room),
+      bytes: origin.record.subarray(start, start + capacity),
     };
-    parts.push({ topicId: home.log.scalars.topicId, offset, start, found: found ?? null });
-    room -= found?.bytes.length ?? 0;
+    parts.push({ topicId: storingTopic.log.scalars.topicId, offset, start, found: found ?? null });
+    capacity -= found?.bytes.length ?? 0;
   }
   return parts;
 }

@@ -6,20 +6,20 @@
 
 import type { ClientSession } from '@aeron/cluster';
 import {
+  BATCH_OVERHEAD_LENGTH,
   type CallInput,
-  type Damage,
+  type CorruptionReport,
   decodeRecord,
   MAX_VALUE_LENGTH,
   type Outcome,
-  type Place,
   READ_RESULT,
   type ReadResult,
-  RUN_LENGTH,
-  type Run,
+  type RecordBatch,
+  type TopicCursor,
   type Verified,
 } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
-import type { MessagePlace } from '../store/deliveries.ts';
+import type { MessageLocation } from '../store/deliveries.ts';
 import type { Batch } from '../store/segment-format.ts';
 import type { TopicReader } from '../store/topic-reader.ts';
 import type { RecordFilter } from './guard.ts';
@@ -28,23 +28,23 @@ import type { RecordFilter } from './guard.ts';
  * The maximum message length of a stream with the shortest term length. This limit is assumed while a new leader is
  * still opening its stream to a client.
  */
-const SHORTEST_MESSAGE_LIMIT = 8 * 1024;
+const MIN_MESSAGE_LIMIT = 8 * 1024;
 /** The most records, and the most bytes, that one read skips because of its filter. */
 const MAX_SKIPPED_COUNT = 2000;
 const MAX_SKIPPED_LENGTH = 1024 ** 2;
 /** The most that one lease or one step of a verification reads from the disk. */
 export const MAX_READ_LENGTH = 4 * 1024 ** 2;
 /** The most damaged ranges in one answer. This many fit into the shortest answer. */
-const MAX_DAMAGE_COUNT = 8;
+const MAX_CORRUPTION_COUNT = 8;
 
 /** The most bytes of records in one answer. Half of the longest message is left for the answer's other fields. */
-export function answerLengthOf(session: ClientSession): number {
-  return Math.min(MAX_VALUE_LENGTH, (session.maxMessageLength ?? SHORTEST_MESSAGE_LIMIT) / 2);
+export function responseLengthOf(session: ClientSession): number {
+  return Math.min(MAX_VALUE_LENGTH, (session.maxMessageLength ?? MIN_MESSAGE_LIMIT) / 2);
 }
 
 /** The answer to a read that has found nothing new. */
-export function nothingAt(place: Place): Outcome {
-  return { code: null, result: READ_RESULT.pack({ runs: [], start: place, next: place }) };
+export function emptyReadAt(cursor: TopicCursor): Outcome {
+  return { code: null, result: READ_RESULT.pack({ batches: [], start: cursor, next: cursor }) };
 }
 
 /**
@@ -60,12 +60,12 @@ export function readFrom(
 ): ReadResult {
   const { log } = reader.topic;
   if (from === 'last') {
-    return lastOf(reader, filter);
+    return readLastMessage(reader, filter);
   }
   const start = reader.locate(from, consumer);
-  const runs: Run[] = [];
-  let next: Place = start;
-  let room = Math.min(maxBytes, answerLengthOf(session));
+  const batches: RecordBatch[] = [];
+  let next: TopicCursor = start;
+  let capacity = Math.min(maxBytes, responseLengthOf(session));
   let skippedCount = 0;
   let skippedLength = 0;
   while (next.offset < log.nextOffset) {
@@ -80,31 +80,31 @@ export function readFrom(
     }
     // Without a filter, a run has as many records as fit. With a filter, each run is a single record.
     for (let first = next.offset; first < batch.nextOffset; first = next.offset) {
-      const end = filter === undefined ? endWithin(batch, first, room - RUN_LENGTH) : first + 1;
+      const end = filter === undefined ? endWithin(batch, first, capacity - BATCH_OVERHEAD_LENGTH) : first + 1;
       const records = batch.records.subarray(batch.startOf(first), batch.startOf(end));
-      const isLong = RUN_LENGTH + records.length > room && runs.length > 0;
+      const isLong = BATCH_OVERHEAD_LENGTH + records.length > capacity && batches.length > 0;
       if (isLong || skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
-        return { runs, start, next };
+        return { batches, start, next };
       }
       if (filter?.(records) === false) {
         skippedCount++;
         skippedLength += records.length;
       } else {
-        room -= RUN_LENGTH + records.length;
-        runs.push({ offset: first, timeMs: batch.timeMs, fingerprint: batch.fingerprint, records });
+        capacity -= BATCH_OVERHEAD_LENGTH + records.length;
+        batches.push({ offset: first, timeMs: batch.timeMs, fingerprint: batch.fingerprint, records });
       }
       next = { offset: end, fingerprint: batch.fingerprint };
     }
   }
-  return { runs, start, next };
+  return { batches, start, next };
 }
 
 /**
- * Returns the offset after the records from `first` on that fit into `room` bytes. It always includes at least one
+ * Returns the offset after the records from `first` on that fit into `capacity` bytes. It always includes at least one
  * record.
  */
-function endWithin(batch: Batch, first: number, room: number): number {
-  const limit = batch.startOf(first) + room;
+function endWithin(batch: Batch, first: number, capacity: number): number {
+  const limit = batch.startOf(first) + capacity;
   let end = batch.records.length <= limit ? batch.nextOffset : first + 1;
   while (end < batch.nextOffset && batch.startOf(end + 1) <= limit) {
     end++;
@@ -117,7 +117,7 @@ function endWithin(batch: Batch, first: number, room: number): number {
  *
  * @throws Rejection LIMIT_REACHED if the filter refuses too many messages.
  */
-function lastOf(reader: TopicReader, filter: RecordFilter | undefined): ReadResult {
+function readLastMessage(reader: TopicReader, filter: RecordFilter | undefined): ReadResult {
   const { log, name } = reader.topic;
   const next = log.end;
   let skippedCount = 0;
@@ -132,8 +132,8 @@ function lastOf(reader: TopicReader, filter: RecordFilter | undefined): ReadResu
     const record = batch.recordAt(offset);
     if (filter?.(record) !== false) {
       return {
-        runs: [{ offset, timeMs: batch.timeMs, fingerprint: batch.fingerprint, records: record }],
-        start: reader.placeAt(offset),
+        batches: [{ offset, timeMs: batch.timeMs, fingerprint: batch.fingerprint, records: record }],
+        start: reader.cursorAt(offset),
         next,
       };
     }
@@ -142,16 +142,16 @@ function lastOf(reader: TopicReader, filter: RecordFilter | undefined): ReadResu
       reject('LIMIT_REACHED', `the caller sees none of the newest ${skippedCount} events: topic=${name}`);
     }
   }
-  return { runs: [], start: next, next };
+  return { batches: [], start: next, next };
 }
 
 /**
  * Returns the offset, the time and the record of a message. For a dead letter that was sent back, the offset and the
  * time are those of the original message.
  */
-export function originOf(batch: Batch, { offset, isSentBack }: Pick<MessagePlace, 'offset' | 'isSentBack'>) {
+export function originOf(batch: Batch, { offset, isRedriven }: Pick<MessageLocation, 'offset' | 'isRedriven'>) {
   const record = batch.recordAt(offset);
-  if (!isSentBack) {
+  if (!isRedriven) {
     return { offset, timeMs: batch.timeMs, record };
   }
   const { headers } = decodeRecord(record, 0);
@@ -163,21 +163,27 @@ export function verifyFrom(reader: TopicReader, firstOffset: number | null): Ver
   const { log } = reader.topic;
   if (firstOffset === null) {
     reader.askAgain(); // an operator may have repaired another member's copy in the meantime
-    return { damage: [], nextOffset: 0, firstOffset: log.firstOffset, endOffset: log.nextOffset };
+    return { corruption: [], nextOffset: 0, firstOffset: log.firstOffset, endOffset: log.nextOffset };
   }
-  const damage: Damage[] = [];
+  const corruption: CorruptionReport[] = [];
   let nextOffset = Math.max(firstOffset, log.segments[0]?.firstOffset ?? log.nextOffset);
-  while (nextOffset < log.nextOffset && reader.readLength < MAX_READ_LENGTH && damage.length < MAX_DAMAGE_COUNT) {
+  while (
+    nextOffset < log.nextOffset &&
+    reader.readLength < MAX_READ_LENGTH &&
+    corruption.length < MAX_CORRUPTION_COUNT
+  ) {
     const span = reader.verifySpanAt(nextOffset);
-    damage.push(...span.damage.filter((each) => each.firstOffset >= nextOffset || each.nextOffset > nextOffset));
+    corruption.push(
+      ...span.corruption.filter((each) => each.firstOffset >= nextOffset || each.nextOffset > nextOffset),
+    );
     nextOffset = span.nextOffset;
   }
   // Damage beyond the limit is normally left to the next step, which begins at its offset. A damaged index covers no
   // offsets, so the next step would miss it. It is therefore reported now, even beyond the limit.
-  const count = damage[MAX_DAMAGE_COUNT]?.firstOffset === nextOffset ? damage.length : MAX_DAMAGE_COUNT;
+  const count = corruption[MAX_CORRUPTION_COUNT]?.firstOffset === nextOffset ? corruption.length : MAX_CORRUPTION_COUNT;
   return {
-    damage: damage.slice(0, count),
-    nextOffset: damage[count]?.firstOffset ?? nextOffset,
+    corruption: corruption.slice(0, count),
+    nextOffset: corruption[count]?.firstOffset ?? nextOffset,
     firstOffset: log.firstOffset,
     endOffset: log.nextOffset,
   };

@@ -2,11 +2,11 @@
 /** The topics to which the handlers of a service publish. See docs/internals/typed-services.md#consumers. */
 import { AeronError } from '@aeron/core';
 import { fail, withFields } from '@aeron/core/internal';
-import { type Rules, type RulesInForce, recordOf, refuseUnknown } from '@aeron/thin-client/internal';
+import { type EffectiveRules, encodeMessage, type Rules, rejectUnknown } from '@aeron/thin-client/internal';
 import { type Execution, Rejection } from '../../machine/budgets.ts';
 import { DEFAULT_SETTINGS, rootOf } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
-import { requireRoomIn } from './topic-commands.ts';
+import { requireTopicCapacity } from './topic-commands.ts';
 import type { TopicHost } from './topic-host.ts';
 import { declaredEncodingOf, setEncoding } from './topic-settings.ts';
 
@@ -14,11 +14,11 @@ import { declaredEncodingOf, setEncoding } from './topic-settings.ts';
  * Creates those topics that the service declares and that are missing. So a handler always finds its topic, and no
  * client can take the topic's name. Call it whenever such a topic may have been deleted.
  */
-export function createServiceTopics(topics: Topics, { rules, moment }: TopicHost): void {
+export function createServiceTopics(topics: Topics, { rules, entryContext }: TopicHost): void {
   for (const name of rules.publishes.keys()) {
     if (!topics.all.has(name)) {
       const owned = { owner: '', isOwnerMember: true, settings: DEFAULT_SETTINGS };
-      setEncoding(topics.create({ kind: 'messages', name, ...owned }, moment), encodingOf(rules, name));
+      setEncoding(topics.create({ kind: 'messages', name, ...owned }, entryContext), encodingOf(rules, name));
     }
   }
 }
@@ -41,8 +41,8 @@ export function claimServiceTopics(topics: Topics, host: TopicHost): void {
       const setBy = Object.fromEntries(Object.entries(topic.setBy).filter(([setting]) => !(setting in retention)));
       Object.assign(topic, { owner: '', isOwnerMember: true, setBy });
       topics.ownerUsage.addTopic(topic);
-      topics.configure(topic, { ...topic.settings, ...retention, access }, host.moment.nowMs);
-      topics.onRightsChange();
+      topics.configure(topic, { ...topic.settings, ...retention, access }, host.entryContext.nowMs);
+      topics.onPermissionChange();
     }
     if (topic.settings.encoding !== 'any') {
       setEncoding(topic, encodingOf(host.rules, name));
@@ -59,19 +59,19 @@ export function serviceRecordOf(rules: Rules, topic: string, value: unknown, opt
   if (schema === undefined) {
     throw new AeronError('INVALID_ARGUMENT', withFields`the service names no such topic in publishes: topic=${topic}`);
   }
-  refuseUnknown('publish', options, ['key', 'headers']);
-  return recordOf(schema === 'bytes' ? undefined : schema, value, options, false);
+  rejectUnknown('publish', options, ['key', 'headers']);
+  return encodeMessage(schema === 'bytes' ? undefined : schema, value, options, false);
 }
 
-/** @throws Rejection LIMIT_REACHED, with `waitsForRoom`. */
-export function requireRoomToPublish(topics: Topics, names: Iterable<string>, caller: string, rules: RulesInForce) {
+/** @throws Rejection LIMIT_REACHED, with `waitsForCapacity`. */
+export function requirePublishCapacity(topics: Topics, names: Iterable<string>, caller: string, rules: EffectiveRules) {
   try {
     for (const name of names) {
-      requireRoomIn(topics, topics.get(name), caller, rules);
+      requireTopicCapacity(topics, topics.get(name), caller, rules);
     }
   } catch (thrown) {
-    const refused: Execution | false = thrown instanceof Rejection && { ...thrown.result, waitsForRoom: true };
-    throw refused ? new Rejection(refused) : thrown;
+    const rejected: Execution | false = thrown instanceof Rejection && { ...thrown.result, waitsForCapacity: true };
+    throw rejected ? new Rejection(rejected) : thrown;
   }
 }
 

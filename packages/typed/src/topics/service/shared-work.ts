@@ -5,16 +5,16 @@
  * docs/internals/typed-services.md#workers and docs/internals/typed-services.md#topics.
  */
 
-import { DISK_OK, type Moment } from '@aeron/cluster/internal';
-import { mix } from '@aeron/core/internal';
-import { type CallInput, type TakeResult, withOwnHeaders } from '@aeron/thin-client/internal';
+import { DISK_OK, type EntryTime } from '@aeron/cluster/internal';
+import { mixHashWord } from '@aeron/core/internal';
+import { type CallInput, type TakeResult, withReservedHeaders } from '@aeron/thin-client/internal';
 import type { Work } from '../../machine/budgets.ts';
-import type { Circumstances, Dying, MessagePlace } from '../store/deliveries.ts';
-import { handOut, type Supply } from '../store/hand-out.ts';
+import type { DeliveryContext, MessageLocation, PendingDeadLetter } from '../store/deliveries.ts';
+import { dispatch, type MessageSource } from '../store/dispatch.ts';
 import type { LeaderEntrySubject } from '../store/leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, type MessageIndex } from '../store/message-index.ts';
-import { HAS_WALL_TIME, IS_SENT_BACK, NONE, ROW_LENGTH } from '../store/message-table.ts';
-import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
+import { HAS_WALL_TIME, IS_REDRIVEN, NONE, ROW_LENGTH } from '../store/message-table.ts';
+import { isTopicFull, retainedOffsetOf } from '../store/retention.ts';
 import { SPAN_LENGTH } from '../store/segment-format.ts';
 import { type DeadLetters, inheritedAgeOf, type RootTopic, type SharedConsumer, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
@@ -34,7 +34,7 @@ const WORK_LIMIT = 128 * SPAN_WORK;
  * when all sent-back letters are done. So one letter that found no room for its new copy would keep them all from being
  * freed.
  */
-const SENT_BACK_ALLOWANCE = 1.2;
+const REDRIVE_ALLOWANCE = 1.2;
 /** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */
 export const AHEAD_LENGTH = 4 * 1024 ** 2;
 
@@ -46,13 +46,13 @@ export interface Source {
 }
 
 /** What the leader has read for a shared consumer. */
-export interface WorkFindings {
+export interface WorkReads {
   readonly messageIndex: { readonly topicId: number; readonly offset: number; readonly rows: Uint8Array } | null;
-  readonly letters: readonly LetterPart[];
+  readonly deadLetters: readonly DeadLetterPart[];
 }
 
 /** A part of the record of a dying message, which is a message that is about to become a dead letter. */
-export interface LetterPart {
+export interface DeadLetterPart {
   readonly topicId: number;
   readonly offset: number;
   readonly start: number;
@@ -61,14 +61,14 @@ export interface LetterPart {
 }
 
 export function sourceOf({ dead, deadOffset, messageIndex, deadLetterIndex }: SharedConsumer): Source {
-  return deadOffset < dead.sentBackOffset
-    ? { topic: dead, messageIndex: deadLetterIndex, endOffset: dead.sentBackOffset }
+  return deadOffset < dead.redriveOffset
+    ? { topic: dead, messageIndex: deadLetterIndex, endOffset: dead.redriveOffset }
     : { topic: dead.root, messageIndex, endOffset: dead.root.log.nextOffset };
 }
 
 /** The topic that stores a message: the dead letters if the message was sent back, or else the consumer's own topic. */
-export function homeOf({ dead }: SharedConsumer, { isSentBack }: Pick<MessagePlace, 'isSentBack'>): Topic {
-  return isSentBack ? dead : dead.root;
+export function storingTopicOf({ dead }: SharedConsumer, { isRedriven }: Pick<MessageLocation, 'isRedriven'>): Topic {
+  return isRedriven ? dead : dead.root;
 }
 
 /** Whether neither retention nor an operator has taken the message away. */
@@ -89,8 +89,8 @@ export function wantedCountOf({ ownerUsage }: Topics, consumer: SharedConsumer):
     : 0;
 }
 
-export function letterStartOf({ letter }: SharedConsumer, { id }: Dying): number {
-  return letter?.id === id ? letter.parts.reduce((sum, { length }) => sum + length, 0) : 0;
+export function deadLetterStartOf({ deadLetter }: SharedConsumer, { id }: PendingDeadLetter): number {
+  return deadLetter?.id === id ? deadLetter.parts.reduce((sum, { length }) => sum + length, 0) : 0;
 }
 
 export function subjectOf({ owner, dead, name }: SharedConsumer): LeaderEntrySubject {
@@ -101,26 +101,26 @@ export function subjectOf({ owner, dead, name }: SharedConsumer): LeaderEntrySub
  * Call it at the end of each entry that has left something in `dueWork`. This is the only place where messages are
  * handed out, so the entry that publishes a message also assigns it.
  */
-export function serveWorkers({ executor: { moment, rules }, state }: TopicDependencies): void {
+export function serveWorkers({ executor: { entryContext, rules }, state }: TopicDependencies): void {
   const { dueWork } = state.topics;
   const fraction = 1 / dueWork.size;
   // The set can grow during this loop. A consumer's progress can let retention delete messages, which makes consumers
   // due again.
   for (const consumer of dueWork) {
     dueWork.delete(consumer);
-    new SharedWork({ state, moment, rules }, consumer, fraction).serve();
+    new SharedWork({ state, entryContext, rules }, consumer, fraction).serve();
   }
 }
 
 /** What one entry of the log does with one shared consumer. */
-export class SharedWork implements Supply {
+export class SharedWork implements MessageSource {
   readonly nowMs: number;
   unseenCount = 0;
   readonly #topics: Topics;
   readonly #topic: RootTopic;
   readonly #dead: DeadLetters;
   readonly #consumer: SharedConsumer;
-  readonly #moment: Moment;
+  readonly #entryContext: EntryTime;
   readonly #work: Work;
   readonly #workEnd: number;
   readonly #deadLetterDiskBytes: number;
@@ -130,17 +130,17 @@ export class SharedWork implements Supply {
 
   /** @param workFraction the part of one entry's work that this consumer gets. */
   constructor(
-    { state, moment, rules }: Pick<CommandCall<'aeron.take'>, 'state' | 'moment' | 'rules'>,
+    { state, entryContext, rules }: Pick<CommandCall<'aeron.take'>, 'state' | 'entryContext' | 'rules'>,
     consumer: SharedConsumer,
     workFraction = 1,
   ) {
     const { dead } = consumer;
-    this.nowMs = moment.nowMs;
+    this.nowMs = entryContext.nowMs;
     this.#topics = state.topics;
     this.#topic = dead.root;
     this.#dead = dead;
     this.#consumer = consumer;
-    this.#moment = moment;
+    this.#entryContext = entryContext;
     this.#work = state.work;
     this.#workEnd = state.work.total + Math.floor(workFraction * WORK_LIMIT);
     this.#deadLetterDiskBytes = rules.limits.deadLetterDiskBytes;
@@ -148,9 +148,9 @@ export class SharedWork implements Supply {
     this.#spanRatio = spanRatioOf(dead.root);
   }
 
-  get #circumstances(): Circumstances {
+  get #deliveryContext(): DeliveryContext {
     const consumer = this.#consumer;
-    return { policy: consumer.policy, nowMs: this.nowMs, isScarce: this.#topics.ownerUsage.isScarce(consumer) };
+    return { policy: consumer.policy, nowMs: this.nowMs, isMemoryLow: this.#topics.ownerUsage.isMemoryLow(consumer) };
   }
 
   /**
@@ -160,10 +160,10 @@ export class SharedWork implements Supply {
   take(input: CallInput<'aeron.take'>, caller: string, sessionId: number): TakeResult {
     const { deliveries } = this.#consumer;
     const { workers, scalars } = deliveries;
-    const lost = deliveries.settle(input, this.#circumstances);
+    const lost = deliveries.settle(input, this.#deliveryContext);
     const instance = workers.find(input.instance, caller);
-    const expired = scalars.untold;
-    scalars.untold = null;
+    const expired = scalars.unreported;
+    scalars.unreported = null;
     if (instance !== undefined) {
       workers.onTake(instance, input, sessionId, this.nowMs);
       if (instance.isStopping && instance.unreceived !== undefined) {
@@ -171,7 +171,7 @@ export class SharedWork implements Supply {
         // messages that the lease has lost, except on a member that has since loaded a snapshot.
         deliveries.giveBack(instance.unreceived.number, deliveries.idsOf(instance.unreceived), this.nowMs);
       }
-      workers.review(instance);
+      workers.refresh(instance);
     }
     this.#topics.dueWork.add(this.#consumer);
     return { lost, expired };
@@ -193,7 +193,7 @@ export class SharedWork implements Supply {
    * @returns false if the next message is damaged, because asking the leader again at once would loop forever. The next
    * take asks again.
    */
-  onLeaderEntry({ messageIndex: described, letters }: WorkFindings): boolean {
+  onLeaderEntry({ messageIndex: described, deadLetters }: WorkReads): boolean {
     const consumer = this.#consumer;
     const { ownerUsage } = this.#topics;
     const { topic, messageIndex, endOffset } = this.#source;
@@ -206,17 +206,17 @@ export class SharedWork implements Supply {
       messageIndex.add(described.rows.subarray(0, INDEX_ROW_LENGTH * Math.max(0, count)));
       ownerUsage.recountConsumer(consumer);
     }
-    for (const part of letters) {
-      this.#onLetterPart(part);
+    for (const part of deadLetters) {
+      this.#onDeadLetterPart(part);
     }
     return !fits || described.rows.length > 0;
   }
 
-  evictWorkers(isMeant: (instance: Instance) => boolean): void {
+  evictWorkers(isTargeted: (instance: Instance) => boolean): void {
     const { deliveries } = this.#consumer;
     for (const instance of deliveries.workers.instances.values()) {
-      if (isMeant(instance)) {
-        deliveries.evict(instance, this.#circumstances);
+      if (isTargeted(instance)) {
+        deliveries.evict(instance, this.#deliveryContext);
         this.#topics.dueWork.add(this.#consumer);
       }
     }
@@ -226,12 +226,13 @@ export class SharedWork implements Supply {
   expire(): void {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
-    const circumstances = this.#circumstances;
+    const deliveryContext = this.#deliveryContext;
     consumer.dueMs = null;
     for (const instance of deliveries.workers.instances.values()) {
-      const mayGoOn = this.#work.total <= this.#workEnd;
-      this.#work.total += 1 + (mayGoOn && instance.untilMs <= this.nowMs ? MESSAGE_WORK * instance.heldCount : 0);
-      this.#wakeAt(mayGoOn ? deliveries.expire(instance, circumstances) : this.nowMs);
+      const mayContinue = this.#work.total <= this.#workEnd;
+      this.#work.total +=
+        1 + (mayContinue && instance.untilMs <= this.nowMs ? MESSAGE_WORK * instance.inFlightCount : 0);
+      this.#wakeAt(mayContinue ? deliveries.expire(instance, deliveryContext) : this.nowMs);
     }
     this.#topics.dueWork.add(consumer);
   }
@@ -242,16 +243,16 @@ export class SharedWork implements Supply {
     const topics = this.#topics;
     const { deliveries } = consumer;
     const { scalars, workers } = deliveries;
-    if (!deliveries.sweep(this.#topic.log.firstOffset, this.nowMs, () => this.mayGoOn())) {
+    if (!deliveries.sweep(this.#topic.log.firstOffset, this.nowMs, () => this.mayContinue())) {
       this.#wakeAt(this.nowMs);
     }
-    this.#nextToBury();
+    this.#nextDeadLetter();
     scalars.isReset &&= deliveries.table.count > 0;
     this.#skipMissing();
     topics.ownerUsage.recountConsumer(consumer);
     if (workers.open.size > 0 && topics.ownerUsage.mayLease(consumer) && !scalars.isReset) {
       this.#findUnseen();
-      handOut(deliveries, this);
+      dispatch(deliveries, this);
       this.#skipMissing();
     }
     // The timer is set only if a worker has room, because the end of a wait changes nothing otherwise. The next take
@@ -259,36 +260,36 @@ export class SharedWork implements Supply {
     for (const { dueMs } of workers.open.size > 0 ? [deliveries.table.ready, deliveries.table.retries] : []) {
       this.#wakeAt(dueMs > this.nowMs ? dueMs : Number.POSITIVE_INFINITY);
     }
-    if (scalars.sentBackCount === 0 && this.#dead.doneOffset !== consumer.deadOffset) {
-      this.#onLettersDone();
+    if (scalars.redrivenCount === 0 && this.#dead.doneOffset !== consumer.deadOffset) {
+      this.#onDeadLettersDone();
     }
     deliveries.table.shrink();
     topics.ownerUsage.recountConsumer(consumer);
     const { messageIndex, endOffset } = sourceOf(consumer);
-    consumer.isAtLimit = messageIndex.offset < endOffset && topics.ownerUsage.roomLengthOf(consumer) < ROW_LENGTH;
+    consumer.isAtLimit = messageIndex.offset < endOffset && topics.ownerUsage.freeLengthOf(consumer) < ROW_LENGTH;
     topics.onProgress(this.#topic, this.nowMs);
-    if (deliveries.dying.size > 0 || (mayReadOn && wantedCountOf(topics, consumer) > 0)) {
+    if (deliveries.pendingDeadLetters.size > 0 || (mayReadOn && wantedCountOf(topics, consumer) > 0)) {
       topics.leaderEntries.ask(subjectOf(consumer));
     }
   }
 
-  takeIn(): number {
+  loadMessages(): number {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
     const { topic, messageIndex } = this.#source;
     const { offset } = messageIndex;
-    const isSentBack = topic === this.#dead;
-    const row = deliveries.add(offset, messageIndex.keyHash, messageIndex.length, isSentBack);
+    const isRedriven = topic === this.#dead;
+    const row = deliveries.add(offset, messageIndex.keyHash, messageIndex.length, isRedriven);
     const { flags, mark } = deliveries.table.columns;
     mark[row] = messageIndex.dueMsAt(offset, this.#topics.scalars.timeAheadMs);
     flags[row] |= messageIndex.hasWallTime ? HAS_WALL_TIME : 0;
     messageIndex.shift();
-    if (isSentBack) {
+    if (isRedriven) {
       consumer.deadOffset = offset + 1;
     } else {
       consumer.offset = offset + 1;
     }
-    if (--this.unseenCount === 0 && isSentBack) {
+    if (--this.unseenCount === 0 && isRedriven) {
       this.#topics.ownerUsage.recountConsumer(consumer);
       this.#findUnseen();
     }
@@ -300,16 +301,19 @@ export class SharedWork implements Supply {
     return row;
   }
 
-  keeps(row: number): boolean {
+  isRetained(row: number): boolean {
     const { deliveries } = this.#consumer;
     const { offset, flags } = deliveries.table.columns;
-    const home = flags[row] & IS_SENT_BACK ? this.#dead : this.#topic;
-    if (isStored(home, offset[row])) {
+    const storingTopic = flags[row] & IS_REDRIVEN ? this.#dead : this.#topic;
+    if (isStored(storingTopic, offset[row])) {
       return true;
     }
     // A message that retention has deleted counts as expired. In the other cases, somebody has deleted the dead
     // letters, or an operator has given the message up.
-    if ((home === this.#topic || inheritedAgeOf(home) !== null) && offset[row] < home.log.firstOffset) {
+    if (
+      (storingTopic === this.#topic || inheritedAgeOf(storingTopic) !== null) &&
+      offset[row] < storingTopic.log.firstOffset
+    ) {
       deliveries.drop(row, this.nowMs);
     } else {
       deliveries.end(row, this.nowMs);
@@ -317,11 +321,11 @@ export class SharedWork implements Supply {
     return false;
   }
 
-  spanOf(offset: number, isSentBack: boolean): number {
-    return isSentBack ? -1 - Math.floor(offset * spanRatioOf(this.#dead)) : Math.floor(offset * this.#spanRatio);
+  spanOf(offset: number, isRedriven: boolean): number {
+    return isRedriven ? -1 - Math.floor(offset * spanRatioOf(this.#dead)) : Math.floor(offset * this.#spanRatio);
   }
 
-  mayGoOn(): boolean {
+  mayContinue(): boolean {
     this.#work.total += MESSAGE_WORK;
     return this.#work.total < this.#workEnd;
   }
@@ -334,7 +338,7 @@ export class SharedWork implements Supply {
     const { scalars } = this.#topics;
     // The lease goes into the hash of the results, so that the members can compare it. They can't compare the answer
     // that carries the lease to the worker, because only the leader builds that answer.
-    scalars.resultHash = ids.reduce(mix, mix(mix(scalars.resultHash, number), instance.id));
+    scalars.resultHash = ids.reduce(mixHashWord, mixHashWord(mixHashWord(scalars.resultHash, number), instance.id));
     this.#work.total += SPAN_WORK * spanCount;
     this.#wakeAt(untilMs);
   }
@@ -347,20 +351,20 @@ export class SharedWork implements Supply {
     const consumer = this.#consumer;
     this.#source = sourceOf(consumer);
     const { topic, messageIndex } = this.#source;
-    const roomCount = Math.max(0, Math.floor(this.#topics.ownerUsage.roomLengthOf(consumer) / ROW_LENGTH));
-    this.unseenCount = messageIndex.offset < topic.log.firstOffset ? 0 : Math.min(messageIndex.count, roomCount);
+    const freeCount = Math.max(0, Math.floor(this.#topics.ownerUsage.freeLengthOf(consumer) / ROW_LENGTH));
+    this.unseenCount = messageIndex.offset < topic.log.firstOffset ? 0 : Math.min(messageIndex.count, freeCount);
   }
 
   /** Skips the dead letters that were deleted, and all messages that an operator has given up. */
   #skipMissing(): void {
     const consumer = this.#consumer;
-    const { log, sentBackOffset } = this.#dead;
-    const deletedCount = Math.min(log.firstOffset, sentBackOffset) - consumer.deadOffset;
+    const { log, redriveOffset } = this.#dead;
+    const deletedCount = Math.min(log.firstOffset, redriveOffset) - consumer.deadOffset;
     if (deletedCount > 0 && inheritedAgeOf(this.#dead) !== null) {
       consumer.deliveries.countExpired(consumer.deadOffset, deletedCount);
     }
     consumer.offset = this.#topic.log.skipLost(consumer.offset);
-    consumer.deadOffset = Math.min(log.skipLost(Math.max(consumer.deadOffset, log.firstOffset)), sentBackOffset);
+    consumer.deadOffset = Math.min(log.skipLost(Math.max(consumer.deadOffset, log.firstOffset)), redriveOffset);
     consumer.messageIndex.moveTo(consumer.offset);
     consumer.deadLetterIndex.moveTo(consumer.deadOffset);
   }
@@ -369,11 +373,11 @@ export class SharedWork implements Supply {
    * Called when the dead letters that were sent back are done. They stay readable, unless they would take room that new
    * dead letters need.
    */
-  #onLettersDone(): void {
+  #onDeadLettersDone(): void {
     const dead = this.#dead;
     const { used, limit } = this.#topics.ownerUsage.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskBytes);
     dead.doneOffset = this.#consumer.deadOffset;
-    const endOffset = used > limit / 2 ? Math.min(dead.doneOffset, keptOffsetOf(dead)) : 0;
+    const endOffset = used > limit / 2 ? Math.min(dead.doneOffset, retainedOffsetOf(dead)) : 0;
     this.#topics.deleteBefore(dead, endOffset, this.nowMs);
   }
 
@@ -383,56 +387,57 @@ export class SharedWork implements Supply {
    *
    * @returns the oldest dying message that remains.
    */
-  #nextToBury(): Dying | undefined {
+  #nextDeadLetter(): PendingDeadLetter | undefined {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
-    for (const dying of deliveries.dying.values()) {
-      if (!this.keeps(deliveries.table.find(dying.id))) {
+    for (const pending of deliveries.pendingDeadLetters.values()) {
+      if (!this.isRetained(deliveries.table.find(pending.id))) {
         continue;
       }
-      if (this.#hasRoomToBury(dying)) {
-        consumer.letter = consumer.letter?.id === dying.id ? consumer.letter : null;
-        return dying;
+      if (this.#canStoreDeadLetter(pending)) {
+        consumer.deadLetter = consumer.deadLetter?.id === pending.id ? consumer.deadLetter : null;
+        return pending;
       }
-      deliveries.keep(dying, this.#circumstances);
+      deliveries.deferDeadLetter(pending, this.#deliveryContext);
     }
-    consumer.letter = null;
+    consumer.deadLetter = null;
     return undefined;
   }
 
-  #onLetterPart({ topicId, offset, start, found }: LetterPart): void {
+  #onDeadLetterPart({ topicId, offset, start, found }: DeadLetterPart): void {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
-    const dying = this.#nextToBury();
-    const isSameMessage = dying?.offset === offset && homeOf(consumer, dying).log.scalars.topicId === topicId;
-    if (!isSameMessage || start !== letterStartOf(consumer, dying)) {
+    const pending = this.#nextDeadLetter();
+    const isSameMessage =
+      pending?.offset === offset && storingTopicOf(consumer, pending).log.scalars.topicId === topicId;
+    if (!isSameMessage || start !== deadLetterStartOf(consumer, pending)) {
       return;
     }
-    const parts = consumer.letter?.parts ?? [];
-    consumer.letter = null;
+    const parts = consumer.deadLetter?.parts ?? [];
+    consumer.deadLetter = null;
     if (found === null) {
-      deliveries.keep(dying, this.#circumstances);
-    } else if (start + found.bytes.length < dying.length) {
-      consumer.letter = { id: dying.id, parts: [...parts, new Uint8Array(found.bytes)] };
+      deliveries.deferDeadLetter(pending, this.#deliveryContext);
+    } else if (start + found.bytes.length < pending.length) {
+      consumer.deadLetter = { id: pending.id, parts: [...parts, new Uint8Array(found.bytes)] };
     } else {
-      const letter = withOwnHeaders(Buffer.concat([...parts, found.bytes]), {
+      const deadLetter = withReservedHeaders(Buffer.concat([...parts, found.bytes]), {
         'aeron-offset': String(found.originOffset),
         'aeron-time-ms': String(found.timeMs),
-        'aeron-deliveries': String(dying.deliveryCount),
-        'aeron-reason': dying.reason,
-        'aeron-error': dying.error,
+        'aeron-deliveries': String(pending.deliveryCount),
+        'aeron-reason': pending.reason,
+        'aeron-error': pending.error,
       });
-      this.#topics.append(this.#dead, letter, 1, this.#moment);
-      deliveries.end(deliveries.table.find(dying.id), this.nowMs);
+      this.#topics.append(this.#dead, deadLetter, 1, this.#entryContext);
+      deliveries.end(deliveries.table.find(pending.id), this.nowMs);
     }
   }
 
-  #hasRoomToBury({ isSentBack }: Dying): boolean {
+  #canStoreDeadLetter({ isRedriven }: PendingDeadLetter): boolean {
     const dead = this.#dead;
     // A sent-back letter that fails again gets extra room. It replaces its first copy, which can be deleted once all
     // sent-back letters are done.
-    const hasAllowance = isSentBack && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
-    const limit = this.#deadLetterDiskBytes * (isSentBack ? SENT_BACK_ALLOWANCE : 1);
+    const hasAllowance = isRedriven && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
+    const limit = this.#deadLetterDiskBytes * (isRedriven ? REDRIVE_ALLOWANCE : 1);
     const isQuotaFull = this.#topics.ownerUsage.deadLetterBytes.isFull(dead.owner, limit);
     return this.#topics.scalars.diskLevel === DISK_OK && !isQuotaFull && (hasAllowance || !isTopicFull(dead));
   }

@@ -10,7 +10,7 @@ import {
   type CallInput,
   type Command,
   type Failure,
-  isRefusalByService,
+  isRejectionByService,
   type SinkStep,
 } from '@aeron/thin-client/internal';
 import { type Execution, reject } from '../../machine/budgets.ts';
@@ -45,7 +45,7 @@ export function applyStep(
   }
   const execution = runCommand();
   const { code } = execution.outcome;
-  if (code === null || isRefusalByService(code)) {
+  if (code === null || isRejectionByService(code)) {
     advance();
   }
   return execution;
@@ -55,7 +55,7 @@ export function applyStep(
  * Checks a command's step during validation. It does not check the order, because earlier steps may still be on their
  * way through the log.
  */
-export function refusalOfStep(
+export function rejectionOfStep(
   dependencies: TopicDependencies,
   session: ClientSession,
   { step }: Command,

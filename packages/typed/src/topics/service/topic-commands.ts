@@ -6,18 +6,18 @@ import {
   bufferOf,
   countRecords,
   decode,
+  type EffectiveRules,
   EVENTS_TOPIC,
   encode,
-  OWN_HEADER_PREFIX,
+  RESERVED_HEADER_PREFIX,
   RESOURCES,
-  type RulesInForce,
   rawIdOf,
   recordEndOf,
   type TopicInfo,
   type TopicSettings,
 } from '@aeron/thin-client/internal';
 import { reject, workOfBytes } from '../../machine/budgets.ts';
-import { requireRoom } from '../../machine/caller-quotas.ts';
+import { requireCapacity } from '../../machine/caller-quotas.ts';
 import { isBeyondSize, isTopicFull } from '../store/retention.ts';
 import { DEFAULT_SETTINGS, type Publisher, type Topic, topicInfo } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
@@ -40,18 +40,18 @@ const MAX_PUBLISH_COUNT = 10_000;
 
 export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | 'declare' | 'delete' | 'publish'}`> = {
   'aeron.create'(call, { topic: name, settings: given }) {
-    const { guard, topics, moment } = call;
+    const { guard, topics, entryContext } = call;
     const existing = topics.all.get(name);
     if (existing !== undefined) {
-      guard.requireRight('aeron.topic', { topic: name });
+      guard.requirePermission('aeron.topic', { topic: name });
       return () => openedOf(guard, existing);
     }
     const { caller: owner, isMember: isOwnerMember } = guard;
     const settings = merged(DEFAULT_SETTINGS, given);
-    call.requireRoom('topicNames', topics.ownerUsage.topicNames.usageOf(owner, RESOURCES.topicNames.limit));
+    call.requireCapacity('topicNames', topics.ownerUsage.topicNames.usageOf(owner, RESOURCES.topicNames.limit));
     return () => {
-      const topic = topics.create({ kind: 'messages', name, owner, isOwnerMember, settings }, moment);
-      topic.setBy = withOrigin({}, given, 'program');
+      const topic = topics.create({ kind: 'messages', name, owner, isOwnerMember, settings }, entryContext);
+      topic.setBy = withOrigin({}, given, 'application');
       return { info: topicInfo(topic), ownership: guard.ownershipOf(topic) };
     };
   },
@@ -62,10 +62,10 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
 
   'aeron.declare'(call, { topic: name, settings }) {
     const topic = call.topics.get(name);
-    return changeSettings(call, topic, declaredChangesOf(topic, settings, call.moment.nowMs), 'program');
+    return changeSettings(call, topic, declaredChangesOf(topic, settings, call.entryContext.nowMs), 'application');
   },
 
-  'aeron.delete'({ topics, moment: { nowMs, logPosition } }, { topic: name }) {
+  'aeron.delete'({ topics, entryContext: { nowMs, logPosition } }, { topic: name }) {
     const topic = topics.get(name);
     const isInUse = topic.kind === 'deadLetters' && topic.root.consumers.get(topic.consumerName)?.kind === 'shared';
     return () => {
@@ -80,18 +80,18 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
   },
 
   'aeron.publish'(call, { topic: name, records: bytes }) {
-    const { guard, topics, rules, moment } = call;
+    const { guard, topics, rules, entryContext } = call;
     const topic = topics.get(name);
     assert(topic.kind === 'messages', 'the guard has admitted a publish of events or dead letters');
     const given = bufferOf(bytes);
     const count = countRecords(given);
     if (count === undefined || count === 0 || count > MAX_PUBLISH_COUNT) {
-      const expected = `1 to ${MAX_PUBLISH_COUNT} valid records, without headers that begin with ${OWN_HEADER_PREFIX}`;
+      const expected = `1 to ${MAX_PUBLISH_COUNT} valid records, without headers that begin with ${RESERVED_HEADER_PREFIX}`;
       reject('INVALID_INPUT', `expected ${expected}: length=${bytes.length} count=${count}`);
     }
     const encoding = requireEncoding(topic, given);
     const publisher = guard.isMember && guard.caller === '' ? null : guard.caller;
-    requireRoomIn(topics, topic, publisher, rules);
+    requireTopicCapacity(topics, topic, publisher, rules);
     return () => {
       const offset = topic.log.nextOffset;
       const { records, duplicates } = withoutDuplicates(call, topic, given);
@@ -99,7 +99,7 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
       topic.hasOtherPublishers ||= guard.caller !== topic.owner && !(guard.isMember && topic.isOwnerMember);
       if (records.length > 0) {
         setEncoding(topic, encoding);
-        topics.append(topic, records, count - duplicates.length, moment, publisher);
+        topics.append(topic, records, count - duplicates.length, entryContext, publisher);
       }
       return { offset, duplicates };
     };
@@ -107,7 +107,7 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
 };
 
 /** @throws Rejection LIMIT_REACHED if the topic or the quota of the publisher is full. */
-export function requireRoomIn(topics: Topics, topic: Topic, publisher: Publisher, rules: RulesInForce): void {
+export function requireTopicCapacity(topics: Topics, topic: Topic, publisher: Publisher, rules: EffectiveRules): void {
   if (isTopicFull(topic)) {
     const advice = 'Start the consumer that is behind, drop it, or raise maxBytes';
     const details = `topic=${topic.name} maxBytes=${topic.settings.maxBytes}`;
@@ -117,16 +117,16 @@ export function requireRoomIn(topics: Topics, topic: Topic, publisher: Publisher
   // `maxBytes` was lowered, the newest segment alone can exceed it. That segment can be deleted only after a publish
   // has begun the next one.
   if (!isBeyondSize(topic)) {
-    requireRoom('topicDiskBytes', topics.ownerUsage.diskUsageOf(publisher, rules));
+    requireCapacity('topicDiskBytes', topics.ownerUsage.diskUsageOf(publisher, rules));
   }
 }
 
 /** @throws Rejection INVALID_INPUT. */
 function changeSettings(
-  { topics, rules, moment }: Pick<CommandCall<'aeron.configure'>, 'topics' | 'rules' | 'moment'>,
+  { topics, rules, entryContext }: Pick<CommandCall<'aeron.configure'>, 'topics' | 'rules' | 'entryContext'>,
   topic: Topic,
   changes: Partial<TopicSettings>,
-  origin: 'program' | 'operator',
+  origin: 'application' | 'operator',
 ): () => TopicInfo {
   const { access, encoding } = changes;
   const declared = declaredEncodingOf(rules, topic.name);
@@ -139,7 +139,7 @@ function changeSettings(
   const settings = merged(topic.settings, changes);
   return () => {
     topic.setBy = withOrigin(topic.setBy, changes, origin);
-    topics.configure(topic, settings, moment.nowMs);
+    topics.configure(topic, settings, entryContext.nowMs);
     return topicInfo(topic);
   };
 }
@@ -148,19 +148,19 @@ function changeSettings(
  * Creates or configures the topic of events when a version of the service begins. The topic's settings come from that
  * version's limits.
  */
-export function configureEvents({ executor: { moment, rules }, state: { topics } }: TopicDependencies): void {
+export function configureEvents({ executor: { entryContext, rules }, state: { topics } }: TopicDependencies): void {
   const { eventDiskBytes, eventMaxAgeMs, whenEventsFull } = rules.limits;
   const settings = {
     ...DEFAULT_SETTINGS,
     maxAgeMs: eventMaxAgeMs === Number.MAX_SAFE_INTEGER ? null : eventMaxAgeMs,
     maxBytes: eventDiskBytes,
-    keepUnread: whenEventsFull === 'refuse',
+    keepUnread: whenEventsFull === 'reject',
     encoding: 'values' as const,
   };
   const events =
     topics.all.get(EVENTS_TOPIC) ??
-    topics.create({ kind: 'events', name: EVENTS_TOPIC, owner: '', isOwnerMember: true, settings }, moment);
-  topics.configure(events, settings, moment.nowMs);
+    topics.create({ kind: 'events', name: EVENTS_TOPIC, owner: '', isOwnerMember: true, settings }, entryContext);
+  topics.configure(events, settings, entryContext.nowMs);
 }
 
 /**
@@ -169,23 +169,23 @@ export function configureEvents({ executor: { moment, rules }, state: { topics }
  * @throws Rejection LIMIT_REACHED, before it has stored any id.
  */
 function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, given: Buffer) {
-  const { guard, state, rules, moment } = call;
+  const { guard, state, rules, entryContext } = call;
   const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };
   // The store of idempotency keys keeps each entry for `keyTtlMs` after the entry's time. So the time is shifted, to
   // keep a message id for the topic's `duplicateWindowMs` instead.
-  const timeMs = moment.nowMs - rules.limits.keyTtlMs + topic.settings.duplicateWindowMs;
+  const timeMs = entryContext.nowMs - rules.limits.keyTtlMs + topic.settings.duplicateWindowMs;
   const duplicates: { index: number; offset: number }[] = [];
   const parts: Buffer[] = [];
   let partStart = 0;
-  let hasRoom = false;
+  let hasCapacity = false;
   for (let start = 0, index = 0; start < given.length; start = recordEndOf(given, start), index++) {
     const id = rawIdOf(given, start);
     if (id === undefined) {
       continue;
     }
-    if (!hasRoom) {
-      call.requireRoom('keyMemoryBytes', state.keys.makeRoom(scope, moment.nowMs, rules.limits));
-      hasRoom = true;
+    if (!hasCapacity) {
+      call.requireCapacity('keyMemoryBytes', state.keys.evictForCapacity(scope, entryContext.nowMs, rules.limits));
+      hasCapacity = true;
     }
     const first = state.keys.get(scope, id)?.outcome;
     if (first !== undefined) {

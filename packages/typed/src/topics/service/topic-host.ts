@@ -2,8 +2,8 @@
 /** What the engine of topics needs from the typed service in which it runs. */
 
 import type { Cluster } from '@aeron/cluster';
-import type { Moment } from '@aeron/cluster/internal';
-import type { RulesInForce } from '@aeron/thin-client/internal';
+import type { EntryTime } from '@aeron/cluster/internal';
+import type { EffectiveRules } from '@aeron/thin-client/internal';
 import type { Execution, Work } from '../../machine/budgets.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
 import type { Replies } from '../../machine/replies.ts';
@@ -11,7 +11,7 @@ import type { Topics } from '../store/topics.ts';
 import type { TimeEstimate } from './time-estimate.ts';
 
 /** A question to a permission that the service has declared with `allow`. */
-export interface PermissionQuestion {
+export interface PermissionCheck {
   readonly name: string;
   readonly value: unknown;
   /** The answer if the name has no permission of its own. */
@@ -23,15 +23,15 @@ export interface PermissionQuestion {
  * must not change the replicated state.
  */
 export interface TopicHost {
-  readonly rules: RulesInForce;
-  readonly moment: Moment;
+  readonly rules: EffectiveRules;
+  readonly entryContext: EntryTime;
   /** Runs a built-in call, and turns what it throws into its outcome. */
   runBuiltIn(isInLog: boolean, run: () => Execution): Execution;
   /**
    * Runs one of the service's permission functions, and returns whether it allows the call. That function gets a frozen
    * copy of the question's value. Call this method only within `runBuiltIn`.
    */
-  allows(caller: string, question: PermissionQuestion, isInLog: boolean): boolean;
+  allows(caller: string, check: PermissionCheck, isInLog: boolean): boolean;
   /** Whether a permission refuses the caller this command or query, whatever its input. It runs on one member alone. */
   forbidsAnyInput(caller: string, name: string): boolean;
 }
@@ -41,7 +41,7 @@ export interface TopicState {
   readonly topics: Topics;
   readonly keys: IdempotencyKeys;
   readonly work: Work;
-  readonly clients: { forget(identity: string): void };
+  readonly clients: { remove(identity: string): void };
 }
 
 export interface TopicDependencies {

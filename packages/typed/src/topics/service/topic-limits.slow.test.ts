@@ -11,7 +11,7 @@ import {
   isBuiltInQuery,
 } from '@aeron/thin-client/wire/built-in-calls';
 import { decode, encode } from '@aeron/thin-client/wire/encoding';
-import { decodeAnswer, SET_LIMIT } from '@aeron/thin-client/wire/envelope';
+import { decodeResponse, SET_LIMIT } from '@aeron/thin-client/wire/envelope';
 import { encodeRecord } from '@aeron/thin-client/wire/records';
 import { RESOURCE_NAMES } from '@aeron/thin-client/wire/resources';
 import * as v from 'valibot';
@@ -23,7 +23,7 @@ import { ServiceState } from '../../state/service-state.ts';
 import { memoryFiles } from '../store/fixtures/memory-files.ts';
 import { consumerInfo, deadLetterCountOf, sharedConsumerOf } from '../store/topic.ts';
 import { TOPICS_TIMER_ID } from './topic-timer.ts';
-import { shownConsumers, shownTopics } from './topic-usage.ts';
+import { reportedConsumers, reportedTopics } from './topic-usage.ts';
 
 const MIB = 1024 ** 2;
 /** These give topics a limit of 8 MiB, and dead letters one of 4 MiB. */
@@ -44,11 +44,11 @@ function start(
   diskBytes = DISK_LENGTH,
   reserveBytes = RESERVE_LENGTH,
 ) {
-  const answers: unknown[][] = [];
+  const responses: unknown[][] = [];
   const leaderEntries: Buffer[] = [];
   const sessions = new Map<string, never>();
   const sessionOf = (name: string): never => {
-    const send = (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]);
+    const send = (bytes: Uint8Array) => responses.push(decode(bytes.slice()) as unknown[]);
     const info = {
       id: sessions.size,
       responseChannel: 'aeron:ipc',
@@ -62,14 +62,14 @@ function start(
   const cluster = {
     time: 1e12,
     logPosition: 0,
-    markRefused: nothing,
+    markRejected: nothing,
     /** Cluster time minus the wall clock. */
     aheadMs: 0,
     aeron: { platform: { clock: { nanoTime: () => 0, epochMs: (): number => cluster.time - cluster.aheadMs } } },
     scheduleTimer: nothing,
     maxOfferLength: 16_352,
-    offerOwn: (leaderEntry: Uint8Array) => leaderEntries.push(Buffer.from(leaderEntry)),
-    asQuery: (act: () => void) => act(),
+    offerFromLeader: (leaderEntry: Uint8Array) => leaderEntries.push(Buffer.from(leaderEntry)),
+    asQuery: (action: () => void) => action(),
   };
   const files = new Map<string, Buffer>();
   const state = new ServiceState(memoryFiles(files));
@@ -77,7 +77,7 @@ function start(
   const requests = new Requests(cluster as never, state, rules, {
     ...listener,
     run: (_, execute) => execute(),
-    runTopicQuery: (_, answer) => answer(),
+    runTopicQuery: (_, response) => response(),
   });
   requests.onMessage(undefined, [rules.version, schemaHashOf(rules), 'secret', 2 ** 32, diskBytes, reserveBytes, 1]);
   const logLeaderEntries = (): void => {
@@ -86,10 +86,10 @@ function start(
     }
   };
   const send = (name: string, message: unknown): unknown[] => {
-    const { length } = answers;
+    const { length } = responses;
     requests.onMessage(sessionOf(name), decode(Buffer.from(encode(message))));
     logLeaderEntries();
-    return answers.splice(length, 1)[0] as unknown[];
+    return responses.splice(length, 1)[0] as unknown[];
   };
   let id = 1;
   const callerOf = (name: string) => {
@@ -97,11 +97,12 @@ function start(
     const command = (call: string, input: unknown) => [1, id, clientId, 7, id++, null, call, input];
     const codeOf = (call: string, input: unknown) => send(name, command(call, input))[1];
     const attempt = (call: string, input: unknown) => {
-      const { length } = answers;
+      const { length } = responses;
       if (isBuiltInQuery(call)) {
         ask(name, call, input);
       }
-      return decodeAnswer(isBuiltInQuery(call) ? answers.splice(length)[0] : send(name, command(call, input)))?.outcome;
+      return decodeResponse(isBuiltInQuery(call) ? responses.splice(length)[0] : send(name, command(call, input)))
+        ?.outcome;
     };
     const worker = new TestWorker(attempt, { ...OF, leaseMs: 1e6 });
     const take = worker.take.bind(worker);
@@ -135,7 +136,7 @@ function start(
     cluster.time = endMs;
     return entryCount;
   };
-  return { advance, callerOf, send, ask, sessionOf, requests, state, cluster, files, answers };
+  return { advance, callerOf, send, ask, sessionOf, requests, state, cluster, files, responses };
 }
 
 it('ids count for their publisher, end with their window, and go with the topic', () => {
@@ -160,7 +161,7 @@ it('ids count for their publisher, end with their window, and go with the topic'
 });
 
 it('a list begins only a few commands that look at all topics, but every publish, and none out of order', () => {
-  const { callerOf, send, answers } = start();
+  const { callerOf, send, responses } = start();
   const { command, codeOf } = callerOf('eve');
   codeOf('aeron.create', { topic: 't', settings: {} });
   const publish = () => command('aeron.publish', { topic: 't', records: recordOf(0) });
@@ -168,7 +169,9 @@ it('a list begins only a few commands that look at all topics, but every publish
   const pending = (fields: unknown[]) => fields.map((field, index) => (index === 4 ? 0 : field));
   const late = publish();
   const list = [...range(50).map(() => command('aeron.configure', { topic: 't', settings: {} })), publish()];
-  const codes = ([send('eve', list.map(pending)), ...answers.splice(0)].flat() as unknown[][]).map(([, code]) => code);
+  const codes = ([send('eve', list.map(pending)), ...responses.splice(0)].flat() as unknown[][]).map(
+    ([, code]) => code,
+  );
   expect(codes).toEqual([...Array(40).fill(null), ...Array(10).fill('NOT_STARTED'), null]);
   expect(send('eve', pending(late))[1]).toBe('OUT_OF_ORDER');
 });
@@ -182,7 +185,7 @@ it('dead letters have a limit, at which a message stays with its consumer', () =
   codeOf('aeron.join', { ...OF, ...JOIN });
   for (let round = 0; round < 10; round++) {
     codeOf('aeron.reset', { ...OF, isForced: false, from: 'start' });
-    codeOf('aeron.redeliver', OF);
+    codeOf('aeron.redrive', OF);
     for (let taken = take(); taken.messages.length > 0; ) {
       taken = take({ failed: taken.messages });
     }
@@ -209,7 +212,7 @@ it('ACLs and the files of a topic are bounded', () => {
 
 it('waits that get no answer cost an entry nothing, and a change of access ends them', () => {
   let askedCount = 0;
-  const { callerOf, ask, answers } = start(server.allow('topics', () => ++askedCount > 0));
+  const { callerOf, ask, responses } = start(server.allow('topics', () => ++askedCount > 0));
   const { codeOf } = callerOf('ann');
   codeOf('aeron.create', { topic: 't', settings: { access: { share: ['eve'] } } });
   codeOf('aeron.acquire', { ...OF, from: 'start', hasOwnCheckpoint: false, ...ORIGIN });
@@ -222,9 +225,9 @@ it('waits that get no answer cost an entry nothing, and a change of access ends 
   change();
   askedCount = 0;
   change();
-  expect([askedCount, answers.length]).toEqual([2, 0]);
+  expect([askedCount, responses.length]).toEqual([2, 0]);
   codeOf('aeron.configure', { topic: 't', settings: { access: { read: [] } } });
-  expect(answers.map(([, code]) => code)).toEqual(Array(200).fill('FORBIDDEN'));
+  expect(responses.map(([, code]) => code)).toEqual(Array(200).fill('FORBIDDEN'));
 });
 
 it('a worker that may not see an event does not take it from one that may', () => {
@@ -243,10 +246,10 @@ it('a worker that may not see an event does not take it from one that may', () =
 });
 
 it('a standby refuses a query with a stray field', () => {
-  const { requests, sessionOf, answers } = start();
+  const { requests, sessionOf, responses } = start();
   const query = [2, 1, 'aeron.topics', { after: '', maxBytes: 100, from: null }];
   requests.onStandbyQuery(sessionOf('eve'), query, { ageMs: 0, mayWait: true } as never);
-  expect(answers).toEqual([[1, null, [0, 'INVALID_INPUT', 'the input has an unknown field: field=from']]]);
+  expect(responses).toEqual([[1, null, [0, 'INVALID_INPUT', 'the input has an unknown field: field=from']]]);
 });
 
 describe('the bytes of topics', () => {
@@ -341,7 +344,9 @@ describe('dead letters', () => {
     eve.take(hung);
     advance(1000);
     const [{ lease, id } = { lease: 0, id: 0 }] = eve.take(hung).messages;
-    expect(eve.take({ ...hung, count: 0, extended: [{ lease, id, durationMs: 1, isTrial: true }] }).lost).toEqual([]);
+    expect(eve.take({ ...hung, count: 0, extended: [{ lease, id, durationMs: 1, isIsolated: true }] }).lost).toEqual(
+      [],
+    );
     advance(1000);
     expect([letterCountOf('hung'), bury(ann, 'own')]).toEqual([0, 7]);
   });
@@ -364,7 +369,7 @@ describe('dead letters', () => {
     const { eve, bury, advance } = withMessages();
     bury(eve, 'c');
     bury(eve, 'rest');
-    eve.codeOf('aeron.redeliver', OF);
+    eve.codeOf('aeron.redrive', OF);
     eve.take({ count: 0, failed: eve.take().messages });
     for (let { messages } = eve.take(); messages.length > 0; ) {
       messages = eve.take({ done: messages }).messages;
@@ -395,7 +400,7 @@ describe('dead letters', () => {
 });
 
 it('the messages that the workers of one caller hold leave room for those of another', () => {
-  const { callerOf, requests, ask, answers } = start(undefined, 2 ** 40);
+  const { callerOf, requests, ask, responses } = start(undefined, 2 ** 40);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   eve.codeOf('aeron.create', { topic: 't', settings: {} });
   eve.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(10_000).fill(recordOf(0))) });
@@ -405,7 +410,7 @@ it('the messages that the workers of one caller hold leave room for those of ano
   };
   const counts = range(12).map((index) => hold(eve, `w${index}`));
   expect([counts[0], counts.at(-1), hold(ann, 'own')]).toEqual([10_000, 120, 10_000]);
-  expect(requests.usage().heldMemoryBytes.identity).toBe('eve');
+  expect(requests.usage().inFlightMemoryBytes.identity).toBe('eve');
   // A worker of another topic waits for that room.
   const other = { ...OF, topic: 'other' };
   eve.codeOf('aeron.create', { topic: 'other', settings: {} });
@@ -413,7 +418,7 @@ it('the messages that the workers of one caller hold leave room for those of ano
   eve.codeOf('aeron.join', { ...other, ...JOIN });
   eve.holdAll(other);
   ask('eve', ...valid('aeron.receive', { ...other, instance: eve.worker.instance, knowsLimit: true }));
-  expect([answers.length, eve.codeOf('aeron.delete', { topic: 't' }), answers.length]).toEqual([0, null, 1]);
+  expect([responses.length, eve.codeOf('aeron.delete', { topic: 't' }), responses.length]).toEqual([0, null, 1]);
 });
 
 it('the workers of one caller have a quota, and end with their session or their last message', () => {
@@ -443,14 +448,14 @@ it('a million waiting retries fit the default limit, and a healthy key goes on b
   // The way through the log would take a minute.
   for (let key = 1; key <= 1_000_000; key++) {
     const row = deliveries.add(0, key, 8, false);
-    deliveries.lineUp(row);
+    deliveries.enqueue(row);
     deliveries.table.columns.failureCount[row] = 1;
     deliveries.put(row, 1e12 + (key % 2) * 3_600_000, 1e12);
   }
   codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(5000).fill(recordOf(0))) });
   const isNew = ({ id }: { id: number }): boolean => id >= 1_000_000;
   expect([take({ count: 10 }).messages.filter(isNew).length, consumer.isAtLimit]).toEqual([5, false]);
-  const { used, limit } = requests.usage().heldMemoryBytes;
+  const { used, limit } = requests.usage().inFlightMemoryBytes;
   const { columns, retries } = deliveries.table;
   const arrays = [...Object.values(columns), retries.rows] as Uint8Array[];
   const slotsLength = 6 * columns.id.length;
@@ -474,8 +479,8 @@ it('the consumers of one caller push another neither out of a topic nor out of t
       .indexOf('LIMIT_REACHED'),
   ).toBe(1000);
   expect(acquire(ann, 'own', 'now')).toBeNull();
-  const shown = shownConsumers(state.topics).map(({ consumer }) => consumer.name);
-  expect([shown.length, shown.includes('own'), shownTopics(state.topics).includes(state.topics.get('t'))]).toEqual([
+  const shown = reportedConsumers(state.topics).map(({ consumer }) => consumer.name);
+  expect([shown.length, shown.includes('own'), reportedTopics(state.topics).includes(state.topics.get('t'))]).toEqual([
     100,
     true,
     true,
@@ -521,12 +526,12 @@ describe('the timer', () => {
 });
 
 describe('removing a caller', () => {
-  const REMOVE = { caller: 'eve', heir: null, isForced: false };
+  const REMOVE = { caller: 'eve', newOwner: null, isForced: false };
 
   function withUsage() {
     const stage = start(server);
     const [member, eve, ann] = [stage.callerOf('member'), stage.callerOf('eve'), stage.callerOf('ann')];
-    member.codeOf('aeron.grant', { caller: 'eve', topics: 'e*', rights: ['create'] });
+    member.codeOf('aeron.grant', { caller: 'eve', topics: 'e*', permissions: ['create'] });
     member.codeOf('aeron.create', { topic: 't', settings: { access: { read: ['eve', 'ann'], consume: ['eve'] } } });
     member.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(200).fill(recordOf(0))) });
     for (const topic of range(250).map((index) => `e${index}`)) {
@@ -562,7 +567,7 @@ describe('removing a caller', () => {
 
   it.each([
     ['a list lets another read', 'aeron.configure', { topic: 'e9', settings: { access: { read: ['ann'] } } }],
-    ['a grant lets another read', 'aeron.grant', { caller: 'ann', topics: 'e9*', rights: ['read'] }],
+    ['a grant lets another read', 'aeron.grant', { caller: 'ann', topics: 'e9*', permissions: ['read'] }],
     ['has the consumer of another', 'aeron.join', { ...OF, ...JOIN, topic: 'e9' }],
   ])('keeps a topic that %s', (_, call, input) => {
     const { member } = withUsage();
@@ -578,7 +583,7 @@ describe('removing a caller', () => {
   it('takes back what its workers hold of the consumer of another, also during a reset', () => {
     const { callerOf } = start(server);
     const [member, eve] = [callerOf('member'), callerOf('eve')];
-    member.codeOf('aeron.grant', { caller: 'eve', topics: 't', rights: ['read', 'consume', 'share'] });
+    member.codeOf('aeron.grant', { caller: 'eve', topics: 't', permissions: ['read', 'consume', 'share'] });
     member.codeOf('aeron.create', { topic: 't', settings: {} });
     member.codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
     member.codeOf('aeron.join', { ...OF, ...JOIN });
@@ -598,11 +603,11 @@ describe('removing a caller', () => {
     const heldBy = (name: string) => ({
       ...state.topics.ownerUsage.infoOf(name),
       name: '',
-      heldBytes: state.topics.ownerUsage.heldMemory.amountOf(name) > 0, // its leases end
+      inFlightBytes: state.topics.ownerUsage.inFlightMemory.amountOf(name) > 0, // its leases end
       ids: state.keys.quotas.amountOf(name),
     });
     const before = [heldBy('eve'), heldBy('ann')];
-    member.codeOf('aeron.removeCaller', { ...REMOVE, heir: 'ann' });
+    member.codeOf('aeron.removeCaller', { ...REMOVE, newOwner: 'ann' });
     expect([heldBy('ann'), heldBy('eve'), mentionsEve()]).toEqual([...before, false]);
     expect(ann.codeOf('aeron.delete', { topic: 'e0' })).toBeNull();
   });
@@ -612,7 +617,7 @@ it('a command makes only those resources grow that its row names', () => {
   const { callerOf, requests, state } = start();
   const { codeOf, take } = callerOf('member');
   const named = { ...OF, consumer: 'single' };
-  const grant = { caller: 'eve', topics: '*', rights: ['read'] };
+  const grant = { caller: 'eve', topics: '*', permissions: ['read'] };
   const records = Buffer.concat(range(999).map((index) => recordOf(0, `${index}`)));
   let taken: ReturnType<typeof take>['messages'] = [];
   const preparations: Partial<Record<BuiltInCommand, () => unknown>> = {
@@ -642,16 +647,16 @@ it('a command makes only those resources grow that its row names', () => {
       const outputs = [{ topic: 't', records: Buffer.concat(Array(100).fill(recordOf(0))) }];
       return { ...OF, lease: taken[1]?.lease, id: taken[1]?.id, outputs };
     },
-    'aeron.redeliver': () => OF,
+    'aeron.redrive': () => OF,
     'aeron.reset': () => ({ ...OF, isForced: false, from: { offset: 0 } }),
-    'aeron.retryNow': () => ({ ...OF, offset: null, isSentBack: false, fromId: 0 }),
-    'aeron.skip': () => ({ ...named, offset: 500, isSentBack: false }),
+    'aeron.retryNow': () => ({ ...OF, offset: null, isRedriven: false, fromId: 0 }),
+    'aeron.skip': () => ({ ...named, offset: 500, isRedriven: false }),
     'aeron.evict': () => ({ ...named, instance: ORIGIN.instance }),
     'aeron.dropConsumer': () => OF,
     'aeron.grant': () => grant,
     'aeron.revoke': () => grant,
     'aeron.holdFeatureLevel': () => ({ isHeld: true }),
-    'aeron.removeCaller': () => ({ caller: 'eve', heir: null, isForced: false }),
+    'aeron.removeCaller': () => ({ caller: 'eve', newOwner: null, isForced: false }),
     'aeron.acceptLoss': () => ({ topic: 't', loss: emptyLossOf(state.topics.get('t')) }),
     'aeron.delete': () => ({ topic: 't' }),
   };
@@ -660,7 +665,7 @@ it('a command makes only those resources grow that its row names', () => {
     const before = requests.usage();
     const code = codeOf(name, inputs[name]());
     const grown = RESOURCE_NAMES.filter(
-      (resource) => resource !== 'answerMemoryBytes' && requests.usage()[resource].used > before[resource].used,
+      (resource) => resource !== 'responseMemoryBytes' && requests.usage()[resource].used > before[resource].used,
     );
     expect([name, code, new Set(grown)]).toEqual([name, null, new Set(BUILT_IN_CALLS[name].grows)]);
   }
@@ -671,20 +676,20 @@ it('the loops of a caller that sees no event cost the entry of another little', 
   const service = defineService({ version: 1, events: { placed: v.void() } })
     .command('place', v.null(), ({ emit }) => range(1000).forEach(() => void emit('placed')))
     .allow('placed', () => ++askedCount < 0);
-  const { callerOf, ask, answers } = start(service);
+  const { callerOf, ask, responses } = start(service);
   range(256).forEach((reader) => void ask('eve', 'aeron.read', { ...READ, topic: '$events', reader }));
   callerOf('ann').codeOf('place', null);
-  expect([askedCount, answers.length]).toEqual([4000, 256]);
+  expect([askedCount, responses.length]).toEqual([4000, 256]);
 });
 
 it('what callers can put into a snapshot fits a small disk', () => {
-  const { keyMemoryBytes, answerMemoryBytes, heldMemoryBytes } = start().requests.usage();
-  expect(keyMemoryBytes.limit + answerMemoryBytes.limit + heldMemoryBytes.limit).toBeLessThan(DISK_LENGTH / 10);
+  const { keyMemoryBytes, responseMemoryBytes, inFlightMemoryBytes } = start().requests.usage();
+  expect(keyMemoryBytes.limit + responseMemoryBytes.limit + inFlightMemoryBytes.limit).toBeLessThan(DISK_LENGTH / 10);
 });
 
 it('what grows at a full disk fits a small reserve', () => {
-  const { answerMemoryBytes, heldMemoryBytes } = start(undefined, 2 ** 40).requests.usage();
-  expect([answerMemoryBytes.limit, heldMemoryBytes.limit]).toEqual([RESERVE_LENGTH / 8, RESERVE_LENGTH / 8]);
+  const { responseMemoryBytes, inFlightMemoryBytes } = start(undefined, 2 ** 40).requests.usage();
+  expect([responseMemoryBytes.limit, inFlightMemoryBytes.limit]).toEqual([RESERVE_LENGTH / 8, RESERVE_LENGTH / 8]);
 });
 
 describe('retention by age', () => {
@@ -692,9 +697,9 @@ describe('retention by age', () => {
 
   /** A topic with a message and a dead letter, which it keeps for a week. */
   function startWithMessages() {
-    const scene = start();
-    const { cluster, requests, state } = scene;
-    const caller = scene.callerOf('a');
+    const fixture = start();
+    const { cluster, requests, state } = fixture;
+    const caller = fixture.callerOf('a');
     caller.codeOf('aeron.create', { topic: 't', settings: { maxAgeMs: 7 * DAY_MS } });
     caller.codeOf('aeron.publish', { topic: 't', records: recordOf(10) });
     caller.codeOf('aeron.join', { ...OF, ...JOIN });
@@ -710,7 +715,7 @@ describe('retention by age', () => {
       state.scalars.topicTimerMs = cluster.time;
     };
     const logAhead = (aheadMs: number): void => requests.onTimer(TIME_AHEAD_TIMER_ID - aheadMs);
-    return { ...scene, caller, counts, step, logAhead };
+    return { ...fixture, caller, counts, step, logAhead };
   }
 
   it('waits for an hour after a long downtime, and then needs no operator', () => {

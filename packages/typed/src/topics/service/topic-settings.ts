@@ -25,7 +25,7 @@ const MAX_ACCESS_LENGTH = 4096;
  * The settings for which a higher value keeps more data. If programs ask for different values, the highest wins, so the
  * order in which they start does not matter.
  */
-const KEEPING_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
+const RETENTION_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
 
 /** What a caller learns when it opens a topic that exists. */
 export function openedOf(guard: Guard, topic: Topic): OpenedTopic {
@@ -43,7 +43,11 @@ export function merged(settings: TopicSettings, changes: Changes): TopicSettings
   return { ...settings, ...changes, access: Object.fromEntries(lists) };
 }
 
-export function withOrigin(setBy: SettingOrigins, changes: Changes, origin: 'program' | 'operator'): SettingOrigins {
+export function withOrigin(
+  setBy: SettingOrigins,
+  changes: Changes,
+  origin: 'application' | 'operator',
+): SettingOrigins {
   return { ...setBy, ...Object.fromEntries(settingEntriesOf(changes).map(([name]) => [name, origin])) };
 }
 
@@ -61,8 +65,8 @@ export function declaredChangesOf({ settings, setBy, log }: Topic, given: Change
   const isTaken = ([name, value]: [string, unknown]): boolean =>
     setBy[name] === undefined
       ? !(amountOf(value) < (reached[name] ?? 0))
-      : setBy[name] === 'program' &&
-        KEEPING_NAMES.includes(name) &&
+      : setBy[name] === 'application' &&
+        RETENTION_NAMES.includes(name) &&
         amountOf(value) > amountOf(settings[name as keyof TopicSettings]);
   const lists = Object.entries(access ?? {}).filter(([action]) => setBy[`access.${action}`] === undefined);
   return {
@@ -92,7 +96,7 @@ export function requireEncoding({ name, settings }: Topic, records: Uint8Array):
 export function setEncoding(topic: Topic, encoding: TopicEncoding): void {
   if (topic.settings.encoding !== encoding) {
     topic.settings = { ...topic.settings, encoding };
-    topic.setBy = withOrigin(topic.setBy, { encoding }, 'program');
+    topic.setBy = withOrigin(topic.setBy, { encoding }, 'application');
   }
 }
 

@@ -2,7 +2,7 @@
 /** The periodic work of topics: retention by age, and the leases and waits of shared consumers. */
 
 import { deadlineOf } from '@aeron/cluster/internal';
-import { inTurns } from '../../machine/caller-quotas.ts';
+import { pickRoundRobin } from '../../machine/caller-quotas.ts';
 import type { SharedConsumer, Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import { SharedWork } from './shared-work.ts';
@@ -19,22 +19,22 @@ const JOBS_PER_ENTRY = 32;
  * Runs the jobs that are due, the earliest first. If more jobs are due than one log entry may run, their owners take
  * turns. Each job gets an equal share of the entry's work budget.
  */
-export function onTopicsTimer({ executor: { moment, rules }, state }: TopicDependencies): void {
+export function onTopicsTimer({ executor: { entryContext, rules }, state }: TopicDependencies): void {
   const { topics } = state;
-  if ((topics.scalars.timeAheadUntilMs ?? Number.POSITIVE_INFINITY) <= moment.nowMs) {
-    topics.setTimeAhead(0, moment.nowMs);
+  if ((topics.scalars.timeAheadUntilMs ?? Number.POSITIVE_INFINITY) <= entryContext.nowMs) {
+    topics.setTimeAhead(0, entryContext.nowMs);
   }
   topics.wakeAt(topics.scalars.timeAheadUntilMs);
   const jobs = jobsOf(topics);
-  const due = jobs.filter((job) => dueOf(job) <= moment.nowMs).sort((a, b) => dueOf(a) - dueOf(b));
-  const served = inTurns(due, JOBS_PER_ENTRY);
+  const due = jobs.filter((job) => dueOf(job) <= entryContext.nowMs).sort((a, b) => dueOf(a) - dueOf(b));
+  const served = pickRoundRobin(due, JOBS_PER_ENTRY);
   topics.scalars.topicTimerMs = null;
-  topics.ownerUsage.forgetDeleted(({ untilMs }) => untilMs <= moment.nowMs);
+  topics.ownerUsage.expireDeleted(({ untilMs }) => untilMs <= entryContext.nowMs);
   for (const job of served) {
     if (job.kind === 'shared') {
-      new SharedWork({ state, moment, rules }, job, 1 / served.length).expire();
+      new SharedWork({ state, entryContext, rules }, job, 1 / served.length).expire();
     } else {
-      topics.expire(job, moment.nowMs);
+      topics.expire(job, entryContext.nowMs);
     }
   }
   for (const { dueMs } of [...jobs, topics.ownerUsage]) {
@@ -51,7 +51,7 @@ export function setTopicsTimer({ cluster, executor, replies, state: { topics } }
     return;
   }
   const { scalars } = topics;
-  const dueMs = Math.max(topics.wakeAtMs, executor.moment.nowMs + TIMER_INTERVAL_MS);
+  const dueMs = Math.max(topics.wakeAtMs, executor.entryContext.nowMs + TIMER_INTERVAL_MS);
   topics.wakeAtMs = Number.POSITIVE_INFINITY;
   if (scalars.topicTimerMs === null || dueMs < scalars.topicTimerMs) {
     scalars.topicTimerMs = dueMs;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a member shows of its topics: how full their resources are, and which topics and consumers get metrics. */
 import { withFields } from '@aeron/core/internal';
-import { EVENTS_TOPIC, RESOURCES, type Resource, type RulesInForce } from '@aeron/thin-client/internal';
-import { fullestOf, inTurns, type Usage } from '../../machine/caller-quotas.ts';
+import { type EffectiveRules, EVENTS_TOPIC, RESOURCES, type Resource } from '@aeron/thin-client/internal';
+import { highestUsageOf, pickRoundRobin, type Usage } from '../../machine/caller-quotas.ts';
 import { type Consumer, deadLetterCountOf, lagOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { TopicState } from './topic-host.ts';
@@ -11,7 +11,7 @@ import type { TopicState } from './topic-host.ts';
  * The most topics, and the most consumers, that get metrics. It is limited because each sample takes a counter of the
  * media driver.
  */
-const SHOWN_COUNT = RESOURCES.consumerMetrics.limit;
+const MAX_REPORTED_COUNT = RESOURCES.consumerMetrics.limit;
 /**
  * Only consumers with at least this lag count against the limit for metrics. A consumer with a smaller lag is keeping
  * up, so nobody misses its metrics.
@@ -19,45 +19,45 @@ const SHOWN_COUNT = RESOURCES.consumerMetrics.limit;
 const NOTABLE_LAG_COUNT = 1000;
 
 /** For each resource, the usage of the owner or the topic that has least room. */
-export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
+export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) {
   const { ownerUsage, grants } = topics;
   const { limits, anonymousDiskBytes } = rules;
   const all = [...topics.all.values()];
   const named = ownerUsage.topicBytes.usage(limits.topicDiskBytes);
   const anonymous =
     anonymousDiskBytes < Number.MAX_SAFE_INTEGER ? [ownerUsage.anonymousBytes.usage(anonymousDiskBytes)] : [];
-  const crowded = all.reduce((a, b) => (b.consumers.size > a.consumers.size ? b : a));
+  const fullest = all.reduce((a, b) => (b.consumers.size > a.consumers.size ? b : a));
   const notable = rankedConsumers(topics).filter(({ rank }) => rank >= NOTABLE_LAG_COUNT);
   return {
     keyMemoryBytes: keys.quotas.usage(limits.keyMemoryBytes),
     eventDiskBytes: eventUsage(topics.get(EVENTS_TOPIC), limits.eventDiskBytes),
-    topicDiskBytes: fullestOf(named, anonymous),
+    topicDiskBytes: highestUsageOf(named, anonymous),
     deadLetterDiskBytes: ownerUsage.deadLetterBytes.usage(limits.deadLetterDiskBytes),
-    heldMemoryBytes: ownerUsage.heldMemory.usage(ownerUsage.heldLimit),
+    inFlightMemoryBytes: ownerUsage.inFlightMemory.usage(ownerUsage.inFlightLimit),
     workers: ownerUsage.workers.usage(RESOURCES.workers.limit),
     topicNames: ownerUsage.topicNames.usage(RESOURCES.topicNames.limit),
     consumerNames: ownerUsage.consumerNames.usage(RESOURCES.consumerNames.limit),
     topicConsumers: {
-      ...crowded.consumerQuotas.usage(RESOURCES.topicConsumers.limit),
-      details: withFields`topic=${crowded.name}`,
+      ...fullest.consumerQuotas.usage(RESOURCES.topicConsumers.limit),
+      details: withFields`topic=${fullest.name}`,
     },
     grants: { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit },
-    // This names the owner with the most lagging consumers. `inTurns` lets the owners take turns, so the last item
-    // belongs to the owner that has the most.
+    // This names the owner with the most lagging consumers. `pickRoundRobin` lets the owners take turns, so the last
+    // item belongs to the owner that has the most.
     consumerMetrics: {
-      identity: inTurns(notable, notable.length).at(-1)?.owner,
+      identity: pickRoundRobin(notable, notable.length).at(-1)?.owner,
       used: notable.length,
-      limit: SHOWN_COUNT,
+      limit: MAX_REPORTED_COUNT,
     },
   } satisfies Partial<Record<Resource, Usage>>;
 }
 
 /** The topics that get metrics: the largest topics of each owner. */
-export function shownTopics({ all }: Topics): Topic[] {
+export function reportedTopics({ all }: Topics): Topic[] {
   const used = [...all.values()].filter(({ log, consumers }) => log.nextOffset > 0 || consumers.size > 0);
-  return inTurns(
+  return pickRoundRobin(
     used.sort((a, b) => b.log.length - a.log.length),
-    SHOWN_COUNT,
+    MAX_REPORTED_COUNT,
   );
 }
 
@@ -65,10 +65,10 @@ export function shownTopics({ all }: Topics): Topic[] {
  * The consumers that get metrics. For each owner, the consumers with dead letters come first, and then those that are
  * furthest behind.
  */
-export function shownConsumers(topics: Topics): { readonly topic: Topic; readonly consumer: Consumer }[] {
-  return inTurns(
+export function reportedConsumers(topics: Topics): { readonly topic: Topic; readonly consumer: Consumer }[] {
+  return pickRoundRobin(
     rankedConsumers(topics).sort((a, b) => b.rank - a.rank),
-    SHOWN_COUNT,
+    MAX_REPORTED_COUNT,
   );
 }
 

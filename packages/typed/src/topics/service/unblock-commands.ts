@@ -5,7 +5,7 @@
  */
 import type { Acquired, CallInput } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
-import { DELAYED, ENDED, IS_SENT_BACK, NONE } from '../store/message-table.ts';
+import { DELAYED, ENDED, IS_REDRIVEN, NONE } from '../store/message-table.ts';
 import { consumerOf, type SharedConsumer, sharedConsumerOf } from '../store/topic.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { CONSUMER_COMMANDS } from './consumer-commands.ts';
@@ -31,18 +31,18 @@ type Named = CallInput<'aeron.skip'>;
 
 export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'evict'}`> = {
   'aeron.retryNow'(call, { offset, fromId, ...named }) {
-    const { topics, moment } = call;
+    const { topics, entryContext } = call;
     const consumer = sharedConsumerOf(topics.get(named.topic), named.consumer);
     const { deliveries } = consumer;
     const one = offset === null ? NONE : rowOf(call, consumer, { ...named, offset });
     if (offset !== null && (one === NONE || deliveries.table.queueOf(one) === undefined)) {
-      refuse('this message waits neither for a retry nor for its time', { ...named, offset });
+      fail('this message waits neither for a retry nor for its time', { ...named, offset });
     }
     return () => {
-      const rows = offset === null ? retriesFrom(call, consumer, fromId, moment.nowMs) : [one];
+      const rows = offset === null ? retriesFrom(call, consumer, fromId, entryContext.nowMs) : [one];
       const nextId = rows.length === MAX_RETRY_COUNT ? deliveries.table.columns.id[rows.at(-1) ?? 0] + 1 : null;
       for (const row of rows) {
-        deliveries.hasten(row, moment.nowMs);
+        deliveries.retryNow(row, entryContext.nowMs);
       }
       call.state.work.total += RETRY_WORK * rows.length;
       topics.dueWork.add(consumer);
@@ -51,22 +51,22 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
   },
 
   'aeron.skip'(call, input) {
-    const { topics, moment } = call;
-    const { offset, isSentBack } = input;
+    const { topics, entryContext } = call;
+    const { offset, isRedriven } = input;
     const topic = topics.get(input.topic);
     const consumer = consumerOf(topic, input.consumer);
-    const isNext = !isSentBack && offset === topic.log.skipLost(consumer.offset) && offset < topic.log.nextOffset;
+    const isNext = !isRedriven && offset === topic.log.skipLost(consumer.offset) && offset < topic.log.nextOffset;
     const row = consumer.kind === 'single' || isNext ? NONE : rowOf(call, consumer, input);
     const isFirst = consumer.kind === 'shared' && row !== NONE && consumer.deliveries.isNext(row);
     if (!isNext && !isFirst) {
-      const isAhead = !isSentBack && offset >= topic.log.nextOffset;
-      const isWaiting = row !== NONE || (!isSentBack && offset > consumer.offset);
+      const isAhead = !isRedriven && offset >= topic.log.nextOffset;
+      const isWaiting = row !== NONE || (!isRedriven && offset > consumer.offset);
       const waiting = isWaiting ? 'waits for an earlier one, which must be skipped first' : 'is done';
-      refuse(isAhead ? 'the topic has no such message yet' : `this message ${waiting}`, input);
+      fail(isAhead ? 'the topic has no such message yet' : `this message ${waiting}`, input);
     }
     if (consumer.kind === 'single') {
       const reset = CONSUMER_COMMANDS['aeron.reset'](
-        { ...call, requireRoom: () => undefined },
+        { ...call, requireCapacity: () => undefined },
         { ...input, from: { offset: offset + 1 }, isForced: true },
       );
       return () => {
@@ -82,14 +82,14 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
       if (isNext) {
         consumer.offset = offset + 1;
       } else {
-        consumer.deliveries.skip(row, moment.nowMs);
+        consumer.deliveries.skip(row, entryContext.nowMs);
       }
       new SharedWork(call, consumer).onMove();
     };
   },
 
   'aeron.evict'(call, { topic: topicName, consumer: name, instance: id }) {
-    const { topics, moment } = call;
+    const { topics, entryContext } = call;
     const topic = topics.get(topicName);
     const consumer = consumerOf(topic, name);
     const isKnown =
@@ -103,7 +103,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
       consumer.evicted = [...consumer.evicted, id].slice(-MAX_EVICTED_COUNT);
       if (consumer.kind === 'single') {
         topics.sessions.assign(consumer, null);
-        consumer.epoch = topics.nextToken(moment.nowMs);
+        consumer.epoch = topics.nextToken(entryContext.nowMs);
         topics.changed.add(topic);
       } else {
         new SharedWork(call, consumer).evictWorkers((instance) => instance.id === id);
@@ -121,10 +121,10 @@ function withOffset(ranges: Acquired['skipped'], offset: number): Acquired['skip
 
 function rowOf({ state: { work } }: Call, { deliveries: { table } }: SharedConsumer, wanted: Named): number {
   const { state, flags, offset } = table.columns;
-  const flag = wanted.isSentBack ? IS_SENT_BACK : 0;
+  const flag = wanted.isRedriven ? IS_REDRIVEN : 0;
   work.total += Math.ceil(table.count / ROWS_PER_WORK);
   for (let row = 0; row < table.end; row++) {
-    if (offset[row] === wanted.offset && state[row] !== ENDED && (flags[row] & IS_SENT_BACK) === flag) {
+    if (offset[row] === wanted.offset && state[row] !== ENDED && (flags[row] & IS_REDRIVEN) === flag) {
       return row;
     }
   }
@@ -144,6 +144,6 @@ function retriesFrom({ state: { work } }: Call, consumer: SharedConsumer, id: nu
   return rows;
 }
 
-function refuse(problem: string, { topic, consumer, offset }: Named): never {
+function fail(problem: string, { topic, consumer, offset }: Named): never {
   return reject('INVALID_INPUT', `${problem}: topic=${topic} consumer=${consumer} offset=${offset}`);
 }

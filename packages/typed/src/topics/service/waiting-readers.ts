@@ -8,15 +8,15 @@ import type { ClientSession } from '@aeron/cluster';
 import {
   type CallInput,
   type Outcome,
-  type Place,
   READ_RESULT,
   RESOURCES,
   type Received,
-  type Run,
+  type RecordBatch,
+  type TopicCursor,
   type TopicSettings,
 } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
-import { CallerQuotas, requireRoom } from '../../machine/caller-quotas.ts';
+import { CallerQuotas, requireCapacity } from '../../machine/caller-quotas.ts';
 import { identityOf } from '../../machine/identity.ts';
 import { Multimap } from '../../machine/multimap.ts';
 import type { Disconnected } from '../store/consumer-sessions.ts';
@@ -31,9 +31,9 @@ import {
 } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import { Guard, type RecordFilter } from './guard.ts';
-import { nothingAt, readFrom } from './read-messages.ts';
+import { emptyReadAt, readFrom } from './read-messages.ts';
 import type { TopicDependencies } from './topic-host.ts';
-import { mayHaveAnswer, type WorkerWait, workerAnswerOf } from './worker-answers.ts';
+import { mayHaveResponse, type WorkerWait, workerResponseOf } from './worker-responses.ts';
 
 const MAX_REQUESTS_PER_READER = 8;
 /**
@@ -52,7 +52,7 @@ const MAX_COPIED_LENGTH = 4096;
 const MAX_REFERENCE_COUNT = 32;
 const NO_RECORDS = new Uint8Array();
 const DONE: Outcome = { code: null, result: undefined };
-const TAKE_AGAIN: Outcome = {
+const RETRY_TAKE: Outcome = {
   code: null,
   result: { leased: null, isUnknown: false, isAtLimit: false } satisfies Received,
 };
@@ -60,7 +60,7 @@ const TAKE_AGAIN: Outcome = {
 interface ReadWait extends Pick<CallInput<'aeron.read'>, 'maxBytes' | 'only' | 'consumer' | 'epoch'> {
   readonly call: 'aeron.read';
   /** Where the last answer has ended. */
-  from: Place;
+  from: TopicCursor;
 }
 
 interface ConsumerWait {
@@ -109,36 +109,39 @@ interface Group {
 interface WaitInfo {
   readonly nextOffset: number;
   readonly settings: TopicSettings;
-  readonly rightsChangeCount: number;
+  readonly permissionChangeCount: number;
   /** The epoch of the instance that holds the consumer's name. */
   readonly epoch: number | undefined;
 }
 
 /** The set of callers that may read a topic. An audience gets a new `id` when a field about rights changes. */
-interface Audience extends Pick<WaitInfo, 'rightsChangeCount'>, Pick<TopicSettings, 'access'>, Pick<Topic, 'owner'> {
+interface Audience
+  extends Pick<WaitInfo, 'permissionChangeCount'>,
+    Pick<TopicSettings, 'access'>,
+    Pick<Topic, 'owner'> {
   readonly id: number;
-  readonly isReadAlike: boolean;
+  readonly hasSameVisibility: boolean;
   /** For the last long answers to gateways, their first run without its records. */
-  references?: readonly Run[];
+  references?: readonly RecordBatch[];
 }
 
 /**
  * Runs a query with the rights of its session.
  *
- * @returns undefined if `run` returns undefined, which means that the query waits.
+ * @returns undefined if `batch` returns undefined, which means that the query waits.
  */
 export function attemptQuery(
   dependencies: TopicDependencies,
   session: ClientSession,
-  run: (guard: Guard) => Outcome | undefined,
+  batch: (guard: Guard) => Outcome | undefined,
 ): Outcome | undefined {
-  let isAnswered = true;
+  let hasResponded = true;
   const execution = dependencies.executor.runBuiltIn(false, () => {
-    const outcome = run(new Guard(dependencies, session, false));
-    isAnswered = outcome !== undefined;
+    const outcome = batch(new Guard(dependencies, session, false));
+    hasResponded = outcome !== undefined;
     return { outcome: outcome ?? DONE, length: 0 };
   });
-  return isAnswered ? dependencies.replies.track(execution, 'of a permission').outcome : undefined;
+  return hasResponded ? dependencies.replies.track(execution, 'of a permission').outcome : undefined;
 }
 
 export class WaitingReaders {
@@ -165,7 +168,7 @@ export class WaitingReaders {
     const readers = this.#bySession.get(session.id) ?? new Map<number, Reader>();
     let reader = readers.get(id);
     if (reader === undefined) {
-      requireRoom('readers', this.quotas.usageOf(identityOf(session), RESOURCES.readers.limit));
+      requireCapacity('readers', this.quotas.usageOf(identityOf(session), RESOURCES.readers.limit));
       reader = { id, session, topic, wait: begin(), requestIds: [], servedLength: 0, isWoken: false };
       this.#bySession.set(session.id, readers.set(id, reader));
       this.quotas.add(identityOf(session), 1);
@@ -188,20 +191,20 @@ export class WaitingReaders {
    * where the service's code decides about that right.
    */
   audienceOf(guard: Guard, topic: Topic): number {
-    const isReadAlike = guard.isReadAlike(topic);
-    const { rightsChangeCount } = this.#dependencies.state.topics;
+    const hasSameVisibility = guard.hasSameVisibility(topic);
+    const { permissionChangeCount } = this.#dependencies.state.topics;
     const { settings, owner } = rootOf(topic);
     const { access } = settings;
     const known = this.#audiences.get(topic);
     if (
       known?.access === access &&
       known.owner === owner &&
-      known.isReadAlike === isReadAlike &&
-      known.rightsChangeCount === rightsChangeCount
+      known.hasSameVisibility === hasSameVisibility &&
+      known.permissionChangeCount === permissionChangeCount
     ) {
       return known.id;
     }
-    this.#audiences.set(topic, { id: ++this.#lastAudienceId, access, owner, isReadAlike, rightsChangeCount });
+    this.#audiences.set(topic, { id: ++this.#lastAudienceId, access, owner, hasSameVisibility, permissionChangeCount });
     return this.#lastAudienceId;
   }
 
@@ -215,7 +218,7 @@ export class WaitingReaders {
     const { changed, ownerUsage } = state.topics;
     if (ownerUsage.hasFreedMemory) {
       ownerUsage.hasFreedMemory = false;
-      this.#lookAtAll();
+      this.#checkAll();
     }
     if (changed.size > 0 && this.#waiting.size > 0) {
       cluster.asQuery(() => {
@@ -291,7 +294,7 @@ export class WaitingReaders {
     group.consumer = consumer;
   }
 
-  #lookAtAll(): void {
+  #checkAll(): void {
     for (const topic of this.#waiting.keys()) {
       this.#dependencies.state.topics.changed.add(topic);
     }
@@ -303,22 +306,23 @@ export class WaitingReaders {
    */
   #serveTopic(topic: Topic, sent: CallerQuotas): void {
     const { topics } = this.#dependencies.state;
-    const { nowMs } = this.#dependencies.executor.moment;
+    const { nowMs } = this.#dependencies.executor.entryContext;
     const isDeleted = topics.all.get(topic.name) !== topic;
     for (const group of this.#waiting.get(topic)?.values() ?? []) {
       const { seen, wait } = group;
       const consumer = wait.consumer === null ? undefined : topic.consumers.get(wait.consumer);
       const info = waitInfoOf(topics, topic, wait.consumer);
-      const hasAnswer =
+      const hasResponse =
         wait.call === 'aeron.read'
           ? info.nextOffset !== seen.nextOffset || info.epoch !== seen.epoch
           : wait.call === 'aeron.await'
             ? consumer?.kind !== 'single' || consumer.sessionId === null
-            : consumer?.kind !== 'shared' || mayHaveAnswer(topics, consumer, wait, nowMs);
-      const hasOtherRights = info.settings !== seen.settings || info.rightsChangeCount !== seen.rightsChangeCount;
+            : consumer?.kind !== 'shared' || mayHaveResponse(topics, consumer, wait, nowMs);
+      const hasPermissionChange =
+        info.settings !== seen.settings || info.permissionChangeCount !== seen.permissionChangeCount;
       group.seen = info;
       this.#index(group, consumer); // one entry can drop a consumer, and make another with its name
-      if (isDeleted || hasAnswer || hasOtherRights) {
+      if (isDeleted || hasResponse || hasPermissionChange) {
         this.#serveGroup(group, sent);
       }
     }
@@ -332,8 +336,8 @@ export class WaitingReaders {
         // The caller has used up its share of the bytes that are sent after one log entry, so the wait ends with an
         // empty answer. A consumer's instance then asks again for the consumer's name or for work, and so learns what
         // has changed.
-        const woken = wait.call === 'aeron.await' ? DONE : TAKE_AGAIN;
-        this.#end(reader, wait.call === 'aeron.read' ? nothingAt(wait.from) : woken);
+        const woken = wait.call === 'aeron.await' ? DONE : RETRY_TAKE;
+        this.#end(reader, wait.call === 'aeron.read' ? emptyReadAt(wait.from) : woken);
       } else {
         this.#serve(reader);
         sent.add(identity, Math.max(SERVED_READ_LENGTH, reader.servedLength - servedLength));
@@ -345,7 +349,7 @@ export class WaitingReaders {
   #serve(reader: Reader): void {
     const { session, requestIds } = reader;
     for (let requestId = requestIds.at(0); requestId !== undefined; requestId = requestIds.at(0)) {
-      const outcome = attemptQuery(this.#dependencies, session, (guard) => this.#answerFor(guard, reader));
+      const outcome = attemptQuery(this.#dependencies, session, (guard) => this.#responseFor(guard, reader));
       if (outcome === undefined) {
         return;
       }
@@ -354,19 +358,19 @@ export class WaitingReaders {
         return;
       }
       requestIds.shift();
-      this.#dependencies.replies.answer(session, requestId, outcome);
+      this.#dependencies.replies.respond(session, requestId, outcome);
     }
     this.#stopWaiting(reader);
   }
 
   /** @returns undefined if there is nothing to tell. */
-  #answerFor(guard: Guard, reader: Reader): Outcome | undefined {
+  #responseFor(guard: Guard, reader: Reader): Outcome | undefined {
     const { topics } = this.#dependencies.state;
     const { topic, wait } = reader;
     if (topics.all.get(topic.name) !== topic) {
       reject('UNKNOWN_TOPIC', `the topic was deleted: topic=${topic.name}`);
     }
-    guard.requireRight(wait.call, { topic: topic.name, consumer: wait.consumer });
+    guard.requirePermission(wait.call, { topic: topic.name, consumer: wait.consumer });
     if (wait.call === 'aeron.await') {
       const consumer = consumerOf(topic, wait.consumer);
       reader.isWoken = consumer.kind === 'single' ? consumer.sessionId === null : rejectKind(topic, consumer);
@@ -374,9 +378,9 @@ export class WaitingReaders {
     }
     if (wait.call === 'aeron.receive') {
       const filter = guard.filterOf(topic, null, wait.consumer);
-      const { nowMs } = this.#dependencies.executor.moment;
+      const { nowMs } = this.#dependencies.executor.entryContext;
       const info = { nowMs, session: reader.session, filter: filter && charged(filter, reader) };
-      const result = workerAnswerOf(topics, sharedConsumerOf(topic, wait.consumer), wait, info);
+      const result = workerResponseOf(topics, sharedConsumerOf(topic, wait.consumer), wait, info);
       reader.isWoken = result !== undefined;
       reader.servedLength += result?.leased?.records.length ?? 0;
       return result && { code: null, result };
@@ -404,21 +408,21 @@ export class WaitingReaders {
     const reference = audience?.references?.find(({ offset }) => offset === start.offset);
     if (reference !== undefined && start.offset >= topic.log.firstOffset) {
       reader.isWoken = true; // only the gateway knows where its copy ends, so the next request begins a new reader
-      return { code: null, result: READ_RESULT.pack({ runs: [reference], start, next: topic.log.end }) };
+      return { code: null, result: READ_RESULT.pack({ batches: [reference], start, next: topic.log.end }) };
     }
     if (audience !== undefined && session.isCongested) {
       // The gateway's session is congested, and a full queue would end it with all its clients. So send an empty
       // answer. The gateway asks again once it has read that answer.
-      return nothingAt(start);
+      return emptyReadAt(start);
     }
     const { topics } = this.#dependencies.state;
     const filter = guard.filterOf(topic, wait.only, wait.consumer);
     const result = readFrom(topics.readerOf(topic), wait, session, filter && charged(filter, reader));
-    const length = result.runs.reduce((sum, { records }) => sum + records.length, 0);
+    const length = result.batches.reduce((sum, { records }) => sum + records.length, 0);
     wait.from = result.next;
     reader.servedLength += Math.max(SERVED_READ_LENGTH, length);
-    if (audience?.isReadAlike === false && rootOf(topic).kind === 'messages' && length > MAX_COPIED_LENGTH) {
-      const sent = { ...(result.runs[0] as Run), records: NO_RECORDS };
+    if (audience?.hasSameVisibility === false && rootOf(topic).kind === 'messages' && length > MAX_COPIED_LENGTH) {
+      const sent = { ...(result.batches[0] as RecordBatch), records: NO_RECORDS };
       audience.references = [sent, ...(audience.references ?? [])].slice(0, MAX_REFERENCE_COUNT);
     }
     return { code: null, result: READ_RESULT.pack(result) };
@@ -431,7 +435,7 @@ export class WaitingReaders {
     const { session } = reader;
     const readers = this.#bySession.get(session.id);
     for (const id of reader.requestIds.splice(0)) {
-      this.#dependencies.replies.answer(session, id, outcome);
+      this.#dependencies.replies.respond(session, id, outcome);
     }
     this.#stopWaiting(reader);
     this.quotas.add(identityOf(session), -1);
@@ -465,8 +469,8 @@ function groupKeyOf({ wait }: Reader): string {
   return `${wait.call} ${wait.consumer ?? ''}${worker}`;
 }
 
-function waitInfoOf({ rightsChangeCount }: Topics, topic: Topic, name: string | null): WaitInfo {
+function waitInfoOf({ permissionChangeCount }: Topics, topic: Topic, name: string | null): WaitInfo {
   const consumer = name === null ? undefined : topic.consumers.get(name);
   const epoch = consumer?.kind === 'single' && !consumer.isReset ? consumer.epoch : undefined;
-  return { nextOffset: topic.log.nextOffset, settings: rootOf(topic).settings, rightsChangeCount, epoch };
+  return { nextOffset: topic.log.nextOffset, settings: rootOf(topic).settings, permissionChangeCount, epoch };
 }

@@ -4,7 +4,7 @@
  * state. See docs/internals/typed-services.md#consumers.
  */
 import type { ConsumerInfo } from '@aeron/thin-client/internal';
-import { DELAYED, HELD, IS_SENT_BACK, NONE, POSSIBLE_POISON, READY, RETRY, WAS_DELAYED } from './message-table.ts';
+import { DELAYED, HELD, IS_REDRIVEN, NONE, POSSIBLE_POISON, READY, RETRY, WAS_DELAYED } from './message-table.ts';
 import { type Consumer, consumerInfo, type SharedConsumer, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 
@@ -43,7 +43,7 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
       // Due times alone can hide a backlog: if a key is handled more slowly than it is published, the due time (`mark`)
       // of its next message is always recent. So the time at which the oldest waiting message was stored counts too.
       const waiting = state[row] === HELD ? next[row] : isQueued && mark[row] <= nowMs ? row : NONE;
-      oldest = waiting !== NONE && (flags[waiting] & (IS_SENT_BACK | WAS_DELAYED)) === 0 ? waiting : NONE;
+      oldest = waiting !== NONE && (flags[waiting] & (IS_REDRIVEN | WAS_DELAYED)) === 0 ? waiting : NONE;
     }
   }
   const oldestMs = oldest === NONE ? dueMs : topics.readerOf(dead.root).storedMsFrom(offset[oldest], table);
@@ -54,9 +54,9 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
 function unseenDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number): number {
   const { dead, deadOffset, messageIndex, deadLetterIndex } = consumer;
   const { offset, dueMs } = messageIndex.firstDue(nowMs, topics.scalars.timeAheadMs);
-  const letterMs =
-    deadOffset < dead.sentBackOffset
+  const deadLetterMs =
+    deadOffset < dead.redriveOffset
       ? topics.readerOf(dead).storedMsFrom(deadOffset, deadLetterIndex)
       : Number.POSITIVE_INFINITY;
-  return Math.min(letterMs, Math.max(dueMs, topics.readerOf(dead.root).storedMsFrom(offset, messageIndex)));
+  return Math.min(deadLetterMs, Math.max(dueMs, topics.readerOf(dead.root).storedMsFrom(offset, messageIndex)));
 }

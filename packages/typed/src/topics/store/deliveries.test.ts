@@ -3,8 +3,8 @@ import { NO_KEY } from '@aeron/thin-client/wire/records';
 import type { RetryPolicy } from '@aeron/thin-client/wire/work-values';
 import fc from 'fast-check';
 import { Deliveries } from './deliveries.ts';
-import { A, B, LEASE_MS, RUNS, range, start } from './fixtures/delivery-scene.ts';
-import { hasDue } from './hand-out.ts';
+import { hasDue } from './dispatch.ts';
+import { A, B, LEASE_MS, RUNS, range, start } from './fixtures/delivery-fixture.ts';
 import { WAS_DELAYED } from './message-table.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -118,38 +118,44 @@ describe('a failure', () => {
 
   it('has a jitter that is the same on all members, but differs between consumers', () => {
     const waitAt = (seed: number, firstLease: number): number => {
-      const scene = start([A], { backoffMs: 1e6, maxBackoffMs: null });
-      scene.deliveries = new Deliveries(seed, firstLease);
-      scene.take().fail(0);
-      return scene.waitOf(0);
+      const fixture = start([A], { backoffMs: 1e6, maxBackoffMs: null });
+      fixture.deliveries = new Deliveries(seed, firstLease);
+      fixture.take().fail(0);
+      return fixture.waitOf(0);
     };
     expect(waitAt(2, 10)).toBe(waitAt(1, 10));
     expect(waitAt(1, 20)).not.toBe(waitAt(1, 10));
   });
 
   it('that is the last one takes memory for its error, and outlasts a snapshot', () => {
-    const scene = start([A]);
-    scene.take().fail(0, { next: 'never' });
-    scene.reload();
-    expect([scene.dying(), scene.deliveries.memoryLength]).toMatchObject([[{ id: 0, error: 'bad' }], 768 + 68 + 70]);
+    const fixture = start([A]);
+    fixture.take().fail(0, { next: 'never' });
+    fixture.reload();
+    expect([fixture.pendingDeadLetters(), fixture.deliveries.memoryLength]).toMatchObject([
+      [{ id: 0, error: 'bad' }],
+      768 + 68 + 70,
+    ]);
   });
 
   it('makes a dead letter the fifth time, or at once if the handler says so', () => {
-    const { take, pass, dying, infoOf, deliveries } = start([A, { key: B, isSentBack: true, offset: 50, length: 11 }]);
+    const { take, pass, pendingDeadLetters, infoOf, deliveries } = start([
+      A,
+      { key: B, isRedriven: true, offset: 50, length: 11 },
+    ]);
     const first = take();
     first.fail(1, { next: 'never', error: 'no\ud800' });
     first.fail(0);
     for (const _ of range(4)) {
-      expect(dying()).toHaveLength(1);
+      expect(pendingDeadLetters()).toHaveLength(1);
       pass(100);
       take().fail(0, { reason: 'deadline' });
     }
-    expect(dying()).toEqual([
-      { id: 1, isSentBack: true, offset: 50, length: 11, deliveryCount: 1, reason: 'failed', error: 'no?' },
-      { id: 0, isSentBack: false, offset: 0, length: 9, deliveryCount: 5, reason: 'deadline', error: 'bad' },
+    expect(pendingDeadLetters()).toEqual([
+      { id: 1, isRedriven: true, offset: 50, length: 11, deliveryCount: 1, reason: 'failed', error: 'no?' },
+      { id: 0, isRedriven: false, offset: 0, length: 9, deliveryCount: 5, reason: 'deadline', error: 'bad' },
     ]);
     first.done();
-    expect([dying(), infoOf(0), deliveries.memoryLength, deliveries.scalars.sentBackCount]).toEqual([
+    expect([pendingDeadLetters(), infoOf(0), deliveries.memoryLength, deliveries.scalars.redrivenCount]).toEqual([
       [],
       'ended',
       768,
@@ -173,30 +179,30 @@ describe('a failure', () => {
   });
 
   it('keeps no new texts while memory is scarce, and only so many otherwise', () => {
-    const scene = start(Array(300).fill(NO_KEY));
-    const { fail, done } = scene.take(1, { concurrency: 300 });
+    const fixture = start(Array(300).fill(NO_KEY));
+    const { fail, done } = fixture.take(1, { concurrency: 300 });
     range(256).forEach((id) => void fail(id, { error: `e${id}` }));
     done(3);
     fail(256, { error: 'new' });
     done(4);
-    scene.isScarce = true;
+    fixture.isMemoryLow = true;
     fail(257, { error: 'newer' });
     fail(258, { error: 'e0' });
     fail(259, { error: 'x'.repeat(999), next: 'never' });
-    expect(range(5, 254).map(scene.errorOf)).toEqual(['e254', undefined, 'new', undefined, 'e0']);
-    expect(scene.dying()[0]?.error).toHaveLength(200);
+    expect(range(5, 254).map(fixture.errorOf)).toEqual(['e254', undefined, 'new', undefined, 'e0']);
+    expect(fixture.pendingDeadLetters()[0]?.error).toHaveLength(200);
   });
 
   it('is not charged if the cluster has refused the publishes', () => {
     const { take, waitOf, infoOf, errorOf } = start([A], { maxDeliveries: 1 });
-    take().fail(0, { reason: 'refused' });
+    take().fail(0, { reason: 'rejected' });
     expect([infoOf(0), errorOf(0), waitOf(0) >= 1000 && waitOf(0) <= 1250]).toEqual(['refused 1 0', 'bad', true]);
   });
 
   it('waits at most 30 s, however often the cluster has refused', () => {
     const { take, pass, infoOf } = start([A]);
     for (const _ of range(8)) {
-      take().fail(0, { reason: 'refused' });
+      take().fail(0, { reason: 'rejected' });
       pass(30_000);
     }
     expect(infoOf(0)).toBe('refused 8 0');
@@ -206,10 +212,12 @@ describe('a failure', () => {
     [100, 10_000],
     [20_000, 20_000],
   ])('without room for its letter comes again, with a back-off of %i ms after %i ms', (backoffMs, waitMs) => {
-    const scene = start([A], { maxDeliveries: 1, backoffMs, maxBackoffMs: backoffMs });
-    scene.take().fail(0);
-    scene.dying().forEach((each) => void scene.deliveries.keep(each, scene.circumstances()));
-    expect([scene.dying(), scene.infoOf(0), scene.errorOf(0), scene.waitOf(0)]).toEqual([
+    const fixture = start([A], { maxDeliveries: 1, backoffMs, maxBackoffMs: backoffMs });
+    fixture.take().fail(0);
+    fixture
+      .pendingDeadLetters()
+      .forEach((each) => void fixture.deliveries.deferDeadLetter(each, fixture.deliveryContext()));
+    expect([fixture.pendingDeadLetters(), fixture.infoOf(0), fixture.errorOf(0), fixture.waitOf(0)]).toEqual([
       [],
       'kept 1 1',
       'bad',
@@ -237,12 +245,12 @@ describe('a lease', () => {
   });
 
   it('begins when it is granted, by the clock of its worker', () => {
-    const { credit, pass, unseen, handOut, instanceOf } = start([]);
+    const { credit, pass, unseen, dispatch, instanceOf } = start([]);
     credit(1, { clockMs: 50 });
     expect(pass(1)).toBe(NEVER);
     pass(60_000);
     unseen.push(A);
-    handOut();
+    dispatch();
     expect([instanceOf(1).unreceived?.startMs, pass(1)]).toEqual([60_050, 66_001]);
   });
 
@@ -252,15 +260,15 @@ describe('a lease', () => {
     [1, 2, 3].forEach((id) => void credit(id));
     [1, 2].forEach((id) => void deliveries.workers.onSessionClose(id));
     const { instances, open } = deliveries.workers;
-    expect([[...instances.keys()], open.size, deliveries.workers.heldCount]).toEqual([[1, 3], 1, 1]);
+    expect([[...instances.keys()], open.size, deliveries.workers.inFlightCount]).toEqual([[1, 3], 1, 1]);
     pass(LEASE_MS);
     expect([...instances.keys()]).toEqual([3]);
   });
 
   it('ends at once with the eviction of its worker', () => {
-    const { take, deliveries, instanceOf, circumstances, infoOf } = start([A]);
+    const { take, deliveries, instanceOf, deliveryContext, infoOf } = start([A]);
     take().extend(0, 1e9);
-    deliveries.evict(instanceOf(1), circumstances());
+    deliveries.evict(instanceOf(1), deliveryContext());
     expect([infoOf(0), deliveries.memoryLength]).toEqual(['lost 1 0 poison?', 68]);
   });
 
@@ -278,7 +286,7 @@ describe('a lease', () => {
 
 describe('a worker that is lost', () => {
   it('costs no message a failure, except a possible poison message that it has announced', () => {
-    const { take, pass, infoOf, dying, waitOf } = start([A, B, 9], { maxDeliveries: 2 });
+    const { take, pass, infoOf, pendingDeadLetters, waitOf } = start([A, B, 9], { maxDeliveries: 2 });
     expect(take().extend(0, 1, true)).toBe(false);
     for (const count of [1, 2]) {
       pass(LEASE_MS);
@@ -292,7 +300,7 @@ describe('a worker that is lost', () => {
         expect(other.ids).toEqual([id]);
       }
     }
-    expect(dying()).toMatchObject([{ id: 0, reason: 'lost', error: '' }]);
+    expect(pendingDeadLetters()).toMatchObject([{ id: 0, reason: 'lost', error: '' }]);
   });
 
   it('marks those that it may have run as possible poison messages, and the others the second time', () => {
@@ -365,19 +373,19 @@ describe('a worker that is lost', () => {
 
 describe('finished work', () => {
   it.each(['done', 'giveBack', 'fail', 'pass'] as const)('counts late, whatever the next worker does: %s', (kind) => {
-    const scene = start([A, A, A, A], { maxDeliveries: 1 });
-    const late = scene.take(1, RUNS);
-    scene.pass(LEASE_MS);
-    const other = scene.take(2, RUNS);
+    const fixture = start([A, A, A, A], { maxDeliveries: 1 });
+    const late = fixture.take(1, RUNS);
+    fixture.pass(LEASE_MS);
+    const other = fixture.take(2, RUNS);
     late.done();
-    expect([other.ids, other.extend(0, 1, true), scene.deliveries.isOpen(other.lease, 0), scene.take(3).ids]).toEqual([
-      [0],
-      false,
-      false,
-      [],
-    ]);
-    kind === 'pass' ? scene.pass(LEASE_MS, 2) : other[kind](0);
-    expect([scene.dying(), scene.take(3).ids, scene.deliveries.table.count]).toEqual([[], [3], 1]);
+    expect([
+      other.ids,
+      other.extend(0, 1, true),
+      fixture.deliveries.isOpen(other.lease, 0),
+      fixture.take(3).ids,
+    ]).toEqual([[0], false, false, []]);
+    kind === 'pass' ? fixture.pass(LEASE_MS, 2) : other[kind](0);
+    expect([fixture.pendingDeadLetters(), fixture.take(3).ids, fixture.deliveries.table.count]).toEqual([[], [3], 1]);
   });
 
   it('leaves its lease at once, although another worker holds an earlier message of its key', () => {
@@ -387,7 +395,7 @@ describe('finished work', () => {
     pass(LEASE_MS);
     const other = take(2);
     late.done(0, 1);
-    expect([instanceOf(1).heldCount, take(3).ids]).toEqual([0, []]);
+    expect([instanceOf(1).inFlightCount, take(3).ids]).toEqual([0, []]);
     other.done();
     expect(take(3).ids).toEqual([2]);
   });
@@ -395,7 +403,7 @@ describe('finished work', () => {
   it('of an earlier consumer with the same name is ignored', () => {
     const { take, settle, deliveries, infoOf } = start([A]);
     take().giveBack();
-    settle({ done: [{ lease: 1e6 - 1, ids: [0] }], returned: [{ lease: 0, ids: [0] }] });
+    settle({ done: [{ lease: 1e6 - 1, ids: [0] }], released: [{ lease: 0, ids: [0] }] });
     expect([infoOf(0), deliveries.isOpen(1e6 - 1, 0), deliveries.isOpen(1e6, 0)]).toEqual([
       'undefined 0 0',
       false,
@@ -418,8 +426,8 @@ describe('a report changes nothing', () => {
     const lost = settle({
       done: [{ lease, ids: [id] }],
       failed: [{ lease, id, reason: 'failed', error: 'bad', next: null }],
-      returned: [{ lease, ids: [id] }],
-      extended: [{ lease, id, durationMs: 1, isTrial: false }],
+      released: [{ lease, ids: [id] }],
+      extended: [{ lease, id, durationMs: 1, isIsolated: false }],
     });
     expect([lost, stored(), infoOf(3)]).toEqual([[id], before, 'undefined 0 0']);
   });
@@ -443,7 +451,7 @@ describe('an operator', () => {
     const { take, deliveries, nowMs } = start([A, { key: A, dueMs: 1e9 }]);
     const { table } = deliveries;
     take().fail(0);
-    range(2).forEach((id) => void deliveries.hasten(table.find(id), nowMs));
+    range(2).forEach((id) => void deliveries.retryNow(table.find(id), nowMs));
     const retry = take();
     expect(range(2).filter((id) => table.columns.flags[table.find(id)] & WAS_DELAYED)).toEqual([1]);
     retry.done();
@@ -453,11 +461,11 @@ describe('an operator', () => {
 
 describe('a hand-out', () => {
   it('shares a few messages among the idle workers, and gives each one lease for its credit', () => {
-    const { credit, handOut, instanceOf, unseen } = start(Array(5).fill(NO_KEY));
+    const { credit, dispatch, instanceOf, unseen } = start(Array(5).fill(NO_KEY));
     [3, 1, 2].forEach((id) => void credit(id));
-    handOut();
+    dispatch();
     unseen.push(A);
-    handOut();
+    dispatch();
     expect([[3, 1, 2].map((id) => instanceOf(id).unreceived?.ids), unseen]).toEqual([[[0, 1], [2, 3], [4]], [A]]);
   });
 
@@ -465,7 +473,7 @@ describe('a hand-out', () => {
     const { take, unseen, deliveries, instanceOf, nowMs } = start(Array(20).fill(NO_KEY));
     const first = take(1, { concurrency: 20 });
     first.ids.forEach((id) => void first.fail(id, { next: 0 }));
-    expect([take(1, { aheadCount: 50 }).ids, hasDue(deliveries, instanceOf(1), nowMs)]).toEqual([range(5), false]);
+    expect([take(1, { prefetchCount: 50 }).ids, hasDue(deliveries, instanceOf(1), nowMs)]).toEqual([range(5), false]);
     unseen.push(NO_KEY, NO_KEY);
     const turns = range(4).flatMap(() => {
       const { ids, done } = take(2, { concurrency: 1 });
@@ -481,9 +489,9 @@ describe('a hand-out', () => {
     fail(0, { next: 0 });
     fail(1, { reason: 'lost' });
     const { done } = take();
-    expect(instanceOf(1)).toMatchObject({ heldCount: 3, retryCount: 2, possiblePoisonCount: 1 });
+    expect(instanceOf(1)).toMatchObject({ inFlightCount: 3, retryCount: 2, possiblePoisonCount: 1 });
     done();
-    expect(instanceOf(1)).toMatchObject({ heldCount: 1, retryCount: 0, possiblePoisonCount: 0 });
+    expect(instanceOf(1)).toMatchObject({ inFlightCount: 1, retryCount: 0, possiblePoisonCount: 0 });
   });
 
   it('bounds the bytes and the spans of a lease, but gives any message alone', () => {
@@ -495,8 +503,8 @@ describe('a hand-out', () => {
 });
 
 it('retention ends the messages that wait, in steps, and frees their keys', () => {
-  const scene = start([{ isSentBack: true, offset: 0 }, A, A, { dueMs: 1e9 }, B, B, A]);
-  const { deliveries, take, infoOf, nowMs } = scene;
+  const fixture = start([{ isRedriven: true, offset: 0 }, A, A, { dueMs: 1e9 }, B, B, A]);
+  const { deliveries, take, infoOf, nowMs } = fixture;
   const first = take();
   first.fail(0);
   first.fail(1);
@@ -506,12 +514,12 @@ it('retention ends the messages that wait, in steps, and frees their keys', () =
     'failed 1 1',
   ]);
   expect([deliveries.sweep(6, nowMs, () => true), deliveries.sweep(6, nowMs, () => false)]).toEqual([true, true]);
-  expect(deliveries.scalars).toMatchObject({ expiredCount: 3, untold: { count: 3, firstOffset: 1 } });
+  expect(deliveries.scalars).toMatchObject({ expiredCount: 3, unreported: { count: 3, firstOffset: 1 } });
   expect([deliveries.lowestOffset, take().ids]).toEqual([4, [6]]);
 });
 
 it('retention takes one step for each message that has not ended, and none if it has deleted nothing', () => {
-  const { take, deliveries, nowMs } = start([{ isSentBack: true }, A, B]);
+  const { take, deliveries, nowMs } = start([{ isRedriven: true }, A, B]);
   take().done(1);
   const steps = [0, 3, 3, 3].map((firstOffset) => deliveries.sweep(firstOffset, nowMs, () => false));
   expect([steps, deliveries.scalars.expiredCount]).toEqual([[true, false, false, true], 0]);
@@ -536,27 +544,27 @@ it('a reset still finds a dying message that is older than the held ones', () =>
 });
 
 it('a reset keeps only what is held or dying, which then does not come again', () => {
-  const scene = start([A, A, { key: B, isSentBack: true }, 9, 10, { isSentBack: true }]);
-  const { deliveries, take, infoOf, unseen } = scene;
+  const fixture = start([A, A, { key: B, isRedriven: true }, 9, 10, { isRedriven: true }]);
+  const { deliveries, take, infoOf, unseen } = fixture;
   const first = take(1, RUNS);
   first.fail(3);
   first.fail(4, { next: 'never' });
   first.fail(5);
   deliveries.reset();
-  expect([deliveries.table.count, deliveries.scalars.sentBackCount, infoOf(3)]).toEqual([4, 1, 'ended']);
+  expect([deliveries.table.count, deliveries.scalars.redrivenCount, infoOf(3)]).toEqual([4, 1, 'ended']);
   first.giveBack(1);
   first.fail(0);
   first.done(2, 4);
   expect([deliveries.memoryLength, deliveries.lowestOffset]).toEqual([768, NEVER]);
   deliveries.scalars.isReset = false;
-  unseen.push({ offset: 4 }, { offset: 5 }, { isSentBack: true });
-  expect(take().ids.map(infoOf)).toEqual(['reset 1 0', 'undefined 1 0', 'sentBack 1 0']);
+  unseen.push({ offset: 4 }, { offset: 5 }, { isRedriven: true });
+  expect(take().ids.map(infoOf)).toEqual(['reset 1 0', 'undefined 1 0', 'redriven 1 0']);
 });
 
 it('a worker cannot overflow the stack with a long queue of messages that are done', () => {
   const { take, settle, deliveries } = start([A]);
   const { lease, done } = take();
-  range(20_000, 1).forEach((offset) => void deliveries.lineUp(deliveries.add(offset, A, 9, false)));
+  range(20_000, 1).forEach((offset) => void deliveries.enqueue(deliveries.add(offset, A, 9, false)));
   settle({ done: [{ lease: lease + 1, ids: range(20_000) }] });
   done();
   expect(take().ids).toEqual([20_000]);
@@ -566,49 +574,53 @@ it('whatever workers report, a key has one holder, each message ends in its orde
   const kinds = ['add', 'add', 'take', 'take', 'done', 'done', 'fail', 'giveBack', 'try', 'pass', 'load'] as const;
   const actions = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat(), fc.nat()), { maxLength: 150, size: 'max' });
   const play = (steps: readonly (readonly [(typeof kinds)[number], number, number])[], loads: boolean) => {
-    const scene = start([], { maxDeliveries: 3 });
-    const leases: ReturnType<typeof scene.take>[] = [];
+    const fixture = start([], { maxDeliveries: 3 });
+    const leases: ReturnType<typeof fixture.take>[] = [];
     const keys: number[] = [];
     for (const [kind, first, second] of steps) {
       const lease = leases.at(-1 - (first % 4));
       const id = lease?.ids[second % 2 === 0 ? 0 : second % lease.ids.length] ?? 0;
       if (kind === 'add') {
         keys.push(...range(1 + (second % 20)).map((index) => (first + index) % 5));
-        scene.unseen.push(...keys.slice(scene.deliveries.scalars.nextId + scene.unseen.length));
+        fixture.unseen.push(...keys.slice(fixture.deliveries.scalars.nextId + fixture.unseen.length));
       } else if (kind === 'take') {
-        leases.push(scene.take(first % 3, second % 2 === 0 ? RUNS : {}));
+        leases.push(fixture.take(first % 3, second % 2 === 0 ? RUNS : {}));
       } else if (kind === 'pass') {
-        scene.pass(second % 4000, first % 3);
-        scene.dying().forEach((each) => void scene.deliveries.end(scene.deliveries.table.find(each.id), scene.nowMs));
+        fixture.pass(second % 4000, first % 3);
+        fixture
+          .pendingDeadLetters()
+          .forEach((each) => void fixture.deliveries.end(fixture.deliveries.table.find(each.id), fixture.nowMs));
       } else if (kind === 'load') {
-        loads && scene.reload();
+        loads && fixture.reload();
       } else if (kind === 'try') {
         lease?.extend(id, 1, true);
       } else {
         kind === 'done' && second % 3 === 0 ? lease?.done() : lease?.[kind](id);
       }
-      const { workers, table } = scene.deliveries;
-      const open = range(scene.deliveries.scalars.nextId).filter((each) => table.find(each) >= 0);
+      const { workers, table } = fixture.deliveries;
+      const open = range(fixture.deliveries.scalars.nextId).filter((each) => table.find(each) >= 0);
       table.shrink();
       for (const key of range(4, 1)) {
-        const ofKey = range(scene.deliveries.scalars.nextId).filter((each) => keys[each] === key);
+        const ofKey = range(fixture.deliveries.scalars.nextId).filter((each) => keys[each] === key);
         const waiting = ofKey.filter((each) => open.includes(each));
         // A worker that has failed at a message does not begin its followers, but may not have returned them yet.
         const holders = [...workers.leases.values()].filter((each) =>
-          scene.deliveries.idsOf(each).includes(waiting[0] as number),
+          fixture.deliveries.idsOf(each).includes(waiting[0] as number),
         );
         expect([holders.length <= 1, waiting]).toEqual([true, ofKey.slice(ofKey.length - waiting.length)]);
       }
-      expect(scene.deliveries.lowestOffset).toBe(open[0] ?? NEVER);
+      expect(fixture.deliveries.lowestOffset).toBe(open[0] ?? NEVER);
     }
-    const stored = scene.stored();
-    range(3).forEach((worker) => void scene.pass(LEASE_MS, worker));
-    for (let left = keys.length + 2; left > 0 && scene.deliveries.table.count + scene.unseen.length > 0; left--) {
-      scene.dying().forEach((each) => void scene.deliveries.end(scene.deliveries.table.find(each.id), scene.nowMs));
-      scene.nowMs += 100;
-      scene.take().done();
+    const stored = fixture.stored();
+    range(3).forEach((worker) => void fixture.pass(LEASE_MS, worker));
+    for (let left = keys.length + 2; left > 0 && fixture.deliveries.table.count + fixture.unseen.length > 0; left--) {
+      fixture
+        .pendingDeadLetters()
+        .forEach((each) => void fixture.deliveries.end(fixture.deliveries.table.find(each.id), fixture.nowMs));
+      fixture.nowMs += 100;
+      fixture.take().done();
     }
-    expect(scene.deliveries.memoryLength).toBe(3 * 768);
+    expect(fixture.deliveries.memoryLength).toBe(3 * 768);
     return stored;
   };
   fc.assert(

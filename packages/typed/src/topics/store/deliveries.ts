@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The states through which each message of a shared consumer passes. These are pure rules: they know the offsets of
- * messages and the hashes of their keys, but no payloads. `hand-out.ts` decides which worker gets which message. See
+ * messages and the hashes of their keys, but no payloads. `dispatch.ts` decides which worker gets which message. See
  * docs/internals/typed-services.md#workers.
  *
  * ```text
@@ -23,31 +23,31 @@
  * a late report can still be matched to the lease.
  */
 
-import { fail, mix } from '@aeron/core/internal';
+import { fail, mixHashWord } from '@aeron/core/internal';
 import {
   type ExtendedMessage,
   type FailedMessage,
-  REPEAT_REASONS,
-  type RepeatReason,
+  REDELIVERY_REASONS,
+  type RedeliveryReason,
   type RetryPolicy,
   type TakeResult,
   type WorkReport,
 } from '@aeron/thin-client/internal';
 import {
   BEHIND,
+  DEAD_LETTERING,
   DELAYED,
-  DYING,
   ENDED,
-  ErrorTexts,
+  ErrorMessages,
   HELD,
   IS_DONE,
   IS_FIRST,
+  IS_ISOLATED,
   IS_NEXT,
-  IS_ON_TRIAL,
   IS_POSSIBLE_POISON,
-  IS_SENT_BACK,
-  lengthOfText,
+  IS_REDRIVEN,
   MessageTable,
+  messageLength,
   NONE,
   POSSIBLE_POISON,
   READY,
@@ -56,26 +56,26 @@ import {
   WAS_DELAYED,
   wellFormed,
 } from './message-table.ts';
-import { backoffMsOf, KEPT_WAIT_MS, maxDeliveriesOf, REFUSAL_POLICY, type Waits } from './retry-policy.ts';
+import { backoffMsOf, DEFERRED_WAIT_MS, maxDeliveriesOf, REJECTION_POLICY, type Waits } from './retry-policy.ts';
 import { type Instance, type Lease, Workers } from './workers.ts';
 
 /** The error text of a dying message is cut to this length while memory is scarce. */
 const SHORT_ERROR_LENGTH = 200;
 
-export interface Circumstances {
+export interface DeliveryContext {
   readonly policy: RetryPolicy;
   readonly nowMs: number;
   /** Whether the owner's quota of memory is used up. */
-  readonly isScarce: boolean;
+  readonly isMemoryLow: boolean;
 }
 
 /** Where a message is stored. */
-export interface MessagePlace {
+export interface MessageLocation {
   /**
    * Whether the message is a dead letter that was sent back. If so, `offset` refers to the consumer's dead-letter
    * topic.
    */
-  readonly isSentBack: boolean;
+  readonly isRedriven: boolean;
   readonly offset: number;
   /** The length of the message's record, in bytes. */
   readonly length: number;
@@ -85,10 +85,10 @@ export interface MessagePlace {
  * A message that has failed for the last time. It waits until the leader has read its record, and then becomes a dead
  * letter.
  */
-export interface Dying extends MessagePlace {
+export interface PendingDeadLetter extends MessageLocation {
   readonly id: number;
   readonly deliveryCount: number;
-  readonly reason: RepeatReason;
+  readonly reason: RedeliveryReason;
   readonly error: string;
 }
 
@@ -98,7 +98,7 @@ export class Deliveries {
   table: MessageTable;
   readonly workers: Workers;
   /** By id, oldest first. */
-  readonly dying = new Map<number, Dying>();
+  readonly pendingDeadLetters = new Map<number, PendingDeadLetter>();
   readonly scalars: {
     /**
      * The lowest lease number of this consumer. A lower number comes from an earlier consumer with this name, whose ids
@@ -117,15 +117,15 @@ export class Deliveries {
      */
     sweptId: number;
     sweptOffset: number;
-    sentBackCount: number;
+    redrivenCount: number;
     expiredCount: number;
     /** The expired messages of which no worker has been told. */
-    untold: TakeResult['expired'];
+    unreported: TakeResult['expired'];
     /** True after a reset. The consumer then gives out no message until the workers have ended those that they hold. */
     isReset: boolean;
   };
-  #errors: ErrorTexts;
-  #dyingLength = 0;
+  #errors: ErrorMessages;
+  #pendingDeadLetterLength = 0;
   readonly #seed: number;
 
   /**
@@ -144,15 +144,15 @@ export class Deliveries {
             seenOffset: 0,
             sweptId: 0,
             sweptOffset: 0,
-            sentBackCount: 0,
+            redrivenCount: 0,
             expiredCount: 0,
-            untold: null,
+            unreported: null,
             isReset: false,
           };
     this.table = new MessageTable(seed, stored?.count);
     this.workers = new Workers(stored?.workers);
-    this.#errors = new ErrorTexts(stored?.errors);
-    stored?.dying.forEach((each) => void this.#addDying(each));
+    this.#errors = new ErrorMessages(stored?.errors);
+    stored?.pendingDeadLetters.forEach((each) => void this.#addPendingDeadLetter(each));
   }
 
   /** All that a snapshot needs besides the rows. */
@@ -160,21 +160,26 @@ export class Deliveries {
     scalars: Deliveries['scalars'];
     count: number;
     workers: ReturnType<Workers['stored']>;
-    errors: ReturnType<ErrorTexts['stored']>;
-    dying: Dying[];
+    errors: ReturnType<ErrorMessages['stored']>;
+    pendingDeadLetters: PendingDeadLetter[];
   } {
     return {
       scalars: { ...this.scalars },
       count: this.table.count,
       workers: this.workers.stored((lease) => this.idsOf(lease)),
       errors: this.#errors.stored(),
-      dying: [...this.dying.values()],
+      pendingDeadLetters: [...this.pendingDeadLetters.values()],
     };
   }
 
   /** An estimate of the memory in bytes. It is the same on all members. */
   get memoryLength(): number {
-    return ROW_LENGTH * this.table.count + this.workers.memoryLength + this.#errors.memoryLength + this.#dyingLength;
+    return (
+      ROW_LENGTH * this.table.count +
+      this.workers.memoryLength +
+      this.#errors.memoryLength +
+      this.#pendingDeadLetterLength
+    );
   }
 
   /**
@@ -184,7 +189,7 @@ export class Deliveries {
   get lowestOffset(): number {
     const { table } = this;
     const { state, flags, offset } = table.columns;
-    while (table.oldest < table.end && (state[table.oldest] === ENDED || flags[table.oldest] & IS_SENT_BACK)) {
+    while (table.oldest < table.end && (state[table.oldest] === ENDED || flags[table.oldest] & IS_REDRIVEN)) {
       table.oldest++;
     }
     return table.oldest < table.end ? offset[table.oldest] : Number.POSITIVE_INFINITY;
@@ -196,9 +201,9 @@ export class Deliveries {
   }
 
   /** Why the message of a row will be delivered again or, if it is held, why it was delivered again. */
-  reasonOf(row: number): RepeatReason | undefined {
+  reasonOf(row: number): RedeliveryReason | undefined {
     const { mark, reason } = this.table.columns;
-    return mark[row] < 0 ? 'lost' : REPEAT_REASONS[reason[row] - 1];
+    return mark[row] < 0 ? 'lost' : REDELIVERY_REASONS[reason[row] - 1];
   }
 
   /** The messages that a lease still holds. */
@@ -207,17 +212,17 @@ export class Deliveries {
   }
 
   /**
-   * Adds the next message to the table. The caller must then call `delay` or `lineUp`.
+   * Adds the next message to the table. The caller must then call `delay` or `enqueue`.
    *
    * @returns the message's row.
    */
-  add(offset: number, key: number, length: number, isSentBack: boolean): number {
+  add(offset: number, key: number, length: number, isRedriven: boolean): number {
     const { scalars } = this;
     const row = this.table.append(scalars.nextId++, offset, key, length);
-    if (isSentBack) {
-      scalars.sentBackCount++;
-      this.table.columns.flags[row] = IS_SENT_BACK;
-      this.#setReason(row, 'sentBack');
+    if (isRedriven) {
+      scalars.redrivenCount++;
+      this.table.columns.flags[row] = IS_REDRIVEN;
+      this.#setReason(row, 'redriven');
     } else if (offset < scalars.seenOffset) {
       this.#setReason(row, 'reset');
     } else {
@@ -238,8 +243,8 @@ export class Deliveries {
    *
    * @returns the row before it in that queue, or NONE.
    */
-  lineUp(row: number): number {
-    const before = this.table.lineUp(row);
+  enqueue(row: number): number {
+    const before = this.table.enqueue(row);
     if (before === NONE) {
       this.table.columns.flags[row] |= IS_FIRST | IS_NEXT;
     }
@@ -249,7 +254,7 @@ export class Deliveries {
   hold(row: number, lease: Lease): void {
     const { mark, state, deliveryCount } = this.table.columns;
     if (state[row] !== BEHIND) {
-      this.takeOut(row);
+      this.dequeue(row);
     }
     if (mark[row] < 0) {
       this.#setReason(row, 'lost');
@@ -261,15 +266,15 @@ export class Deliveries {
   }
 
   /** Removes a row from its lease, from its queue or from the dying messages, and leaves it in the state BEHIND. */
-  takeOut(row: number): void {
+  dequeue(row: number): void {
     const { id, mark, state } = this.table.columns;
     if (state[row] === HELD) {
       const lease = this.workers.leases.get(mark[row]) ?? fail('a message is held without a lease');
       this.#countRetry(row, lease.instance, -1);
       this.workers.release(lease, id[row]);
-    } else if (state[row] === DYING) {
-      this.#dyingLength -= lengthOfText(this.dying.get(id[row])?.error ?? '');
-      this.dying.delete(id[row]);
+    } else if (state[row] === DEAD_LETTERING) {
+      this.#pendingDeadLetterLength -= messageLength(this.pendingDeadLetters.get(id[row])?.error ?? '');
+      this.pendingDeadLetters.delete(id[row]);
     } else {
       this.table.queueOf(row)?.remove(row);
     }
@@ -277,13 +282,13 @@ export class Deliveries {
   }
 
   /**
-   * Makes a row wait after `takeOut`. The row can be given out once it is the first of its key and `dueMark` has been
+   * Makes a row wait after `dequeue`. The row can be given out once it is the first of its key and `dueMark` has been
    * reached.
    */
   put(row: number, dueMark: number, nowMs: number): void {
     const { mark, state, flags, failureCount } = this.table.columns;
     mark[row] = dueMark;
-    flags[row] &= ~IS_ON_TRIAL;
+    flags[row] &= ~IS_ISOLATED;
     if ((flags[row] & IS_FIRST) === 0) {
       return;
     }
@@ -305,14 +310,14 @@ export class Deliveries {
     const { next, mark, state, flags, error } = table.columns;
     for (let row = first; row !== NONE; ) {
       if (state[row] !== BEHIND) {
-        this.takeOut(row);
+        this.dequeue(row);
       }
       if (error[row] !== 0) {
         this.#errors.remove(error[row]);
       }
       state[row] = ENDED;
       table.count--;
-      this.scalars.sentBackCount -= flags[row] & IS_SENT_BACK;
+      this.scalars.redrivenCount -= flags[row] & IS_REDRIVEN;
       row = next[row];
       if (row !== NONE) {
         flags[row] |= IS_FIRST | IS_NEXT;
@@ -346,7 +351,7 @@ export class Deliveries {
     const isOwn = state[row] === HELD && mark[row] === lease;
     if ((flags[row] & IS_NEXT) === 0) {
       if (isOwn) {
-        this.#repeat(row, 'order', nowMs, nowMs);
+        this.#scheduleRedelivery(row, 'order', nowMs, nowMs);
       }
     } else if (flags[row] & IS_FIRST && (isOwn || state[row] !== HELD)) {
       this.end(row, nowMs);
@@ -354,7 +359,7 @@ export class Deliveries {
       // Another worker still holds this message or an earlier one of its key, so the key is not free until that worker
       // has stopped. Only mark the message as done. It is not delivered again, whatever that worker reports.
       if (isOwn) {
-        this.takeOut(row);
+        this.dequeue(row);
       }
       flags[row] |= IS_DONE;
       if (next[row] !== NONE) {
@@ -368,30 +373,30 @@ export class Deliveries {
    *
    * @returns the ids in `extended` on which the worker must stop working.
    */
-  settle({ done, failed, returned, extended }: WorkReport, circumstances: Circumstances): number[] {
-    const { nowMs } = circumstances;
+  settle({ done, failed, released, extended }: WorkReport, deliveryContext: DeliveryContext): number[] {
+    const { nowMs } = deliveryContext;
     for (const { lease, ids } of done) {
       this.#allDone(lease, ids, nowMs);
     }
     for (const failure of failed) {
-      this.#onFailed(failure, circumstances);
+      this.#onFailed(failure, deliveryContext);
     }
-    for (const { lease, ids } of returned) {
+    for (const { lease, ids } of released) {
       this.giveBack(lease, ids, nowMs);
     }
     // Trim the id lists of the leases. Otherwise a worker could make its leases take far more memory than their
     // messages.
-    for (const { lease: number } of [...done, ...failed, ...returned]) {
-      this.tidy(number);
+    for (const { lease: number } of [...done, ...failed, ...released]) {
+      this.compactLease(number);
     }
     return extended.filter((each) => !this.#extend(each, nowMs)).map(({ id }) => id);
   }
 
   /** Removes from a lease's list the ids that it no longer holds, if they are more than half of the list. */
-  tidy(number: number): void {
+  compactLease(number: number): void {
     const lease = this.workers.leases.get(number);
     if (lease !== undefined) {
-      lease.ids = lease.ids.length > 2 * lease.heldCount ? this.idsOf(lease) : lease.ids;
+      lease.ids = lease.ids.length > 2 * lease.inFlightCount ? this.idsOf(lease) : lease.ids;
     }
   }
 
@@ -404,7 +409,7 @@ export class Deliveries {
     for (const id of ids) {
       const row = this.#lastDeliveredBy(lease, id);
       if (row !== NONE) {
-        this.takeOut(row);
+        this.dequeue(row);
         flags[row] &= mark[row] < 0 ? ~IS_POSSIBLE_POISON : ~0;
         deliveryCount[row]--;
         this.put(row, nowMs, nowMs);
@@ -417,9 +422,9 @@ export class Deliveries {
    *
    * @returns the time at which its next lease ends.
    */
-  expire(instance: Instance, circumstances: Circumstances, endMs = circumstances.nowMs): number {
+  expire(instance: Instance, deliveryContext: DeliveryContext, endMs = deliveryContext.nowMs): number {
     if (instance.untilMs > endMs) {
-      return instance.heldCount > 0 ? instance.untilMs : Number.POSITIVE_INFINITY;
+      return instance.inFlightCount > 0 ? instance.untilMs : Number.POSITIVE_INFINITY;
     }
     let dueMs = Number.POSITIVE_INFINITY;
     // The worker can have been running at most `concurrency` messages, so only that many become possible poison
@@ -432,13 +437,13 @@ export class Deliveries {
           dueMs = Math.min(dueMs, untilMs);
         } else {
           const row = this.table.find(id);
-          this.#lose(row, (this.table.columns.flags[row] & IS_FIRST) !== 0 && runningCount-- > 0, circumstances);
+          this.#lose(row, (this.table.columns.flags[row] & IS_FIRST) !== 0 && runningCount-- > 0, deliveryContext);
           instance.takenMs = null;
         }
       }
-      this.tidy(lease.number);
+      this.compactLease(lease.number);
     }
-    this.workers.review(instance);
+    this.workers.refresh(instance);
     return dueMs;
   }
 
@@ -462,11 +467,11 @@ export class Deliveries {
   }
 
   /** An operator ends the wait of a message that is in a queue. */
-  hasten(row: number, nowMs: number): void {
+  retryNow(row: number, nowMs: number): void {
     const { mark, state } = this.table.columns;
     const isDelayed = state[row] === DELAYED;
     const dueMark = Math.min(mark[row], nowMs);
-    this.takeOut(row);
+    this.dequeue(row);
     if (isDelayed) {
       this.delay(row, dueMark);
     } else {
@@ -475,17 +480,17 @@ export class Deliveries {
   }
 
   /** Takes all messages from a worker at once, and forgets it. */
-  evict(instance: Instance, circumstances: Circumstances): void {
+  evict(instance: Instance, deliveryContext: DeliveryContext): void {
     instance.isStopping = true;
-    this.expire(instance, circumstances, Number.POSITIVE_INFINITY);
+    this.expire(instance, deliveryContext, Number.POSITIVE_INFINITY);
   }
 
   /** Schedules another delivery, after a wait, for a dying message that can't be stored as a dead letter now. */
-  keep({ id, error }: Dying, { policy, nowMs, isScarce }: Circumstances): void {
+  deferDeadLetter({ id, error }: PendingDeadLetter, { policy, nowMs, isMemoryLow }: DeliveryContext): void {
     const row = this.table.find(id);
     const waitMs = this.#backoffMsOf(row, this.table.columns.failureCount[row], policy);
-    this.#setError(row, error, isScarce);
-    this.#repeat(row, 'kept', nowMs + Math.max(waitMs, KEPT_WAIT_MS), nowMs);
+    this.#setError(row, error, isMemoryLow);
+    this.#scheduleRedelivery(row, 'dead-letter-deferred', nowMs + Math.max(waitMs, DEFERRED_WAIT_MS), nowMs);
   }
 
   /**
@@ -499,9 +504,9 @@ export class Deliveries {
 
   countExpired(offset: number, addedCount: number): void {
     const { scalars } = this;
-    const { count = 0, firstOffset = offset } = scalars.untold ?? {};
+    const { count = 0, firstOffset = offset } = scalars.unreported ?? {};
     scalars.expiredCount += addedCount;
-    scalars.untold = { count: count + addedCount, firstOffset };
+    scalars.unreported = { count: count + addedCount, firstOffset };
   }
 
   /**
@@ -510,7 +515,7 @@ export class Deliveries {
    *
    * @returns whether it has checked all such messages.
    */
-  sweep(firstOffset: number, nowMs: number, mayGoOn: () => boolean): boolean {
+  sweep(firstOffset: number, nowMs: number, mayContinue: () => boolean): boolean {
     const { scalars, table } = this;
     const { id, offset, state, flags } = table.columns;
     if (firstOffset <= scalars.sweptOffset) {
@@ -520,7 +525,7 @@ export class Deliveries {
       if (state[row] === ENDED) {
         continue;
       }
-      const isOfTopic = (flags[row] & IS_SENT_BACK) === 0;
+      const isOfTopic = (flags[row] & IS_REDRIVEN) === 0;
       if (isOfTopic && offset[row] >= firstOffset) {
         break;
       }
@@ -528,7 +533,7 @@ export class Deliveries {
       if (isOfTopic && state[row] !== HELD && state[row] !== BEHIND) {
         this.drop(row, nowMs);
       }
-      if (!mayGoOn()) {
+      if (!mayContinue()) {
         return false;
       }
     }
@@ -543,17 +548,17 @@ export class Deliveries {
   reset(): void {
     const { columns } = this.table;
     const held = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
-    const rows = [...held, ...this.dying.keys()].sort((a, b) => a - b).map((id) => this.table.find(id));
+    const rows = [...held, ...this.pendingDeadLetters.keys()].sort((a, b) => a - b).map((id) => this.table.find(id));
     this.table = new MessageTable(this.#seed, rows.length);
-    this.#errors = new ErrorTexts();
-    this.scalars.sentBackCount = 0;
+    this.#errors = new ErrorMessages();
+    this.scalars.redrivenCount = 0;
     this.scalars.isReset = true;
     for (const row of rows) {
-      const place = [columns.id[row], columns.offset[row], 0, columns.length[row], columns.mark[row]] as const;
+      const cursor = [columns.id[row], columns.offset[row], 0, columns.length[row], columns.mark[row]] as const;
       const counts = [columns.deliveryCount[row], columns.failureCount[row]] as const;
       const flags = columns.flags[row] | IS_FIRST | IS_NEXT;
-      this.table.load([...place, ...counts, NONE, columns.state[row], flags, columns.reason[row], 0]);
-      this.scalars.sentBackCount += flags & IS_SENT_BACK;
+      this.table.load([...cursor, ...counts, NONE, columns.state[row], flags, columns.reason[row], 0]);
+      this.scalars.redrivenCount += flags & IS_REDRIVEN;
     }
   }
 
@@ -564,93 +569,103 @@ export class Deliveries {
     }
   }
 
-  #onFailed({ lease, id, reason, error, next }: FailedMessage, circumstances: Circumstances): void {
-    const { nowMs, isScarce } = circumstances;
+  #onFailed({ lease, id, reason, error, next }: FailedMessage, deliveryContext: DeliveryContext): void {
+    const { nowMs, isMemoryLow } = deliveryContext;
     const { state, flags, deliveryCount } = this.table.columns;
     const row = this.#lastDeliveredBy(lease, id);
     if (row === NONE || (reason === 'lost' && state[row] !== HELD)) {
       return;
     }
     if (reason === 'lost') {
-      this.#lose(row, true, circumstances);
+      this.#lose(row, true, deliveryContext);
       return;
     }
     // The worker has survived to report the failure, so this is not a poison message.
-    this.takeOut(row);
+    this.dequeue(row);
     flags[row] &= ~IS_POSSIBLE_POISON;
     if ((flags[row] & IS_FIRST) === 0) {
-      this.#repeat(row, 'order', nowMs, nowMs);
-    } else if (reason === 'refused') {
-      this.#setError(row, error, isScarce);
-      this.#repeat(row, reason, nowMs + this.#backoffMsOf(row, deliveryCount[row], REFUSAL_POLICY), nowMs);
+      this.#scheduleRedelivery(row, 'order', nowMs, nowMs);
+    } else if (reason === 'rejected') {
+      this.#setError(row, error, isMemoryLow);
+      this.#scheduleRedelivery(
+        row,
+        reason,
+        nowMs + this.#backoffMsOf(row, deliveryCount[row], REJECTION_POLICY),
+        nowMs,
+      );
     } else {
-      this.#charge(row, { reason, error, next }, circumstances);
+      this.#charge(row, { reason, error, next }, deliveryContext);
     }
   }
 
-  #lose(row: number, mayHaveRun: boolean, circumstances: Circumstances): void {
+  #lose(row: number, mayHaveRun: boolean, deliveryContext: DeliveryContext): void {
     const { mark, flags } = this.table.columns;
-    this.takeOut(row);
-    if (flags[row] & IS_ON_TRIAL) {
-      this.#charge(row, { reason: 'lost', error: '', next: null }, circumstances);
+    this.dequeue(row);
+    if (flags[row] & IS_ISOLATED) {
+      this.#charge(row, { reason: 'lost', error: '', next: null }, deliveryContext);
     } else {
       flags[row] |= mayHaveRun || this.reasonOf(row) === 'lost' ? IS_POSSIBLE_POISON : 0;
-      this.put(row, -mark[row], circumstances.nowMs);
+      this.put(row, -mark[row], deliveryContext.nowMs);
     }
   }
 
   /**
    * Counts a failure against a message, which is then retried or becomes a dying message.
    *
-   * @param row must be the first of its key, and must have been taken out with `takeOut`.
+   * @param row must be the first of its key, and must have been taken out with `dequeue`.
    */
-  #charge(row: number, failure: Pick<FailedMessage, 'reason' | 'error' | 'next'>, circumstances: Circumstances): void {
-    const { policy, nowMs, isScarce } = circumstances;
+  #charge(
+    row: number,
+    failure: Pick<FailedMessage, 'reason' | 'error' | 'next'>,
+    deliveryContext: DeliveryContext,
+  ): void {
+    const { policy, nowMs, isMemoryLow } = deliveryContext;
     const { reason, error, next } = failure;
     const { id, offset, length, mark, state, flags, deliveryCount, failureCount } = this.table.columns;
     const isLast = ++failureCount[row] >= maxDeliveriesOf(policy) || next === 'never';
     if (isLast && (flags[row] & IS_DONE) === 0) {
-      state[row] = DYING;
+      state[row] = DEAD_LETTERING;
       mark[row] = 0;
-      this.#addDying({
+      this.#addPendingDeadLetter({
         id: id[row],
-        isSentBack: (flags[row] & IS_SENT_BACK) !== 0,
+        isRedriven: (flags[row] & IS_REDRIVEN) !== 0,
         offset: offset[row],
         length: length[row],
         deliveryCount: deliveryCount[row],
         reason,
-        error: wellFormed(isScarce ? error.slice(0, SHORT_ERROR_LENGTH) : error),
+        error: wellFormed(isMemoryLow ? error.slice(0, SHORT_ERROR_LENGTH) : error),
       });
     } else {
       const waitMs = typeof next === 'number' ? next : this.#backoffMsOf(row, failureCount[row], policy);
-      this.#setError(row, error, isScarce);
-      this.#repeat(row, reason, nowMs + waitMs, nowMs);
+      this.#setError(row, error, isMemoryLow);
+      this.#scheduleRedelivery(row, reason, nowMs + waitMs, nowMs);
     }
   }
 
-  #repeat(row: number, reason: RepeatReason, dueMs: number, nowMs: number): void {
-    this.takeOut(row);
+  #scheduleRedelivery(row: number, reason: RedeliveryReason, dueMs: number, nowMs: number): void {
+    this.dequeue(row);
     this.#setReason(row, reason);
     this.put(row, dueMs, nowMs);
   }
 
-  #extend({ lease: number, id, durationMs, isTrial }: ExtendedMessage, nowMs: number): boolean {
+  #extend({ lease: number, id, durationMs, isIsolated }: ExtendedMessage, nowMs: number): boolean {
     const { flags } = this.table.columns;
     const lease = this.workers.leases.get(number);
     const row = this.table.find(id);
     const isPossiblePoison =
       (flags[row] & (IS_POSSIBLE_POISON | IS_FIRST | IS_DONE)) === (IS_POSSIBLE_POISON | IS_FIRST);
-    if (lease === undefined || !this.#isHeld(row, number) || (isTrial && !isPossiblePoison)) {
+    if (lease === undefined || !this.#isHeld(row, number) || (isIsolated && !isPossiblePoison)) {
       return false;
     }
-    flags[row] |= isTrial ? IS_ON_TRIAL : 0;
+    flags[row] |= isIsolated ? IS_ISOLATED : 0;
     this.workers.extend(lease, id, nowMs + durationMs);
     return true;
   }
 
   #backoffMsOf(row: number, count: number, policy: Waits): number {
-    const chance = (mix(mix(this.scalars.firstLease % 2 ** 31, this.table.columns.id[row]), count) >>> 0) / 2 ** 32;
-    return backoffMsOf(policy, count, chance);
+    const random =
+      (mixHashWord(mixHashWord(this.scalars.firstLease % 2 ** 31, this.table.columns.id[row]), count) >>> 0) / 2 ** 32;
+    return backoffMsOf(policy, count, random);
   }
 
   #isHeld(row: number, lease: number): boolean {
@@ -676,18 +691,18 @@ export class Deliveries {
     instance.possiblePoisonCount += isPossiblePoison ? change : 0;
   }
 
-  #setReason(row: number, reason: RepeatReason): void {
-    this.table.columns.reason[row] = 1 + REPEAT_REASONS.indexOf(reason);
+  #setReason(row: number, reason: RedeliveryReason): void {
+    this.table.columns.reason[row] = 1 + REDELIVERY_REASONS.indexOf(reason);
   }
 
-  #setError(row: number, text: string, isScarce: boolean): void {
+  #setError(row: number, text: string, isMemoryLow: boolean): void {
     const { error } = this.table.columns;
     this.#errors.remove(error[row]);
-    error[row] = this.#errors.add(wellFormed(text), !isScarce);
+    error[row] = this.#errors.add(wellFormed(text), !isMemoryLow);
   }
 
-  #addDying(dying: Dying): void {
-    this.dying.set(dying.id, dying);
-    this.#dyingLength += lengthOfText(dying.error);
+  #addPendingDeadLetter(pendingDeadLetters: PendingDeadLetter): void {
+    this.pendingDeadLetters.set(pendingDeadLetters.id, pendingDeadLetters);
+    this.#pendingDeadLetterLength += messageLength(pendingDeadLetters.error);
   }
 }

@@ -3,7 +3,7 @@
  * The rights that an operator has given. They are replicated, so a change needs no restart. See
  * docs/internals/typed-services.md#rights-and-quotas.
  */
-import { EVERY_CALLER, type Grant, type TopicRight } from '@aeron/thin-client/internal';
+import { EVERY_CALLER, type Grant, type TopicPermission } from '@aeron/thin-client/internal';
 
 export class Grants {
   count = 0;
@@ -25,16 +25,16 @@ export class Grants {
   }
 
   /** The rights of the grant with exactly this caller and this pattern. */
-  rightsOf(caller: string, topics: string): readonly TopicRight[] {
-    return this.#byCaller.get(caller)?.get(topics)?.rights ?? [];
+  permissionsOf(caller: string, topics: string): readonly TopicPermission[] {
+    return this.#byCaller.get(caller)?.get(topics)?.permissions ?? [];
   }
 
   /** Replaces the grant with this caller and this pattern. A grant without rights is deleted. */
-  set({ caller, topics, rights }: Grant): void {
+  set({ caller, topics, permissions }: Grant): void {
     const grants = this.#byCaller.get(caller) ?? new Map<string, Grant>();
     this.count -= grants.delete(topics) ? 1 : 0;
-    if (rights.length > 0) {
-      this.#byCaller.set(caller, grants.set(topics, { caller, topics, rights }));
+    if (permissions.length > 0) {
+      this.#byCaller.set(caller, grants.set(topics, { caller, topics, permissions }));
       this.count++;
       if (topics.endsWith('*')) {
         this.#prefixLengths.add(topics.length - 1);
@@ -44,9 +44,11 @@ export class Grants {
     }
   }
 
-  allows(caller: string, right: TopicRight, topic: string): boolean {
+  allows(caller: string, permission: TopicPermission, topic: string): boolean {
     const patterns = [topic, ...[...this.#prefixLengths].map((length) => `${topic.slice(0, length)}*`)];
-    return namesFor(caller).some((name) => patterns.some((pattern) => this.rightsOf(name, pattern).includes(right)));
+    return namesFor(caller).some((name) =>
+      patterns.some((pattern) => this.permissionsOf(name, pattern).includes(permission)),
+    );
   }
 }
 

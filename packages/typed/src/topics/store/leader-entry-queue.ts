@@ -4,7 +4,7 @@
 /**
  * The most leader entries that are in flight for one owner. Each owner has its own queue, so no owner delays another.
  */
-const ASKED_COUNT = 4;
+const MAX_IN_FLIGHT_COUNT = 4;
 
 /** What a leader entry is about. The subject may have been deleted before that entry is applied. */
 export interface LeaderEntrySubject {
@@ -24,11 +24,11 @@ export class LeaderEntryQueue {
   }
 
   has(subject: LeaderEntrySubject): boolean {
-    return this.#byOwner.get(subject.owner)?.has(keyOf(subject)) === true;
+    return this.#byOwner.get(subject.owner)?.has(subjectKeyOf(subject)) === true;
   }
 
   ask(subject: LeaderEntrySubject): void {
-    if (!this.has(subject) && this.add(subject) <= ASKED_COUNT) {
+    if (!this.has(subject) && this.add(subject) <= MAX_IN_FLIGHT_COUNT) {
       this.due.push(subject);
     }
   }
@@ -41,21 +41,21 @@ export class LeaderEntryQueue {
    */
   add(subject: LeaderEntrySubject): number {
     const queue = this.#byOwner.get(subject.owner) ?? new Map<string, LeaderEntrySubject>();
-    this.#byOwner.set(subject.owner, queue.set(keyOf(subject), subject));
+    this.#byOwner.set(subject.owner, queue.set(subjectKeyOf(subject), subject));
     return queue.size;
   }
 
   /**
-   * Call it when a subject's leader entry has arrived. The owner's next subject then gets a turn, unless `keepsTurn` is
-   * true.
+   * Call it when a subject's leader entry has arrived. The owner's next subject then gets a turn, unless
+   * `keepsPosition` is true.
    */
-  onLeaderEntry(subject: LeaderEntrySubject, keepsTurn: boolean): void {
-    if (keepsTurn) {
+  onLeaderEntry(subject: LeaderEntrySubject, keepsPosition: boolean): void {
+    if (keepsPosition) {
       this.due.push(subject);
       return;
     }
     const queue = this.#byOwner.get(subject.owner);
-    if (queue?.delete(keyOf(subject)) !== true) {
+    if (queue?.delete(subjectKeyOf(subject)) !== true) {
       return;
     }
     if (queue.size === 0) {
@@ -63,7 +63,7 @@ export class LeaderEntryQueue {
     }
     let count = 0;
     for (const each of queue.values()) {
-      if (++count === ASKED_COUNT) {
+      if (++count === MAX_IN_FLIGHT_COUNT) {
         this.due.push(each);
         return;
       }
@@ -71,6 +71,6 @@ export class LeaderEntryQueue {
   }
 }
 
-function keyOf({ topic, consumer }: LeaderEntrySubject): string {
+function subjectKeyOf({ topic, consumer }: LeaderEntrySubject): string {
   return `${topic} ${consumer ?? ''}`;
 }

@@ -7,7 +7,7 @@
  * Row numbers differ between the members, and can change in `append`. Nothing replicated may depend on them.
  */
 
-import { mix } from '@aeron/core/internal';
+import { mixHashWord } from '@aeron/core/internal';
 import { NO_KEY } from '@aeron/thin-client/internal';
 
 export const NONE = -1;
@@ -25,10 +25,10 @@ export const READY = 3;
 export const RETRY = 4;
 export const POSSIBLE_POISON = 5;
 export const HELD = 6;
-export const DYING = 7;
+export const DEAD_LETTERING = 7;
 
 /** The flags of a row. Snapshots store these numbers, so they must not change. */
-export const IS_SENT_BACK = 1;
+export const IS_REDRIVEN = 1;
 /** The message is the first in the queue of its key. */
 export const IS_FIRST = 2;
 /** All earlier messages of the same key are done. */
@@ -37,7 +37,7 @@ export const IS_NEXT = 4;
 export const IS_DONE = 8;
 export const IS_POSSIBLE_POISON = 16;
 /** The message is a possible poison message, and its worker has reported that it is running it now. */
-export const IS_ON_TRIAL = 32;
+export const IS_ISOLATED = 32;
 /** The message had a delay, so its age does not show whether its consumer is behind. */
 export const WAS_DELAYED = 64;
 /** The message was published for a time of the wall clock. */
@@ -89,7 +89,7 @@ class Columns {
    * The row's index in its `RowQueue`. While a lease is being built, it is instead the row's place in the run of
    * messages with the same key.
    */
-  readonly place: Column;
+  readonly heapIndex: Column;
   readonly state: Column;
   readonly flags: Column;
   readonly reason: Column;
@@ -97,7 +97,7 @@ class Columns {
 
   /**
    * @param original if given, the new columns are a copy of it. The copy shares the columns that never change, and
-   * omits `place`.
+   * omits `heapIndex`.
    */
   constructor(capacity: number, original?: Columns) {
     this.id = original?.id ?? new Float64Array(capacity);
@@ -108,7 +108,7 @@ class Columns {
     this.deliveryCount = original?.deliveryCount.slice(0, capacity) ?? new Uint32Array(capacity);
     this.failureCount = original?.failureCount.slice(0, capacity) ?? new Uint32Array(capacity);
     this.next = original?.next.slice(0, capacity) ?? new Int32Array(capacity);
-    this.place = new Int32Array(original === undefined ? capacity : 0);
+    this.heapIndex = new Int32Array(original === undefined ? capacity : 0);
     this.state = original?.state.slice(0, capacity) ?? new Uint8Array(capacity);
     this.flags = original?.flags.slice(0, capacity) ?? new Uint8Array(capacity);
     this.reason = original?.reason.slice(0, capacity) ?? new Uint8Array(capacity);
@@ -141,7 +141,7 @@ class RowQueue {
   remove(row: number): void {
     const last = this.rows[--this.size];
     if (last !== row) {
-      this.#settle(last, this.#table.columns.place[row]);
+      this.#settle(last, this.#table.columns.heapIndex[row]);
     }
   }
 
@@ -154,11 +154,11 @@ class RowQueue {
   /** Puts the row into a free place, and moves it up or down from there. */
   #settle(row: number, free: number): void {
     const { rows, size } = this;
-    const { mark, place } = this.#table.columns;
+    const { mark, heapIndex } = this.#table.columns;
     let at = free;
     for (let parent = (at - 1) >> 1; at > 0 && isBefore(mark, row, rows[parent]); parent = (at - 1) >> 1) {
       rows[at] = rows[parent];
-      place[rows[at]] = at;
+      heapIndex[rows[at]] = at;
       at = parent;
     }
     for (let child = 2 * at + 1; child < size; child = 2 * at + 1) {
@@ -167,11 +167,11 @@ class RowQueue {
         break;
       }
       rows[at] = rows[child];
-      place[rows[at]] = at;
+      heapIndex[rows[at]] = at;
       at = child;
     }
     rows[at] = row;
-    place[row] = at;
+    heapIndex[row] = at;
   }
 }
 
@@ -238,13 +238,13 @@ export class MessageTable {
    *
    * @returns the row before it in that queue, or NONE.
    */
-  lineUp(row: number): number {
+  enqueue(row: number): number {
     const { key, next, state } = this.columns;
     if (key[row] === NO_KEY) {
       return NONE;
     }
     const slots = this.#slots;
-    let slot = (mix(mix(this.#seed, key[row] >>> 0), key[row] / TWO_POW_32) >>> 1) % slots.length;
+    let slot = (mixHashWord(mixHashWord(this.#seed, key[row] >>> 0), key[row] / TWO_POW_32) >>> 1) % slots.length;
     while (slots[slot] !== NONE && key[slots[slot]] !== key[row]) {
       slot = slot + 1 === slots.length ? 0 : slot + 1;
     }
@@ -369,7 +369,7 @@ export class MessageTable {
   #index(row: number): void {
     const { next, state } = this.columns;
     if (next[row] === NONE && state[row] !== DELAYED) {
-      this.lineUp(row);
+      this.enqueue(row);
     }
   }
 }
@@ -432,15 +432,15 @@ function* storedRowsOf(columns: Columns): Generator<StoredRow> {
  * The last error texts of waiting messages. Most messages have the same few texts, so each text is stored once, and a
  * row holds only its number.
  */
-export class ErrorTexts {
+export class ErrorMessages {
   memoryLength = 0;
   /** By number. The number 0 stands for no text. */
   readonly #entries: ({ readonly text: string; count: number } | null)[] = [null];
 
-  constructor(entries: ReturnType<ErrorTexts['stored']> = []) {
+  constructor(entries: ReturnType<ErrorMessages['stored']> = []) {
     for (const entry of entries) {
       this.#entries.push(entry && { text: entry[0], count: entry[1] });
-      this.memoryLength += entry === null ? 0 : lengthOfText(entry[0]);
+      this.memoryLength += entry === null ? 0 : messageLength(entry[0]);
     }
   }
 
@@ -465,7 +465,7 @@ export class ErrorTexts {
     if (known < 0 && (!mayGrow || number > 0xff)) {
       return 0;
     }
-    this.memoryLength += known < 0 ? lengthOfText(text) : 0;
+    this.memoryLength += known < 0 ? messageLength(text) : 0;
     entries[number] = { text, count: (entries[number]?.count ?? 0) + 1 };
     return number;
   }
@@ -473,13 +473,13 @@ export class ErrorTexts {
   remove(number: number): void {
     const entry = this.#entries[number];
     if (entry && --entry.count === 0) {
-      this.memoryLength -= lengthOfText(entry.text);
+      this.memoryLength -= messageLength(entry.text);
       this.#entries[number] = null;
     }
   }
 }
 
-export function lengthOfText({ length }: string): number {
+export function messageLength({ length }: string): number {
   return 64 + 2 * length;
 }
 

@@ -3,19 +3,19 @@
 
 import { DISK_OK } from '@aeron/cluster/internal';
 import { assert } from '@aeron/core/internal';
-import { type CallerInfo, type LimitInfo, type RulesInForce, snapshotBounds } from '@aeron/thin-client/internal';
+import { type CallerInfo, type EffectiveRules, type LimitInfo, snapshotBounds } from '@aeron/thin-client/internal';
 import { CallerQuotas, type Usage } from '../../machine/caller-quotas.ts';
 import { ROW_LENGTH } from './message-table.ts';
 import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';
 
 /** Each shared consumer may use this much of the heap, however full the quota of its owner is. */
-const SURE_MEMORY_LENGTH = 8 * 1024;
-const HELD_MEMORY_BYTES = 80 * 1024 ** 2;
+const GUARANTEED_MEMORY_LENGTH = 8 * 1024;
+const IN_FLIGHT_MEMORY_BYTES = 80 * 1024 ** 2;
 /**
  * A consumer that uses more than this fraction of the limit must leave the same fraction free for its owner's other
  * consumers.
  */
-const SPARED_FRACTION = 1 / 16;
+const HEADROOM_FRACTION = 1 / 16;
 /**
  * Leases take memory too, so they may exceed the owner's memory quota by this factor. That lets a consumer with a full
  * quota still give out the messages that it already has in memory.
@@ -27,18 +27,18 @@ const LEASE_ALLOWANCE = 1.25;
  */
 const LONG_INDEX_ROW_COUNT = 16_384;
 const INDEX_ROW_COUNT = 1024;
-const SURE_INDEX_ROW_COUNT = 64;
+const GUARANTEED_INDEX_ROW_COUNT = 64;
 /**
  * How long deleted dead letters still count against their owner's quota. A deleted file stays on the disk for about
  * this long, until no snapshot names it (docs/internals/recovery.md#service-files). A few bytes of log can produce a
  * long dead letter, so a caller could otherwise fill the disk by deleting its letters and failing again.
  */
-const DELETED_LETTERS_MS = 600_000;
-/** Deletions within this time share one entry of `deletedLetters`. */
+const DELETED_DEAD_LETTERS_MS = 600_000;
+/** Deletions within this time share one entry of `deletedDeadLetters`. */
 const DELETION_STEP_MS = 60_000;
 
 /** Dead letters that were deleted, and still count for their owner. */
-export interface DeletedLetters {
+export interface DeletedDeadLetters {
   readonly owner: string;
   readonly length: number;
   readonly untilMs: number;
@@ -56,11 +56,11 @@ export class OwnerUsage {
    */
   readonly anonymousBytes = new CallerQuotas();
   readonly deadLetterBytes = new CallerQuotas();
-  /** What consumers use beyond `SURE_MEMORY_LENGTH`. */
-  readonly heldMemory = new CallerQuotas();
+  /** What consumers use beyond `GUARANTEED_MEMORY_LENGTH`. */
+  readonly inFlightMemory = new CallerQuotas();
   readonly workers = new CallerQuotas();
   /** Oldest first. */
-  readonly deletedLetters = new Map<string, DeletedLetters>();
+  readonly deletedDeadLetters = new Map<string, DeletedDeadLetters>();
   /**
    * True if, since the workers were last served, memory was freed in a nearly full quota for held messages. A consumer
    * that lacked memory may then go on.
@@ -68,7 +68,7 @@ export class OwnerUsage {
   hasFreedMemory = false;
   /** The amounts that are currently charged to the quotas, for each topic and for each shared consumer. */
   readonly #counted = new Map<Topic, number>();
-  readonly #countedWork = new Map<Consumer, Record<'heldBytes' | 'indexLength' | 'workerCount', number>>();
+  readonly #countedWork = new Map<Consumer, Record<'inFlightBytes' | 'indexLength' | 'workerCount', number>>();
   readonly #indexMemory = new CallerQuotas();
   readonly #info: DiskInfo;
 
@@ -76,9 +76,9 @@ export class OwnerUsage {
     this.#info = info;
   }
 
-  /** The limit of the resource `heldMemoryBytes`. */
-  get heldLimit(): number {
-    return Math.min(HELD_MEMORY_BYTES, snapshotBounds(this.#info).heldMemoryBytes);
+  /** The limit of the resource `inFlightMemoryBytes`. */
+  get inFlightLimit(): number {
+    return Math.min(IN_FLIGHT_MEMORY_BYTES, snapshotBounds(this.#info).inFlightMemoryBytes);
   }
 
   addTopic(topic: Topic): void {
@@ -106,19 +106,19 @@ export class OwnerUsage {
   onDeletion(topic: Topic, nowMs: number): void {
     const length = -this.#growthOf(topic, topic.log.diskBytes);
     if (length > 0 && topic.kind === 'messages') {
-      this.#relieve(topic, length);
+      this.#releaseQuota(topic, length);
     } else if (length > 0 && topic.kind === 'deadLetters') {
-      const untilMs = Math.ceil(nowMs / DELETION_STEP_MS) * DELETION_STEP_MS + DELETED_LETTERS_MS;
+      const untilMs = Math.ceil(nowMs / DELETION_STEP_MS) * DELETION_STEP_MS + DELETED_DEAD_LETTERS_MS;
       this.deadLetterBytes.add(topic.owner, -length);
       this.addDeleted({ owner: topic.owner, length, untilMs });
     }
   }
 
   /** What the caller has published to the topic counts for the heir from now on. */
-  passOnPublished(topic: RootTopic, caller: string, heir: Publisher): void {
+  transferPublished(topic: RootTopic, caller: string, newOwner: Publisher): void {
     const length = topic.published.get(caller) ?? 0;
     this.#addPublished(topic, caller, -length);
-    this.#addPublished(topic, heir, length);
+    this.#addPublished(topic, newOwner, length);
   }
 
   addConsumer(topic: Topic, consumer: Consumer): void {
@@ -140,22 +140,26 @@ export class OwnerUsage {
     if (consumer.kind === 'shared') {
       const { deliveries, messageIndex, deadLetterIndex } = consumer;
       const indexLength = messageIndex.memoryLength + deadLetterIndex.memoryLength;
-      const heldBytes = Math.max(0, deliveries.memoryLength + indexLength - SURE_MEMORY_LENGTH);
-      this.#countWork(consumer, heldBytes, indexLength, deliveries.workers.instances.size);
+      const inFlightBytes = Math.max(0, deliveries.memoryLength + indexLength - GUARANTEED_MEMORY_LENGTH);
+      this.#countWork(consumer, inFlightBytes, indexLength, deliveries.workers.instances.size);
     }
   }
 
-  addDeleted({ owner, length, untilMs }: DeletedLetters): void {
+  addDeleted({ owner, length, untilMs }: DeletedDeadLetters): void {
     const key = `${untilMs} ${owner}`;
-    this.deletedLetters.set(key, { owner, length: length + (this.deletedLetters.get(key)?.length ?? 0), untilMs });
+    this.deletedDeadLetters.set(key, {
+      owner,
+      length: length + (this.deletedDeadLetters.get(key)?.length ?? 0),
+      untilMs,
+    });
     this.deadLetterBytes.add(owner, length);
   }
 
-  forgetDeleted(isOver: (letters: DeletedLetters) => boolean): void {
-    for (const [key, letters] of this.deletedLetters) {
-      if (isOver(letters)) {
-        this.deletedLetters.delete(key);
-        this.deadLetterBytes.add(letters.owner, -letters.length);
+  expireDeleted(isOver: (deadLetters: DeletedDeadLetters) => boolean): void {
+    for (const [key, deadLetters] of this.deletedDeadLetters) {
+      if (isOver(deadLetters)) {
+        this.deletedDeadLetters.delete(key);
+        this.deadLetterBytes.add(deadLetters.owner, -deadLetters.length);
       }
     }
   }
@@ -165,19 +169,19 @@ export class OwnerUsage {
    * none.
    */
   get dueMs(): number | null {
-    return this.deletedLetters.size === 0 ? null : (this.deletedLetters.values().next().value?.untilMs ?? null);
+    return this.deletedDeadLetters.size === 0 ? null : (this.deletedDeadLetters.values().next().value?.untilMs ?? null);
   }
 
   /** The memory that a shared consumer may use for further messages. It may be negative. */
-  roomLengthOf({ deliveries: { memoryLength, workers }, owner }: SharedConsumer): number {
-    const { used, limit } = this.heldMemory.usageOf(owner, this.heldLimit);
-    const sparedLength = SPARED_FRACTION * this.heldLimit;
-    const sharedLength = Math.min(limit - used, Math.max(limit - used - sparedLength, sparedLength - memoryLength));
-    return Math.max(SURE_MEMORY_LENGTH - (memoryLength - workers.memoryLength), sharedLength);
+  freeLengthOf({ deliveries: { memoryLength, workers }, owner }: SharedConsumer): number {
+    const { used, limit } = this.inFlightMemory.usageOf(owner, this.inFlightLimit);
+    const headroomLength = HEADROOM_FRACTION * this.inFlightLimit;
+    const sharedLength = Math.min(limit - used, Math.max(limit - used - headroomLength, headroomLength - memoryLength));
+    return Math.max(GUARANTEED_MEMORY_LENGTH - (memoryLength - workers.memoryLength), sharedLength);
   }
 
-  isScarce({ owner }: SharedConsumer): boolean {
-    return this.heldMemory.isFull(owner, this.heldLimit);
+  isMemoryLow({ owner }: SharedConsumer): boolean {
+    return this.inFlightMemory.isFull(owner, this.inFlightLimit);
   }
 
   /**
@@ -185,7 +189,9 @@ export class OwnerUsage {
    * consumer that has no lease may always give one out.
    */
   mayLease({ deliveries, owner }: SharedConsumer): boolean {
-    return deliveries.workers.heldCount === 0 || !this.heldMemory.isFull(owner, LEASE_ALLOWANCE * this.heldLimit);
+    return (
+      deliveries.workers.inFlightCount === 0 || !this.inFlightMemory.isFull(owner, LEASE_ALLOWANCE * this.inFlightLimit)
+    );
   }
 
   /**
@@ -195,17 +201,17 @@ export class OwnerUsage {
    * would use up the disk reserve.
    */
   indexLimitOf(consumer: SharedConsumer): number {
-    const limit = this.heldLimit;
+    const limit = this.inFlightLimit;
     const length = this.#indexMemory.amountOf(consumer.owner);
-    if (this.#info.diskLevel !== DISK_OK || length >= limit / 2 || this.isScarce(consumer)) {
-      return SURE_INDEX_ROW_COUNT;
+    if (this.#info.diskLevel !== DISK_OK || length >= limit / 2 || this.isMemoryLow(consumer)) {
+      return GUARANTEED_INDEX_ROW_COUNT;
     }
-    return length < SPARED_FRACTION * limit
+    return length < HEADROOM_FRACTION * limit
       ? Math.min(LONG_INDEX_ROW_COUNT, Math.floor(limit / 1024))
       : INDEX_ROW_COUNT;
   }
 
-  diskUsageOf(publisher: Publisher, { limits, anonymousDiskBytes }: RulesInForce): Usage {
+  diskUsageOf(publisher: Publisher, { limits, anonymousDiskBytes }: EffectiveRules): Usage {
     return publisher === null
       ? this.anonymousBytes.usageOf('', anonymousDiskBytes)
       : this.topicBytes.usageOf(publisher, limits.topicDiskBytes);
@@ -218,7 +224,7 @@ export class OwnerUsage {
       consumerCount: this.consumerNames.amountOf(name),
       topicBytes: this.topicBytes.amountOf(name),
       deadLetterBytes: this.deadLetterBytes.amountOf(name),
-      heldBytes: this.heldMemory.amountOf(name),
+      inFlightBytes: this.inFlightMemory.amountOf(name),
     };
   }
 
@@ -236,7 +242,7 @@ export class OwnerUsage {
    * Subtracts deleted bytes from the publishers' quotas. A segment does not record its publishers, so each publisher's
    * amount shrinks in proportion.
    */
-  #relieve(topic: RootTopic, deletedLength: number): void {
+  #releaseQuota(topic: RootTopic, deletedLength: number): void {
     let leftLength = deletedLength;
     let wholeLength = topic.log.diskBytes + deletedLength;
     for (const [publisher, length] of topic.published) {
@@ -261,14 +267,14 @@ export class OwnerUsage {
     (publisher === null ? this.anonymousBytes : this.topicBytes).add(publisher ?? '', length);
   }
 
-  #countWork(consumer: SharedConsumer, heldBytes: number, indexLength: number, workerCount: number): void {
+  #countWork(consumer: SharedConsumer, inFlightBytes: number, indexLength: number, workerCount: number): void {
     const { owner } = consumer;
-    const before = this.#countedWork.get(consumer) ?? { heldBytes: 0, indexLength: 0, workerCount: 0 };
-    this.#countedWork.set(consumer, { heldBytes, indexLength, workerCount });
+    const before = this.#countedWork.get(consumer) ?? { inFlightBytes: 0, indexLength: 0, workerCount: 0 };
+    this.#countedWork.set(consumer, { inFlightBytes, indexLength, workerCount });
     this.hasFreedMemory ||=
-      heldBytes < before.heldBytes &&
-      this.heldMemory.isFull(owner, this.heldLimit * (1 - SPARED_FRACTION) - ROW_LENGTH);
-    this.heldMemory.add(owner, heldBytes - before.heldBytes);
+      inFlightBytes < before.inFlightBytes &&
+      this.inFlightMemory.isFull(owner, this.inFlightLimit * (1 - HEADROOM_FRACTION) - ROW_LENGTH);
+    this.inFlightMemory.add(owner, inFlightBytes - before.inFlightBytes);
     this.#indexMemory.add(owner, indexLength - before.indexLength);
     this.workers.add(owner, workerCount - before.workerCount);
   }

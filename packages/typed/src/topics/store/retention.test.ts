@@ -1,9 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 import { encodeRecord } from '@aeron/thin-client/wire/records';
 import { memoryFiles } from './fixtures/memory-files.ts';
-import { deleteByAge, deleteBySize, isTopicFull, keptOffsetOf, mayCut, nextExpiryOf, reviewAge } from './retention.ts';
+import {
+  checkAge,
+  deleteByAge,
+  deleteBySize,
+  isTopicFull,
+  mayTrim,
+  nextExpiryOf,
+  retainedOffsetOf,
+} from './retention.ts';
 import { DEFAULT_SETTINGS, type Topic } from './topic.ts';
-import { type Cut, TopicLog } from './topic-log.ts';
+import { TopicLog, type Trim } from './topic-log.ts';
 
 const RECORD = encodeRecord({ key: undefined, id: undefined, headers: {}, value: Buffer.of(1), isPacked: false });
 const AGE_MS = 1600;
@@ -24,14 +32,21 @@ function topicWith(settings: Settings, consumerOffsets: readonly number[] = [], 
   }
   const consumers = new Map(consumerOffsets.map((offset) => [`at ${offset}`, { kind: 'single', offset }]));
   const allSettings = { ...DEFAULT_SETTINGS, maxAgeMs: null, maxBytes: null, keepUnread: false, ...settings };
-  return { kind: 'messages', log, settings: allSettings, consumers, isHeldBack: false, ...fields } as unknown as Topic;
+  return {
+    kind: 'messages',
+    log,
+    settings: allSettings,
+    consumers,
+    isRetentionBlocked: false,
+    ...fields,
+  } as unknown as Topic;
 }
 
-function deadLettersWith(settings: Settings, rootSettings: Settings, doneOffset: number, sentBackOffset: number) {
-  return topicWith(settings, [], { kind: 'deadLetters', root: topicWith(rootSettings), doneOffset, sentBackOffset });
+function deadLettersWith(settings: Settings, rootSettings: Settings, doneOffset: number, redriveOffset: number) {
+  return topicWith(settings, [], { kind: 'deadLetters', root: topicWith(rootSettings), doneOffset, redriveOffset });
 }
 
-const cutAt = (firstOffset: number): Cut => ({
+const cutAt = (firstOffset: number): Trim => ({
   firstOffset,
   firstFingerprint: 0,
   firstTimeMs: timeMsOf(firstOffset),
@@ -46,7 +61,7 @@ it.each([
   ['dead letters that were sent back', deadLettersWith({}, {}, 2, 3), 2],
   ['dead letters with keepUnread', deadLettersWith({ keepUnread: true }, {}, 2, 2), 2],
 ])('knows the offset that is kept for %s', (_, topic, offset) => {
-  expect(keptOffsetOf(topic)).toBe(offset);
+  expect(retainedOffsetOf(topic)).toBe(offset);
 });
 
 describe('retention by size', () => {
@@ -95,14 +110,14 @@ describe('retention by age', () => {
       true,
       true,
     ],
-  ])('reviews %s', (_, topic, nowMs, mayGo, isHeldBack) => {
-    expect([reviewAge(topic, nowMs), topic.isHeldBack]).toEqual([mayGo, isHeldBack]);
+  ])('reviews %s', (_, topic, nowMs, mayGo, isRetentionBlocked) => {
+    expect([checkAge(topic, nowMs), topic.isRetentionBlocked]).toEqual([mayGo, isRetentionBlocked]);
   });
 
   it('has nothing to do for an empty topic', () => {
     const topic = topicWith(BY_AGE);
     topic.log.deleteBefore(12);
-    expect([reviewAge(topic, expiryMsOf(11)), nextExpiryOf(topic, 0)]).toEqual([false, null]);
+    expect([checkAge(topic, expiryMsOf(11)), nextExpiryOf(topic, 0)]).toEqual([false, null]);
   });
 
   it.each([
@@ -115,14 +130,14 @@ describe('retention by age', () => {
     ['of a whole segment', topicWith(BY_AGE), 4, expiryMsOf(11), false],
     ['that only the inherited age allows', deadLettersWith(unread, BY_AGE, 0, 0), 2, expiryMsOf(1), true],
   ])('judges a cut %s', (_, topic, firstOffset, nowMs, isAllowed) => {
-    expect(mayCut(topic, cutAt(firstOffset), nowMs)).toBe(isAllowed);
+    expect(mayTrim(topic, cutAt(firstOffset), nowMs)).toBe(isAllowed);
   });
 
   it.each([
     ['never without a limit', topicWith({}), 0, null],
     ['a little after the oldest message expires', topicWith(BY_AGE), 0, timeMsOf(0) + AGE_MS + 100],
     ['soon if that message has expired', topicWith(BY_AGE), 9 * DAY_MS, 9 * DAY_MS + 100],
-    ['never while a consumer holds it back', topicWith(unread, [0], { isHeldBack: true }), 0, null],
+    ['never while a consumer holds it back', topicWith(unread, [0], { isRetentionBlocked: true }), 0, null],
   ])('is due %s', (_, topic, nowMs, dueMs) => {
     expect(nextExpiryOf(topic, nowMs)).toBe(dueMs);
   });

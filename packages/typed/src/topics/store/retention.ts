@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Which messages a topic deletes by itself, and when. */
-import { inheritedAgeOf, neededOffsetOf, settingsInForce, type Topic } from './topic.ts';
-import type { Cut } from './topic-log.ts';
+import { effectiveSettings, inheritedAgeOf, neededOffsetOf, type Topic } from './topic.ts';
+import type { Trim } from './topic-log.ts';
 
 /**
  * A deletion by age is delayed by this fraction of the age limit. Each deletion costs a log entry, so the delay lets
@@ -10,10 +10,11 @@ import type { Cut } from './topic-log.ts';
 const AGE_SLACK = 1 / 16;
 
 /** The offset from which messages are still needed. The topic's own limits delete nothing from there on. */
-export function keptOffsetOf(topic: Topic): number {
+export function retainedOffsetOf(topic: Topic): number {
   const { consumers, settings } = topic;
-  const keepsLetters = topic.kind === 'deadLetters' && (settings.keepUnread || topic.sentBackOffset > topic.doneOffset);
-  let offset = keepsLetters ? topic.doneOffset : Number.POSITIVE_INFINITY;
+  const keepsDeadLetters =
+    topic.kind === 'deadLetters' && (settings.keepUnread || topic.redriveOffset > topic.doneOffset);
+  let offset = keepsDeadLetters ? topic.doneOffset : Number.POSITIVE_INFINITY;
   for (const consumer of settings.keepUnread ? consumers.values() : []) {
     offset = Math.min(offset, neededOffsetOf(consumer));
   }
@@ -26,7 +27,7 @@ export function isBeyondSize({ log, settings }: Topic): boolean {
 
 /** Whether the topic exceeds `maxBytes`, and can't delete its oldest segment because a consumer still needs it. */
 export function isTopicFull(topic: Topic): boolean {
-  return isBeyondSize(topic) && keptOffsetOf(topic) < topic.log.oldestSegmentEnd;
+  return isBeyondSize(topic) && retainedOffsetOf(topic) < topic.log.oldestSegmentEnd;
 }
 
 /** Deletes the oldest segments while the topic exceeds `maxBytes`. It never deletes the newest segment. */
@@ -40,7 +41,7 @@ export function deleteBySize(topic: Topic): void {
 /** One rule of retention by age. It deletes the messages that are before both the time and the offset. */
 export interface AgeLimit {
   readonly timeMs: number;
-  readonly keptOffset: number;
+  readonly retainedOffset: number;
 }
 
 /** The age limits that the topic's oldest message has exceeded. */
@@ -48,32 +49,35 @@ export function reachedAgeLimitsOf(topic: Topic, nowMs: number): AgeLimit[] {
   const { log, settings } = topic;
   const inheritedMs = inheritedAgeOf(topic);
   return [
-    ...(inheritedMs === null ? [] : [{ timeMs: nowMs - inheritedMs, keptOffset: Number.POSITIVE_INFINITY }]),
-    ...(settings.maxAgeMs === null ? [] : [{ timeMs: nowMs - settings.maxAgeMs, keptOffset: keptOffsetOf(topic) }]),
+    ...(inheritedMs === null ? [] : [{ timeMs: nowMs - inheritedMs, retainedOffset: Number.POSITIVE_INFINITY }]),
+    ...(settings.maxAgeMs === null
+      ? []
+      : [{ timeMs: nowMs - settings.maxAgeMs, retainedOffset: retainedOffsetOf(topic) }]),
   ].filter(({ timeMs }) => !log.isEmpty && log.scalars.firstTimeMs < timeMs);
 }
 
 /** Deletes the whole segments that are too old. Only reading its file can tell which part of the next one is. */
 export function deleteByAge(topic: Topic, nowMs: number): void {
   const { log } = topic;
-  for (const { timeMs, keptOffset } of reachedAgeLimitsOf(topic, nowMs)) {
-    log.deleteBefore(Math.min(log.endOfSegmentsBefore(timeMs), keptOffset));
+  for (const { timeMs, retainedOffset } of reachedAgeLimitsOf(topic, nowMs)) {
+    log.deleteBefore(Math.min(log.endOfSegmentsBefore(timeMs), retainedOffset));
   }
 }
 
 /** Notes whether a consumer holds back messages that are too old. @returns whether the oldest message may go. */
-export function reviewAge(topic: Topic, nowMs: number): boolean {
+export function checkAge(topic: Topic, nowMs: number): boolean {
   const limits = reachedAgeLimitsOf(topic, nowMs);
-  topic.isHeldBack = limits.some(({ keptOffset }) => keptOffset <= topic.log.firstOffset);
-  return limits.some(({ keptOffset }) => keptOffset > topic.log.firstOffset);
+  topic.isRetentionBlocked = limits.some(({ retainedOffset }) => retainedOffset <= topic.log.firstOffset);
+  return limits.some(({ retainedOffset }) => retainedOffset > topic.log.firstOffset);
 }
 
 /**
  * Whether a cut, which deletes the oldest messages of a segment, is still allowed. After the leader chose the cut, the
  * settings may have changed, or a consumer may have been reset.
  */
-export function mayCut(topic: Topic, { firstOffset, deletedTimeMs }: Cut, nowMs: number): boolean {
-  const isAllowed = ({ timeMs, keptOffset }: AgeLimit): boolean => deletedTimeMs < timeMs && firstOffset <= keptOffset;
+export function mayTrim(topic: Topic, { firstOffset, deletedTimeMs }: Trim, nowMs: number): boolean {
+  const isAllowed = ({ timeMs, retainedOffset }: AgeLimit): boolean =>
+    deletedTimeMs < timeMs && firstOffset <= retainedOffset;
   const isInOldest = firstOffset > topic.log.firstOffset && firstOffset < topic.log.oldestSegmentEnd;
   return isInOldest && reachedAgeLimitsOf(topic, nowMs).some(isAllowed);
 }
@@ -81,7 +85,7 @@ export function mayCut(topic: Topic, { firstOffset, deletedTimeMs }: Cut, nowMs:
 /** @returns when `deleteByAge` has something to do; null if time alone frees nothing. */
 export function nextExpiryOf(topic: Topic, nowMs: number): number | null {
   const { log } = topic;
-  const ageMs = topic.isHeldBack ? inheritedAgeOf(topic) : settingsInForce(topic).maxAgeMs;
+  const ageMs = topic.isRetentionBlocked ? inheritedAgeOf(topic) : effectiveSettings(topic).maxAgeMs;
   return ageMs === null || log.isEmpty
     ? null
     : Math.max(log.scalars.firstTimeMs + ageMs, nowMs) + Math.ceil(AGE_SLACK * ageMs);

@@ -9,9 +9,9 @@ import type { RetryPolicy } from '@aeron/thin-client/internal';
  * The backoff for a message whose outputs could not be published. Such a message has not failed, so the consumer's
  * retry options do not apply.
  */
-export const REFUSAL_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
+export const REJECTION_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
 /** If a message can't be stored as a dead letter now, it is delivered again after at least this long. */
-export const KEPT_WAIT_MS = 10_000;
+export const DEFERRED_WAIT_MS = 10_000;
 
 const DEFAULT_DELIVERIES = 5;
 const DEFAULT_BACKOFF_MS = 1000;

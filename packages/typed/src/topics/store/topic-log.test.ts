@@ -6,7 +6,7 @@ import {
   encodeRecord,
   keyHashOf,
   NO_KEY,
-  withOwnHeaders,
+  withReservedHeaders,
 } from '@aeron/thin-client/wire/records';
 import fc from 'fast-check';
 import { memoryFiles } from './fixtures/memory-files.ts';
@@ -34,10 +34,10 @@ describe('a record', () => {
     fc.assert(
       fc.property(parts, wait, (given, waited) => {
         const record = encodeRecord({ ...given, ...waited });
-        const letter = withOwnHeaders(withOwnHeaders(record, { 'aeron-a': '1' }), { 'aeron-b': '2' });
+        const deadLetter = withReservedHeaders(withReservedHeaders(record, { 'aeron-a': '1' }), { 'aeron-b': '2' });
         expect(decodeRecord(record, 0)).toEqual({ ...given, ...waited });
-        expect(decodeRecord(letter, 0)).toEqual({ ...given, headers: { ...given.headers, 'aeron-b': '2' } });
-        expect(countRecords(Buffer.concat([record, letter]))).toBeUndefined(); // a client must not forge one
+        expect(decodeRecord(deadLetter, 0)).toEqual({ ...given, headers: { ...given.headers, 'aeron-b': '2' } });
+        expect(countRecords(Buffer.concat([record, deadLetter]))).toBeUndefined(); // a client must not forge one
         expect([countRecords(Buffer.concat([record, record])), countRecords(record.subarray(0, -1))]).toEqual([
           2,
           undefined,
@@ -87,12 +87,12 @@ describe('the log of a topic', () => {
         log.append(Buffer.concat(records), lengths.length, { nowMs, logPosition: index }, LIMITS);
         model.push(...lengths.map((length) => ({ timeMs: nowMs, length })));
         expect(reader().requireBatchAt(batchOffset).nextOffset).toBe(model.length);
-        const cut = Math.floor(deletedFraction * model.length);
-        const place = reader().placeAt(Math.max(firstOffset, cut));
-        log.deleteBefore(cut);
-        log.cut(reader().cutBefore(nowMs + 1, cut) ?? log.scalars);
-        firstOffset = place.offset;
-        expect(reader().placeAt(log.firstOffset)).toEqual(place);
+        const trim = Math.floor(deletedFraction * model.length);
+        const cursor = reader().cursorAt(Math.max(firstOffset, trim));
+        log.deleteBefore(trim);
+        log.trim(reader().trimBefore(nowMs + 1, trim) ?? log.scalars);
+        firstOffset = cursor.offset;
+        expect(reader().cursorAt(log.firstOffset)).toEqual(cursor);
         log = index % 7 === 0 ? reloaded(log, files) : log;
       }
       expect(log.length).toBe([...files.values()].reduce((sum, { length }) => sum + length, 0));
@@ -120,11 +120,11 @@ describe('the log of a topic', () => {
       for (let at = 0; at < bytes.length; at++) {
         (bytes[at] as number) ^= 4;
         const unreadable = [0, 1, 2, 3].filter((offset) => readerOf(log, files).batchAt(offset) === undefined);
-        const { damage } = readerOf(log, files).verifySpanAt(2 * number);
+        const { corruption } = readerOf(log, files).verifySpanAt(2 * number);
         const offset = 2 * number + Math.min(2, Math.floor(at / batchLength));
         const isIndex = at >= 2 * batchLength;
         expect(unreadable).toEqual(isIndex ? [] : [offset]);
-        expect(damage).toMatchObject([{ firstOffset: offset, nextOffset: isIndex ? offset : offset + 1 }]);
+        expect(corruption).toMatchObject([{ firstOffset: offset, nextOffset: isIndex ? offset : offset + 1 }]);
         (bytes[at] as number) ^= 4;
       }
     }

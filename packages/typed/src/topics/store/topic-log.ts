@@ -5,9 +5,9 @@
  */
 
 import type { ServiceFiles } from '@aeron/cluster';
-import { FILE_BLOCK_HEADER_BYTES, type Moment } from '@aeron/cluster/internal';
-import { assert, fail, mix } from '@aeron/core/internal';
-import { joinedLosses, type Loss, type Place } from '@aeron/thin-client/internal';
+import { type EntryTime, FILE_BLOCK_HEADER_BYTES } from '@aeron/cluster/internal';
+import { assert, fail, mixHashWord } from '@aeron/core/internal';
+import { type Loss, mergeLosses, type TopicCursor } from '@aeron/thin-client/internal';
 import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } from './segment-format.ts';
 
 const FILE_PAGE_LENGTH = 4096;
@@ -19,9 +19,9 @@ const MAX_SEGMENT_LENGTH = 32 * 1024 ** 2;
 const SEGMENTS_PER_LIMIT = 8;
 const NO_INDEX: Uint8Array = new Uint8Array(0);
 
-export type WrittenFiles = Pick<ServiceFiles, 'append' | 'delete' | 'giveUp'>;
+export type WrittenFiles = Pick<ServiceFiles, 'append' | 'delete' | 'abandon'>;
 
-export interface KnownPlace extends Place {
+export interface KnownCursor extends TopicCursor {
   readonly fingerprint: number;
 }
 
@@ -57,7 +57,7 @@ export interface LogScalars {
 }
 
 /** A new start of a topic, within its oldest segment. */
-export type Cut = Readonly<Pick<LogScalars, 'firstOffset' | 'firstFingerprint' | 'firstTimeMs' | 'deletedTimeMs'>>;
+export type Trim = Readonly<Pick<LogScalars, 'firstOffset' | 'firstFingerprint' | 'firstTimeMs' | 'deletedTimeMs'>>;
 
 export type SegmentRow = readonly [
   firstOffset: number,
@@ -112,7 +112,7 @@ export class TopicLog {
   }
 
   /** The place behind the newest message. */
-  get end(): KnownPlace {
+  get end(): KnownCursor {
     return { offset: this.scalars.nextOffset, fingerprint: this.scalars.nextFingerprint };
   }
 
@@ -153,7 +153,7 @@ export class TopicLog {
   append(
     records: Uint8Array,
     count: number,
-    { nowMs, logPosition }: Moment,
+    { nowMs, logPosition }: EntryTime,
     limits: { readonly maxAgeMs: number | null; readonly maxBytes: number | null },
   ): number {
     const { scalars } = this;
@@ -167,7 +167,7 @@ export class TopicLog {
     scalars.index = indexWith(scalars.index, start);
     // The fingerprint does not depend on the contents of the records. Anybody can read fingerprints, and could
     // otherwise use them to confirm a guess about an event that they may not see.
-    const fingerprint = mix(mix(mix(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
+    const fingerprint = mixHashWord(mixHashWord(mixHashWord(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
     const checksum = this.#files.append(this.fileNameOf(segment), batchHeaderOf(start, count, fingerprint), records);
     const length = FILE_BLOCK_HEADER_BYTES + BATCH_HEADER_LENGTH + records.length;
     segment.length += length;
@@ -197,10 +197,10 @@ export class TopicLog {
   }
 
   /** Makes the oldest messages unreadable. Their bytes stay on the disk until their segment is deleted. */
-  cut(cut: Cut): void {
-    const isInOldest = cut.firstOffset >= this.firstOffset && cut.firstOffset <= this.oldestSegmentEnd;
+  trim(trim: Trim): void {
+    const isInOldest = trim.firstOffset >= this.firstOffset && trim.firstOffset <= this.oldestSegmentEnd;
     assert(isInOldest, 'a cut lies in the oldest segment, and brings no deleted message back');
-    Object.assign(this.scalars, cut);
+    Object.assign(this.scalars, trim);
   }
 
   /** Returns the first offset after the segments whose messages were all stored before `timeMs`. */
@@ -235,9 +235,9 @@ export class TopicLog {
    *
    * @param loss a loss for which `covers` is true.
    */
-  giveUp(loss: Loss): void {
-    this.#files.giveUp(this.fileNameOf({ firstOffset: loss.segmentOffset }), loss.position, loss.end);
-    this.scalars.losses = joinedLosses([...this.scalars.losses, loss]);
+  abandon(loss: Loss): void {
+    this.#files.abandon(this.fileNameOf({ firstOffset: loss.segmentOffset }), loss.position, loss.end);
+    this.scalars.losses = mergeLosses([...this.scalars.losses, loss]);
   }
 
   lossAt(offset: number): Loss | undefined {
@@ -276,8 +276,8 @@ export class TopicLog {
       const maxSpanMs = (maxAgeMs ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT;
       // While a consumer holds back old messages, segments are not ended by age. Short segments could not be freed
       // then, and would pile up.
-      const isHeldBack = nowMs - scalars.firstTimeMs > 2 * (maxAgeMs ?? 0);
-      if (last.length < maxLength && (nowMs - last.firstTimeMs < maxSpanMs || isHeldBack)) {
+      const isRetentionBlocked = nowMs - scalars.firstTimeMs > 2 * (maxAgeMs ?? 0);
+      if (last.length < maxLength && (nowMs - last.firstTimeMs < maxSpanMs || isRetentionBlocked)) {
         return last;
       }
       this.#files.append(this.fileNameOf(last), scalars.index);

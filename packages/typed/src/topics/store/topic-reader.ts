@@ -7,7 +7,13 @@
 import type { ServiceFiles } from '@aeron/cluster';
 import { FILE_BLOCK_HEADER_BYTES } from '@aeron/cluster/internal';
 import { fail } from '@aeron/core/internal';
-import { bufferOf, type Damage, damageText, LONGEST_MESSAGE, type Start } from '@aeron/thin-client/internal';
+import {
+  bufferOf,
+  type CorruptionReport,
+  corruptionText,
+  MAX_ERROR_MESSAGE_LENGTH,
+  type Start,
+} from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import {
   BATCH_HEADER_LENGTH,
@@ -19,8 +25,8 @@ import {
   spanCountOf,
   spanStartOf,
 } from './segment-format.ts';
-import { type Consumer, neededOffsetOf, offsetOf, rejectGone, type Topic } from './topic.ts';
-import type { Cut, KnownPlace, TopicLog } from './topic-log.ts';
+import { type Consumer, neededOffsetOf, offsetOf, rejectDeleted, type Topic } from './topic.ts';
+import type { KnownCursor, TopicLog, Trim } from './topic-log.ts';
 
 const CACHE_LENGTH = 16 * 1024 ** 2;
 /** What a cached batch takes in the heap besides its bytes, and what each of its records adds. */
@@ -30,7 +36,7 @@ const CACHED_RECORD_LENGTH = 8;
 const MAX_NAMED_GAP_COUNT = 32;
 const FOREIGN_PROBLEM = 'the bytes belong to another topic, or to another incarnation of the cluster';
 
-export type ReadFiles = Pick<ServiceFiles, 'scan' | 'damageAt' | 'askAgain'>;
+export type ReadFiles = Pick<ServiceFiles, 'scan' | 'corruptionAt' | 'retryRepair'>;
 
 /** A range of batches that this member can't read. Its offsets are known from the batches around it. */
 interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBefore' | 'fingerprint'> {
@@ -41,11 +47,11 @@ interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBef
   readonly end: number;
 }
 
-type Stretch = Batch | Gap;
+type SpanPart = Batch | Gap;
 
 /** All batches and gaps between two boundaries, in their order. */
 interface Span {
-  readonly stretches: readonly Stretch[];
+  readonly parts: readonly SpanPart[];
   readonly end: Boundary;
 }
 
@@ -99,7 +105,7 @@ export class TopicReader {
   readonly #log: TopicLog;
   readonly #files: ReadFiles;
   readonly #cache: SpanCache;
-  #last: readonly Stretch[] = [];
+  #last: readonly SpanPart[] = [];
 
   constructor(files: ReadFiles, cache: SpanCache, topic: Topic) {
     this.topic = topic;
@@ -115,21 +121,21 @@ export class TopicReader {
    * @returns undefined if the batch is damaged.
    */
   batchAt(offset: number): Batch | undefined {
-    const stretch = this.#stretchAt(offset);
-    return stretch instanceof Batch ? stretch : undefined;
+    const part = this.#spanPartAt(offset);
+    return part instanceof Batch ? part : undefined;
   }
 
-  /** Like `batchAt`. @throws Rejection BEING_REPAIRED or MESSAGES_DAMAGED. */
+  /** Like `batchAt`. @throws Rejection BEING_REPAIRED or MESSAGES_CORRUPT. */
   requireBatchAt(offset: number): Batch {
-    const stretch = this.#stretchAt(offset);
-    if (stretch instanceof Batch) {
-      return stretch;
+    const part = this.#spanPartAt(offset);
+    if (part instanceof Batch) {
+      return part;
     }
-    const gap = this.#gapAt(offset, stretch);
-    const { firstOffset, problem } = this.#damageOf(gap);
+    const gap = this.#gapAt(offset, part);
+    const { firstOffset, problem } = this.#corruptionOf(gap);
     let { nextOffset } = gap;
     for (let count = 1; count < MAX_NAMED_GAP_COUNT && nextOffset < this.#log.nextOffset; count++) {
-      const next = this.#stretchAt(nextOffset);
+      const next = this.#spanPartAt(nextOffset);
       if (next instanceof Batch || this.#log.lossAt(nextOffset) !== undefined) {
         break;
       }
@@ -137,7 +143,7 @@ export class TopicReader {
     }
     const topic = this.topic.name;
     const data = { topic, firstOffset: Math.max(firstOffset, this.#log.firstOffset), nextOffset };
-    return reject('MESSAGES_DAMAGED', damageText(data, problem), data);
+    return reject('MESSAGES_CORRUPT', corruptionText(data, problem), data);
   }
 
   /**
@@ -145,63 +151,63 @@ export class TopicReader {
    *
    * @param offset between the topic's `firstOffset` and `nextOffset`, inclusive.
    */
-  placeAt(offset: number): KnownPlace {
+  cursorAt(offset: number): KnownCursor {
     const { firstOffset, firstFingerprint, nextOffset, nextFingerprint } = this.#log.scalars;
     if (offset === nextOffset || offset === firstOffset) {
       return { offset, fingerprint: offset === nextOffset ? nextFingerprint : firstFingerprint };
     }
-    const stretch = this.#stretchAt(offset);
-    return { offset, fingerprint: offset === stretch.firstOffset ? stretch.fingerprintBefore : stretch.fingerprint };
+    const part = this.#spanPartAt(offset);
+    return { offset, fingerprint: offset === part.firstOffset ? part.fingerprintBefore : part.fingerprint };
   }
 
   /**
    * Finds the place at which a reading loop begins. It throws an error rather than skip a message silently.
    *
-   * @throws Rejection MESSAGES_GONE, INCARNATION_CHANGED or INVALID_INPUT, and what `requireBatchAt` throws.
+   * @throws Rejection MESSAGES_DELETED, INCARNATION_CHANGED or INVALID_INPUT, and what `requireBatchAt` throws.
    */
-  locate(from: Start, consumer: string | null = null): KnownPlace {
+  locate(from: Start, consumer: string | null = null): KnownCursor {
     const { topic } = this;
     if (typeof from === 'object' && 'timeMs' in from) {
       if (from.timeMs <= topic.log.scalars.deletedTimeMs) {
-        rejectGone(topic, `timeMs=${from.timeMs}`, consumer);
+        rejectDeleted(topic, `timeMs=${from.timeMs}`, consumer);
       }
       const offset = topic.log.skipLost(this.#offsetAt(from.timeMs));
       if (offset < topic.log.nextOffset) {
         // throws if the offset is in a damaged range, where the first message at that time is unknown
         this.requireBatchAt(offset);
       }
-      return this.placeAt(offset);
+      return this.cursorAt(offset);
     }
     if (typeof from === 'object' && from.fingerprint !== undefined && from.offset >= topic.log.firstOffset) {
-      const place = { offset: from.offset, fingerprint: from.fingerprint };
-      return this.#isInIncarnation(place) ? place : rejectOtherIncarnation(topic, place.offset, consumer);
+      const cursor = { offset: from.offset, fingerprint: from.fingerprint };
+      return this.#isInIncarnation(cursor) ? cursor : rejectOtherIncarnation(topic, cursor.offset, consumer);
     }
     const offset = offsetOf(topic, from, consumer);
     this.#requireFingerprintAt(offset);
-    return this.placeAt(offset);
+    return this.cursorAt(offset);
   }
 
   /**
    * Finds the new start of the topic if the messages from before `timeMs` are deleted.
    *
-   * @param keptOffset no message from this offset on may be deleted.
+   * @param retainedOffset no message from this offset on may be deleted.
    * @returns undefined if no message can be deleted, or if all of them can. The segments before the cut must be deleted
    * first.
    */
-  cutBefore(timeMs: number, keptOffset: number): Cut | undefined {
+  trimBefore(timeMs: number, retainedOffset: number): Trim | undefined {
     const { firstOffset, nextOffset } = this.#log;
-    const offset = Math.min(this.#offsetAt(timeMs), keptOffset);
-    const first = offset > firstOffset && offset < nextOffset ? this.#stretchAt(offset) : undefined;
+    const offset = Math.min(this.#offsetAt(timeMs), retainedOffset);
+    const first = offset > firstOffset && offset < nextOffset ? this.#spanPartAt(offset) : undefined;
     if (first === undefined) {
       return undefined;
     }
     if (first instanceof Batch) {
-      const deletedTimeMs = this.#stretchAt(offset - 1).timeMs;
-      const firstFingerprint = this.placeAt(offset).fingerprint;
+      const deletedTimeMs = this.#spanPartAt(offset - 1).timeMs;
+      const firstFingerprint = this.cursorAt(offset).fingerprint;
       return { firstOffset: offset, firstFingerprint, firstTimeMs: first.timeMs, deletedTimeMs };
     }
     // The times within a gap are unknown, so the cut is placed at the gap's start. A gap is only deleted as a whole.
-    const deletedTimeMs = this.#stretchAt(Math.max(firstOffset, first.firstOffset - 1)).timeMs;
+    const deletedTimeMs = this.#spanPartAt(Math.max(firstOffset, first.firstOffset - 1)).timeMs;
     return {
       firstOffset: first.firstOffset,
       firstFingerprint: first.fingerprintBefore,
@@ -212,23 +218,23 @@ export class TopicReader {
 
   /** The time at which a retained message was stored. It is an estimate if the message is damaged. */
   timeMsAt(offset: number): number {
-    return this.#stretchAt(offset).timeMs;
+    return this.#spanPartAt(offset).timeMs;
   }
 
   /**
    * The time at which the first retained message from `wantedOffset` on was stored, or Infinity if there is none.
    *
-   * @param asker the object for which the result is cached.
+   * @param requester the object for which the result is cached.
    */
-  storedMsFrom(wantedOffset: number, asker: object): number {
+  storedMsFrom(wantedOffset: number, requester: object): number {
     const log = this.#log;
     const offset = log.skipLost(Math.max(wantedOffset, log.firstOffset));
     if (offset >= log.nextOffset) {
       return Number.POSITIVE_INFINITY;
     }
-    const known = knownTimes.get(asker);
+    const known = knownTimes.get(requester);
     const timeMs = known?.offset === offset ? known.timeMs : this.timeMsAt(offset);
-    knownTimes.set(asker, { offset, timeMs });
+    knownTimes.set(requester, { offset, timeMs });
     return timeMs;
   }
 
@@ -243,7 +249,7 @@ export class TopicReader {
    */
   askAgain(): void {
     for (const segment of this.#log.segments) {
-      this.#files.askAgain(this.#log.fileNameOf(segment));
+      this.#files.retryRepair(this.#log.fileNameOf(segment));
     }
   }
 
@@ -254,40 +260,40 @@ export class TopicReader {
    * @returns the damage that no operator has accepted as lost, and the first offset of the next span.
    * @throws Rejection BEING_REPAIRED.
    */
-  verifySpanAt(offset: number): { readonly damage: readonly Damage[]; readonly nextOffset: number } {
+  verifySpanAt(offset: number): { readonly corruption: readonly CorruptionReport[]; readonly nextOffset: number } {
     const segmentNumber = this.#log.segmentNumberOf(offset);
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
-    const { stretches, end } = this.#spanOf(
+    const { parts, end } = this.#spanOf(
       segmentNumber,
       (start) => start.offset <= offset,
       () => false,
     );
-    const gaps = stretches.filter((each): each is Gap => !(each instanceof Batch));
+    const gaps = parts.filter((each): each is Gap => !(each instanceof Batch));
     if (end.position === length && indexLength > 0 && this.#storedIndexOf(segmentNumber) === undefined) {
       gaps.push(gapBetween(segmentNumber, end, { ...end, position: length + indexLength }));
     }
     const newGaps = gaps.flatMap((gap) => this.#withoutLosses(gap));
-    return { damage: newGaps.map((gap) => this.#damageOf(gap)), nextOffset: end.offset };
+    return { corruption: newGaps.map((gap) => this.#corruptionOf(gap)), nextOffset: end.offset };
   }
 
   /**
    * Whether a place, such as a checkpoint, belongs to this incarnation of the topic. A place among messages that were
    * given up is accepted unchecked, because their fingerprints are lost for good.
    */
-  #isInIncarnation({ offset, fingerprint }: KnownPlace): boolean {
+  #isInIncarnation({ offset, fingerprint }: KnownCursor): boolean {
     if (offset > this.#log.nextOffset) {
       return false;
     }
     this.#requireFingerprintAt(offset);
-    const isAmongLost = this.#log.lossAt(offset) !== undefined && this.#stretchAt(offset).firstOffset < offset;
-    return isAmongLost || this.placeAt(offset).fingerprint === fingerprint;
+    const isAmongLost = this.#log.lossAt(offset) !== undefined && this.#spanPartAt(offset).firstOffset < offset;
+    return isAmongLost || this.cursorAt(offset).fingerprint === fingerprint;
   }
 
   /** Throws if the offset is inside a gap, because only the two ends of a gap have a known fingerprint. */
   #requireFingerprintAt(offset: number): void {
     const log = this.#log;
     const isStored = offset > log.firstOffset && offset < log.nextOffset && log.lossAt(offset) === undefined;
-    if (isStored && this.#stretchAt(offset).firstOffset < offset) {
+    if (isStored && this.#spanPartAt(offset).firstOffset < offset) {
       this.requireBatchAt(offset);
     }
   }
@@ -314,11 +320,11 @@ export class TopicReader {
   }
 
   /** @throws Rejection BEING_REPAIRED. */
-  #damageOf(gap: Gap): Damage {
+  #corruptionOf(gap: Gap): CorruptionReport {
     const log = this.#log;
     const segment = itemAt(log.segments, gap.segmentNumber);
     const { position, end, firstOffset, nextOffset, fingerprint } = gap;
-    const state = this.#files.damageAt(log.fileNameOf(segment), position);
+    const state = this.#files.corruptionAt(log.fileNameOf(segment), position);
     if (state?.isRepairing) {
       reject(
         'BEING_REPAIRED',
@@ -332,7 +338,7 @@ export class TopicReader {
       nextOffset,
       fingerprint,
       mayHaveCopy: state?.mayHaveCopy ?? true,
-      problem: (state?.problem ?? FOREIGN_PROBLEM).slice(0, LONGEST_MESSAGE),
+      problem: (state?.problem ?? FOREIGN_PROBLEM).slice(0, MAX_ERROR_MESSAGE_LENGTH),
     };
   }
 
@@ -346,16 +352,16 @@ export class TopicReader {
     if (segmentOffset === log.nextOffset) {
       return segmentOffset;
     }
-    const { stretches, end } = this.#spanOf(
+    const { parts, end } = this.#spanOf(
       log.segmentNumberOf(segmentOffset),
       (start) => start.timeMs < timeMs,
       (cached) => cached.every((each) => each instanceof Batch),
     );
-    return Math.max(log.firstOffset, stretches.find((each) => each.timeMs >= timeMs)?.firstOffset ?? end.offset);
+    return Math.max(log.firstOffset, parts.find((each) => each.timeMs >= timeMs)?.firstOffset ?? end.offset);
   }
 
-  #stretchAt(offset: number): Stretch {
-    const known = findStretch(this.#last, offset);
+  #spanPartAt(offset: number): SpanPart {
+    const known = findSpanPart(this.#last, offset);
     if (known !== undefined) {
       return known;
     }
@@ -363,9 +369,9 @@ export class TopicReader {
     this.#last = this.#spanOf(
       this.#log.segmentNumberOf(offset),
       (start) => start.offset <= offset,
-      (cached) => findStretch(cached, offset) instanceof Batch || cached.every((each) => each instanceof Batch),
-    ).stretches;
-    return findStretch(this.#last, offset) ?? fail(`a topic was read beyond its end: offset=${offset}`);
+      (cached) => findSpanPart(cached, offset) instanceof Batch || cached.every((each) => each instanceof Batch),
+    ).parts;
+    return findSpanPart(this.#last, offset) ?? fail(`a topic was read beyond its end: offset=${offset}`);
   }
 
   /**
@@ -375,7 +381,7 @@ export class TopicReader {
   #spanOf(
     segmentNumber: number,
     isReached: (start: Boundary) => boolean,
-    isUsable: (cached: readonly Stretch[]) => boolean,
+    isUsable: (cached: readonly SpanPart[]) => boolean,
   ): Span {
     const index = this.#indexOf(segmentNumber);
     const spanCount = spanCountOf(index);
@@ -385,15 +391,15 @@ export class TopicReader {
     const key = `${this.#fileNameOf(segmentNumber)} ${start.position}`;
     const found = this.#cache.get(key)?.span;
     const cached =
-      found !== undefined && found.end.position <= end.position && isUsable(found.stretches) ? found : undefined;
+      found !== undefined && found.end.position <= end.position && isUsable(found.parts) ? found : undefined;
     if (cached?.end.position === end.position) {
       return cached;
     }
     // The last span of a topic grows, so only its new part is read.
-    const stretches = (cached?.stretches ?? []).concat(this.#scan(segmentNumber, cached?.end ?? start, end));
-    const heapBytes = CACHED_BATCH_LENGTH * stretches.length + CACHED_RECORD_LENGTH * (end.offset - start.offset);
-    const span = { stretches, end };
-    const bytesLength = stretches.some((each) => each instanceof Batch) ? end.position - start.position : 0;
+    const parts = (cached?.parts ?? []).concat(this.#scan(segmentNumber, cached?.end ?? start, end));
+    const heapBytes = CACHED_BATCH_LENGTH * parts.length + CACHED_RECORD_LENGTH * (end.offset - start.offset);
+    const span = { parts, end };
+    const bytesLength = parts.some((each) => each instanceof Batch) ? end.position - start.position : 0;
     this.#cache.set(key, { span, memoryLength: bytesLength + Math.min(heapBytes, CACHE_LENGTH / 2) });
     return span;
   }
@@ -403,8 +409,8 @@ export class TopicReader {
    *
    * @param onBatch is called with the start of each intact batch.
    */
-  #scan(segmentNumber: number, start: Boundary, end: Boundary, onBatch?: (start: Boundary) => void): Stretch[] {
-    const stretches: Stretch[] = [];
+  #scan(segmentNumber: number, start: Boundary, end: Boundary, onBatch?: (start: Boundary) => void): SpanPart[] {
+    const parts: SpanPart[] = [];
     let known = start;
     this.readLength += end.position - start.position;
     for (const block of this.#files.scan(this.#fileNameOf(segmentNumber), start.position, end.position)) {
@@ -422,13 +428,13 @@ export class TopicReader {
         return [gapBetween(segmentNumber, start, end)];
       }
       if (known.position < before.position) {
-        stretches.push(gapBetween(segmentNumber, known, before));
+        parts.push(gapBetween(segmentNumber, known, before));
       }
-      stretches.push(batch);
+      parts.push(batch);
       onBatch?.(before);
       known = after;
     }
-    return known.position < end.position ? [...stretches, gapBetween(segmentNumber, known, end)] : stretches;
+    return known.position < end.position ? [...parts, gapBetween(segmentNumber, known, end)] : parts;
   }
 
   /**
@@ -438,7 +444,7 @@ export class TopicReader {
   #reportForeign(segmentNumber: number, position: number): void {
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
     const name = this.#fileNameOf(segmentNumber);
-    if (this.#files.damageAt(name, position) === undefined) {
+    if (this.#files.corruptionAt(name, position) === undefined) {
       this.readLength += length;
       this.#files.scan(name, 0, length + indexLength);
     }
@@ -481,8 +487,8 @@ export class TopicReader {
     const { firstOffset: offset, firstTimeMs: timeMs, fingerprint } = itemAt(this.#log.segments, segmentNumber);
     const start = { offset, timeMs, position: 0, fingerprint };
     const starts: Boundary[] = [start];
-    const stretches = this.#scan(segmentNumber, start, this.#endOf(segmentNumber), (each) => starts.push(each));
-    return bufferOf((stretches.length > 1 ? starts : [start]).reduce<Uint8Array>(indexWith, new Uint8Array(0)));
+    const parts = this.#scan(segmentNumber, start, this.#endOf(segmentNumber), (each) => starts.push(each));
+    return bufferOf((parts.length > 1 ? starts : [start]).reduce<Uint8Array>(indexWith, new Uint8Array(0)));
   }
 
   #endOf(segmentNumber: number): Boundary {
@@ -497,8 +503,8 @@ export class TopicReader {
   }
 }
 
-function findStretch(stretches: readonly Stretch[], offset: number): Stretch | undefined {
-  const found = stretches[countWhile(stretches.length, (at) => itemAt(stretches, at).nextOffset <= offset)];
+function findSpanPart(parts: readonly SpanPart[], offset: number): SpanPart | undefined {
+  const found = parts[countWhile(parts.length, (at) => itemAt(parts, at).nextOffset <= offset)];
   return found !== undefined && found.firstOffset <= offset ? found : undefined;
 }
 

@@ -4,7 +4,7 @@
  * in the code does not change the file format.
  */
 
-import { AeronError, type StoredNames, storedForm, withFields } from '@aeron/core/internal';
+import { AeronError, type StoredNames, storedCodec, withFields } from '@aeron/core/internal';
 import { deadLetterTopicOf, type Grant } from '@aeron/thin-client/internal';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { RowLoader, Section } from '../../machine/sections.ts';
@@ -12,7 +12,7 @@ import { Deliveries, type StoredDeliveries } from './deliveries.ts';
 import type { LeaderEntrySubject } from './leader-entry-queue.ts';
 import { MessageIndex } from './message-index.ts';
 import type { StoredRow } from './message-table.ts';
-import type { DeletedLetters } from './owner-usage.ts';
+import type { DeletedDeadLetters } from './owner-usage.ts';
 import { type Consumer, deadLettersOf, rootOf, sharedConsumerOf, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 
@@ -22,7 +22,7 @@ type MessagesRow = { readonly consumer: string; readonly rows: readonly StoredRo
 type TopicRow = ReturnType<typeof topicRowOf>;
 type ConsumerRow = ReturnType<typeof consumerRowOf>;
 
-const TOPIC = storedForm<TopicRow>({
+const TOPIC = storedCodec<TopicRow>({
   kind: 'kind',
   owner: 'owner',
   settings: [
@@ -38,7 +38,7 @@ const TOPIC = storedForm<TopicRow>({
   ],
   setBy: ['setBy', 'keys are data'],
   dueMs: 'dueMs',
-  isHeldBack: 'isHeldBack',
+  isRetentionBlocked: 'isRetentionBlocked',
   log: [
     'log',
     {
@@ -67,7 +67,7 @@ const TOPIC = storedForm<TopicRow>({
   segments: 'segments',
   root: 'root',
   consumerName: 'consumerName',
-  sentBackOffset: 'sentBackOffset',
+  redriveOffset: 'redriveOffset',
   doneOffset: 'doneOffset',
   isOwnerMember: 'isOwnerMember',
   hasOtherPublishers: 'hasOtherPublishers',
@@ -88,8 +88,8 @@ const WORKER_NAMES: StoredNames<StoredDeliveries['workers'][number]> = {
     'credit',
     {
       concurrency: 'concurrency',
-      aheadCount: 'aheadCount',
-      runLength: 'runLength',
+      prefetchCount: 'prefetchCount',
+      keyBatchLength: 'keyBatchLength',
       maxBytes: 'maxBytes',
       leaseMs: 'leaseMs',
       clockMs: 'clockMs',
@@ -114,20 +114,20 @@ const DELIVERIES_NAMES: StoredNames<StoredDeliveries> = {
       seenOffset: 'seenOffset',
       sweptId: 'sweptId',
       sweptOffset: 'sweptOffset',
-      sentBackCount: 'sentBackCount',
+      redrivenCount: 'redrivenCount',
       expiredCount: 'expiredCount',
-      untold: ['untold', { count: 'count', firstOffset: 'firstOffset' }],
+      unreported: ['unreported', { count: 'count', firstOffset: 'firstOffset' }],
       isReset: 'isReset',
     },
   ],
   count: 'count',
   workers: ['workers', WORKER_NAMES],
   errors: 'errors',
-  dying: [
-    'dying',
+  pendingDeadLetters: [
+    'dead-lettering',
     {
       id: 'id',
-      isSentBack: 'isSentBack',
+      isRedriven: 'isRedriven',
       offset: 'offset',
       length: 'length',
       deliveryCount: 'deliveryCount',
@@ -137,7 +137,7 @@ const DELIVERIES_NAMES: StoredNames<StoredDeliveries> = {
   ],
 };
 
-const CONSUMER = storedForm<ConsumerRow>({
+const CONSUMER = storedCodec<ConsumerRow>({
   kind: 'kind',
   name: 'name',
   owner: 'owner',
@@ -162,13 +162,13 @@ const CONSUMER = storedForm<ConsumerRow>({
   deliveries: ['deliveries', DELIVERIES_NAMES],
   messageIndex: 'messageIndex',
   deadLetterIndex: 'deadLetterIndex',
-  letter: ['letter', { id: 'id', parts: 'parts' }],
+  deadLetter: ['deadLetter', { id: 'id', parts: 'parts' }],
 });
 
-const MESSAGES = storedForm<MessagesRow>({ consumer: 'consumer', rows: 'rows' });
-const GRANT = storedForm<Omit<Grant, 'caller'>>({ topics: 'topics', rights: 'rights' });
-const LEADER_ENTRY_SUBJECT = storedForm<Omit<LeaderEntrySubject, 'owner'>>({ topic: 'topic', consumer: 'consumer' });
-const DELETED = storedForm<Omit<DeletedLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
+const MESSAGES = storedCodec<MessagesRow>({ consumer: 'consumer', rows: 'rows' });
+const GRANT = storedCodec<Omit<Grant, 'caller'>>({ topics: 'topics', permissions: 'permissions' });
+const LEADER_ENTRY_SUBJECT = storedCodec<Omit<LeaderEntrySubject, 'owner'>>({ topic: 'topic', consumer: 'consumer' });
+const DELETED = storedCodec<Omit<DeletedDeadLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
 
 /**
  * Returns the snapshot sections of all topics. Topics are in the order of their creation, so each topic is loaded
@@ -184,7 +184,10 @@ export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics
     [['messages'], messageRowsOf(topics)],
     [['grants'], grants.all().map((grant) => [grant.caller, GRANT.encode(grant)])],
     [['leaderEntries'], leaderEntries.all().map((subject) => [subject.owner, LEADER_ENTRY_SUBJECT.encode(subject)])],
-    [['deletedLetters'], Array.from(ownerUsage.deletedLetters.values(), (each) => [each.owner, DELETED.encode(each)])],
+    [
+      ['deletedDeadLetters'],
+      Array.from(ownerUsage.deletedDeadLetters.values(), (each) => [each.owner, DELETED.encode(each)]),
+    ],
   ];
 }
 
@@ -201,7 +204,7 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
       return (caller, row) => topics.grants.set({ caller, ...GRANT.decode(row) });
     case 'leaderEntries':
       return (owner, row) => void topics.leaderEntries.add({ owner, ...LEADER_ENTRY_SUBJECT.decode(row) });
-    case 'deletedLetters':
+    case 'deletedDeadLetters':
       return (owner, row) => topics.ownerUsage.addDeleted({ owner, ...DELETED.decode(row) });
     default:
       return undefined;
@@ -209,11 +212,11 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
 }
 
 function topicRowOf(topic: Topic) {
-  const { owner, settings, setBy, dueMs, isHeldBack, log } = topic;
-  const common = { owner, settings, setBy, dueMs, isHeldBack, log: log.scalars, segments: log.segmentRows() };
+  const { owner, settings, setBy, dueMs, isRetentionBlocked, log } = topic;
+  const common = { owner, settings, setBy, dueMs, isRetentionBlocked, log: log.scalars, segments: log.segmentRows() };
   if (topic.kind === 'deadLetters') {
-    const { kind, root, consumerName, sentBackOffset, doneOffset } = topic;
-    return { kind, ...common, root: root.name, consumerName, sentBackOffset, doneOffset };
+    const { kind, root, consumerName, redriveOffset, doneOffset } = topic;
+    return { kind, ...common, root: root.name, consumerName, redriveOffset, doneOffset };
   }
   const { kind, isOwnerMember, hasOtherPublishers } = topic;
   return { kind, ...common, isOwnerMember, hasOtherPublishers, published: [...topic.published] };
@@ -239,7 +242,7 @@ function consumerRowOf(consumer: Consumer) {
     const holder = { epoch, firstEpoch, instance, origin, sessionId, hasOwnCheckpoint };
     return { kind, ...common, ...holder, isReset, initialOffset, lateOffset, skipped, lastError };
   }
-  const { kind, dueMs, deadOffset, isAtLimit, deliveries, messageIndex, deadLetterIndex, letter } = consumer;
+  const { kind, dueMs, deadOffset, isAtLimit, deliveries, messageIndex, deadLetterIndex, deadLetter } = consumer;
   return {
     kind,
     ...common,
@@ -250,7 +253,7 @@ function consumerRowOf(consumer: Consumer) {
     deliveries: deliveries.stored(),
     messageIndex: [messageIndex.offset, messageIndex.rows] as const,
     deadLetterIndex: [deadLetterIndex.offset, deadLetterIndex.rows] as const,
-    letter,
+    deadLetter,
   };
 }
 
@@ -258,14 +261,17 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
   if (row.kind === 'single') {
     topics.addConsumer(topic, row);
   } else {
-    const dead = deadLettersOf(topic, row.name) ?? lacks(deadLetterTopicOf(topic.name, row.name));
+    const dead = deadLettersOf(topic, row.name) ?? throwMissing(deadLetterTopicOf(topic.name, row.name));
     topics.addConsumer(topic, {
       ...row,
       dead,
       deliveries: new Deliveries(topics.keySeed, row.deliveries),
       messageIndex: new MessageIndex(...row.messageIndex),
       deadLetterIndex: new MessageIndex(...row.deadLetterIndex),
-      letter: row.letter && { id: row.letter.id, parts: row.letter.parts.map((part) => Uint8Array.from(part)) },
+      deadLetter: row.deadLetter && {
+        id: row.deadLetter.id,
+        parts: row.deadLetter.parts.map((part) => Uint8Array.from(part)),
+      },
     });
   }
 }
@@ -307,9 +313,9 @@ function loadMessages(topics: Topics, topic: Topic, { consumer: name, rows }: Me
 }
 
 function loaded(topics: Topics, name: string): Topic {
-  return topics.all.get(name) ?? lacks(name);
+  return topics.all.get(name) ?? throwMissing(name);
 }
 
-function lacks(name: string): never {
+function throwMissing(name: string): never {
   throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the snapshot refers to a topic that it lacks: topic=${name}`);
 }

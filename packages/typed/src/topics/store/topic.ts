@@ -5,7 +5,7 @@
  */
 import type {
   Acquired,
-  ConsumerPlace,
+  ConsumerProgress,
   InstanceOrigin,
   KnownStart,
   RetryPolicy,
@@ -90,14 +90,14 @@ export interface SharedConsumer extends ConsumerBase {
    * If the record of the oldest dying message is too long for one leader entry, it arrives in parts. This field holds
    * the parts that have arrived so far.
    */
-  letter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
+  deadLetter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
   /**
    * When the timer must look at this consumer next. No lease ends before that time, and neither does a message's wait
    * while a worker has room.
    */
   dueMs: number | null;
   /**
-   * The offset of the next sent-back dead letter to deliver. The letters from here up to `dead.sentBackOffset` have yet
+   * The offset of the next sent-back dead letter to deliver. The letters from here up to `dead.redriveOffset` have yet
    * to be delivered.
    */
   deadOffset: number;
@@ -119,7 +119,7 @@ interface TopicBase {
    * Whether `keepUnread` prevents the deletion of a message that is too old. That message can then be deleted only when
    * a consumer makes progress.
    */
-  isHeldBack: boolean;
+  isRetentionBlocked: boolean;
   readonly log: TopicLog;
   readonly consumers: Map<string, Consumer>;
   /** How many of its consumers each caller owns. */
@@ -150,7 +150,7 @@ export interface DeadLetters extends TopicBase {
   readonly root: RootTopic;
   readonly consumerName: string;
   /** The offset after the last dead letter that was sent back. */
-  sentBackOffset: number;
+  redriveOffset: number;
   /** The dead letters before this offset were sent back, and are done. */
   doneOffset: number;
 }
@@ -199,7 +199,7 @@ export function sharedConsumerOf(topic: Topic, name: string): SharedConsumer {
 }
 
 /** @throws Rejection FENCED. */
-export function refuseEvicted(topic: Topic, name: string, instance: number): void {
+export function rejectEvicted(topic: Topic, name: string, instance: number): void {
   if (topic.consumers.get(name)?.evicted.includes(instance)) {
     reject(
       'FENCED',
@@ -230,7 +230,7 @@ export function inheritedAgeOf(topic: Topic): number | null {
 }
 
 /** The settings of the topic, with the age that dead letters inherit. */
-export function settingsInForce(topic: Topic): TopicSettings {
+export function effectiveSettings(topic: Topic): TopicSettings {
   const { settings } = topic;
   const ageMs = inheritedAgeOf(topic);
   return ageMs === null ? settings : { ...settings, maxAgeMs: Math.min(ageMs, settings.maxAgeMs ?? ageMs) };
@@ -239,7 +239,7 @@ export function settingsInForce(topic: Topic): TopicSettings {
 /** The dead letters of a consumer that have not been sent back. */
 export function deadLetterCountOf(topic: Topic, consumer: string): number {
   const dead = deadLettersOf(topic, consumer);
-  return dead === undefined ? 0 : countFrom(dead.log, Math.max(dead.log.firstOffset, dead.sentBackOffset));
+  return dead === undefined ? 0 : countFrom(dead.log, Math.max(dead.log.firstOffset, dead.redriveOffset));
 }
 
 function countFrom(log: TopicLog, offset: number): number {
@@ -251,7 +251,7 @@ export function lagOf({ log }: Topic, consumer: Consumer): number {
   const unseenCount = countFrom(log, consumer.offset);
   return consumer.kind === 'single'
     ? unseenCount
-    : unseenCount + consumer.dead.sentBackOffset - consumer.deadOffset + consumer.deliveries.table.count;
+    : unseenCount + consumer.dead.redriveOffset - consumer.deadOffset + consumer.deliveries.table.count;
 }
 
 export function topicInfo(topic: Topic): TopicInfo {
@@ -260,19 +260,19 @@ export function topicInfo(topic: Topic): TopicInfo {
   const info = {
     name: topic.name,
     owner: topic.owner,
-    ...settingsInForce(topic),
+    ...effectiveSettings(topic),
     firstOffset,
     nextOffset,
     bytes,
     lostCount,
   };
-  return topic.kind === 'deadLetters' ? { ...info, sentBackOffset: topic.sentBackOffset } : info;
+  return topic.kind === 'deadLetters' ? { ...info, redriveOffset: topic.redriveOffset } : info;
 }
 
 /**
  * Describes a consumer, except for its lag in time. That lag needs a read from the disk, so `TopicReader` computes it.
  */
-export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerPlace {
+export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerProgress {
   const { log } = topic;
   const { name, owner, kind } = consumer;
   const offset = neededOffsetOf(consumer);
@@ -283,7 +283,7 @@ export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerPlace {
     kind,
     offset,
     lagMessages: lagOf(topic, consumer),
-    isActive: kind === 'single' ? consumer.sessionId !== null : consumer.deliveries.workers.heldCount > 0,
+    isActive: kind === 'single' ? consumer.sessionId !== null : consumer.deliveries.workers.inFlightCount > 0,
     instanceCount: kind === 'single' ? Number(consumer.sessionId !== null) : consumer.deliveries.workers.runningCount,
     hasLostMessages: consumer.offset < log.firstOffset,
     deadLetterCount: deadLetterCountOf(topic, name),
@@ -292,7 +292,7 @@ export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerPlace {
   };
 }
 
-/** The offset at which a loop or a consumer begins. @throws Rejection MESSAGES_GONE or INVALID_INPUT. */
+/** The offset at which a loop or a consumer begins. @throws Rejection MESSAGES_DELETED or INVALID_INPUT. */
 export function offsetOf(topic: Topic, from: KnownStart, consumer: string | null = null): number {
   const { log, name } = topic;
   if (typeof from === 'string') {
@@ -305,14 +305,17 @@ export function offsetOf(topic: Topic, from: KnownStart, consumer: string | null
       `the offset is beyond the end: topic=${name} offset=${offset} nextOffset=${log.nextOffset}`,
     );
   }
-  return offset >= log.firstOffset ? offset : rejectGone(topic, `offset=${offset}`, consumer);
+  return offset >= log.firstOffset ? offset : rejectDeleted(topic, `offset=${offset}`, consumer);
 }
 
-export function rejectGone({ name, log }: Topic, wanted: string, consumer: string | null): never {
+export function rejectDeleted({ name, log }: Topic, wanted: string, consumer: string | null): never {
   const details = `topic=${name}${consumer === null ? '' : ` consumer=${consumer}`} ${wanted} firstOffset=${log.firstOffset}`;
   const advice =
     consumer === null
       ? 'read from "start"'
       : 'delete your checkpoint if you store one, and reset the consumer to "start" with resetConsumer or aeron-topics reset';
-  return reject('MESSAGES_GONE', `retention has deleted unread messages: ${details}. To go on with a gap, ${advice}`);
+  return reject(
+    'MESSAGES_DELETED',
+    `retention has deleted unread messages: ${details}. To go on with a gap, ${advice}`,
+  );
 }

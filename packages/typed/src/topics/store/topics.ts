@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All topics of a service. Each change goes through here, so that quotas, timers and waiting readers follow it. */
 import { hash as digest } from 'node:crypto';
-import type { Moment } from '@aeron/cluster/internal';
-import { assert, DELETION_PAUSE_MS, mix, mixText } from '@aeron/core/internal';
+import type { EntryTime } from '@aeron/cluster/internal';
+import { assert, DELETION_DELAY_MS, mixHashString, mixHashWord } from '@aeron/core/internal';
 import { deadLetterTopicOf, type TopicSettings } from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
@@ -12,20 +12,20 @@ import { Grants } from './grants.ts';
 import { LeaderEntryQueue } from './leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, indexRowsOf } from './message-index.ts';
 import { OwnerUsage } from './owner-usage.ts';
-import { deleteByAge, deleteBySize, mayCut, nextExpiryOf, reviewAge } from './retention.ts';
+import { checkAge, deleteByAge, deleteBySize, mayTrim, nextExpiryOf } from './retention.ts';
 import {
   type Consumer,
   DEFAULT_SETTINGS,
   type DeadLetters,
+  effectiveSettings,
   type Publisher,
   type RootTopic,
   type SharedConsumer,
-  settingsInForce,
   type Topic,
 } from './topic.ts';
-import { type Cut, type LogScalars, type SegmentRow, TopicLog, type WrittenFiles } from './topic-log.ts';
+import { type LogScalars, type SegmentRow, TopicLog, type Trim, type WrittenFiles } from './topic-log.ts';
 import { type ReadFiles, SpanCache, TopicReader } from './topic-reader.ts';
-import { noteTimeAhead, type WallTimeScalars } from './wall-time.ts';
+import { recordTimeAhead, type WallTimeScalars } from './wall-time.ts';
 
 /** The `maxBytes` for dead letters if their topic has no `maxBytes`. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
@@ -65,7 +65,7 @@ export class Topics {
   /** The shared consumers that the present entry has to serve when it ends. */
   readonly dueWork = new Set<SharedConsumer>();
   /** Counts the changes of grants and owners in this process. Waiting readers are checked again after each. */
-  rightsChangeCount = 0;
+  permissionChangeCount = 0;
   /** The earliest time for which the current log entry has requested the topics' timer. */
   wakeAtMs = Number.POSITIVE_INFINITY;
   readonly #files: TopicFiles;
@@ -81,7 +81,7 @@ export class Topics {
 
   /** The seed for the hash tables of message keys. No client can learn it. */
   get keySeed(): number {
-    return mixText(0, this.scalars.memberSecret);
+    return mixHashString(0, this.scalars.memberSecret);
   }
 
   /** @throws Rejection UNKNOWN_TOPIC. */
@@ -89,26 +89,29 @@ export class Topics {
     return this.all.get(name) ?? reject('UNKNOWN_TOPIC', `there is no such topic: topic=${name}`);
   }
 
-  create(given: Pick<RootTopic, 'kind' | 'name' | 'owner' | 'isOwnerMember' | 'settings'>, moment: Moment): RootTopic {
+  create(
+    given: Pick<RootTopic, 'kind' | 'name' | 'owner' | 'isOwnerMember' | 'settings'>,
+    entryContext: EntryTime,
+  ): RootTopic {
     return this.add({
       ...given,
-      ...this.#emptyState(moment),
+      ...this.#emptyState(entryContext),
       hasOtherPublishers: false,
       published: new Map(),
       deadLetters: new Map(),
     });
   }
 
-  createDeadLetters(root: RootTopic, consumerName: string, owner: string, moment: Moment): DeadLetters {
+  createDeadLetters(root: RootTopic, consumerName: string, owner: string, entryContext: EntryTime): DeadLetters {
     return this.add({
       kind: 'deadLetters',
       name: deadLetterTopicOf(root.name, consumerName),
       owner,
       settings: { ...DEFAULT_SETTINGS, maxBytes: root.settings.maxBytes ?? DEAD_LETTERS_LENGTH, keepUnread: true },
-      ...this.#emptyState(moment),
+      ...this.#emptyState(entryContext),
       root,
       consumerName,
-      sentBackOffset: 0,
+      redriveOffset: 0,
       doneOffset: 0,
     });
   }
@@ -160,25 +163,25 @@ export class Topics {
     this.all.delete(topic.name);
   }
 
-  append(topic: Topic, records: Uint8Array, count: number, moment: Moment, publisher: Publisher = null): void {
+  append(topic: Topic, records: Uint8Array, count: number, entryContext: EntryTime, publisher: Publisher = null): void {
     let rows: Uint8Array | undefined;
     for (const consumer of topic.consumers.values()) {
       // If a consumer's message index is up to date, the new messages are added directly. So a consumer that keeps up
       // needs no leader entry.
       if (consumer.kind === 'shared' && consumer.messageIndex.nextOffset === topic.log.nextOffset) {
-        const room = Math.max(0, this.ownerUsage.indexLimitOf(consumer) - consumer.messageIndex.count);
-        rows ??= indexRowsOf(records, count, moment.nowMs);
-        consumer.messageIndex.add(rows.subarray(0, INDEX_ROW_LENGTH * room));
+        const capacity = Math.max(0, this.ownerUsage.indexLimitOf(consumer) - consumer.messageIndex.count);
+        rows ??= indexRowsOf(records, count, entryContext.nowMs);
+        consumer.messageIndex.add(rows.subarray(0, INDEX_ROW_LENGTH * capacity));
         this.ownerUsage.recountConsumer(consumer);
         if (consumer.deliveries.workers.open.size > 0) {
           this.dueWork.add(consumer);
         }
       }
     }
-    const checksum = topic.log.append(records, count, moment, segmentLimitsOf(topic));
-    this.scalars.resultHash = mix(this.scalars.resultHash, checksum);
+    const checksum = topic.log.append(records, count, entryContext, segmentLimitsOf(topic));
+    this.scalars.resultHash = mixHashWord(this.scalars.resultHash, checksum);
     this.ownerUsage.onAppend(topic, publisher);
-    this.#afterChange(topic, moment.nowMs);
+    this.#afterChange(topic, entryContext.nowMs);
   }
 
   deleteBefore(topic: Topic, offset: number, nowMs: number): void {
@@ -188,7 +191,7 @@ export class Topics {
 
   /** Asks the leader to delete the messages that are too old by cluster time, which alone is no proof of their age. */
   expire(topic: Topic, nowMs: number): void {
-    if (reviewAge(topic, nowMs)) {
+    if (checkAge(topic, nowMs)) {
       this.leaderEntries.ask({ owner: topic.owner, topic: topic.name, consumer: null });
     }
     topic.dueMs = null;
@@ -198,23 +201,23 @@ export class Topics {
   /**
    * Applies the leader entry that `expire` has asked for.
    *
-   * @param witnessedMs the time by which the leader allows deletions: see `witnessedMsOf`.
-   * @param cut the part of the oldest segment that is too old.
+   * @param verifiedTimeMs the time by which the leader allows deletions: see `verifiedTimeMsOf`.
+   * @param trim the part of the oldest segment that is too old.
    */
-  deleteOld(topic: Topic, witnessedMs: number, cut: Cut | null, nowMs: number): void {
+  deleteOld(topic: Topic, verifiedTimeMs: number, trim: Trim | null, nowMs: number): void {
     const { firstOffset } = topic.log;
-    deleteByAge(topic, witnessedMs);
-    if (cut !== null && mayCut(topic, cut, witnessedMs)) {
-      topic.log.cut(cut);
+    deleteByAge(topic, verifiedTimeMs);
+    if (trim !== null && mayTrim(topic, trim, verifiedTimeMs)) {
+      topic.log.trim(trim);
     }
-    reviewAge(topic, witnessedMs);
+    checkAge(topic, verifiedTimeMs);
     topic.dueMs = null;
-    this.#afterChange(topic, nowMs, firstOffset, witnessedMs);
+    this.#afterChange(topic, nowMs, firstOffset, verifiedTimeMs);
   }
 
   /** Moves the messages that wait for a time of the wall clock, because its difference to cluster time has changed. */
   setTimeAhead(aheadMs: number, nowMs: number): void {
-    const growthMs = noteTimeAhead(this.scalars, aheadMs, nowMs);
+    const growthMs = recordTimeAhead(this.scalars, aheadMs, nowMs);
     for (const topic of growthMs === 0 ? [] : this.all.values()) {
       for (const consumer of topic.consumers.values()) {
         if (consumer.kind === 'shared') {
@@ -227,7 +230,7 @@ export class Topics {
 
   /** A consumer of the topic has moved or gone, so retention may be able to delete more. */
   onProgress(topic: Topic, nowMs: number): void {
-    topic.isHeldBack = false;
+    topic.isRetentionBlocked = false;
     this.#afterChange(topic, nowMs);
   }
 
@@ -248,17 +251,17 @@ export class Topics {
    * Makes the heir the owner of the topic, if the caller owns it, and of each of the topic's consumers that the caller
    * owns.
    */
-  passOn(topic: Topic, caller: string, heir: string): void {
+  transferOwnership(topic: Topic, caller: string, newOwner: string): void {
     for (const consumer of topic.consumers.values()) {
       if (consumer.owner === caller) {
         this.ownerUsage.removeConsumer(topic, consumer);
-        consumer.owner = heir;
+        consumer.owner = newOwner;
         this.ownerUsage.addConsumer(topic, consumer);
       }
     }
     if (topic.owner === caller) {
       this.ownerUsage.removeTopic(topic);
-      topic.owner = heir;
+      topic.owner = newOwner;
       if (topic.kind === 'messages') {
         topic.isOwnerMember = false;
       }
@@ -267,8 +270,8 @@ export class Topics {
   }
 
   /** Makes the waiting readers of all topics check their rights again, because any of them may have lost its access. */
-  onRightsChange(): void {
-    this.rightsChangeCount++;
+  onPermissionChange(): void {
+    this.permissionChangeCount++;
     this.all.forEach((topic) => void this.changed.add(topic));
   }
 
@@ -294,11 +297,18 @@ export class Topics {
     return disconnected;
   }
 
-  #emptyState({ nowMs, logPosition }: Moment) {
+  #emptyState({ nowMs, logPosition }: EntryTime) {
     const topicId = ++this.scalars.lastTopicId;
     const text = `${this.scalars.memberSecret} ${topicId} ${nowMs} ${logPosition}`;
     const log = this.openLog(TopicLog.emptyScalars(topicId, Number.parseInt(digest('sha256', text).slice(0, 8), 16)));
-    return { setBy: {}, dueMs: null, isHeldBack: false, log, consumers: new Map(), consumerQuotas: new CallerQuotas() };
+    return {
+      setBy: {},
+      dueMs: null,
+      isRetentionBlocked: false,
+      log,
+      consumers: new Map(),
+      consumerQuotas: new CallerQuotas(),
+    };
   }
 
   #removeConsumer(topic: Topic, consumer: Consumer): void {
@@ -314,9 +324,9 @@ export class Topics {
    * Updates retention, quotas, waiting readers and the timer after a change of the topic.
    *
    * @param firstOffset the topic's first offset before the change.
-   * @param witnessedMs the time by which messages age. It is behind `nowMs` if a clock is or was wrong.
+   * @param verifiedTimeMs the time by which messages age. It is behind `nowMs` if a clock is or was wrong.
    */
-  #afterChange(topic: Topic, nowMs: number, firstOffset = topic.log.scalars.firstOffset, witnessedMs = nowMs): void {
+  #afterChange(topic: Topic, nowMs: number, firstOffset = topic.log.scalars.firstOffset, verifiedTimeMs = nowMs): void {
     deleteBySize(topic);
     if (topic.log.scalars.firstOffset !== firstOffset) {
       for (const consumer of topic.consumers.values()) {
@@ -327,10 +337,10 @@ export class Topics {
     }
     this.ownerUsage.onDeletion(topic, nowMs);
     this.changed.add(topic);
-    const expiryMs = nextExpiryOf(topic, witnessedMs);
+    const expiryMs = nextExpiryOf(topic, verifiedTimeMs);
     // While the clocks disagree, the leader is asked again each hour, because they may come to agree at any time.
-    const longestMs = nowMs - witnessedMs > DELETION_PAUSE_MS ? DELETION_PAUSE_MS : Number.POSITIVE_INFINITY;
-    const dueMs = expiryMs === null ? null : nowMs + Math.min(expiryMs - witnessedMs, longestMs);
+    const maxMs = nowMs - verifiedTimeMs > DELETION_DELAY_MS ? DELETION_DELAY_MS : Number.POSITIVE_INFINITY;
+    const dueMs = expiryMs === null ? null : nowMs + Math.min(expiryMs - verifiedTimeMs, maxMs);
     if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {
       topic.dueMs = dueMs;
       this.wakeAt(dueMs);
@@ -345,6 +355,6 @@ function segmentLimitsOf(topic: Topic): Pick<TopicSettings, 'maxAgeMs' | 'maxByt
   if (topic.kind !== 'deadLetters') {
     return topic.settings;
   }
-  const { maxAgeMs, maxBytes } = settingsInForce(topic);
+  const { maxAgeMs, maxBytes } = effectiveSettings(topic);
   return { maxAgeMs, maxBytes: Math.min(maxBytes ?? Number.POSITIVE_INFINITY, SMALL_TOPIC_LENGTH) };
 }

@@ -3,7 +3,7 @@
  * What the log says about the relation of cluster time to the wall clocks. Cluster time follows a clock that is ahead,
  * and never goes back. See docs/internals/typed-services.md#wrong-clocks.
  */
-import { DELETION_PAUSE_MS, LARGE_STEP_MS } from '@aeron/core/internal';
+import { DELETION_DELAY_MS, LARGE_STEP_MS } from '@aeron/core/internal';
 
 /** A new leader says within this time that cluster time is still ahead. If it says nothing, the difference is gone. */
 const CONFIRMATION_MS = 10_000;
@@ -28,19 +28,19 @@ export interface OwnClock {
   readonly steadySinceMs: number;
 }
 
-export function noteEntry(scalars: WallTimeScalars, nowMs: number): void {
+export function recordEntryTime(scalars: WallTimeScalars, nowMs: number): void {
   if (scalars.lastEntryMs > 0 && nowMs - scalars.lastEntryMs > LARGE_STEP_MS) {
     scalars.gapEndMs = nowMs;
   }
   scalars.lastEntryMs = nowMs;
 }
 
-export function noteNewLeader(scalars: WallTimeScalars, nowMs: number): void {
+export function recordNewLeader(scalars: WallTimeScalars, nowMs: number): void {
   scalars.timeAheadUntilMs = scalars.timeAheadMs === 0 ? null : nowMs + CONFIRMATION_MS;
 }
 
 /** @returns by how much the difference has grown. */
-export function noteTimeAhead(scalars: WallTimeScalars, aheadMs: number, nowMs: number): number {
+export function recordTimeAhead(scalars: WallTimeScalars, aheadMs: number, nowMs: number): number {
   const growthMs = aheadMs - scalars.timeAheadMs;
   scalars.timeAheadMs = aheadMs;
   scalars.timeAheadUntilMs = null;
@@ -55,8 +55,8 @@ export function noteTimeAhead(scalars: WallTimeScalars, aheadMs: number, nowMs: 
  * messages may be deleted. It is 0 for an hour after a large step. A gap in the log is no step if the leader has seen
  * that time pass.
  */
-export function witnessedMsOf(scalars: WallTimeScalars, nowMs: number, { wallMs, steadySinceMs }: OwnClock): number {
+export function verifiedTimeMsOf(scalars: WallTimeScalars, nowMs: number, { wallMs, steadySinceMs }: OwnClock): number {
   const stepMs = Math.max(Math.min(scalars.gapEndMs, steadySinceMs), scalars.wallStepMs);
-  const isPaused = stepMs > 0 && nowMs < stepMs + DELETION_PAUSE_MS;
+  const isPaused = stepMs > 0 && nowMs < stepMs + DELETION_DELAY_MS;
   return isPaused ? 0 : Math.min(nowMs - scalars.timeAheadMs, wallMs);
 }

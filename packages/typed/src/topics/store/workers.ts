@@ -11,7 +11,7 @@ const INSTANCE_LENGTH = 768;
 const LEASE_LENGTH = 192;
 const HELD_LENGTH = 16;
 const EXTENSION_LENGTH = 64;
-const NO_CREDIT: Credit = { concurrency: 0, aheadCount: 0, runLength: 1, maxBytes: 0, leaseMs: 0, clockMs: 0 };
+const NO_CREDIT: Credit = { concurrency: 0, prefetchCount: 0, keyBatchLength: 1, maxBytes: 0, leaseMs: 0, clockMs: 0 };
 
 export interface Instance extends InstanceOrigin {
   readonly id: number;
@@ -37,7 +37,7 @@ export interface Instance extends InstanceOrigin {
    */
   unreceived: Lease | undefined;
   readonly leases: Set<Lease>;
-  heldCount: number;
+  inFlightCount: number;
   /**
    * `retryCount` counts the held messages that have failed before or are possible poison messages.
    * `possiblePoisonCount` counts only the latter.
@@ -54,7 +54,7 @@ export interface Lease {
   readonly untilMs: number;
   /** The ids of the lease's messages. The list may also have ids that the lease no longer holds. */
   ids: number[];
-  heldCount: number;
+  inFlightCount: number;
   /** For each message whose lease was extended, the new end time, by message id. */
   extensions: Map<number, number> | undefined;
 }
@@ -66,7 +66,7 @@ export class Workers {
   readonly leases = new Map<number, Lease>();
   /** The instances that can get a lease now, the longest waiting first. */
   readonly open = new Set<Instance>();
-  heldCount = 0;
+  inFlightCount = 0;
   extensionCount = 0;
   readonly bySession = new Multimap<number, Instance>();
   /** Called when a session has gained or lost an instance. */
@@ -74,11 +74,11 @@ export class Workers {
 
   constructor(rows: readonly StoredInstance[] = []) {
     for (const { leases, unreceived, openAt: _, ...fields } of rows) {
-      const instance: Instance = { ...fields, unreceived: undefined, leases: new Set(), heldCount: 0 };
+      const instance: Instance = { ...fields, unreceived: undefined, leases: new Set(), inFlightCount: 0 };
       this.instances.set(instance.id, instance);
       this.#index('add', instance);
       for (const { extensions, ...lease } of leases) {
-        this.addLease({ ...lease, instance, heldCount: lease.ids.length, extensions: new Map(extensions) });
+        this.addLease({ ...lease, instance, inFlightCount: lease.ids.length, extensions: new Map(extensions) });
         this.extensionCount += extensions.length;
       }
       instance.unreceived = this.leases.get(unreceived);
@@ -90,8 +90,8 @@ export class Workers {
 
   /** An estimate of the memory in bytes. It is the same on all members. */
   get memoryLength(): number {
-    const { instances, leases, heldCount, extensionCount } = this;
-    const leasesLength = LEASE_LENGTH * leases.size + HELD_LENGTH * heldCount + EXTENSION_LENGTH * extensionCount;
+    const { instances, leases, inFlightCount, extensionCount } = this;
+    const leasesLength = LEASE_LENGTH * leases.size + HELD_LENGTH * inFlightCount + EXTENSION_LENGTH * extensionCount;
     return INSTANCE_LENGTH * instances.size + leasesLength;
   }
 
@@ -155,7 +155,7 @@ export class Workers {
       prefersNew: false,
       unreceived: undefined,
       leases: new Set(),
-      heldCount: 0,
+      inFlightCount: 0,
       retryCount: 0,
       possiblePoisonCount: 0,
     };
@@ -191,7 +191,7 @@ export class Workers {
       this.#index('delete', instance);
       instance.sessionId = null;
       instance.takenMs = null;
-      this.review(instance);
+      this.refresh(instance);
     }
     return instances;
   }
@@ -199,17 +199,17 @@ export class Workers {
   addLease(lease: Lease): void {
     this.leases.set(lease.number, lease);
     lease.instance.leases.add(lease);
-    lease.instance.heldCount += lease.heldCount;
-    this.heldCount += lease.heldCount;
+    lease.instance.inFlightCount += lease.inFlightCount;
+    this.inFlightCount += lease.inFlightCount;
   }
 
   /** One message leaves a lease. */
   release(lease: Lease, id: number): void {
     const { instance } = lease;
-    this.heldCount--;
+    this.inFlightCount--;
     this.extensionCount -= lease.extensions?.delete(id) ? 1 : 0;
-    instance.heldCount--;
-    if (--lease.heldCount === 0) {
+    instance.inFlightCount--;
+    if (--lease.inFlightCount === 0) {
       this.leases.delete(lease.number);
       instance.leases.delete(lease);
       instance.unreceived = instance.unreceived === lease ? undefined : instance.unreceived;
@@ -226,14 +226,14 @@ export class Workers {
    * Updates whether an instance can get a lease, and forgets an instance that has gone and holds nothing. Call it after
    * each change of an instance.
    */
-  review(instance: Instance): void {
-    const { isStopping, sessionId, takenMs, unreceived, heldCount } = instance;
-    if (!isStopping && takenMs !== null && unreceived === undefined && roomOf(instance) > 0) {
+  refresh(instance: Instance): void {
+    const { isStopping, sessionId, takenMs, unreceived, inFlightCount } = instance;
+    if (!isStopping && takenMs !== null && unreceived === undefined && capacityOf(instance) > 0) {
       this.open.add(instance);
     } else {
       this.open.delete(instance);
     }
-    if (heldCount === 0 && (isStopping || sessionId === null)) {
+    if (inFlightCount === 0 && (isStopping || sessionId === null)) {
       this.instances.delete(instance.id);
       this.#index('delete', instance);
     }
@@ -247,10 +247,10 @@ export class Workers {
   }
 }
 
-export function roomOf({ credit, heldCount }: Instance): number {
-  return credit.concurrency + credit.aheadCount - heldCount;
+export function capacityOf({ credit, inFlightCount }: Instance): number {
+  return credit.concurrency + credit.prefetchCount - inFlightCount;
 }
 
-function creditOf({ concurrency, aheadCount, runLength, maxBytes, leaseMs, clockMs }: Credit): Credit {
-  return { concurrency, aheadCount, runLength, maxBytes, leaseMs, clockMs };
+function creditOf({ concurrency, prefetchCount, keyBatchLength, maxBytes, leaseMs, clockMs }: Credit): Credit {
+  return { concurrency, prefetchCount, keyBatchLength, maxBytes, leaseMs, clockMs };
 }

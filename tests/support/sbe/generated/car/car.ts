@@ -17,6 +17,7 @@ import {
   decodeMessage,
   describeMessage,
   encodeMessage,
+  fieldTooShortError,
   getFixedText,
   getUint64Data,
   invalidMessage,
@@ -32,8 +33,7 @@ import {
   type SbeJsonValue,
   type SbeLayout,
   type SbeMessageType,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '@aeron/codecs/sbe';
 import { type EngineFields, EngineFlyweight } from './engine.ts';
 import { Model } from './model.ts';
@@ -874,27 +874,27 @@ export class CarFlyweight implements SbeFlyweight {
     const required = 45;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = CarFuelFigures.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('fuelFigures', length);
+      return fieldTooShortError('fuelFigures', length);
     }
     end = CarPerformanceFigures.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('performanceFigures', length);
+      return fieldTooShortError('performanceFigures', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('manufacturer', length);
+      return fieldTooShortError('manufacturer', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('model', length);
+      return fieldTooShortError('model', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
-      return tooShortFor('activationCode', length);
+      return fieldTooShortError('activationCode', length);
     }
     return undefined;
   }

@@ -19,6 +19,7 @@ import {
   decodeMessage,
   describeMessage,
   encodeMessage,
+  fieldTooShortError,
   getInt64Data,
   getUint64Data,
   invalidMessage,
@@ -34,8 +35,7 @@ import {
   type SbeJsonValue,
   type SbeLayout,
   type SbeMessageType,
-  tooShort,
-  tooShortFor,
+  tooShortError,
 } from '@aeron/codecs/sbe';
 import { Equipment } from './equipment.ts';
 import { Flag } from './flag.ts';
@@ -1077,20 +1077,20 @@ export class ShipFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 2 ? 90 : this.actingVersion < 3 ? 91 : 99;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     end = ShipRoutes.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('routes', length);
+      return fieldTooShortError('routes', length);
     }
     end = dataEnd(this.buffer, end, limit, 'u8');
     if (end < 0) {
-      return tooShortFor('name', length);
+      return fieldTooShortError('name', length);
     }
     if (this.actingVersion >= 2) {
       end = dataEnd(this.buffer, end, limit, 'u16be');
       if (end < 0) {
-        return tooShortFor('photo', length);
+        return fieldTooShortError('photo', length);
       }
     }
     return undefined;

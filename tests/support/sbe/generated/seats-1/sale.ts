@@ -17,7 +17,7 @@ import {
   SbeJsonReader,
   type SbeLayout,
   type SbeMessageType,
-  tooShort,
+  tooShortError,
 } from '@aeron/codecs/sbe';
 
 const TEMPLATE_ID = 1;
@@ -130,7 +130,7 @@ export class SaleFlyweight implements SbeFlyweight {
     const required = 12;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -18,7 +18,7 @@ import {
   SbeJsonReader,
   type SbeLayout,
   type SbeMessageType,
-  tooShort,
+  tooShortError,
 } from '@aeron/codecs/sbe';
 
 const TEMPLATE_ID = 1;
@@ -156,7 +156,7 @@ export class SaleFlyweight implements SbeFlyweight {
     const required = this.actingVersion < 2 ? 12 : 16;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

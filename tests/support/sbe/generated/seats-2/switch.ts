@@ -18,7 +18,7 @@ import {
   SbeJsonReader,
   type SbeLayout,
   type SbeMessageType,
-  tooShort,
+  tooShortError,
 } from '@aeron/codecs/sbe';
 
 const TEMPLATE_ID = 2;
@@ -113,7 +113,7 @@ export class SwitchFlyweight implements SbeFlyweight {
     const required = 4;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

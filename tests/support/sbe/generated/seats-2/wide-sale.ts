@@ -18,7 +18,7 @@ import {
   SbeJsonReader,
   type SbeLayout,
   type SbeMessageType,
-  tooShort,
+  tooShortError,
 } from '@aeron/codecs/sbe';
 
 const TEMPLATE_ID = 4;
@@ -131,7 +131,7 @@ export class WideSaleFlyweight implements SbeFlyweight {
     const required = 24;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
-      return tooShort(length);
+      return tooShortError(length);
     }
     return undefined;
   }

@@ -6,20 +6,20 @@
  */
 
 import type { SocketAddress } from '../../platform.ts';
-import { AF_INET, type NativeSockets, SocketName } from '../native/native-sockets.ts';
+import { AF_INET, type NativeSockets, Sockaddr } from '../native/native-sockets.ts';
 import { NativeBlock } from './native-block.ts';
-import { ADDRESS_TEXT_LENGTH, type SocketNames } from './socket-names.ts';
+import { ADDRESS_TEXT_LENGTH, type SockaddrCodec } from './sockaddr-codec.ts';
 
 // Converts the source addresses of datagrams to text. There are only a few distinct addresses, so each text is created
 // once and cached. Address records are compared word by word, and only an unknown address is decoded.
 
 /** The maximum number of cached address texts. A cache that would exceed it is cleared. */
-const KNOWN_MAX = 4096;
+const MAX_CACHED_SOURCES = 4096;
 const IPV6_WORDS = [2, 3, 4, 5, 6] as const; // address and scope
 const [WORD_2, WORD_3, WORD_4, WORD_5, WORD_6] = IPV6_WORDS;
 
-export class SourceAddresses {
-  readonly #names: SocketNames;
+export class SourceAddressCache {
+  readonly #names: SockaddrCodec;
   readonly #scratch: NativeBlock;
   readonly #ipv4: Map<number, string>;
   readonly #ipv6: Map<string, string>;
@@ -28,7 +28,7 @@ export class SourceAddresses {
   #lastIPv4: number;
   #lastIPv4Text: string;
 
-  constructor(native: NativeSockets, names: SocketNames) {
+  constructor(native: NativeSockets, names: SockaddrCodec) {
     this.#names = names;
     this.#scratch = new NativeBlock(native, ADDRESS_TEXT_LENGTH);
     this.#ipv4 = new Map();
@@ -41,18 +41,18 @@ export class SourceAddresses {
 
   /** Returns the address in the record at `offset`. */
   textOf(block: NativeBlock, offset: number): string {
-    if (block.getUint16(offset + SocketName.FAMILY) !== AF_INET) {
-      return this.#textOfIPv6(block, offset);
+    if (block.getUint16(offset + Sockaddr.FAMILY) !== AF_INET) {
+      return this.#formatIPv6(block, offset);
     }
-    const address = block.getInt32(offset + SocketName.IPV4_ADDRESS);
+    const address = block.getInt32(offset + Sockaddr.IPV4_ADDRESS);
     if (address !== this.#lastIPv4) {
-      this.#lastIPv4Text = this.#ipv4.get(address) ?? this.#learnIPv4(block, offset, address);
+      this.#lastIPv4Text = this.#ipv4.get(address) ?? this.#cacheIPv4(block, offset, address);
       this.#lastIPv4 = address;
     }
     return this.#lastIPv4Text;
   }
 
-  #textOfIPv6(block: NativeBlock, offset: number): string {
+  #formatIPv6(block: NativeBlock, offset: number): string {
     const last = this.#lastIPv6;
     const isSame =
       block.getInt32(offset + 4 * WORD_2) === last[0] &&
@@ -64,8 +64,8 @@ export class SourceAddresses {
   }
 
   /** @cold */
-  #learnIPv4(block: NativeBlock, offset: number, address: number): string {
-    if (this.#ipv4.size >= KNOWN_MAX) {
+  #cacheIPv4(block: NativeBlock, offset: number, address: number): string {
+    if (this.#ipv4.size >= MAX_CACHED_SOURCES) {
       this.#ipv4.clear();
     }
     const text = this.#names.decodeAddress(block, offset, this.#scratch);
@@ -79,7 +79,7 @@ export class SourceAddresses {
     const key = words.join();
     let text = this.#ipv6.get(key);
     if (text === undefined) {
-      if (this.#ipv6.size >= KNOWN_MAX) {
+      if (this.#ipv6.size >= MAX_CACHED_SOURCES) {
         this.#ipv6.clear();
       }
       text = this.#names.decodeAddress(block, offset, this.#scratch);
@@ -95,19 +95,19 @@ export class SourceAddresses {
 // is encoded once and found by its identity.
 
 /** Maximum number of targets. A further one replaces the oldest. */
-const TARGETS_KEPT = 4096;
+const MAX_CACHED_TARGETS = 4096;
 
 /** Shared by all sockets of a thread. */
-export class TargetNames {
-  readonly #names: SocketNames;
+export class SockaddrCache {
+  readonly #names: SockaddrCodec;
   readonly #block: NativeBlock;
   readonly #offsets: Map<SocketAddress, number>;
   readonly #targets: (SocketAddress | undefined)[];
   #nextSlot: number;
 
-  constructor(native: NativeSockets, names: SocketNames) {
+  constructor(native: NativeSockets, names: SockaddrCodec) {
     this.#names = names;
-    this.#block = new NativeBlock(native, TARGETS_KEPT * SocketName.LENGTH);
+    this.#block = new NativeBlock(native, MAX_CACHED_TARGETS * Sockaddr.LENGTH);
     this.#offsets = new Map();
     this.#targets = [];
     this.#nextSlot = 0;
@@ -126,14 +126,14 @@ export class TargetNames {
   /** @cold */
   #add(target: SocketAddress): number {
     const slot = this.#nextSlot;
-    const offset = slot * SocketName.LENGTH;
+    const offset = slot * Sockaddr.LENGTH;
     const former = this.#targets[slot];
     if (former !== undefined) {
       this.#offsets.delete(former);
       this.#targets[slot] = undefined;
     }
     this.#names.encode(this.#block, offset, target);
-    this.#nextSlot = (slot + 1) % TARGETS_KEPT;
+    this.#nextSlot = (slot + 1) % MAX_CACHED_TARGETS;
     this.#targets[slot] = target;
     this.#offsets.set(target, offset);
     return offset;

@@ -27,7 +27,7 @@ onLinux('sending and receiving', () => {
       received = (received + length + port) & 0xffff; // larger numbers would be allocated
     };
     const exchange = (): void => {
-      sender.sendRun(source, 0, RUN, RUN.length, target);
+      sender.sendBatch(source, 0, RUN, RUN.length, target);
       sender.send(source, 0, 100, target);
       while (receiver.poll(handler, 0, 4) > 0) {}
     };

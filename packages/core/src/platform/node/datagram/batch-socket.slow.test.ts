@@ -3,7 +3,7 @@
 import { constants } from 'node:os';
 import { descriptorCount } from '../../../../../../tests/support/proc.ts';
 import { describeUnless, itUnless, NOT_LINUX } from '../../../../../../tests/support/skips.ts';
-import { codeOf, pattern } from '../../conformance/subjects.ts';
+import { pattern, thrownCode } from '../../conformance/subjects.ts';
 import { type DatagramSocket, type SocketAddress, UNBOUNDED_BURST } from '../../platform.ts';
 import { type NativeSockets, nativeSockets } from '../native/native-sockets.ts';
 import { BURST_LENGTH } from './batch-socket.ts';
@@ -24,9 +24,9 @@ function faultyCalls() {
   /** Number of messages of each successful call of sendmmsg. */
   const calls: number[] = [];
   let given: number | undefined;
-  const fails = (isCutting: boolean): boolean => {
+  const fails = (supportsSegmentation: boolean): boolean => {
     given = undefined;
-    if (faults.count > 0 && (isCutting || !faults.isForCuttingOnly)) {
+    if (faults.count > 0 && (supportsSegmentation || !faults.isForCuttingOnly)) {
       faults.count--;
       given = faults.errno;
     }
@@ -107,8 +107,8 @@ onLinux('a run that the kernel can not segment', () => {
   ])('is sent as single datagrams, at once and from then on (%s)', (_name, errno) => {
     const { sender, receiver, target, faults, calls, sockets } = opened();
     Object.assign(faults, { errno, count: 1, isForCuttingOnly: true });
-    expect(sender.sendRun(pattern(RUN_LENGTH), 0, RUN, RUN.length, target)).toBe(RUN.length);
-    expect(sender.sendRun(pattern(RUN_LENGTH), 0, RUN, RUN.length, target)).toBe(RUN.length);
+    expect(sender.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target)).toBe(RUN.length);
+    expect(sender.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target)).toBe(RUN.length);
     expect(lengthsAt(receiver)).toEqual([...RUN, ...RUN]);
     expect(calls).toHaveLength(2);
     expect(calls.every((count) => count > 1)).toBe(true);
@@ -125,9 +125,9 @@ onLinux('a run that the kernel can not segment', () => {
     ];
     const target = receiver.localAddress ?? LOOPBACK;
     Object.assign(faults, { errno: EIO, count: 1, isForCuttingOnly: true });
-    one.sendRun(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
+    one.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
     calls.length = 0;
-    other.sendRun(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
+    other.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
     expect(calls).toEqual([1]); // one message of four datagrams
     closeAll([one, other, receiver]);
   });
@@ -138,7 +138,7 @@ onLinux('a burst', () => {
     const { sender, receiver, target, faults, sockets } = opened(kind);
     expect(sender.burstLength).toBe(kind === 'batch' ? BURST_LENGTH : UNBOUNDED_BURST);
     Object.assign(faults, { errno: EINVAL, count: 1, isForCuttingOnly: true });
-    sender.sendRun(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
+    sender.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
     expect(sender.burstLength).toBe(BURST_LENGTH); // without segmentation, each datagram arrives separately
     expect(lengthsAt(receiver)).toEqual([...RUN]);
     closeAll(sockets);
@@ -152,7 +152,7 @@ onLinux('a burst', () => {
       const lengths = new Int32Array(Math.floor(sender.burstLength / length)).fill(length);
       const content = new Uint8Array(sender.burstLength);
       for (let turn = 0; turn < 8; turn++) {
-        sender.sendRun(content, 0, lengths, lengths.length, receiver.localAddress);
+        sender.sendBatch(content, 0, lengths, lengths.length, receiver.localAddress);
         expect(lengthsAt(receiver)).toEqual([...lengths]);
       }
       closeAll([sender, receiver]);
@@ -169,7 +169,7 @@ onLinux('errors of the system', () => {
     const { sender, receiver, target, faults, sockets } = opened();
     Object.assign(faults, { errno, count: 3 });
     expect(sender.send(pattern(8), 0, 8, target)).toBe(0);
-    expect(sender.sendRun(pattern(RUN_LENGTH), 0, RUN, RUN.length, target)).toBe(0);
+    expect(sender.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target)).toBe(0);
     expect(receiver.poll(() => undefined, 0, 4)).toBe(0);
     expect(sender.send(pattern(8), 0, 8, target)).toBe(8);
     expect(lengthsAt(receiver)).toEqual([8]);
@@ -179,9 +179,9 @@ onLinux('errors of the system', () => {
   it('are thrown with code and length if they persist', () => {
     const { sender, receiver, target, faults, sockets } = opened('batch');
     Object.assign(faults, { errno: EPERM, count: 3 });
-    expect(codeOf(() => sender.send(pattern(8), 0, 8, target))).toBe('EPERM');
-    expect(() => sender.sendRun(pattern(RUN_LENGTH), 0, RUN, RUN.length, target)).toThrow(/EPERM.*length=100/);
-    expect(codeOf(() => receiver.poll(() => undefined, 0, 4))).toBe('EPERM');
+    expect(thrownCode(() => sender.send(pattern(8), 0, 8, target))).toBe('EPERM');
+    expect(() => sender.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target)).toThrow(/EPERM.*length=100/);
+    expect(thrownCode(() => receiver.poll(() => undefined, 0, 4))).toBe('EPERM');
     expect(sender.state).toBe('open');
     closeAll(sockets);
   });
@@ -190,9 +190,9 @@ onLinux('errors of the system', () => {
     const { sender, receiver, target, faults, sockets } = opened();
     const lengths = Int32Array.of(100, 65600);
     const source = pattern(65700);
-    expect(sender.sendRun(source, 0, lengths, 2, target)).toBe(1);
+    expect(sender.sendBatch(source, 0, lengths, 2, target)).toBe(1);
     expect(faults.count).toBe(0);
-    expect(codeOf(() => sender.sendRun(source, 100, lengths.subarray(1), 1, target))).toBe('EMSGSIZE');
+    expect(thrownCode(() => sender.sendBatch(source, 100, lengths.subarray(1), 1, target))).toBe('EMSGSIZE');
     expect(lengthsAt(receiver)).toEqual([100]);
     closeAll(sockets);
   });
@@ -211,7 +211,7 @@ onLinux('errors of the system', () => {
     Object.assign(faults, { errno: ENOSYS, count: 1 });
     expect(() => new BatchTransport('batch', { native })).toThrow(/transport=batch: ENOSYS/);
     Object.assign(faults, { errno: EPERM, count: 1 });
-    expect(codeOf(() => new BatchTransport('offload', { native }))).toBe('CONFIGURATION');
+    expect(thrownCode(() => new BatchTransport('offload', { native }))).toBe('CONFIGURATION');
   });
 });
 
@@ -220,9 +220,9 @@ onLinux('the source memory of a send', () => {
     const { sender, receiver, target, sockets } = opened();
     const memory = new ArrayBuffer(RUN_LENGTH);
     const source = new Uint8Array(memory).fill(7);
-    expect(sender.sendRun(source, 0, RUN, RUN.length, target)).toBe(RUN.length);
+    expect(sender.sendBatch(source, 0, RUN, RUN.length, target)).toBe(RUN.length);
     structuredClone(memory, { transfer: [memory] });
-    expect(() => sender.sendRun(source, 0, RUN, RUN.length, target)).toThrow(RangeError);
+    expect(() => sender.sendBatch(source, 0, RUN, RUN.length, target)).toThrow(RangeError);
     expect(() => sender.send(source, 0, 8, target)).toThrow(RangeError);
     const seen: number[] = [];
     receiver.poll((bytes, offset) => seen.push(bytes[offset] ?? -1), 0, 16);
@@ -343,7 +343,7 @@ onLinux('file descriptors', () => {
 onLinux('a batch of received datagrams', () => {
   it('is delivered completely, even if a handler closes the socket', () => {
     const { sender, receiver, target, sockets } = opened();
-    sender.sendRun(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
+    sender.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
     const lengths: number[] = [];
     receiver.poll(
       (_bytes, _offset, length) => {
@@ -359,7 +359,7 @@ onLinux('a batch of received datagrams', () => {
 
   it('is followed by the next one after a handler has thrown', () => {
     const { sender, receiver, target, sockets } = opened('batch');
-    sender.sendRun(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
+    sender.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target);
     const fail = (): never => {
       throw new Error('handler failed');
     };

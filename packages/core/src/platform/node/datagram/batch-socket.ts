@@ -8,31 +8,31 @@
  */
 import * as os from 'node:os';
 import {
+  type DatagramBatchHandler,
   type DatagramHandler,
   type DatagramOptions,
-  type DatagramRunHandler,
   type DatagramSocket,
   type SocketAddress,
   UNBOUNDED_BURST,
 } from '../../platform.ts';
 import type { MemoryAddresses } from '../native/memory-addresses.ts';
-import { type NativeSockets, SO_RCVBUF, SO_SNDBUF, SocketName, systemCallError } from '../native/native-sockets.ts';
-import type { TargetNames } from './address-caches.ts';
-import type { Readiness, Watch } from './readiness.ts';
+import { type NativeSockets, SO_RCVBUF, SO_SNDBUF, Sockaddr, systemCallError } from '../native/native-sockets.ts';
+import type { SockaddrCache } from './address-caches.ts';
 import type { ReceiveBatch } from './receive-batch.ts';
 import { CONTENT, type SendBatch, TARGET } from './send-batch.ts';
 import type { SocketOpener } from './socket-opener.ts';
+import type { SocketSelector, SocketWatch } from './socket-selector.ts';
 import { isTransient } from './transient-errors.ts';
 
 /** What all sockets of a thread share. */
 export interface BatchDependencies {
   readonly native: NativeSockets;
   readonly opener: SocketOpener;
-  readonly targets: TargetNames;
+  readonly targets: SockaddrCache;
   readonly addresses: MemoryAddresses;
   readonly receiveBatch: ReceiveBatch;
   readonly sendBatch: SendBatch;
-  readonly readiness: Readiness;
+  readonly readiness: SocketSelector;
   /**
    * The maximum length of each datagram when the kernel splits one message into several datagrams. 0 if the kernel
    * can't split messages.
@@ -41,8 +41,8 @@ export interface BatchDependencies {
   readonly isCoalescing: boolean;
 }
 
-/** Maximum number of datagrams per call of `sendRun`. */
-const RUN_LIMIT = 64;
+/** Maximum number of datagrams per call of `sendBatch`. */
+const MAX_BATCH_SIZE = 64;
 /**
  * The maximum number of bytes to send at once if the kernel does not join datagrams. A longer burst could overflow the
  * receive buffer, even within the receiver window.
@@ -58,7 +58,7 @@ export const BURST_LENGTH = 64 * 1024;
  * datagrams.
  */
 const { EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT } = os.constants.errno;
-const NOT_CUT: ReadonlySet<number> = new Set([EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT]);
+const SEGMENTATION_ERRORS: ReadonlySet<number> = new Set([EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT]);
 
 export class BatchSocket implements DatagramSocket {
   state: DatagramSocket['state'];
@@ -70,12 +70,12 @@ export class BatchSocket implements DatagramSocket {
   sendBufferLength: number;
   // Always 0: only the kernel drops datagrams of this socket, and this count excludes the kernel's drops.
   readonly droppedCount = 0;
-  readonly runLimit = RUN_LIMIT;
+  readonly maxBatchSize = MAX_BATCH_SIZE;
   readonly #dependencies: BatchDependencies;
   readonly #options: DatagramOptions;
   #descriptor: number;
   #isConnected: boolean;
-  #watch: Watch | undefined;
+  #watch: SocketWatch | undefined;
   /** Whether the last poll reached its limit. */
   #hasBacklog = false;
   #segmentLengthMax: number;
@@ -101,7 +101,7 @@ export class BatchSocket implements DatagramSocket {
     return segmentLengthMax > 0 && this.#segmentLengthMax === segmentLengthMax ? UNBOUNDED_BURST : BURST_LENGTH;
   }
 
-  poll(handler: DatagramHandler, context: number, limit: number, onRun?: DatagramRunHandler): number {
+  poll(handler: DatagramHandler, context: number, limit: number, onBatch?: DatagramBatchHandler): number {
     if (this.state !== 'open') {
       return 0;
     }
@@ -112,7 +112,7 @@ export class BatchSocket implements DatagramSocket {
     }
     const count = receiveBatch.receive(this.#descriptor, limit);
     this.#hasBacklog = count >= limit;
-    return count > 0 ? receiveBatch.deliver(count, handler, context, onRun) : this.#onNothingReceived(count);
+    return count > 0 ? receiveBatch.deliver(count, handler, context, onBatch) : this.#onNothingReceived(count);
   }
 
   send(source: Uint8Array, offset: number, length: number, target?: SocketAddress): number {
@@ -121,10 +121,10 @@ export class BatchSocket implements DatagramSocket {
     }
     const { native, sendBatch } = this.#dependencies;
     this.#prepare(source, offset, length, target);
-    return sendBatch.sendOne(this.#descriptor, length) ? length : this.#onRefused(native.errno(), length);
+    return sendBatch.sendOne(this.#descriptor, length) ? length : this.#onSendError(native.errno(), length);
   }
 
-  sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
+  sendBatch(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
     if (this.state !== 'open') {
       return 0;
     }
@@ -163,7 +163,7 @@ export class BatchSocket implements DatagramSocket {
   close(): void {
     if (this.#descriptor >= 0) {
       this.#dependencies.native.close(this.#descriptor);
-      this.#dependencies.readiness.forget(this.#descriptor);
+      this.#dependencies.readiness.unwatch(this.#descriptor);
       this.#descriptor = -1;
     }
     this.state = 'closed';
@@ -195,7 +195,7 @@ export class BatchSocket implements DatagramSocket {
       throwNoTarget();
     } else {
       targets.locate(target, sendBatch.registers, TARGET);
-      sendBatch.nameLength = target.family === 'IPv6' ? SocketName.IPV6_LENGTH : SocketName.IPV4_LENGTH;
+      sendBatch.nameLength = target.family === 'IPv6' ? Sockaddr.IPV6_LENGTH : Sockaddr.IPV4_LENGTH;
     }
   }
 
@@ -208,7 +208,7 @@ export class BatchSocket implements DatagramSocket {
   }
 
   /** Handles the error of one datagram. @returns 0 if the error is temporary. Other errors are thrown. */
-  #onRefused(errno: number, length: number): number {
+  #onSendError(errno: number, length: number): number {
     if (!isTransient(errno)) {
       throwSystemCallError('send', errno, length);
     }
@@ -223,14 +223,14 @@ export class BatchSocket implements DatagramSocket {
    * @cold
    */
   #mayRetry(errno: number, length: number, isPartial: boolean): boolean {
-    if (this.#dependencies.sendBatch.refusedCount > 1 && NOT_CUT.has(errno)) {
+    if (this.#dependencies.sendBatch.unsentCount > 1 && SEGMENTATION_ERRORS.has(errno)) {
       // The kernel could not split the message: the path does not support packets of this length, or the device can't
       // compute their checksums. Both causes are permanent, so this socket lowers its limit for splitting.
       this.#segmentLengthMax = errno === EINVAL || errno === EMSGSIZE ? length - 1 : 0;
       return true;
     }
     if (!isPartial) {
-      this.#onRefused(errno, length);
+      this.#onSendError(errno, length);
     }
     return false;
   }

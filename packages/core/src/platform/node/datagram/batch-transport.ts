@@ -14,15 +14,15 @@ import type {
 } from '../../platform.ts';
 import { MemoryAddresses } from '../native/memory-addresses.ts';
 import { type NativeSockets, nativeSockets, UDP_GRO, UDP_SEGMENT } from '../native/native-sockets.ts';
-import { SourceAddresses, TargetNames } from './address-caches.ts';
+import { SockaddrCache, SourceAddressCache } from './address-caches.ts';
 import { type BatchDependencies, BatchSocket } from './batch-socket.ts';
 import { probeBufferLimits } from './buffer-limits.ts';
 import { listInterfaces } from './interfaces.ts';
-import { Readiness } from './readiness.ts';
 import { ReceiveBatch } from './receive-batch.ts';
 import { SendBatch } from './send-batch.ts';
-import { SocketNames } from './socket-names.ts';
+import { SockaddrCodec } from './sockaddr-codec.ts';
 import { SocketOpener } from './socket-opener.ts';
+import { SocketSelector } from './socket-selector.ts';
 
 /** `batch` uses plain system calls. With `offload`, the kernel also splits and joins datagrams. */
 export type BatchTransportKind = 'batch' | 'offload';
@@ -35,7 +35,7 @@ export interface BatchTransportOptions {
 /** @source aeron-driver/UdpChannelTransport */
 export class BatchTransport implements Datagrams {
   readonly name: BatchTransportKind;
-  readonly readiness: Readiness;
+  readonly readiness: SocketSelector;
   readonly scan: () => void;
   readonly #dependencies: BatchDependencies;
 
@@ -76,15 +76,15 @@ export class BatchTransport implements Datagrams {
 
 /** Creates the objects that the sockets of a thread share, with offload switched off. */
 function createDependencies(native: NativeSockets): BatchDependencies {
-  const names = new SocketNames(native, listInterfaces);
+  const names = new SockaddrCodec(native, listInterfaces);
   return {
     native,
     opener: new SocketOpener(native, names),
-    targets: new TargetNames(native, names),
+    targets: new SockaddrCache(native, names),
     addresses: new MemoryAddresses(native),
-    receiveBatch: new ReceiveBatch(native, new SourceAddresses(native, names)),
+    receiveBatch: new ReceiveBatch(native, new SourceAddressCache(native, names)),
     sendBatch: new SendBatch(native),
-    readiness: new Readiness(native),
+    readiness: new SocketSelector(native),
     segmentLengthMax: 0,
     isCoalescing: false,
   };
@@ -117,12 +117,12 @@ function probeOffload({
 }: BatchDependencies): Pick<BatchDependencies, 'segmentLengthMax' | 'isCoalescing'> {
   const descriptor = opener.open({ bind: LOOPBACK }, false);
   try {
-    const isCutting = opener.trySetUdpOption(descriptor, UDP_SEGMENT, SEGMENT_LENGTH_MAX);
+    const supportsSegmentation = opener.trySetUdpOption(descriptor, UDP_SEGMENT, SEGMENT_LENGTH_MAX);
     const isCoalescing = opener.trySetUdpOption(descriptor, UDP_GRO, 1);
-    if (!isCutting && !isCoalescing) {
+    if (!supportsSegmentation && !isCoalescing) {
       throw new Error('the kernel does not support UDP_SEGMENT or UDP_GRO');
     }
-    return { segmentLengthMax: isCutting ? SEGMENT_LENGTH_MAX : 0, isCoalescing };
+    return { segmentLengthMax: supportsSegmentation ? SEGMENT_LENGTH_MAX : 0, isCoalescing };
   } finally {
     native.close(descriptor);
   }
@@ -138,7 +138,7 @@ function exchange(dependencies: BatchDependencies): void {
     if (failure !== undefined || target === undefined) {
       throw failure ?? new Error('a socket has no address');
     }
-    const sentCount = sender.sendRun(new Uint8Array(TOTAL_LENGTH), 0, LENGTHS, LENGTHS.length, target);
+    const sentCount = sender.sendBatch(new Uint8Array(TOTAL_LENGTH), 0, LENGTHS, LENGTHS.length, target);
     const received: number[] = [];
     for (let i = 0; i < POLLS_MAX && received.length < sentCount; i++) {
       receiver.poll((_bytes, _offset, length) => received.push(length), 0, LENGTHS.length);

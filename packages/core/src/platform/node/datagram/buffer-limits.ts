@@ -3,7 +3,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import type { SocketBufferLimits } from '../../platform.ts';
 
-const LENGTH_TRIED = 0x7fffffff;
+const PROBE_BUFFER_BYTES = 0x7fffffff;
 const UNKNOWN: SocketBufferLimits = { defaultReceive: 0, maxReceive: 0, defaultSend: 0, maxSend: 0 };
 
 let runningProbe: Promise<SocketBufferLimits> | undefined;
@@ -39,11 +39,11 @@ function measure(socket: Socket): SocketBufferLimits {
   return {
     defaultReceive,
     defaultSend,
-    maxReceive: largest(
+    maxReceive: maxBufferLength(
       (length) => socket.setRecvBufferSize(length),
       () => socket.getRecvBufferSize(),
     ),
-    maxSend: largest(
+    maxSend: maxBufferLength(
       (length) => socket.setSendBufferSize(length),
       () => socket.getSendBufferSize(),
     ),
@@ -54,9 +54,9 @@ function measure(socket: Socket): SocketBufferLimits {
  * Finds the largest buffer length that the system grants. Linux accepts any length and caps it. BSD systems reject
  * lengths that are too large, so this function does a binary search.
  */
-function largest(set: (length: number) => void, get: () => number): number {
+function maxBufferLength(set: (length: number) => void, get: () => number): number {
   let low = 1;
-  let high = LENGTH_TRIED;
+  let high = PROBE_BUFFER_BYTES;
   for (let length = high; low < high; length = low + Math.ceil((high - low) / 2)) {
     try {
       set(length);

@@ -30,7 +30,7 @@ export interface DgramLimits {
 }
 
 // How often to retry binding a free port. Another process can take the port before this socket is bound to it.
-const PORT_TRIES = 4;
+const MAX_BIND_ATTEMPTS = 4;
 const PAYLOAD_LENGTH_MAX = { IPv4: 65507, IPv6: 65527 } as const;
 
 /**
@@ -56,7 +56,7 @@ export class DgramSocket implements DatagramSocket {
   receiveBufferLength = 0;
   sendBufferLength = 0;
   droppedCount = 0;
-  readonly runLimit = 1;
+  readonly maxBatchSize = 1;
   readonly burstLength = UNBOUNDED_BURST; // datagrams leave between duty cycles
   readonly #socket: Socket;
   readonly #options: DatagramOptions;
@@ -70,8 +70,8 @@ export class DgramSocket implements DatagramSocket {
    * the form in which dgram reports sources.
    */
   #peer: SocketAddress | undefined = undefined;
-  #lateError: Error | undefined = undefined;
-  #isRefused = false;
+  #asyncError: Error | undefined = undefined;
+  #isRejected = false;
   #onBindFailed: (() => void) | undefined = undefined;
 
   constructor(options: DatagramOptions, limits: DgramLimits) {
@@ -79,7 +79,7 @@ export class DgramSocket implements DatagramSocket {
     this.#options = options;
     this.#target = options.connect;
     this.#ring = new DatagramRing(limits.receiveRingLength, limits.receiveCountMax);
-    this.#pool = new SendPool(limits.sendCountMax, (error) => this.#onLateError(error));
+    this.#pool = new SendPool(limits.sendCountMax, (error) => this.#onAsyncError(error));
     this.#payloadLengthMax = PAYLOAD_LENGTH_MAX[options.bind.family];
     this.#socket = createSocket({
       type: isIPv6 ? 'udp6' : 'udp4',
@@ -95,17 +95,17 @@ export class DgramSocket implements DatagramSocket {
   }
 
   send(source: Uint8Array, offset: number, length: number, target?: SocketAddress): number {
-    if (this.#lateError !== undefined) {
-      const error = this.#lateError;
-      this.#lateError = undefined;
+    if (this.#asyncError !== undefined) {
+      const error = this.#asyncError;
+      this.#asyncError = undefined;
       throw error;
     }
     if (length > this.#payloadLengthMax) {
-      throw tooLong(length, this.#payloadLengthMax);
+      throw tooLongError(length, this.#payloadLengthMax);
     }
-    const isCutOff = this.#target !== undefined && !this.#isConnected;
-    if (this.state !== 'open' || isCutOff || this.#isRefused) {
-      this.#isRefused = false;
+    const isDisconnected = this.#target !== undefined && !this.#isConnected;
+    if (this.state !== 'open' || isDisconnected || this.#isRejected) {
+      this.#isRejected = false;
       return 0;
     }
     const slot = this.#pool.take(source, offset, length);
@@ -115,13 +115,13 @@ export class DgramSocket implements DatagramSocket {
     try {
       this.#sendSlot(slot.content, slot.completion, target);
     } catch (error) {
-      this.#pool.giveBack(slot);
+      this.#pool.releaseSlot(slot);
       throw error;
     }
     return length;
   }
 
-  sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
+  sendBatch(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
     return sendEach(this, source, offset, lengths, count, target);
   }
 
@@ -180,7 +180,7 @@ export class DgramSocket implements DatagramSocket {
     socket.once('listening', () => this.#onListening());
     socket.unref();
     if (this.#target !== undefined && this.#options.bind.port === 0) {
-      this.#bindFreePort(PORT_TRIES);
+      this.#bindFreePort(MAX_BIND_ATTEMPTS);
     } else {
       this.#bind(this.#options.bind.port);
     }
@@ -190,8 +190,8 @@ export class DgramSocket implements DatagramSocket {
    * Finds a free port, and binds the socket to it by number. Binding to port 0 is not enough: on Linux, a socket whose
    * port was chosen by the system gets another port when it is reconnected.
    */
-  #bindFreePort(triesLeft: number): void {
-    this.#onBindFailed = triesLeft > 0 ? () => this.#bindFreePort(triesLeft - 1) : undefined;
+  #bindFreePort(attemptsLeft: number): void {
+    this.#onBindFailed = attemptsLeft > 0 ? () => this.#bindFreePort(attemptsLeft - 1) : undefined;
     findFreePort(this.#options.bind, (error, port) => {
       if (this.state === 'opening') {
         error === undefined ? this.#bind(port) : this.#fail(error);
@@ -256,7 +256,7 @@ export class DgramSocket implements DatagramSocket {
       return;
     }
     if (!CAN_CONNECT) {
-      this.#peer = asReported(target);
+      this.#peer = normalizeAddress(target);
       this.#onConnected(target, undefined);
       return;
     }
@@ -287,14 +287,14 @@ export class DgramSocket implements DatagramSocket {
   #finishOpening(): void {
     const { bind } = this.#options;
     const { address, port } = this.#socket.address();
-    const isAsAsked = bindAddress(this.#options) === bind.address;
-    this.localAddress = { family: bind.family, address: isAsAsked ? address : bind.address, port };
+    const isBoundAsRequested = bindAddress(this.#options) === bind.address;
+    this.localAddress = { family: bind.family, address: isBoundAsRequested ? address : bind.address, port };
     this.state = 'open';
   }
 
   #onError(error: Error & { code?: unknown }): void {
     if (this.state !== 'opening') {
-      this.#onLateError(error);
+      this.#onAsyncError(error);
     } else if (error.code === 'EADDRINUSE' && this.#onBindFailed !== undefined) {
       this.#onBindFailed();
     } else {
@@ -324,11 +324,11 @@ export class DgramSocket implements DatagramSocket {
     }
   }
 
-  #onLateError(error: Error & { code?: unknown }): void {
+  #onAsyncError(error: Error & { code?: unknown }): void {
     if (TRANSIENT_CODES.has(String(error.code))) {
-      this.#isRefused = true;
+      this.#isRejected = true;
     } else {
-      this.#lateError = error;
+      this.#asyncError = error;
     }
   }
 }
@@ -339,8 +339,8 @@ export class DgramSocket implements DatagramSocket {
  * bound to its group receives only those of the group, and still sends from the address of its interface.
  */
 function bindAddress({ bind, multicast }: DatagramOptions): string {
-  const isOnAny = (bind.address === '0.0.0.0' || bind.address === '::') && process.platform === 'linux';
-  if (!isOnAny || multicast?.group === undefined) {
+  const isWildcard = (bind.address === '0.0.0.0' || bind.address === '::') && process.platform === 'linux';
+  if (!isWildcard || multicast?.group === undefined) {
     return bind.address;
   }
   if (bind.family === 'IPv4') {
@@ -352,7 +352,7 @@ function bindAddress({ bind, multicast }: DatagramOptions): string {
 }
 
 /** Normalises an address to the form in which dgram reports sources. An IPv6 address can be written in several ways. */
-function asReported(target: SocketAddress): SocketAddress {
+function normalizeAddress(target: SocketAddress): SocketAddress {
   if (target.family === 'IPv4') {
     return target;
   }
@@ -368,7 +368,7 @@ function scoped(multicast: { readonly interfaceAddress: string; readonly interfa
   return scope === undefined ? multicast.interfaceAddress : `::%${scope}`;
 }
 
-function tooLong(length: number, lengthMax: number): Error {
+function tooLongError(length: number, lengthMax: number): Error {
   const error = new Error(`EMSGSIZE: datagram is too long: length=${length} lengthMax=${lengthMax}`);
   return Object.assign(error, { code: 'EMSGSIZE' });
 }
@@ -432,7 +432,7 @@ class SendPool {
   }
 
   /** Releases a slot after dgram has rejected its datagram. */
-  giveBack(slot: Slot): void {
+  releaseSlot(slot: Slot): void {
     this.#free.push(slot);
   }
 }

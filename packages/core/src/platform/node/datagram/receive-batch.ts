@@ -8,7 +8,7 @@
  *
  * @hot
  */
-import type { DatagramHandler, DatagramRunHandler } from '../../platform.ts';
+import type { DatagramBatchHandler, DatagramHandler } from '../../platform.ts';
 import type { NativeSockets } from '../native/native-sockets.ts';
 import {
   ControlMessage,
@@ -16,10 +16,10 @@ import {
   MessageHeader,
   RECEIVE_FLAGS,
   SOL_UDP,
-  SocketName,
+  Sockaddr,
   UDP_GRO,
 } from '../native/native-sockets.ts';
-import type { SourceAddresses } from './address-caches.ts';
+import type { SourceAddressCache } from './address-caches.ts';
 import { NativeBlock } from './native-block.ts';
 
 /** Maximum number of messages per call. */
@@ -33,20 +33,20 @@ const { min } = Math;
 
 export class ReceiveBatch {
   readonly #native: NativeSockets;
-  readonly #sources: SourceAddresses;
+  readonly #sources: SourceAddressCache;
   readonly #headers: NativeBlock;
   readonly #names: NativeBlock;
   readonly #controls: NativeBlock;
   readonly #content: Uint8Array;
   readonly #segmentLengths: Int32Array;
 
-  constructor(native: NativeSockets, sources: SourceAddresses) {
+  constructor(native: NativeSockets, sources: SourceAddressCache) {
     const content = new NativeBlock(native, RECEIVE_BATCH_MAX * CONTENT_LENGTH);
     const headers = new NativeBlock(native, IOVECS + RECEIVE_BATCH_MAX * Iovec.LENGTH);
     this.#native = native;
     this.#sources = sources;
     this.#headers = headers;
-    this.#names = new NativeBlock(native, RECEIVE_BATCH_MAX * SocketName.LENGTH);
+    this.#names = new NativeBlock(native, RECEIVE_BATCH_MAX * Sockaddr.LENGTH);
     this.#controls = new NativeBlock(native, RECEIVE_BATCH_MAX * ControlMessage.LENGTH);
     this.#content = content.bytes;
     this.#segmentLengths = new Int32Array(RECEIVE_BATCH_MAX);
@@ -55,11 +55,11 @@ export class ReceiveBatch {
       const iovec = IOVECS + i * Iovec.LENGTH;
       headers.putWord(iovec + Iovec.BASE, content.address + i * CONTENT_LENGTH);
       headers.putWord(iovec + Iovec.BYTES, CONTENT_LENGTH);
-      headers.putWord(header + MessageHeader.NAME, this.#names.address + i * SocketName.LENGTH);
+      headers.putWord(header + MessageHeader.NAME, this.#names.address + i * Sockaddr.LENGTH);
       headers.putWord(header + MessageHeader.IOVEC, headers.address + iovec);
       headers.putWord(header + MessageHeader.IOVEC_COUNT, 1);
       headers.putWord(header + MessageHeader.CONTROL, this.#controls.address + i * ControlMessage.LENGTH);
-      this.#makeReady(header);
+      this.#resetHeader(header);
     }
   }
 
@@ -74,25 +74,25 @@ export class ReceiveBatch {
       const header = i * MessageHeader.LENGTH;
       const hasControl = headers.view.getInt32(header + MessageHeader.CONTROL_LENGTH, true) > 0;
       this.#segmentLengths[i] = hasControl ? this.#segmentLengthAt(i * ControlMessage.LENGTH) : 0;
-      this.#makeReady(header);
+      this.#resetHeader(header);
     }
     return count;
   }
 
   /** Delivers the messages of the last `receive`. @returns number of bytes. */
-  deliver(count: number, handler: DatagramHandler, context: number, onRun: DatagramRunHandler | undefined): number {
+  deliver(count: number, handler: DatagramHandler, context: number, onBatch: DatagramBatchHandler | undefined): number {
     let bytesReceived = 0;
     for (let i = 0; i < count; i++) {
       const length = this.#headers.view.getInt32(i * MessageHeader.LENGTH + MessageHeader.MOVED, true);
-      const name = i * SocketName.LENGTH;
+      const name = i * Sockaddr.LENGTH;
       const address = this.#sources.textOf(this.#names, name);
-      const port = this.#names.getUint16BigEndian(name + SocketName.PORT);
+      const port = this.#names.getUint16BigEndian(name + Sockaddr.PORT);
       const segmentLength = this.#segmentLengths[i] as number;
       const start = i * CONTENT_LENGTH;
       bytesReceived += length;
       if (segmentLength <= 0 || segmentLength >= length) {
         handler(this.#content, start, length, address, port, context);
-      } else if (onRun?.(this.#content, start, length, address, port, context, segmentLength) !== true) {
+      } else if (onBatch?.(this.#content, start, length, address, port, context, segmentLength) !== true) {
         for (let at = 0; at < length; at += segmentLength) {
           handler(this.#content, start + at, min(segmentLength, length - at), address, port, context);
         }
@@ -117,8 +117,8 @@ export class ReceiveBatch {
    * Resets the length fields of a header for the next call. The kernel reads the available lengths from these fields,
    * and overwrites them with the used lengths.
    */
-  #makeReady(header: number): void {
-    this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, SocketName.LENGTH, true);
+  #resetHeader(header: number): void {
+    this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, Sockaddr.LENGTH, true);
     this.#headers.view.setInt32(header + MessageHeader.CONTROL_LENGTH, ControlMessage.LENGTH, true);
   }
 }

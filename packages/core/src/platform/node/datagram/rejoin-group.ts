@@ -20,7 +20,7 @@ export function rejoinGroup({ select, join, leave }: MulticastCalls): boolean {
     select();
   } catch (error) {
     if (join !== undefined) {
-      forgetMembership(leave);
+      dropMembership(leave);
     }
     throw error;
   }
@@ -39,7 +39,7 @@ export function rejoinGroup({ select, join, leave }: MulticastCalls): boolean {
  * Leaves the group, and ignores errors. Old memberships must not pile up: Linux keeps a membership even after its
  * interface was deleted, and allows only 20 per socket.
  */
-function forgetMembership(leave: () => void): void {
+function dropMembership(leave: () => void): void {
   try {
     leave();
   } catch {

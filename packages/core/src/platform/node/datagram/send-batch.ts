@@ -47,7 +47,7 @@ export class SendBatch {
   /** The length of the target's `sockaddr` record; 0 for a connected socket. */
   nameLength = 0;
   /** Set by `send`: the number of datagrams in the first message that was not sent. */
-  refusedCount = 0;
+  unsentCount = 0;
   readonly #native: NativeSockets;
   readonly #headers: NativeBlock;
   readonly #iovecs: NativeBlock;
@@ -76,7 +76,7 @@ export class SendBatch {
 
   /** Sends one datagram. @returns false if it failed; see `errno`. */
   sendOne(descriptor: number, length: number): boolean {
-    this.#describe(0, length);
+    this.#writeHeaders(0, length);
     this.#headers.view.setInt32(MessageHeader.CONTROL_LENGTH, 0, true);
     return this.#native.sendmmsg(descriptor, this.#headers.bytes, 1, SEND_FLAGS) === 1;
   }
@@ -99,7 +99,7 @@ export class SendBatch {
     }
     this.registers[CONTENT] = start;
     const sentCount = this.#native.sendmmsg(descriptor, this.#headers.bytes, messageCount, SEND_FLAGS);
-    return this.#tally(sentCount, messageCount);
+    return this.#countSent(sentCount, messageCount);
   }
 
   /** Adds one message, and advances the register. */
@@ -108,7 +108,7 @@ export class SendBatch {
     for (let i = from; i < from + count; i++) {
       bytes += lengths[i] as number;
     }
-    this.#describe(index, bytes);
+    this.#writeHeaders(index, bytes);
     const header = index * MessageHeader.LENGTH;
     this.#headers.view.setInt32(header + MessageHeader.CONTROL_LENGTH, count > 1 ? ControlMessage.LENGTH : 0, true);
     if (count > 1) {
@@ -120,7 +120,7 @@ export class SendBatch {
   }
 
   /** Writes the headers of a message. */
-  #describe(index: number, length: number): void {
+  #writeHeaders(index: number, length: number): void {
     const header = index * MessageHeader.LENGTH;
     const iovec = index * Iovec.LENGTH;
     this.#iovecs.putWord(iovec + Iovec.BASE, this.registers[CONTENT] as number);
@@ -129,7 +129,7 @@ export class SendBatch {
     this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, this.nameLength, true);
   }
 
-  #tally(sentCount: number, messageCount: number): number {
+  #countSent(sentCount: number, messageCount: number): number {
     let datagramCount = 0;
     let bytesSent = 0;
     for (let i = 0; i < sentCount; i++) {
@@ -137,8 +137,8 @@ export class SendBatch {
       bytesSent += this.#bytes[i] as number;
     }
     this.registers[CONTENT] = (this.registers[CONTENT] as number) + bytesSent;
-    const refused = Math.max(sentCount, 0);
-    this.refusedCount = refused < messageCount ? (this.#counts[refused] as number) : 0;
+    const rejected = Math.max(sentCount, 0);
+    this.unsentCount = rejected < messageCount ? (this.#counts[rejected] as number) : 0;
     return datagramCount;
   }
 }

@@ -5,7 +5,7 @@ import * as linux from '../native/native-sockets.ts';
 import { type NativeSockets, systemCallError } from '../native/native-sockets.ts';
 import { NativeBlock } from './native-block.ts';
 import { type MulticastCalls, rejoinGroup } from './rejoin-group.ts';
-import type { SocketNames } from './socket-names.ts';
+import type { SockaddrCodec } from './sockaddr-codec.ts';
 
 type Multicast = NonNullable<DatagramOptions['multicast']>;
 
@@ -19,10 +19,10 @@ const IPV6_LENGTH = 16;
 /** Shared by all sockets of a thread. */
 export class SocketOpener {
   readonly #native: NativeSockets;
-  readonly #names: SocketNames;
+  readonly #names: SockaddrCodec;
   readonly #scratch: NativeBlock;
 
-  constructor(native: NativeSockets, names: SocketNames) {
+  constructor(native: NativeSockets, names: SockaddrCodec) {
     this.#native = native;
     this.#names = names;
     this.#scratch = new NativeBlock(native, SCRATCH_LENGTH);
@@ -38,8 +38,8 @@ export class SocketOpener {
     const family = bind.family === 'IPv6' ? linux.AF_INET6 : linux.AF_INET;
     const descriptor = this.#check('socket', this.#native.socket(family, linux.DATAGRAM_SOCKET, 0), bind.family);
     try {
-      this.#setBasics(descriptor, options, isCoalescing);
-      this.#withName(descriptor, 'bind', bind);
+      this.#setCommonOptions(descriptor, options, isCoalescing);
+      this.#callWithSockaddr(descriptor, 'bind', bind);
       if (multicast !== undefined) {
         bind.family === 'IPv6' ? this.#joinIPv6(descriptor, multicast) : this.#joinIPv4(descriptor, multicast);
       }
@@ -55,7 +55,7 @@ export class SocketOpener {
 
   /** Connects or reconnects the socket. Its own address and port stay the same. */
   connect(descriptor: number, target: SocketAddress): void {
-    this.#withName(descriptor, 'connect', target);
+    this.#callWithSockaddr(descriptor, 'connect', target);
   }
 
   /** See `DatagramSocket.rejoin`. */
@@ -76,7 +76,7 @@ export class SocketOpener {
 
   localAddress(descriptor: number): SocketAddress {
     const { address } = this.#scratch;
-    this.#scratch.putInt32(SECOND, linux.SocketName.LENGTH);
+    this.#scratch.putInt32(SECOND, linux.Sockaddr.LENGTH);
     this.#check('getsockname', this.#native.getsockname(descriptor, address, address + SECOND), 'own address');
     return this.#names.decode(this.#scratch, 0, new NativeBlock(this.#native, SCRATCH_LENGTH));
   }
@@ -90,7 +90,7 @@ export class SocketOpener {
     return this.#scratch.getInt32(0);
   }
 
-  #setBasics(descriptor: number, options: DatagramOptions, isCoalescing: boolean): void {
+  #setCommonOptions(descriptor: number, options: DatagramOptions, isCoalescing: boolean): void {
     const { reuseAddress, receiveBufferLength = 0, sendBufferLength = 0, bind } = options;
     if (reuseAddress) {
       this.#set(descriptor, linux.SOL_SOCKET, linux.SO_REUSEADDR, 1);
@@ -176,7 +176,7 @@ export class SocketOpener {
     };
   }
 
-  #withName(descriptor: number, call: 'bind' | 'connect', address: SocketAddress): void {
+  #callWithSockaddr(descriptor: number, call: 'bind' | 'connect', address: SocketAddress): void {
     const length = this.#names.encode(this.#scratch, 0, address);
     const result = this.#native[call](descriptor, this.#scratch.address, length);
     this.#check(call, result, `${address.address}:${address.port}`);

@@ -9,7 +9,7 @@ import { constants } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';
-import { unmapAtThreadEnd } from '../native/thread-end.ts';
+import { unmapAtThreadExit } from '../native/thread-exit.ts';
 
 /** The length of an ordinary arena. It is below 2 GiB, so that offsets in an arena stay 32-bit integers. */
 const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
@@ -28,7 +28,7 @@ const MIN_LENGTH = 8 * 1024 * 1024;
  * The number of long mappings in a thread that get an ArrayBuffer of their own before arenas are used. Most programs
  * therefore never reserve an arena.
  */
-const SINGLE_COUNT = 16;
+const MAX_STANDALONE_MAPPINGS = 16;
 /** A mapping counts once for each this many bytes, after which V8 collects. */
 const COUNTED_LENGTH = 64 * 1024 * 1024;
 /** The alignment of slots. It is a multiple of all page sizes, including those of hugetlbfs. */
@@ -43,9 +43,9 @@ export interface Slot {
 
 // Unmaps memory after its ArrayBuffer was garbage collected. That is safe, because every view refers to its
 // ArrayBuffer, so no view can be left.
-const collected = new FinalizationRegistry<() => void>((unmap) => unmap());
+const finalizers = new FinalizationRegistry<() => void>((unmap) => unmap());
 
-let singleCount = 0;
+let standaloneCount = 0;
 let narrowCount = 0;
 let wideArenas: WeakRef<ArrayBuffer>[] = [];
 let canBeWide: boolean | undefined;
@@ -55,19 +55,19 @@ let free: Slot | undefined;
 /** Unmaps the addresses when `memory` was collected or the thread ends. @returns a function that does so now. */
 export function unmapWith(memory: ArrayBuffer, native: NativeMemory, address: bigint, length: number): () => void {
   const unmap = unmapperOf(native, address, length);
-  collected.register(memory, unmap, unmap);
-  return cancelling(unmap);
+  finalizers.register(memory, unmap, unmap);
+  return cancellableUnmap(unmap);
 }
 
-// `unmapperOf` and `cancelling` are separate functions, so that their closures do not capture the ArrayBuffer. That
-// would keep it from being collected.
+// `unmapperOf` and `cancellableUnmap` are separate functions, so that their closures do not capture the ArrayBuffer.
+// That would keep it from being collected.
 function unmapperOf(native: NativeMemory, address: bigint, length: number): () => void {
-  return unmapAtThreadEnd(address, length) ?? (() => void native.unmap(address, length));
+  return unmapAtThreadExit(address, length) ?? (() => void native.unmap(address, length));
 }
 
-function cancelling(unmap: () => void): () => void {
+function cancellableUnmap(unmap: () => void): () => void {
   return () => {
-    collected.unregister(unmap);
+    finalizers.unregister(unmap);
     unmap();
   };
 }
@@ -79,7 +79,7 @@ function cancelling(unmap: () => void): () => void {
  */
 export function preferArenas(): void {
   if (!areAddressesScarce((path) => readFileSync(path, 'latin1'))) {
-    singleCount = SINGLE_COUNT;
+    standaloneCount = MAX_STANDALONE_MAPPINGS;
   }
 }
 
@@ -99,12 +99,12 @@ export function areAddressesScarce(read: (path: string) => string): boolean {
 
 /** Whether the next mapping of this length belongs in an arena. */
 export function needsArena(length: number): boolean {
-  return length >= MIN_LENGTH && singleCount >= SINGLE_COUNT && (fitsNarrow(length) || fitsWide(length));
+  return length >= MIN_LENGTH && standaloneCount >= MAX_STANDALONE_MAPPINGS && (fitsNarrow(length) || fitsWide(length));
 }
 
 /** Notes a mapping that has got its own ArrayBuffer. */
-export function countSingle(length: number): void {
-  singleCount += length >= MIN_LENGTH ? Math.max(Math.floor(length / COUNTED_LENGTH), 1) : 0;
+export function countStandalone(length: number): void {
+  standaloneCount += length >= MIN_LENGTH ? Math.max(Math.floor(length / COUNTED_LENGTH), 1) : 0;
 }
 
 /** @returns undefined if the mapping needs no arena, or if none can be reserved. */

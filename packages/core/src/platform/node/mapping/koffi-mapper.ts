@@ -13,7 +13,7 @@ import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';
-import { countSingle, type Slot, takeSlot, unmapWith } from './arenas.ts';
+import { countStandalone, type Slot, takeSlot, unmapWith } from './arenas.ts';
 import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 
 interface Region {
@@ -89,7 +89,7 @@ class KoffiMappedFile implements MappedFile {
     this.#memoryOffset = slot?.memoryOffset ?? 0;
     this.#region = region;
     if (slot === undefined) {
-      countSingle(region.length);
+      countStandalone(region.length);
       this.#unmapMemory = unmapWith(this.#memory, region.native, region.address, region.length);
     }
   }

@@ -14,7 +14,7 @@ import { Worker } from 'node:worker_threads';
 import { hasMapped } from '../../../../../../tests/support/proc.ts';
 import { itUnless, NOT_LINUX } from '../../../../../../tests/support/skips.ts';
 import { AtomicBuffer } from '../../../buffer/atomic-buffer.ts';
-import { codeOf } from '../../conformance/subjects.ts';
+import { thrownCode } from '../../conformance/subjects.ts';
 import type { FileMapper } from '../../platform.ts';
 import { chooseMapper } from './choose-mapper.ts';
 import { loadMmapIo, MMAP_IO_LIMIT } from './mmap-io-mapper.ts';
@@ -106,7 +106,7 @@ describe.each(providers)('mapping by %s', (name, makeMapper) => {
     const path = join('/dev/shm', `aeron-mapping-${process.pid}.dat`);
     const create = (): unknown => makeMapper().create(path, 2 ** 45, { sparse: false });
     // mmap-io reaches its own limit first.
-    expect(codeOf(create)).toBe(name === 'mmap-io' ? 'MAPPING' : 'STORAGE_SPACE');
+    expect(thrownCode(create)).toBe(name === 'mmap-io' ? 'MAPPING' : 'STORAGE_SPACE');
     expect(create).toThrow(`path=${path}`);
     expect(existsSync(path)).toBe(false);
   });
@@ -132,7 +132,7 @@ describe('files beyond 2 GiB', () => {
   itUnless(NO_MMAP_IO)('are rejected by mmap-io alone, with its limit', () => {
     const mapper = chooseMapper({ provider: 'mmap-io', mmapIoModule });
     const path = join(directory, 'large.dat');
-    expect(codeOf(() => mapper.create(path, MMAP_IO_LIMIT, { sparse: true }))).toBe('MAPPING');
+    expect(thrownCode(() => mapper.create(path, MMAP_IO_LIMIT, { sparse: true }))).toBe('MAPPING');
     expect(() => mapper.create(path, MMAP_IO_LIMIT, { sparse: true })).toThrow(`limit=${MMAP_IO_LIMIT}`);
     expect(existsSync(path)).toBe(false);
   });
@@ -164,7 +164,7 @@ describe('the mapping provider', () => {
     for (const missing of ['no-such-package-of-ours', join(__dirname, 'fixtures', 'not-mmap-io.cjs')]) {
       expect(chooseMapper({ mmapIoModule: missing }).name).toBe('koffi');
       const forced = (): unknown => chooseMapper({ provider: 'mmap-io', mmapIoModule: missing });
-      expect(codeOf(forced)).toBe('MAPPING');
+      expect(thrownCode(forced)).toBe('MAPPING');
       expect(forced).toThrow('provider=mmap-io');
     }
   });

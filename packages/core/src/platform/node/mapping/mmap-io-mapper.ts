@@ -11,7 +11,7 @@ import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import { loadOptionalModule } from '../native/bind-koffi.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import { nativeMemory } from '../native/native-memory.ts';
-import { countSingle } from './arenas.ts';
+import { countStandalone } from './arenas.ts';
 import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 
 /**
@@ -97,7 +97,7 @@ export class MmapIoMapper implements FileMapper {
     assertWithinLimit(path, range);
     try {
       const buffer = this.#mmapIo.map(range.length, protection, flags, range.descriptor, range.offset);
-      countSingle(range.length);
+      countStandalone(range.length);
       return new MmapIoMappedFile(this.#mmapIo, path, buffer);
     } catch (cause) {
       const where = withFields`path=${path} offset=${range.offset} length=${range.length}`;

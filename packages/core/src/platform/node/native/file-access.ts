@@ -56,7 +56,7 @@ export function openForWriting(name: string, flags: number, access?: FileAccess)
     try {
       return createFile(name, flags, modesFor(name, access));
     } catch (error) {
-      if (codeOf(error) !== 'EEXIST' || (flags & O_EXCL) !== 0) {
+      if (errorCodeOf(error) !== 'EEXIST' || (flags & O_EXCL) !== 0) {
         throw error;
       }
     }
@@ -66,16 +66,16 @@ export function openForWriting(name: string, flags: number, access?: FileAccess)
   try {
     return fs.openSync(name, flags | O_NOFOLLOW, MODES.owner.file);
   } catch (error) {
-    if (codeOf(error) !== 'ELOOP') {
+    if (errorCodeOf(error) !== 'ELOOP') {
       throw error;
     }
   }
   const directory = fs.statSync(path.dirname(name), { bigint: true });
-  if (isOfOtherUser(directory) || (Number(directory.mode) & (GROUP_WRITES | ALL_WRITE)) !== 0) {
+  if (isOwnedByOtherUser(directory) || (Number(directory.mode) & (GROUP_WRITES | ALL_WRITE)) !== 0) {
     const text = withFields`refusing to write through a symbolic link in a directory that other users can change: path=${name}`;
     throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use the path of its target`);
   }
-  refuseForeignLinks(path.resolve(name));
+  rejectForeignLinks(path.resolve(name));
   return fs.openSync(name, flags, MODES.owner.file);
 }
 
@@ -100,7 +100,7 @@ function createFile(name: string, flags: number, { file, ignoresUmask }: Modes):
  * @throws AeronError FILE_ACCESS if the path leads through a link of another user, below a directory in which all users
  * can write.
  */
-export function refuseForeignLinks(absolute: string, linkCount = 0): void {
+export function rejectForeignLinks(absolute: string, linkCount = 0): void {
   let current = path.parse(absolute).root;
   const parts = absolute.slice(current.length).split(path.sep);
   let isPublic = false;
@@ -112,11 +112,11 @@ export function refuseForeignLinks(absolute: string, linkCount = 0): void {
       return;
     }
     if (stats.isSymbolicLink()) {
-      if (isPublic && isOfOtherUser(stats)) {
+      if (isPublic && isOwnedByOtherUser(stats)) {
         const text = withFields`refusing to follow a symbolic link of another user: path=${current} uid=${stats.uid}`;
         throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use another path`);
       }
-      refuseForeignLinks(path.resolve(directory, fs.readlinkSync(current), ...parts.slice(index + 1)), linkCount + 1);
+      rejectForeignLinks(path.resolve(directory, fs.readlinkSync(current), ...parts.slice(index + 1)), linkCount + 1);
       return;
     }
     isPublic ||= (Number(stats.mode) & ALL_WRITE) !== 0;
@@ -134,7 +134,7 @@ export interface FoundFile {
  * @returns undefined if there is none.
  * @throws AeronError FILE_ACCESS if another user has put that file into a directory in which all users can write.
  */
-export function findOwnFileAbove(moduleUrl: string, name: string): FoundFile | undefined {
+export function findOwnedFileInParents(moduleUrl: string, name: string): FoundFile | undefined {
   const url = new URL(moduleUrl);
   // For a missing module the search is skipped, so that its import reports the real problem.
   let directory = fs.existsSync(url) ? fs.realpathSync(url) : path.sep;
@@ -145,7 +145,7 @@ export function findOwnFileAbove(moduleUrl: string, name: string): FoundFile | u
     if (stats === undefined) {
       continue;
     }
-    if (isOfOtherUser(stats) && (Number(visibleStats(directory)?.mode) & ALL_WRITE) !== 0) {
+    if (isOwnedByOtherUser(stats) && (Number(visibleStats(directory)?.mode) & ALL_WRITE) !== 0) {
       const text = withFields`refusing to use a ${name} of another user, in a directory in which all users can write: path=${found} uid=${stats.uid}`;
       throw new AeronError(
         'FILE_ACCESS',
@@ -158,7 +158,7 @@ export function findOwnFileAbove(moduleUrl: string, name: string): FoundFile | u
 }
 
 /** Whether a file belongs to neither this user nor root. */
-export function isOfOtherUser({ uid }: fs.BigIntStats): boolean {
+export function isOwnedByOtherUser({ uid }: fs.BigIntStats): boolean {
   return uid !== 0n && uid !== BigInt(process.geteuid?.() ?? uid);
 }
 
@@ -170,6 +170,6 @@ function visibleStats(name: string): fs.BigIntStats | undefined {
   }
 }
 
-function codeOf(error: unknown): unknown {
+function errorCodeOf(error: unknown): unknown {
   return (error as NodeJS.ErrnoException).code;
 }

@@ -17,17 +17,17 @@ describe('the file of a module that webpack has bundled', () => {
     ['is the nearest one', `/build/${NPM}`, [`/srv/${NPM}`, `/srv/web/${NPM}`], `/srv/web/${NPM}`],
     ['stays in a cache outside of the project', `/cache/core.zip/${NPM}`, [], `/cache/core.zip/${NPM}`],
     ['stays in a linked package', '/code/core/dist/', [`/srv/${NPM}`], '/code/core/dist/'],
-  ])('%s', (_, built, folders: string[], expected) => {
-    const url = movedUrl(`file://${built}chunk.js`, BUNDLE, ({ pathname }) => folders.includes(pathname));
+  ])('%s', (_, built, directories: string[], expected) => {
+    const url = movedUrl(`file://${built}chunk.js`, BUNDLE, ({ pathname }) => directories.includes(pathname));
     expect(url).toBe(`file://${expected}chunk.js`);
   });
 });
 
 it('a store of pnpm without links has its packages, but no threads', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'aeron-store-'));
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-store-'));
   try {
-    const scope = join(folder, 'node_modules/.pnpm/@aeron+driver@0.1.0/node_modules/@aeron');
-    const binary = join(folder, 'node_modules/.pnpm/@a+b@1.0.0/node_modules/@a/b');
+    const scope = join(directory, 'node_modules/.pnpm/@aeron+driver@0.1.0/node_modules/@aeron');
+    const binary = join(directory, 'node_modules/.pnpm/@a+b@1.0.0/node_modules/@a/b');
     const url = pathToFileURL(join(scope, 'driver/dist/driver-thread.js')).href;
     expect(unlinkedPackage('@a/b', url)).toBeUndefined();
     mkdirSync(binary, { recursive: true });
@@ -39,6 +39,6 @@ it('a store of pnpm without links has its packages, but no threads', () => {
     mkdirSync(join(scope, 'core'), { recursive: true });
     expect([hasLinks(url), hasLinks(BUNDLE), unlinkedPackage('@a/b', BUNDLE)]).toEqual([true, true, undefined]);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

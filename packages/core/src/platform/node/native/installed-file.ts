@@ -30,17 +30,17 @@ export function installedUrl(moduleUrl: string | undefined): string {
  *
  * @returns the module's current URL, or `builtUrl` if its folder is not found.
  */
-export function movedUrl(builtUrl: string, bundleUrl: string, exists: (folder: URL) => boolean): string {
+export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory: URL) => boolean): string {
   const start = builtUrl.indexOf(INSTALLED);
   if (start < 0) {
     return builtUrl;
   }
-  for (let folder = new URL('.', bundleUrl); ; folder = new URL('..', folder)) {
-    const candidate = new URL(`.${builtUrl.slice(start)}`, folder);
+  for (let directory = new URL('.', bundleUrl); ; directory = new URL('..', directory)) {
+    const candidate = new URL(`.${builtUrl.slice(start)}`, directory);
     if (exists(new URL('.', candidate))) {
       return candidate.href;
     }
-    if (new URL('..', folder).href === folder.href) {
+    if (new URL('..', directory).href === directory.href) {
       return builtUrl;
     }
   }

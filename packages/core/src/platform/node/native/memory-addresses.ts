@@ -11,11 +11,11 @@ import type { NativeSockets } from './native-sockets.ts';
 export class MemoryAddresses {
   readonly #native: Pick<NativeSockets, 'addressOf'>;
   /** The address of each view. The map is weak, so that it does not keep memory mapped. */
-  readonly #known: WeakMap<Uint8Array, number>;
+  readonly #cache: WeakMap<Uint8Array, number>;
 
   constructor(native: Pick<NativeSockets, 'addressOf'>) {
     this.#native = native;
-    this.#known = new WeakMap();
+    this.#cache = new WeakMap();
   }
 
   /**
@@ -26,20 +26,20 @@ export class MemoryAddresses {
    */
   locate(source: Uint8Array, offset: number, length: number, registers: Float64Array, register: number): void {
     if (!(offset >= 0 && length >= 0 && offset + length <= source.length)) {
-      throwOutside(source, offset, length);
+      throwOutOfBounds(source, offset, length);
     }
-    registers[register] = (this.#known.get(source) ?? this.#find(source)) + offset;
+    registers[register] = (this.#cache.get(source) ?? this.#find(source)) + offset;
   }
 
   /** @cold */
   #find(source: Uint8Array): number {
     const address = this.#native.addressOf(source, 0, 0);
-    this.#known.set(source, address);
+    this.#cache.set(source, address);
     return address;
   }
 }
 
 /** @cold */
-function throwOutside(source: Uint8Array, offset: number, length: number): never {
+function throwOutOfBounds(source: Uint8Array, offset: number, length: number): never {
   throw new RangeError(`range is outside of the memory: offset=${offset} length=${length} available=${source.length}`);
 }

@@ -6,7 +6,7 @@
  */
 import { getSystemErrorName } from 'node:util';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
-import { cancelCloseAtThreadEnd, closeAtThreadEnd } from './thread-end.ts';
+import { cancelCloseAtThreadExit, closeAtThreadExit } from './thread-exit.ts';
 
 /** Results are those of the C library: -1 means a failure. Call `errno` directly afterwards. */
 export interface NativeSockets {
@@ -22,7 +22,7 @@ export interface NativeSockets {
   epollCreate(flags: number): number;
   epollControl(epoll: number, operation: number, descriptor: number, event: number): number;
   epollWait(epoll: number, events: Uint8Array, capacity: number, timeoutMs: number): number;
-  yieldProcessor(): number;
+  schedYield(): number;
   ppoll(descriptors: Uint8Array, count: number, timespec: Uint8Array, signalMask: null): number;
   inetPton(family: number, text: string, target: number): number;
   inetNtop(family: number, source: number, target: number, length: number): string | null;
@@ -66,9 +66,9 @@ function load(): NativeSockets | Error {
 }
 
 /** Registers a new descriptor to be closed when its thread ends, as Node does with its own descriptors. */
-function owned(descriptor: number): number {
+function trackDescriptor(descriptor: number): number {
   if (descriptor >= 0) {
-    closeAtThreadEnd(descriptor);
+    closeAtThreadExit(descriptor);
   }
   return descriptor;
 }
@@ -80,9 +80,9 @@ function bind(koffi: Koffi): NativeSockets {
   const close = call<NativeSockets['close']>('int close(int)');
   const epollCreate = call<NativeSockets['epollCreate']>('int epoll_create1(int)');
   return {
-    socket: (family, type, protocol) => owned(socket(family, type, protocol)),
+    socket: (family, type, protocol) => trackDescriptor(socket(family, type, protocol)),
     close: (descriptor) => {
-      cancelCloseAtThreadEnd(descriptor);
+      cancelCloseAtThreadExit(descriptor);
       return close(descriptor);
     },
     bind: call('int bind(int, uintptr_t, uint32_t)'),
@@ -92,10 +92,10 @@ function bind(koffi: Koffi): NativeSockets {
     getsockopt: call('int getsockopt(int, int, int, uintptr_t, uintptr_t)'),
     sendmmsg: call('int sendmmsg(int, void *, uint32_t, int)'),
     recvmmsg: call('int recvmmsg(int, void *, uint32_t, int, void *)'),
-    epollCreate: (flags) => owned(epollCreate(flags)),
+    epollCreate: (flags) => trackDescriptor(epollCreate(flags)),
     epollControl: call('int epoll_ctl(int, int, int, uintptr_t)'),
     epollWait: call('int epoll_wait(int, void *, int, int)'),
-    yieldProcessor: call('int sched_yield()'),
+    schedYield: call('int sched_yield()'),
     ppoll: call('int ppoll(void *, size_t, void *, void *)'),
     inetPton: call('int inet_pton(int, const char *, uintptr_t)'),
     inetNtop: call('const char *inet_ntop(int, uintptr_t, uintptr_t, uint32_t)'),
@@ -175,7 +175,7 @@ export const Iovec = { LENGTH: 16, BASE: 0, BYTES: 8 } as const;
 export const ControlMessage = { LENGTH: 24, BYTES: 0, LEVEL: 8, TYPE: 12, VALUE: 16 } as const;
 
 /** `struct sockaddr_in` and `struct sockaddr_in6`. Ports are in network byte order. */
-export const SocketName = {
+export const Sockaddr = {
   LENGTH: 32,
   IPV4_LENGTH: 16,
   IPV6_LENGTH: 28,

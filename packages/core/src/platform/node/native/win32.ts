@@ -23,7 +23,7 @@ const PAGE_READONLY = 2;
 const PAGE_READWRITE = 4;
 const FILE_MAP_WRITE = 2;
 const FILE_MAP_READ = 4;
-const LOCK_EXCLUSIVE_AT_ONCE = 3;
+const LOCK_EXCLUSIVE_NO_WAIT = 3;
 /**
  * The high word of the offset of the locked byte. A Windows lock keeps other processes from reading and writing its
  * range, so the byte lies far beyond the end of any file.
@@ -95,7 +95,7 @@ function bind(koffi: Koffi): Win32 {
     const overlapped = new Uint32Array(8);
     // Sets OffsetHigh, which follows two pointers and the low word of the offset.
     overlapped[process.arch === 'ia32' ? 3 : 5] = LOCKED_OFFSET_HIGH;
-    if (checked(lockFile(handleOf(descriptor), LOCK_EXCLUSIVE_AT_ONCE, 0, 1, 0, overlapped))) {
+    if (checked(lockFile(handleOf(descriptor), LOCK_EXCLUSIVE_NO_WAIT, 0, 1, 0, overlapped))) {
       return 'locked';
     }
     return error === ERROR_LOCK_VIOLATION ? 'busy' : 'unsupported';

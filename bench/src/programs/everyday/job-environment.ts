@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The processes and directories of one everyday job. */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Footprint, processFootprint } from '../../../../tests/support/proc.ts';
+import { type Contender, ours, type ProgramArguments } from '../../contenders/contender.ts';
+import { newDirectory } from '../../contenders/directories.ts';
+import { type Command, Program } from '../../contenders/program.ts';
+
+const START_ATTEMPTS = 180;
+const START_PAUSE_MS = 100;
+
+/** Sends the bytes, and waits until the job is done with them. They begin with a number that no other call has. */
+export type Call = (message: Buffer) => Promise<unknown>;
+
+export class JobEnvironment {
+  /** For data that is meant to last. */
+  readonly disk = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
+  readonly memory = newDirectory('everyday');
+  readonly #programs: Program[] = [];
+  readonly #clients: { close(): Promise<void> }[] = [];
+
+  constructor() {
+    mkdirSync(this.memory);
+  }
+
+  /** The processes that were started. */
+  get pids(): number[] {
+    return this.#programs.map(({ pid }) => pid);
+  }
+
+  start(command: Command): Program {
+    const program = new Program(command);
+    this.#programs.push(program);
+    return program;
+  }
+
+  /** @returns its directory. */
+  startDriver(name: string, contender: Contender = ours): string {
+    const directory = join(this.memory, name);
+    this.start(contender.driver(directory, {}, false));
+    return directory;
+  }
+
+  startResponder(args: ProgramArguments): void {
+    this.start({ ...ours.program('everyday', { ...args, role: 'responder' }, {}), endsBySignal: true });
+  }
+
+  own<Client extends { close(): Promise<void> }>(client: Client): Client {
+    this.#clients.push(client);
+    return client;
+  }
+
+  /** The sum over all processes. */
+  total(name: keyof Footprint, includesThis = true): number {
+    return [...(includesThis ? [process] : []), ...this.#programs].reduce(
+      (sum, { pid }) => sum + processFootprint(pid)[name],
+      0,
+    );
+  }
+
+  /** If the job fails, this prints the last words of each server, which often have the cause. */
+  async closeAfter<Result>(job: Promise<Result>): Promise<Result> {
+    try {
+      return await job;
+    } catch (error) {
+      for (const { pid, lastErrorLine } of this.#programs.filter((program) => program.lastErrorLine !== '')) {
+        console.error(`[pid=${pid}] ${lastErrorLine}`);
+      }
+      throw error;
+    } finally {
+      await this.#close();
+    }
+  }
+
+  async #close(): Promise<void> {
+    await Promise.all(this.#clients.map((client) => client.close()));
+    await Promise.all(this.#programs.map((program) => program.stop()));
+    for (const directory of [this.disk, this.memory]) {
+      rmSync(directory, { recursive: true, force: true });
+    }
+  }
+}
+
+/** Repeats a call until the servers have started. */
+export async function onceStarted<T>(attempt: () => Promise<T>): Promise<T> {
+  for (let left = START_ATTEMPTS; left > 0; left--) {
+    try {
+      return await attempt();
+    } catch {
+      await sleep(START_PAUSE_MS); // the last attempt reports the error
+    }
+  }
+  return await attempt();
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Installs event logging in this process, once, with settings from its command line and environment. */
+import { existsSync } from 'node:fs';
+import { parse } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ConfigurationError, environmentNameOf, nodePlatform } from '@aeron/core/internal';
+import type { AgentOptions, AgentSources } from '../config/agent-config.ts';
+import type { EventLog } from '../reader/event-log.ts';
+import { install } from '../reader/install.ts';
+import { loadModule } from './load-module.ts';
+
+const INSTALLED = Symbol.for('@aeron/agent');
+/**
+ * The key of a global function that installs event logging. Each program in `PROGRAMS_WITH_PROPERTIES` first reads its
+ * properties files, and then calls that function with its settings.
+ */
+const INSTALL_HOOK_KEY = Symbol.for('@aeron/agent/settings');
+const PROGRAMS_WITH_PROPERTIES: ReadonlySet<string> = new Set(['aeronmd', 'aeron-archive', 'aeron-cluster']);
+const EXIT_TIMEOUT_MS = 2000;
+
+type Settings = Pick<AgentSources, 'environment' | 'properties'>;
+
+type WithEventLog = typeof globalThis & {
+  [INSTALLED]?: EventLog;
+  [INSTALL_HOOK_KEY]?: (settings: Settings) => void;
+};
+
+/**
+ * Installs event logging. Call it before launching drivers. Later calls return the event log of the first call, even if
+ * the package was loaded twice.
+ *
+ * @param options the settings. They override `-D` on the command line, which overrides the environment.
+ * @throws ConfigurationError listing every invalid setting.
+ */
+export function installEventLog(options: AgentOptions = {}): EventLog {
+  return installOnce({ options, ...collectSettings(process.argv.slice(2), process.env) });
+}
+
+/**
+ * Installs event logging for the program that node was started with. If that program reads properties files, the
+ * installation waits until it has done so.
+ *
+ * @throws ConfigurationError listing every invalid setting.
+ */
+export function installForProgram(): void {
+  if (readsProperties(process.argv)) {
+    (globalThis as WithEventLog)[INSTALL_HOOK_KEY] = installOnce;
+  } else {
+    installEventLog();
+  }
+}
+
+function installOnce(sources: AgentSources): EventLog {
+  const shared = globalThis as WithEventLog;
+  if (shared[INSTALLED] === undefined) {
+    const log = install(sources, {
+      platform: nodePlatform(),
+      warn: (text) => console.error(`event logging: ${text}`),
+      readerModule: readerModule(),
+      load: loadModule,
+    });
+    shared[INSTALLED] = log;
+    process.on('exit', () => {
+      log.stop(EXIT_TIMEOUT_MS); // writes the pending events before the process ends
+    });
+  }
+  return shared[INSTALLED];
+}
+
+/** Whether the program is a server with properties files among its arguments. */
+export function readsProperties([, program = '', ...args]: readonly string[]): boolean {
+  const hasFiles = args.some((each, i) => !each.startsWith('-') && args[i - 1] !== '-D');
+  return hasFiles && PROGRAMS_WITH_PROPERTIES.has(parse(program).name);
+}
+
+/** Collects the settings from the environment and the command line. As in aeronmd, the command line wins. */
+export function collectSettings(args: readonly string[], environment: Settings['environment']): Settings {
+  const properties = parseDefineArgs(args);
+  const defined = Object.entries(properties).map(([name, value]) => [environmentNameOf(name), value]);
+  return { environment: { ...environment, ...Object.fromEntries(defined) }, properties };
+}
+
+/** Properties of event logging set by `-Dname=value` and `-D name=value`, as in aeronmd. */
+function parseDefineArgs(args: readonly string[]): Record<string, string> {
+  const found: Record<string, string> = {};
+  args.forEach((argument, index) => {
+    const define = argument === '-D' ? args[index + 1] : argument.startsWith('-D') ? argument.slice(2) : undefined;
+    const match = /^(aeron\.event\.[^=]*)=(.*)$/s.exec(define ?? '');
+    if (match !== null) {
+      found[match[1] ?? ''] = match[2] ?? '';
+    }
+  });
+  return found;
+}
+
+/**
+ * Finds the built script of the reader thread. It lies beside this file, or one folder up when this file runs from a
+ * subfolder.
+ */
+function readerModule(): string {
+  const file = ['./reader-thread.js', '../reader-thread.js']
+    .map((name) => fileURLToPath(new URL(name, import.meta.url)))
+    .find((path) => existsSync(path));
+  if (file === undefined) {
+    throw new ConfigurationError('script of the event reader is missing: reader-thread.js');
+  }
+  return file;
+}

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The requests of a session that are not done yet. This class sends them in order, and fails those that time out. Only
+ * one listing is under way at a time. If a request can't be offered at the moment, it stays first in line. A poll
+ * spends no time on requests that only wait for their response.
+ */
+import { errorString, isRetryable } from '@aeron/client';
+import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';
+import { offerAdvice } from '@aeron/client/low-level';
+import { AeronError, type Clock, isAeronError, NS_PER_MS, withFields } from '@aeron/core/internal';
+import type { ArchiveRequest } from './archive-request.ts';
+
+export interface QueuedArchiveRequest {
+  readonly request: ArchiveRequest<unknown>;
+  /** Offers the request once. @returns the result of `Publication.offer`. */
+  readonly offer: () => number;
+  readonly timeoutNs: number;
+  /** The number of descriptors that a listing may still receive; undefined for other requests. */
+  remainingCount: number | undefined;
+}
+
+interface Entry extends QueuedArchiveRequest, PendingCall {
+  attemptCount: number;
+  isSent: boolean;
+}
+
+export class ArchiveRequestQueue {
+  readonly #clock: Pick<Clock, 'nanoTime'>;
+  readonly #maxAttempts: number;
+  /** Keyed by correlation id. */
+  readonly #entries: PendingCalls<Entry>;
+  readonly #unsent = new Set<Entry>();
+  /** Listings that wait for the end of `#listing`. They are older than every request in `#unsent`. */
+  readonly #deferredListings = new Set<Entry>();
+  /** The listing that the archive is working on. */
+  #listing: Entry | undefined;
+
+  /** @param maxAttempts the number of offers after which a request fails. */
+  constructor(clock: Pick<Clock, 'nanoTime'>, maxAttempts: number) {
+    this.#clock = clock;
+    this.#maxAttempts = maxAttempts;
+    const onRemoved = (entry: Entry): void => {
+      this.#dequeue(entry);
+      this.#listing = entry === this.#listing ? undefined : this.#listing;
+    };
+    this.#entries = new PendingCalls({ clock, timeoutError, onRemoved });
+  }
+
+  get count(): number {
+    return this.#entries.size;
+  }
+
+  /** The time by which `send` or `expire` must be called even if nothing wakes the thread. */
+  get nextPollNs(): number {
+    if (this.#unsent.size > 0 || (this.#deferredListings.size > 0 && this.#listing === undefined)) {
+      return RETRY_SOON;
+    }
+    return this.#entries.nextDeadlineNs;
+  }
+
+  add(pending: QueuedArchiveRequest): void {
+    const deadlineNs = this.#clock.nanoTime() + pending.timeoutNs;
+    const { request, offer, timeoutNs, remainingCount } = pending;
+    const key = request.correlationId;
+    const reject = (error: AeronError): void => request.fail(error);
+    const entry = {
+      key,
+      reject,
+      request,
+      offer,
+      timeoutNs,
+      remainingCount,
+      deadlineNs,
+      attemptCount: 0,
+      isSent: false,
+    };
+    this.#entries.add(entry);
+    this.#unsent.add(entry);
+  }
+
+  /** The request that a message of the archive answers, if any. */
+  find(correlationId: number | bigint): QueuedArchiveRequest | undefined {
+    return this.#entries.get(correlationId);
+  }
+
+  /** Restarts the timeout of a listing that has made progress. */
+  extendDeadline(correlationId: number | bigint): void {
+    const entry = this.#entries.get(correlationId);
+    if (entry !== undefined) {
+      entry.deadlineNs = this.#clock.nanoTime() + entry.timeoutNs;
+    }
+  }
+
+  /** Forgets a request, so that its response is ignored. */
+  remove(correlationId: number | bigint): void {
+    this.#entries.take(correlationId);
+  }
+
+  /** Sends the queued requests. @returns the number of requests sent. */
+  send(): number {
+    let sentCount = 0;
+    for (let entry = this.#nextToSend(); entry !== undefined && this.#offer(entry); entry = this.#nextToSend()) {
+      sentCount++;
+    }
+    return sentCount;
+  }
+
+  /** Fails the requests that have timed out. */
+  expire(): void {
+    this.#entries.expire();
+  }
+
+  failAll(reason: (request: ArchiveRequest<unknown>) => AeronError): void {
+    this.#entries.failAll(({ request }) => reason(request));
+  }
+
+  #nextToSend(): Entry | undefined {
+    if (this.#listing === undefined && this.#deferredListings.size > 0) {
+      return this.#deferredListings.values().next().value;
+    }
+    while (this.#unsent.size > 0) {
+      const entry = this.#unsent.values().next().value as Entry;
+      if (this.#listing === undefined || entry.remainingCount === undefined) {
+        return entry;
+      }
+      this.#unsent.delete(entry);
+      this.#deferredListings.add(entry);
+    }
+    return undefined;
+  }
+
+  #dequeue(entry: Entry): void {
+    this.#unsent.delete(entry);
+    this.#deferredListings.delete(entry);
+  }
+
+  /** @returns false if the requests after this one have to wait. */
+  #offer(entry: Entry): boolean {
+    let result: number;
+    try {
+      result = entry.offer();
+    } catch (error) {
+      // An offer throws if the request is too long. The error goes to that request alone, because a poll that serves
+      // all requests may have called this method.
+      this.#entries.fail(entry, isAeronError(error) ? error : new AeronError('AERON', String(error), { cause: error }));
+      return true;
+    }
+    if (result > 0) {
+      entry.isSent = true;
+      this.#dequeue(entry);
+      this.#listing = entry.remainingCount === undefined ? this.#listing : entry;
+      return true;
+    }
+    entry.attemptCount++;
+    if (isRetryable(result) && entry.attemptCount < this.#maxAttempts) {
+      return false;
+    }
+    const { operation } = entry.request;
+    this.#entries.fail(
+      entry,
+      new AeronError('ARCHIVE_DISCONNECTED', `${operation} not sent: ${errorString(result)}: ${offerAdvice(result)}`),
+    );
+    return true;
+  }
+}
+
+function timeoutError({ request, timeoutNs, isSent }: Entry): AeronError {
+  const details = withFields`correlationId=${request.correlationId} timeoutMs=${Math.round(timeoutNs / NS_PER_MS)}`;
+  const problem = isSent
+    ? 'the archive did not respond. It has stopped, is overloaded, or can no longer reach this client'
+    : 'the archive did not take the request. It is overloaded or not running';
+  return new AeronError('TIMEOUT', withFields`${request.operation}: ${problem}: ${details}`);
+}

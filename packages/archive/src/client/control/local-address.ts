@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Finds the address at which an archive on another machine can answer this client. */
+import { delay } from '@aeron/client/internal';
+import {
+  ConfigurationError,
+  type NetworkInterface,
+  type Platform,
+  preferredAddress,
+  withFields,
+} from '@aeron/core/internal';
+
+const LOOKUP_POLL_MS = 1;
+
+/**
+ * Finds this machine's address on the network interface that leads to the archive.
+ *
+ * @param endpoint the endpoint of the archive.
+ * @returns the address, in the form of an endpoint's host; undefined if several interfaces could lead to the archive.
+ * @throws ConfigurationError if the archive's host name is unknown.
+ */
+export async function findLocalAddress(
+  { dns: names, datagrams, scheduler }: Platform,
+  endpoint: string,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const lookup = names.lookup(endpoint.slice(0, endpoint.lastIndexOf(':')).replace(/^\[|\]$/g, ''));
+  while (lookup.state === 'pending') {
+    await delay(scheduler, LOOKUP_POLL_MS, signal);
+  }
+  const target = preferredAddress(lookup.addresses);
+  if (target === undefined) {
+    const text = withFields`the name of the archive's machine is unknown: endpoint=${endpoint}: ${lookup.error?.message}`;
+    throw new ConfigurationError(text, { cause: lookup.error });
+  }
+  const own = chooseInterface(datagrams.interfaces(), target);
+  return own?.family === 'IPv6' ? `[${own.address}]` : own?.address;
+}
+
+/**
+ * Returns the interface that is in the target's network. If there is none, and exactly one interface leads out of this
+ * machine, returns that interface.
+ */
+function chooseInterface(
+  interfaces: readonly NetworkInterface[],
+  target: Pick<NetworkInterface, 'family' | 'address'>,
+): NetworkInterface | undefined {
+  const candidates = interfaces.filter(
+    ({ family, address }) => family === target.family && !address.startsWith('fe80:'),
+  );
+  const [nearest] = candidates
+    .filter(({ family, address, prefixLength }) =>
+      family === 'IPv4'
+        ? networkOf(address, prefixLength) === networkOf(target.address, prefixLength)
+        : address === target.address,
+    )
+    .sort((a, b) => b.prefixLength - a.prefixLength);
+  const nonLoopback = candidates.filter(({ isLoopback }) => !isLoopback);
+  return nearest ?? (nonLoopback.length === 1 ? nonLoopback[0] : undefined);
+}
+
+function networkOf(ipv4Address: string, prefixLength: number): number {
+  const number = ipv4Address.split('.').reduce((sum, part) => 256 * sum + Number(part), 0);
+  return Math.floor(number / 2 ** (32 - prefixLength));
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Promises for the requests of a session. */
+import { checkOptions, NS_PER_MS, toMilliseconds, WAIT_OPTIONS } from '@aeron/core/internal';
+import type { ArchiveWaitOptions } from './archive-operations.ts';
+import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
+import { checkNewRequest } from './archive-proxy.ts';
+import type { ArchiveRequest, RequestObserver } from './archive-request.ts';
+import { OBSERVER_OPTIONS } from './archive-request.ts';
+import type { ArchiveSession } from './archive-session.ts';
+import type { DescriptorOf } from './listing-requests.ts';
+
+const REQUEST_OPTIONS = { ...WAIT_OPTIONS, ...OBSERVER_OPTIONS };
+
+/** @throws AeronError INVALID_ARGUMENT. */
+export function checkAwaitedRequest(
+  name: ArchiveRequestName,
+  fields: object,
+  options: (ArchiveWaitOptions & RequestObserver) | undefined,
+): void {
+  checkNewRequest(name, fields);
+  checkOptions('options', options, REQUEST_OPTIONS);
+}
+
+/** Makes a request. @returns the request when it has succeeded. Rejects with its error or the reason of the signal. */
+export function requestAsync<Name extends ArchiveRequestName>(
+  session: ArchiveSession,
+  name: Name,
+  fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
+  options: ArchiveWaitOptions & RequestObserver,
+): Promise<ArchiveRequest<DescriptorOf<Name>>> {
+  return new Promise((resolve, reject) => {
+    checkAwaitedRequest(name, fields, options);
+    const { signal, timeoutMs, ...follower } = options;
+    signal?.throwIfAborted();
+    const timeoutNs = timeoutMs === undefined ? undefined : toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
+    const onAbort = (): void => {
+      session.abandon(request);
+      reject(signal?.reason);
+    };
+    const onDone = (done: ArchiveRequest<unknown>): void => {
+      signal?.removeEventListener('abort', onAbort);
+      if (done.error === undefined) {
+        resolve(done as ArchiveRequest<DescriptorOf<Name>>);
+      } else {
+        reject(done.error);
+      }
+    };
+    signal?.addEventListener('abort', onAbort, { once: true });
+    const request = session.request(name, fields, { ...follower, timeoutNs, onDone });
+  });
+}

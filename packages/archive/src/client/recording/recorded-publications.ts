@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps the recorded publications of a client from going on without their recordings.
+ *
+ * It also remembers which publication this client last added to each recording. A position identifies a message
+ * only together with its publication: after a crash, another publication may resume the recording at an earlier
+ * position, and write other data. So a position is confirmed only if its publication is still the last one recorded.
+ */
+import type { ExclusivePublication, Publication } from '@aeron/client';
+import { MAX_POSITION } from '@aeron/codecs/internal';
+import {
+  AeronError,
+  checkArgument,
+  checkOptions,
+  Expect,
+  isAeronError,
+  type OptionKinds,
+  pickWaitOptions,
+  type Size,
+  toByteCount,
+  WAIT_OPTIONS,
+  withFields,
+} from '@aeron/core/internal';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
+import type { DurabilityLevel, PositionAck } from './await-recorded.ts';
+import { type AddedPublication, notRecordedError, type RecordedPublication } from './recorded-publication.ts';
+import type { RecordedWaits } from './recorded-waits.ts';
+import { type PositionWait, RecoveringPublication } from './recovering-publication.ts';
+import type { RecordingEnd } from './start-recording.ts';
+
+/** The number of recordings whose publications are remembered. */
+const MAX_COUNT = 1000;
+const DEFAULT_MAX_UNACKED_BYTES = 64 * 1024 * 1024;
+
+/** The options that make a recorded publication a {@link RecoveringPublication}. */
+export interface AutoRecoverOptions {
+  /** Continues the recording after a restart of the archive or the media driver, and sends again what was lost. */
+  readonly autoRecover: true;
+  /** Offers are back-pressured while this much of the stream is unconfirmed, and so kept in memory. Default 64 MiB. */
+  readonly maxUnackedBytes?: Size | undefined;
+}
+
+/** Options of a wait for a position. */
+export interface PositionWaitOptions extends ArchiveWaitOptions {
+  /**
+   * The publication that returned the position. By default it is the last publication that this client added to the
+   * recording. If this client has added none, the wait is for the data that the recording has at that position when the
+   * wait begins, or else for the next data that is recorded there.
+   */
+  readonly publication?: Pick<Publication, 'sessionId'> | undefined;
+}
+
+export const AUTO_RECOVER_OPTIONS: OptionKinds<ArchiveWaitOptions & AutoRecoverOptions> = {
+  ...WAIT_OPTIONS,
+  autoRecover: Expect.boolean,
+  maxUnackedBytes: Expect.size(1),
+};
+const POSITION_WAIT_OPTIONS = { ...WAIT_OPTIONS, publication: Expect.object('a publication', 'sessionId') };
+const POSITION = Expect.integer(0, MAX_POSITION);
+
+/** @throws AeronError INVALID_ARGUMENT. A negative result of `offer` is no position, and would count as recorded. */
+export function checkPositionWait(recordingId: number, position: number, options: PositionWaitOptions): void {
+  checkArgument('recordingId', recordingId, Expect.safeInteger);
+  checkArgument('position', position, POSITION);
+  checkOptions('options', options, POSITION_WAIT_OPTIONS);
+}
+
+interface Entry {
+  readonly publication: Publication;
+  readonly session: ArchiveSession | undefined;
+  /** The highest position that a wait has confirmed. */
+  ackedPosition: number;
+  /** Whether the client has seen the end of the recording, and so has reported any loss. */
+  hasEnded: boolean;
+}
+
+/** The highest position of a publication without `autoRecover` that the archive has confirmed as durable. */
+interface DurableEntry {
+  readonly position: number;
+  /** The number of truncations that the archive had counted then. */
+  readonly truncationCount: number | undefined;
+  readonly recordingId: number;
+  readonly sessionId: number;
+}
+
+/** A publication without `autoRecover`, whose messages a closing client waits for. */
+export interface WatchedPublication {
+  readonly recordingId: number;
+  readonly publication: Publication;
+  /** Whether each of its messages is confirmed, or was reported as lost. */
+  isSettled(): boolean;
+}
+
+export class RecordedPublications {
+  readonly #client: ArchiveAccess;
+  readonly #waits: RecordedWaits;
+  /** Keyed by recording id. A recording is in at most one of the two maps. */
+  readonly #last = new Map<number, Entry>();
+  readonly #recovering = new Map<number, RecoveringPublication>();
+  readonly #durable = new WeakMap<object, DurableEntry>();
+
+  constructor(client: ArchiveAccess, waits: RecordedWaits) {
+    this.#client = client;
+    this.#waits = waits;
+  }
+
+  /** @param open adds the publication, once the options have been checked. */
+  async add(
+    { autoRecover, maxUnackedBytes: given }: Partial<AutoRecoverOptions>,
+    open: () => Promise<AddedPublication>,
+  ): Promise<RecordedPublication<ExclusivePublication | RecoveringPublication>> {
+    const maxUnackedBytes = toByteCount('maxUnackedBytes', given) ?? DEFAULT_MAX_UNACKED_BYTES;
+    const added = await open();
+    const { publication, recording } = added;
+    const { recordingId } = recording;
+    evictEntries(this.#last, recordingId, (entry) => entry.publication.isClosed);
+    evictEntries(this.#recovering, recordingId, ({ hasEnded }) => hasEnded);
+    if (autoRecover) {
+      const wait: PositionWait = (stage, position, options) => this.#checked(stage, recordingId, position, options);
+      const recovering = new RecoveringPublication(this.#client, added, maxUnackedBytes, wait);
+      this.#recovering.set(recordingId, recovering);
+      return { publication: recovering, recording };
+    }
+    const entry = {
+      publication,
+      session: this.#client.session,
+      ackedPosition: recording.position,
+      hasEnded: false,
+    };
+    this.#last.set(recordingId, entry);
+    void added.ended.then((end) => this.#onEnded(recordingId, entry, end));
+    return { publication, recording };
+  }
+
+  /** The resuming publications that are open, or still have unconfirmed messages. */
+  get recovering(): RecoveringPublication[] {
+    return [...this.#recovering.values()].filter(({ hasEnded }) => !hasEnded);
+  }
+
+  /** Closes the publications, because nobody would notice the end of their recordings any more. */
+  close(): void {
+    for (const { publication } of this.#last.values()) {
+      publication.close();
+    }
+  }
+
+  /** The publications without `autoRecover` whose recordings have not been seen to end. */
+  get watched(): WatchedPublication[] {
+    return [...this.#last]
+      .filter(([, { publication, hasEnded }]) => !hasEnded && !publication.isRevokeRequested)
+      .map(([recordingId, entry]) => ({
+        recordingId,
+        publication: entry.publication,
+        isSettled: () => entry.hasEnded || entry.ackedPosition >= finalPosition(entry.publication),
+      }));
+  }
+
+  /** @returns the confirmed position. @throws AeronError ARCHIVE if another publication has continued the recording. */
+  wait(stage: DurabilityLevel, recordingId: number, position: number, options: PositionWaitOptions): Promise<number> {
+    const publication = options.publication ?? this.#recovering.get(recordingId);
+    return publication instanceof RecoveringPublication && publication.recordingId === recordingId
+      ? publication.awaitPosition(stage, position, options)
+      : this.#checked(stage, recordingId, position, options);
+  }
+
+  #onEnded(recordingId: number, entry: Entry, end: RecordingEnd): void {
+    const { publication, ackedPosition } = entry;
+    const { stopPosition = ackedPosition, cause } = end;
+    const error = notRecordedError(recordingId, stopPosition, finalPosition(publication), cause);
+    entry.hasEnded = true;
+    publication.fail(error);
+    if (stopPosition < finalPosition(publication) && !publication.isRevokeRequested) {
+      this.#client.config.errorHandler(error);
+    }
+  }
+
+  async #checked(
+    stage: DurabilityLevel,
+    recordingId: number,
+    position: number,
+    options: PositionWaitOptions,
+  ): Promise<number> {
+    const last = this.#last.get(recordingId);
+    const { publication = last?.publication } = options;
+    const durable = publication && this.#durable.get(publication);
+    if (durable?.recordingId === recordingId && position <= durable.position) {
+      return await this.#recheckDurable(durable, position, options);
+    }
+    const confirmed = await this.#waits.wait(stage, recordingId, position, pickWaitOptions(options));
+    const reported = typeof confirmed === 'number' ? undefined : confirmed.sessionId;
+    if (publication !== undefined && reported !== undefined) {
+      this.#checkIsLast(recordingId, publication, reported);
+    } else if (publication !== undefined && !this.#isUninterrupted(recordingId, publication)) {
+      this.#checkIsLast(
+        recordingId,
+        publication,
+        (await this.#client.listRecording(recordingId, pickWaitOptions(options)))?.sessionId,
+      );
+    }
+    const ackedPosition = typeof confirmed === 'number' ? confirmed : confirmed.position;
+    if (last !== undefined && last.publication === publication) {
+      last.ackedPosition = Math.max(last.ackedPosition, ackedPosition);
+    }
+    if (stage === 'durable' && typeof confirmed !== 'number' && last && last.publication === publication) {
+      const { sessionId } = last.publication;
+      const highest = Math.max(ackedPosition, this.#durable.get(last.publication)?.position ?? 0);
+      this.#durable.set(last.publication, {
+        recordingId,
+        sessionId,
+        position: highest,
+        truncationCount: confirmed.truncationCount,
+      });
+    }
+    return ackedPosition;
+  }
+
+  /**
+   * Repeats the confirmation of a durable position. Neither an outage nor a later publication takes it back. The
+   * archive is asked only whether it has truncated or lost the data.
+   */
+  async #recheckDurable(durable: DurableEntry, position: number, options: PositionWaitOptions): Promise<number> {
+    options.signal?.throwIfAborted();
+    if (this.#client.session === undefined) {
+      return durable.position;
+    }
+    try {
+      const response = await this.#waits.wait('durable', durable.recordingId, position, pickWaitOptions(options));
+      const { truncationCount, sessionId } = response as PositionAck;
+      if (truncationCount !== 0 && truncationCount !== durable.truncationCount) {
+        this.#checkIsLast(durable.recordingId, durable, sessionId);
+      }
+    } catch (error) {
+      if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') && !isAeronError(error, 'TIMEOUT')) {
+        throw error;
+      }
+    }
+    return durable.position;
+  }
+
+  #checkIsLast(recordingId: number, publication: Pick<Publication, 'sessionId'>, sessionId: number | undefined): void {
+    if (sessionId !== publication.sessionId) {
+      const details = withFields`recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
+      throw new AeronError(
+        'ARCHIVE',
+        withFields`another publication has continued the recording, so the position may hold other data: ${details}`,
+      );
+    }
+  }
+
+  /** Whether a publication is known to have been recorded without interruption. */
+  #isUninterrupted(recordingId: number, publication: Pick<Publication, 'sessionId'>): boolean {
+    const recovering = this.#recovering.get(recordingId);
+    if (recovering !== undefined) {
+      return recovering.isConnected && recovering.sessionId === publication.sessionId;
+    }
+    const last = this.#last.get(recordingId);
+    return (
+      last?.publication === publication &&
+      last.session === this.#client.session &&
+      last.publication.failure === undefined &&
+      (last.publication.isConnected || last.publication.isClosed)
+    );
+  }
+}
+
+function finalPosition(publication: Publication): number {
+  return publication.isClosed ? publication.closedPosition : publication.position;
+}
+
+/** Forgets the entry of a recording, and the oldest finished entries beyond `MAX_COUNT`. */
+function evictEntries<Value>(
+  entries: Map<number, Value>,
+  recordingId: number,
+  isFinished: (value: Value) => boolean,
+): void {
+  entries.delete(recordingId);
+  for (const [id, value] of entries) {
+    if (entries.size < MAX_COUNT) {
+      return;
+    }
+    if (isFinished(value)) {
+      entries.delete(id);
+    }
+  }
+}

@@ -1,0 +1,623 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A publication that outlives its recording. See docs/internals/archive.md#a-recorded-feed.
+ *
+ * ```text
+ *   publish, keep and confirm ─► the recording ends ─► extend it ─► send again what it lacks ─┐
+ *            ▲                                                                                │
+ *            └────────────────────────────────────────────────────────────────────────────────┘
+ * ```
+ */
+import {
+  ADMIN_ACTION,
+  BACK_PRESSURED,
+  type BufferClaim,
+  CLOSED,
+  checkBatch,
+  checkClaim,
+  checkMessageAndRange,
+  checkPacked,
+  type DirectBufferVector,
+  delay,
+  type ExclusivePublication,
+  type MessageBytes,
+  MessageEncoder,
+  type MessageParts,
+  type MessageRange,
+  NOT_CONNECTED,
+  OfferQueue,
+  toVector,
+  type WaitOptions,
+} from '@aeron/client/internal';
+import { checkMessageRange, checkPayloadLength } from '@aeron/codecs/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  isAeronError,
+  NS_PER_MS,
+  toError,
+  toMilliseconds,
+  withFields,
+} from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
+import { type DurabilityLevel, positionTimeoutError, strongestStage } from './await-recorded.ts';
+import { OpenClaims } from './open-claims.ts';
+import {
+  type AddedPublication,
+  addExtendingPublication,
+  awaitStopped,
+  notRecordedError,
+} from './recorded-publication.ts';
+import { AckedPositions, findConflict, type InterruptedStream, PADDED_CLAIM } from './recovery-rules.ts';
+import { framedLengthOf, UnackedMessages } from './unacked-messages.ts';
+
+/** Each confirmation costs the archive a sync, so it is asked for after this time, or after this part of the bound. */
+const ACK_INTERVAL_MS = 500;
+const ACK_FRACTION = 1 / 4;
+const RETRY_DELAY_MS = 200;
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** Waits for a position of the recording, and fails if another publication than the given one has continued it. */
+export type PositionWait = (
+  stage: DurabilityLevel,
+  position: number,
+  options: ArchiveWaitOptions & { readonly publication: ExclusivePublication },
+) => Promise<number>;
+
+/**
+ * A recorded publication that keeps each message until the archive has confirmed it. If the recording ends, offers are
+ * refused until the publication has extended the recording, and has sent the lost messages again. Each message keeps
+ * its position. The publication fails if the archive stays away for `reconnectTimeoutNs`, or if it is back for that
+ * long and confirms nothing.
+ */
+export class RecoveringPublication {
+  readonly channel: string;
+  readonly streamId: number;
+  /** Longest message in bytes. */
+  readonly maxMessageLength: number;
+  /** Longest message that fits one frame, in bytes. Upper limit for `tryClaim`. */
+  readonly maxPayloadLength: number;
+  /** @internal */
+  readonly recordingId: number;
+
+  readonly #client: ArchiveAccess;
+  readonly #wait: PositionWait;
+  readonly #maxUnackedBytes: number;
+  readonly #messages: UnackedMessages;
+  readonly #claims: OpenClaims;
+  readonly #offers: OfferQueue;
+  readonly #text = new MessageEncoder();
+  readonly #confirmed: AckedPositions;
+  readonly #sessionIds: Set<number>;
+  readonly #previous: InterruptedStream['previous'];
+  /** Fires when the publication has failed, or is closed and has nothing unconfirmed. */
+  readonly #end = new AbortController();
+  #publication: ExclusivePublication;
+  /** Whether `#publication` is being recorded, and has caught up with `#position`. */
+  #isRecorded = true;
+  #position: number;
+  /** The archive's subscription for the publication that it has recorded last. */
+  #recorded: { readonly sessionId: number; readonly subscriptionId: number } | undefined;
+  /** An offer that passes this position calls `#scheduleAckRequest`. It is NEVER while the archive is being asked. */
+  #ackTriggerPosition: number;
+  #ackTimer: unknown;
+  /** When an interrupted publication gives up. */
+  #deadlineNs = NEVER;
+  /** The control session, or its absence, for which `#deadlineNs` was set. */
+  #deadlineSession: ArchiveSession | undefined;
+  #isClosed = false;
+
+  /** @internal */
+  constructor(client: ArchiveAccess, first: AddedPublication, maxUnackedBytes: number, wait: PositionWait) {
+    const { publication, recording } = first;
+    this.channel = publication.channel;
+    this.streamId = publication.streamId;
+    this.maxMessageLength = publication.maxMessageLength;
+    this.maxPayloadLength = publication.maxPayloadLength;
+    this.#client = client;
+    this.recordingId = recording.recordingId;
+    this.#wait = wait;
+    this.#maxUnackedBytes = maxUnackedBytes;
+    this.#messages = new UnackedMessages(recording.position);
+    this.#claims = new OpenClaims(this.#messages);
+    this.#offers = new OfferQueue(this, client.config.platform, client.aeron.waitSchedule.anyEventSource);
+    this.#sessionIds = new Set([publication.sessionId]);
+    this.#previous = { sessionId: first.previousSessionId, stopPosition: recording.position };
+    this.#publication = publication;
+    this.#confirmed = new AckedPositions(recording.position);
+    this.#position = this.#ackTriggerPosition = recording.position;
+    this.#watch(first);
+  }
+
+  /** The session id of the stream. It changes each time that the recording is extended. */
+  get sessionId(): number {
+    return this.#publication.sessionId;
+  }
+
+  /** The stream position after all accepted messages. */
+  get position(): number {
+    return this.#position;
+  }
+
+  /** The messages up to this position are durable. With a Java archive, they are recorded. */
+  get ackedPosition(): number {
+    return this.#confirmed.position;
+  }
+
+  /** Whether the stream is being recorded, as far as this client knows. */
+  get isConnected(): boolean {
+    return this.#isRecorded && this.#publication.isConnected;
+  }
+
+  /** Whether the publication was closed, or has failed. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** @internal */
+  get hasEnded(): boolean {
+    return this.#end.signal.aborted;
+  }
+
+  /**
+   * Publishes a message, without waiting. Confirmations arrive only while the event loop runs, so don't spin on it.
+   *
+   * @returns as `Publication.offer`. It is NOT_CONNECTED while the recording is interrupted, and BACK_PRESSURED also
+   * while `maxUnackedBytes` are unconfirmed.
+   */
+  offer(message: MessageBytes | MessageParts): number;
+  offer(message: MessageRange, offset: number, length: number): number;
+  offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
+    // The usual forms skip the general check of the arguments, which costs as much as a short message. The
+    // publication checks their ranges.
+    if (this.#offerError() === 0) {
+      if (typeof length === 'number' && message instanceof AtomicBuffer) {
+        return this.#offerRange(message, offset as number, length);
+      }
+      if (length === undefined && offset === undefined && message instanceof Uint8Array) {
+        return this.#retain(this.#publication.offer(message), message, 0, message.length);
+      }
+    }
+    return this.#offerAnyForm(message, offset, length);
+  }
+
+  /**
+   * As `Publication.offerBatch`. `maxUnackedBytes` is checked before the call, so one batch can exceed it.
+   *
+   * @returns the number of messages that were published, or a negative result as from `offer`.
+   */
+  offerBatch(messages: MessageParts, from = 0): number {
+    checkBatch(messages, from);
+    return this.#offerError() || this.#retainBatch(this.#publication.offerBatch(messages, from), messages, from);
+  }
+
+  /** As `offerBatch`, for messages of the same length that follow each other in one buffer. */
+  offerPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): number {
+    checkPacked(buffer, offset, messageLength, count);
+    const offerError = this.#offerError();
+    if (offerError < 0) {
+      return offerError;
+    }
+    const result = this.#publication.offerPacked(buffer, offset, messageLength, count);
+    for (let i = 0; i < result; i++) {
+      this.#retainNext(buffer, offset + i * messageLength, messageLength);
+    }
+    return this.#catchUp(result);
+  }
+
+  /** @internal Lets the pending calls of `offerAsync` be published in batches. */
+  offerNext(messages: MessageParts, from: number): number {
+    return this.#offerError() || this.#retainBatch(this.#publication.offerNext(messages, from), messages, from);
+  }
+
+  /** @internal See `offerNext`. */
+  get endPosition(): number {
+    return this.#position;
+  }
+
+  /**
+   * As `Publication.tryClaim`. A claim stays valid while the recording is interrupted, and after `close`. Commit or
+   * abort it soon, because nothing behind it is recorded or sent again until then.
+   *
+   * @param length in bytes, at most `maxPayloadLength`.
+   * @returns the stream position after the message, or a negative result as from `offer`.
+   */
+  tryClaim(length: number, claim: BufferClaim): number {
+    const offerError = this.#offerError();
+    checkClaim(claim);
+    if (offerError < 0) {
+      checkPayloadLength(this, length);
+      return offerError;
+    }
+    return this.#advance(this.#claims.tryClaim(this.#publication, this.#position, length, claim));
+  }
+
+  /**
+   * As `Publication.offerAsync`. It also waits while the recording is interrupted.
+   *
+   * @throws AeronError NOT_RECORDED if the recording can't be continued.
+   */
+  offerAsync(message: MessageBytes | MessageParts, options?: WaitOptions): Promise<number> {
+    return this.#publication.yielder.settleFairly(this.#offers.offer(message, options));
+  }
+
+  /**
+   * Accepts no more messages, and rejects pending calls of `offerAsync`. The recording ends when the archive has
+   * confirmed all accepted messages. Idempotent.
+   */
+  close(): void {
+    this.#isClosed = true;
+    this.#offers.close();
+    if (this.#offers.failure !== undefined || this.#confirmed.position === this.#position) {
+      this.#isRecorded = false;
+      this.#cancelTimer();
+      this.#publication.close();
+      this.#messages.clear();
+      this.#end.abort();
+    } else if (this.#isRecorded && this.#ackTriggerPosition !== NEVER) {
+      void this.#confirm();
+    }
+  }
+
+  /** As `close`, for `using`. */
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  /** @internal Lets pending offers and confirmations finish within the close timeout, and then ends the publication. */
+  async finish(): Promise<void> {
+    await this.#client.aeron.deliveries.until(() => {
+      if (this.#offers.isEmpty) {
+        this.close();
+      }
+      return this.hasEnded;
+    });
+    this.close();
+    this.#fail(new AeronError('CLOSED', 'the archive client was closed. Wait for the last position before closing'));
+  }
+
+  /** @internal Waits for a position, however often the recording is interrupted meanwhile. */
+  async awaitPosition(stage: DurabilityLevel, position: number, options: ArchiveWaitOptions): Promise<number> {
+    const deadlineNs = this.#nowNs + (toMilliseconds('timeoutMs', options.timeoutMs) ?? NEVER) * NS_PER_MS;
+    const limits = () => ({ signal: options.signal, timeoutMs: Math.max(deadlineNs - this.#nowNs, 0) / NS_PER_MS });
+    const isConfirmed = (): boolean => position <= this.#confirmed.settled[stage];
+    const canContinue = (): true | undefined => this.#isRecorded || this.hasEnded || isConfirmed() || undefined;
+    options.signal?.throwIfAborted();
+    for (;;) {
+      while (!canContinue()) {
+        await this.#client.until(canContinue, limits(), () =>
+          positionTimeoutError(stage, this.recordingId, position, options),
+        );
+      }
+      if (isConfirmed()) {
+        return this.#confirmed.settled[stage];
+      }
+      if (this.#offers.failure !== undefined) {
+        throw this.#offers.failure;
+      }
+      const publication = this.#publication;
+      const { hasEnded } = this;
+      try {
+        return await this.#waitOn(publication, stage, position, limits());
+      } catch (error) {
+        if (isConfirmed()) {
+          return this.#confirmed.settled[stage];
+        }
+        const isOver = hasEnded || options.signal?.aborted || this.#nowNs >= deadlineNs;
+        const isArchiveGone = isAeronError(error, 'ARCHIVE_DISCONNECTED') || isAeronError(error, 'TIMEOUT');
+        if (isOver || !(isArchiveGone || publication.isClosed)) {
+          throw error;
+        }
+        this.#interrupt(publication, toError(error));
+      }
+    }
+  }
+
+  get #nowNs(): number {
+    return this.#client.config.platform.clock.nanoTime();
+  }
+
+  /** @returns 0 if a message may be published, and else the negative result of the offer. */
+  #offerError(): number {
+    if (this.#isClosed || !this.#isRecorded) {
+      return this.#isClosed ? CLOSED : NOT_CONNECTED;
+    }
+    return this.#position - this.#confirmed.position < this.#maxUnackedBytes ? 0 : BACK_PRESSURED;
+  }
+
+  #offerAnyForm(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
+    checkMessageAndRange(message, offset, length);
+    const offerError = this.#offerError();
+    if (offerError < 0) {
+      return offerError;
+    }
+    if (message instanceof AtomicBuffer) {
+      return this.#offerRange(message, offset ?? 0, length ?? message.capacity);
+    }
+    if (typeof message === 'string' && offset === undefined) {
+      const textLength = this.#text.encode(message);
+      return this.#offerRange(this.#text.buffer, 0, textLength);
+    }
+    const bytes = message instanceof Uint8Array ? message : Buffer.concat([message].flat().map(partToBytes));
+    return this.#offerRange(bytes, offset ?? 0, length ?? bytes.length);
+  }
+
+  #offerRange(source: AtomicBuffer | Uint8Array, offset: number, length: number): number {
+    return this.#retain(this.#publication.offer(source, offset, length), source, offset, length);
+  }
+
+  /** Keeps a message if its offer has succeeded. @returns the result for the application. */
+  #retain(result: number, source: AtomicBuffer | Uint8Array, offset: number, length: number): number {
+    if (result > 0) {
+      this.#messages.add(source, offset, length, result);
+    }
+    return this.#advance(result);
+  }
+
+  /** Keeps the first `count` messages from `from` on. @returns the result for the application. */
+  #retainBatch(count: number, messages: MessageParts, from: number): number {
+    for (let i = from; i < from + count; i++) {
+      const message = messages[i] as MessageParts[number];
+      if (message instanceof Uint8Array) {
+        this.#retainNext(message, 0, message.length);
+      } else {
+        // A batch goes by the fields of a vector, and not by its class. What it has published must not be refused here.
+        const { buffer, offset, length } = hasVectorFields(message) ? message : toVector(message);
+        this.#retainNext(buffer, offset, length);
+      }
+    }
+    return this.#catchUp(count);
+  }
+
+  /** The messages of a batch follow each other without padding, because the end of a term ends the batch. */
+  #retainNext(source: AtomicBuffer | Uint8Array, offset: number, length: number): void {
+    this.#position += framedLengthOf(length, this.maxPayloadLength);
+    this.#messages.add(source, offset, length, this.#position);
+  }
+
+  /** Ends an offer or a claim, whose result is a position. @returns the result for the application. */
+  #advance(result: number): number {
+    if (result < 0) {
+      return this.#catchUp(result);
+    }
+    this.#position = result;
+    if (result > this.#ackTriggerPosition) {
+      this.#scheduleAckRequest();
+    }
+    return result;
+  }
+
+  /** Ends a call that may have padded the rest of a term. @returns the result for the application. */
+  #catchUp(result: number): number {
+    if (result > 0 || result === ADMIN_ACTION) {
+      this.#position = this.#publication.position;
+    }
+    if (this.#position > this.#ackTriggerPosition) {
+      this.#scheduleAckRequest();
+    }
+    // The publication is closed if its media driver has gone, which only interrupts the recording.
+    return result === CLOSED ? NOT_CONNECTED : result;
+  }
+
+  /** A stream that passes this position asks for a confirmation without waiting for the interval. */
+  get #duePosition(): number {
+    return this.#confirmed.position + Math.ceil(this.#maxUnackedBytes * ACK_FRACTION);
+  }
+
+  #scheduleAckRequest(): void {
+    const duePosition = this.#duePosition;
+    if (this.#position === this.#confirmed.position) {
+      this.#ackTriggerPosition = this.#position;
+    } else if (this.#position > duePosition || this.#ackTimer !== undefined) {
+      void this.#confirm();
+    } else {
+      const { scheduler } = this.#client.config.platform;
+      this.#ackTriggerPosition = duePosition;
+      this.#ackTimer = scheduler.after(ACK_INTERVAL_MS, () => void this.#confirm(), true);
+    }
+  }
+
+  #cancelTimer(): void {
+    if (this.#ackTimer !== undefined) {
+      this.#client.config.platform.scheduler.cancel(this.#ackTimer);
+      this.#ackTimer = undefined;
+    }
+  }
+
+  async #confirm(): Promise<void> {
+    const publication = this.#publication;
+    const { session } = this.#client;
+    const stage = strongestStage(session);
+    this.#cancelTimer();
+    this.#ackTriggerPosition = NEVER;
+    try {
+      // The archive syncs once it has written the position that is asked for, and confirms all that it has written by
+      // then. If a fast stream asked for its end, the disk would rest until the archive had caught up.
+      const position = Math.min(this.#position, this.#duePosition);
+      await this.#waitOn(publication, stage, position, { signal: this.#end.signal });
+      if (!publication.isClosed) {
+        this.#onAcked();
+      }
+    } catch (error) {
+      if (stage === strongestStage(session) || publication.isClosed) {
+        this.#interrupt(publication, toError(error));
+      } else {
+        await this.#confirm(); // The first wait has shown that this archive reports no durable positions.
+      }
+    }
+  }
+
+  async #waitOn(
+    publication: ExclusivePublication,
+    stage: DurabilityLevel,
+    position: number,
+    options: ArchiveWaitOptions,
+  ): Promise<number> {
+    const reached = await this.#wait(stage, position, { ...options, publication });
+    if (reached > this.#claims.unsentPosition) {
+      const error = new AeronError('ARCHIVE', withFields`${PADDED_CLAIM}: position=${this.#claims.unsentPosition}`);
+      this.#interrupt(publication, error);
+      throw error;
+    }
+    const response = { stage, position: reached, strongestStage: strongestStage(this.#client.session) };
+    if (this.#confirmed.onAck({ ...response, isInterrupted: publication.isClosed })) {
+      this.#deadlineNs = NEVER;
+      this.#messages.release(reached);
+    }
+    return reached;
+  }
+
+  #onAcked(): void {
+    this.#scheduleAckRequest();
+    if (this.#isClosed) {
+      this.close();
+    } else {
+      this.#offers.retry();
+    }
+  }
+
+  #watch({ publication, recording, ended }: AddedPublication): void {
+    this.#recorded = { sessionId: publication.sessionId, subscriptionId: recording.subscriptionId };
+    void ended.then(({ cause }) => this.#interrupt(publication, cause));
+  }
+
+  #interrupt(publication: ExclusivePublication, cause: Error): void {
+    this.#giveUp(publication, cause);
+    if (publication === this.#publication && this.#isRecorded) {
+      this.#isRecorded = false;
+      this.#cancelTimer();
+      void this.#resume(cause);
+      const text = withFields`offers wait until the recording is extended: recordingId=${this.recordingId}: ${cause.message}`;
+      this.#client.config.errorHandler(new AeronError('RECORDING_INTERRUPTED', text, { cause }));
+    }
+  }
+
+  #giveUp(publication: ExclusivePublication, cause: Error): void {
+    // After an ordinary close, the media driver would replace an open claim by padding, and go on sending.
+    if (this.#claims.hasOpen) {
+      publication.revokeOnClose();
+    }
+    publication.fail(cause);
+  }
+
+  /**
+   * Returns the time until the interrupted publication gives up. The limit begins again when the archive is lost and
+   * when it is back, so that the steps after an outage don't count as a part of it.
+   */
+  #remainingMs(): number {
+    const { config, session } = this.#client;
+    if (this.#deadlineNs === NEVER || session !== this.#deadlineSession) {
+      this.#deadlineSession = session;
+      this.#deadlineNs = this.#nowNs + config.settings.reconnectTimeoutNs;
+    }
+    return Math.max(this.#deadlineNs - this.#nowNs, 0) / NS_PER_MS;
+  }
+
+  async #resume(cause: Error): Promise<void> {
+    const { config } = this.#client;
+    let problem = cause;
+    while (!this.hasEnded && !isFinal(problem) && !config.aeron?.isClosed && this.#remainingMs() > 0) {
+      try {
+        await delay(config.platform.scheduler, RETRY_DELAY_MS, this.#end.signal);
+        return await this.#extend();
+      } catch (error) {
+        // A request that the deadline has cut short says nothing about the cause.
+        problem = isAeronError(error, 'TIMEOUT') && this.#remainingMs() === 0 ? problem : toError(error);
+        this.#publication.fail(problem);
+      }
+    }
+    this.#fail(problem);
+  }
+
+  async #extend(): Promise<void> {
+    const client = this.#client;
+    const { signal } = this.#end;
+    await client.awaitSession({ signal, timeoutMs: this.#remainingMs() });
+    if (this.#claims.hasOpen) {
+      const problem = "a claim was neither committed nor aborted, so the messages after it can't be sent again";
+      throw new AeronError('ARCHIVE', withFields`${problem}: claimPosition=${this.#claims.unsentPosition}`);
+    }
+    await this.#stopOwnRecording();
+    const descriptor = await awaitStopped(client, this.recordingId, { signal, timeoutMs: this.#remainingMs() });
+    const conflict = findConflict(this.#interruptedStream, descriptor);
+    if (conflict !== undefined) {
+      const isSameRecording = descriptor.initialTermId === this.#publication.initialTermId;
+      this.#confirmed.onLostAfter(isSameRecording ? descriptor.stopPosition : -1);
+      return this.#fail(new AeronError('ARCHIVE', withFields`${conflict}: stopPosition=${descriptor.stopPosition}`));
+    }
+    this.#claims.discardLate();
+    const onAdded = (publication: ExclusivePublication): void => {
+      this.#publication = publication;
+      this.#sessionIds.add(publication.sessionId);
+    };
+    const added = await addExtendingPublication(client, descriptor, { channel: this.channel, signal, onAdded });
+    this.#watch(added);
+    const { publication } = added;
+    const task = this.#messages.resend(publication, this.#position);
+    const closed = (): Error => publication.failure ?? new AeronError('CLOSED', 'the media driver has gone');
+    await client.until(() => publication.isClosed || task.next().done || undefined, { timeoutMs: NEVER }, closed);
+    if (publication.isClosed) {
+      throw closed();
+    }
+    this.#isRecorded = true;
+    void this.#confirm();
+    this.#offers.moveTo(client.aeron.waitSchedule.anyEventSource);
+  }
+
+  /**
+   * Stops the recording if the archive still waits for the closed publication. An archive that has stood still has
+   * missed the end of that stream, and would wait for its image liveness timeout.
+   */
+  async #stopOwnRecording(): Promise<void> {
+    const limits = { signal: this.#end.signal, timeoutMs: this.#remainingMs() };
+    const { sessionId, stopPosition = 0 } = (await this.#client.listRecording(this.recordingId, limits)) ?? {};
+    const recorded = this.#recorded;
+    if (recorded !== undefined && sessionId === recorded.sessionId && stopPosition < 0) {
+      await this.#client.tryStopRecording(recorded.subscriptionId, limits).catch((error) => {
+        // The archive may refuse this request. That does no harm, because the recording also ends when its image times
+        // out.
+        if (!(error instanceof ArchiveError)) {
+          throw error;
+        }
+      });
+    }
+  }
+
+  get #interruptedStream(): InterruptedStream {
+    return {
+      initialTermId: this.#publication.initialTermId,
+      sessionIds: this.#sessionIds,
+      previous: this.#previous,
+      retainedPosition: this.#messages.startPosition,
+      latePosition: this.#claims.latePosition,
+      position: this.#position,
+    };
+  }
+
+  #fail(cause: Error): void {
+    if (!this.hasEnded) {
+      const failure = notRecordedError(this.recordingId, this.#confirmed.position, this.#position, cause);
+      this.#offers.failure = failure;
+      this.#giveUp(this.#publication, failure);
+      this.close();
+      this.#client.config.errorHandler(failure);
+    }
+  }
+}
+
+function isFinal(error: Error): boolean {
+  return error instanceof ArchiveError && ['UNKNOWN_RECORDING', 'UNAUTHORISED_ACTION'].includes(error.errorCode);
+}
+
+function hasVectorFields(message: MessageParts[number]): message is DirectBufferVector {
+  return typeof message === 'object' && 'offset' in message;
+}
+
+function partToBytes(part: MessageParts[number]): Uint8Array {
+  const { buffer, offset, length } = toVector(part);
+  checkMessageRange(buffer, offset, length);
+  return (buffer instanceof AtomicBuffer ? buffer.bytes : buffer).subarray(offset, offset + length);
+}

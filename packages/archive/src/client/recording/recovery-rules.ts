@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a resuming publication counts as confirmed, and which recording it may continue. */
+import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
+import type { DurabilityLevel } from './await-recorded.ts';
+
+export const PADDED_CLAIM = 'the media driver has replaced a claim by padding, because the publisher had stood still';
+
+/** An archive's answer to a wait for a position. */
+interface AckResult {
+  readonly stage: DurabilityLevel;
+  readonly position: number;
+  /** The last stage that this archive confirms. */
+  readonly strongestStage: DurabilityLevel;
+  /** Whether the publication that has asked was given up meanwhile. */
+  readonly isInterrupted: boolean;
+}
+
+export class AckedPositions {
+  /** The messages up to here have reached the safest stage. */
+  position: number;
+  /** The highest positions that the archive has confirmed for good. A wait for them needs no archive. */
+  settled: Record<DurabilityLevel, number> = { recorded: -1, durable: -1 };
+
+  constructor(startPosition: number) {
+    this.position = startPosition;
+  }
+
+  /**
+   * A power failure can undo what is only recorded. So that stage counts only if the archive knows no better one, and
+   * has not been lost since.
+   *
+   * @returns whether the messages up to the position need no longer be kept.
+   */
+  onAck({ stage, position, strongestStage, isInterrupted }: AckResult): boolean {
+    const isCurrent = !isInterrupted && stage === strongestStage;
+    if (isCurrent || stage === 'durable') {
+      this.position = Math.max(this.position, position);
+      this.settled[stage] = Math.max(this.settled[stage], position);
+      this.settled.recorded = Math.max(this.settled.recorded, position);
+    }
+    return isCurrent;
+  }
+
+  /** What the archive has truncated or lost is the one exception to the rule that a confirmation stays. */
+  onLostAfter(position: number): void {
+    const { recorded, durable } = this.settled;
+    this.settled = { recorded: Math.min(recorded, position), durable: Math.min(durable, position) };
+  }
+}
+
+/** What an interrupted publication knows of its stream. */
+export interface InterruptedStream {
+  readonly initialTermId: number;
+  /** The sessions of the publication. After a power failure, the catalog can name an earlier one. */
+  readonly sessionIds: ReadonlySet<number>;
+  /** The end of the recording before the publication. Data of that session beyond it comes from a restore. */
+  readonly previous: { readonly sessionId: number | undefined; readonly stopPosition: number };
+  /** The start of the kept messages. */
+  readonly retainedPosition: number;
+  /** The start of the first claim that was committed when its log was gone. */
+  readonly latePosition: number;
+  /** The end of all accepted messages. */
+  readonly position: number;
+}
+
+/** @returns why the kept messages don't continue the stopped recording, or undefined if they do. */
+export function findConflict(
+  own: InterruptedStream,
+  { initialTermId, sessionId, stopPosition }: Pick<RecordingDescriptor, 'initialTermId' | 'sessionId' | 'stopPosition'>,
+): string | undefined {
+  if (initialTermId !== own.initialTermId) {
+    return 'the archive has given the id to another recording';
+  }
+  if (stopPosition < own.retainedPosition) {
+    return 'the archive has lost messages that the publication does not keep';
+  }
+  if (stopPosition > own.latePosition && own.sessionIds.has(sessionId)) {
+    return PADDED_CLAIM;
+  }
+  const isOwn = own.sessionIds.has(sessionId) && stopPosition <= own.position;
+  const isUnchanged = sessionId === own.previous.sessionId && stopPosition === own.previous.stopPosition;
+  return isOwn || isUnchanged ? undefined : 'another publication has continued the recording';
+}

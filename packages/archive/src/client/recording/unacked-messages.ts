@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Copies of the messages that an archive has not confirmed yet. The log of the publication can't serve as that copy,
+ * because the media driver clears what all subscribers have read.
+ *
+ * ```text
+ *   a message in a chunk:   │ end position: float64 │ length: int32 │ kind: int32 │ bytes, padded to 8 │
+ * ```
+ *
+ * The bytes of an offer are its payload. Those of a claim are its whole frame, because the application can change the
+ * header too.
+ */
+import { ADMIN_ACTION, BufferClaim, type ExclusivePublication } from '@aeron/client/internal';
+import {
+  alignFrame,
+  computeFragmentedFrameLength,
+  copyPayload,
+  DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_END_FLAG,
+  DATA_HEADER_RESERVED_VALUE_OFFSET,
+  DATA_HEADER_VERSION_OFFSET,
+} from '@aeron/codecs/internal';
+import { AeronError, AtomicBuffer, copyLongs, type Task, withFields } from '@aeron/core/internal';
+
+const CHUNK_LENGTH = 256 * 1024;
+const LENGTH_OFFSET = 8;
+const KIND_OFFSET = 12;
+const BYTES_OFFSET = 16;
+const PAYLOAD = 0;
+const FRAME = 1;
+/** Up to this length, a loop copies or clears memory faster than a native call. */
+const SHORT_LENGTH = 512;
+
+/** A chunk that takes no more messages. */
+interface FullChunk {
+  readonly buffer: AtomicBuffer;
+  /** The bytes in use. */
+  readonly length: number;
+  /** The stream position after the last message. */
+  readonly endPosition: number;
+}
+
+export class UnackedMessages {
+  /** All messages after this stream position are kept. */
+  startPosition: number;
+  /** The chunk that takes the next message. */
+  newestBuffer = AtomicBuffer.allocate(CHUNK_LENGTH);
+  /** The bytes of `newestBuffer` that are in use. */
+  #length = 0;
+  /** Of the last entry in `newestBuffer`. */
+  #lastOffset = 0;
+  /** Oldest first. */
+  readonly #full: FullChunk[] = [];
+  readonly #spare: AtomicBuffer[] = [];
+  #releasedPosition = 0;
+
+  constructor(startPosition: number) {
+    this.startPosition = startPosition;
+  }
+
+  /** The caller has checked the range. */
+  add(source: AtomicBuffer | Uint8Array, offset: number, length: number, endPosition: number): void {
+    const bytesOffset = this.#addEntry(PAYLOAD, length, endPosition);
+    if (source instanceof AtomicBuffer && length <= SHORT_LENGTH && (offset & 7) === 0 && source.wordCapacity > 0) {
+      copyLongs(this.newestBuffer, bytesOffset, source, offset, length);
+    } else {
+      copyPayload(this.newestBuffer, bytesOffset, source, offset, length);
+    }
+  }
+
+  /**
+   * Adds a frame like the one that was just claimed, for the application to write into.
+   *
+   * @returns its offset in `newestBuffer`.
+   */
+  addFrame(claim: BufferClaim, endPosition: number): number {
+    const frameLength = DATA_HEADER_BLOCK_LENGTH + claim.length;
+    const frameOffset = this.#addEntry(FRAME, frameLength, endPosition);
+    const buffer = this.newestBuffer;
+    // What the application does not write is zero in a log. Here it would be a part of an earlier message.
+    clear(buffer, frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET, frameOffset + frameLength);
+    const typeWord = (claim.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH + DATA_HEADER_VERSION_OFFSET) >> 2;
+    buffer.int32[(frameOffset + DATA_HEADER_VERSION_OFFSET) >> 2] = claim.uncheckedBuffer.int32[typeWord] as number;
+    return frameOffset;
+  }
+
+  /** Frees the chunks whose messages all end at or before a position. */
+  release(position: number): void {
+    const count = this.#full.findLastIndex(({ endPosition }) => endPosition <= position) + 1;
+    // A stream that has filled no chunk since the last confirmation is slow, so it gives back the memory of its last
+    // burst. Several waits can end with the same confirmation, which says nothing about the stream.
+    if (count === 0 && position > this.#releasedPosition) {
+      this.#spare.splice(1);
+    }
+    this.#releasedPosition = position;
+    for (const chunk of this.#full.splice(0, count)) {
+      this.startPosition = Math.max(this.startPosition, chunk.endPosition);
+      if (chunk.buffer.capacity === CHUNK_LENGTH) {
+        this.#spare.push(chunk.buffer);
+      }
+    }
+  }
+
+  /** Frees all memory. */
+  clear(): void {
+    this.#full.length = 0;
+    this.#spare.length = 0;
+    this.newestBuffer = AtomicBuffer.allocate(0);
+    this.#length = 0;
+  }
+
+  /**
+   * Publishes everything from the position of `publication` up to `endPosition` again, with the same frames at the same
+   * positions. The task yields while the publication refuses. No claim may be open.
+   *
+   * @throws AeronError ARCHIVE if the publication does not begin at one of those frames.
+   */
+  *resend(publication: ExclusivePublication, endPosition: number): Task<void> {
+    for (const { buffer, length: chunkLength } of [
+      ...this.#full,
+      { buffer: this.newestBuffer, length: this.#length },
+    ]) {
+      for (let at = 0, length = 0; at < chunkLength; at += entryLengthOf(length)) {
+        length = buffer.getInt32(at + LENGTH_OFFSET);
+        const end = buffer.getFloat64(at);
+        if (end <= publication.position) {
+          continue;
+        }
+        yield* buffer.getInt32(at + KIND_OFFSET) === FRAME
+          ? resendFrame(publication, buffer.slice(at + BYTES_OFFSET, length), end)
+          : resendMessage(publication, buffer.subarray(at + BYTES_OFFSET, length), end);
+      }
+    }
+    yield* padTo(publication, endPosition);
+  }
+
+  /** @returns the offset of the entry's bytes in the newest chunk. */
+  #addEntry(kind: number, length: number, endPosition: number): number {
+    const entryLength = entryLengthOf(length);
+    if (this.#length + entryLength > this.newestBuffer.capacity) {
+      this.#beginChunk(entryLength);
+    }
+    const { float64, int32 } = this.newestBuffer;
+    const at = this.#length;
+    float64[at >> 3] = endPosition;
+    int32[(at + LENGTH_OFFSET) >> 2] = length;
+    int32[(at + KIND_OFFSET) >> 2] = kind;
+    this.#lastOffset = at;
+    this.#length = at + entryLength;
+    return at + BYTES_OFFSET;
+  }
+
+  #beginChunk(entryLength: number): void {
+    const buffer = this.newestBuffer;
+    if (this.#length > 0) {
+      this.#full.push({ buffer, length: this.#length, endPosition: buffer.getFloat64(this.#lastOffset) });
+    }
+    const spare = entryLength > CHUNK_LENGTH ? undefined : this.#spare.pop();
+    this.newestBuffer = spare ?? AtomicBuffer.allocate(Math.max(entryLength, CHUNK_LENGTH));
+    this.#length = 0;
+  }
+}
+
+function entryLengthOf(length: number): number {
+  return (BYTES_OFFSET + length + 7) & ~7;
+}
+
+/** Clears whole words of 8 bytes. `from` is a multiple of 8. */
+function clear(buffer: AtomicBuffer, from: number, to: number): void {
+  if (to - from > SHORT_LENGTH) {
+    buffer.bytes.fill(0, from, to);
+    return;
+  }
+  const { float64 } = buffer;
+  for (let at = from; at < to; at += 8) {
+    float64[at >> 3] = 0;
+  }
+}
+
+/** The bytes that a message takes in the log, with the headers of its fragments. */
+export function framedLengthOf(length: number, maxPayloadLength: number): number {
+  return length <= maxPayloadLength
+    ? alignFrame(DATA_HEADER_BLOCK_LENGTH + length)
+    : computeFragmentedFrameLength(length, maxPayloadLength);
+}
+
+/** Copies flags, type, reserved value and payload of a kept frame into a claim of the same length, and commits it. */
+export function commitFrame(claim: BufferClaim, source: AtomicBuffer, sourceOffset: number): void {
+  const term = claim.uncheckedBuffer;
+  const frameOffset = claim.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH;
+  const typeWord = (sourceOffset + DATA_HEADER_VERSION_OFFSET) >> 2;
+  term.int32[(frameOffset + DATA_HEADER_VERSION_OFFSET) >> 2] = source.int32[typeWord] as number;
+  const from = DATA_HEADER_RESERVED_VALUE_OFFSET;
+  term.putBytes(frameOffset + from, source, sourceOffset + from, DATA_HEADER_BLOCK_LENGTH - from + claim.length);
+  claim.commit();
+}
+
+function* resendFrame(publication: ExclusivePublication, frame: AtomicBuffer, end: number): Task<void> {
+  const start = end - alignFrame(frame.capacity);
+  yield* padTo(publication, start);
+  if (publication.position !== start) {
+    throw endsWithinFrame(publication);
+  }
+  const claim = new BufferClaim();
+  yield* retryOffer(() => publication.tryClaim(frame.capacity - DATA_HEADER_BLOCK_LENGTH, claim));
+  commitFrame(claim, frame, 0);
+}
+
+function* resendMessage(publication: ExclusivePublication, message: Uint8Array, end: number): Task<void> {
+  const { maxPayloadLength } = publication;
+  const start = end - framedLengthOf(message.length, maxPayloadLength);
+  yield* padTo(publication, start);
+  // A recording can end between two fragments of a message.
+  const recordedFragmentCount = (publication.position - start) / (maxPayloadLength + DATA_HEADER_BLOCK_LENGTH);
+  if (recordedFragmentCount === 0) {
+    yield* retryOffer(() => publication.offer(message));
+  } else if (Number.isInteger(recordedFragmentCount)) {
+    const claim = new BufferClaim();
+    for (let offset = recordedFragmentCount * maxPayloadLength; offset < message.length; offset += maxPayloadLength) {
+      const length = Math.min(message.length - offset, maxPayloadLength);
+      yield* retryOffer(() => publication.tryClaim(length, claim));
+      claim.flags = offset + length === message.length ? DATA_HEADER_END_FLAG : 0;
+      claim.putBytes(message, offset, length).commit();
+    }
+  } else {
+    throw endsWithinFrame(publication);
+  }
+}
+
+function endsWithinFrame({ position }: ExclusivePublication): AeronError {
+  return new AeronError('ARCHIVE', withFields`the recording ends within a frame: stopPosition=${position}`);
+}
+
+/** Repeats the padding at the end of a term. The next message might fit there, if a longer one caused the padding. */
+function* padTo(publication: ExclusivePublication, position: number): Task<void> {
+  const length = position - publication.position;
+  if (length > 0) {
+    yield* retryOffer(() => publication.appendPadding(length - DATA_HEADER_BLOCK_LENGTH));
+  }
+}
+
+function* retryOffer(offer: () => number): Task<void> {
+  for (let result = offer(); result < 0; result = offer()) {
+    if (result !== ADMIN_ACTION) {
+      yield 'AWAIT_WINDOW';
+    }
+  }
+}

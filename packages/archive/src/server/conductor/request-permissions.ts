@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * This table names the right that each archive request needs, and the details that the authorisation service gets about
+ * it. A new request does not compile until it has a row here. See docs/internals/archive.md#rights.
+ */
+
+import type { AuthorisationSubject } from '@aeron/client/low-level';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
+import { withFields } from '@aeron/core/internal';
+import type { Catalog } from '../../storage/catalog.ts';
+import { type Permissions, subjectOf, toOwnedResource } from '../rules/permissions.ts';
+import { requireRecording } from '../rules/recording-rules.ts';
+
+/**
+ * What a request requires of the client:
+ *
+ * - `session`: nothing, because the request concerns only the client's own session.
+ * - `selects`: nothing here. The operation itself leaves out what the client may not read, change or stop.
+ * - `read`, `change`: that right to each recording that the request names.
+ * - `record`: the right to own recordings.
+ * - `readsAll`, `unlimited`, `local`: see `Permissions`.
+ * - `readsFiles`: the same as `readsAll`. No grant gives this right.
+ */
+type Requirement =
+  | 'session'
+  | 'selects'
+  | 'read'
+  | 'change'
+  | 'record'
+  | 'readsAll'
+  | 'readsFiles'
+  | 'unlimited'
+  | 'local';
+
+export const REQUIREMENTS = {
+  KeepAliveRequest: 'session',
+  ArchiveIdRequest: 'session',
+  ProtectRecordingsRequest: 'session',
+
+  StartRecordingRequest: 'record',
+  StartRecordingRequest2: 'record',
+  ExtendRecordingRequest: 'change',
+  ExtendRecordingRequest2: 'change',
+  StopRecordingRequest: 'selects',
+  StopRecordingSubscriptionRequest: 'selects',
+  StopRecordingByIdentityRequest: 'change',
+
+  ReplayRequest: 'read',
+  BoundedReplayRequest: 'readsAll',
+  StopReplayRequest: 'selects',
+  StopAllReplaysRequest: 'selects',
+  ReplayTokenRequest: 'read',
+
+  // A client with limited rights may not replicate. The source archive would see this archive's key instead of the
+  // client's, so the client could copy everything that this archive may read.
+  ReplicateRequest: 'unlimited',
+  TaggedReplicateRequest: 'unlimited',
+  ReplicateRequest2: 'unlimited',
+  StopReplicationRequest: 'unlimited',
+
+  ListRecordingsRequest: 'selects',
+  ListRecordingsForUriRequest: 'selects',
+  ListRecordingRequest: 'selects',
+  ListRecordingSubscriptionsRequest: 'selects',
+  FindLastMatchingRecordingRequest: 'selects',
+  ListCorruptionRequest: 'selects',
+
+  RetentionRequest: 'selects',
+  TruncateRecordingRequest: 'change',
+  PurgeRecordingRequest: 'change',
+  DetachSegmentsRequest: 'change',
+  DeleteDetachedSegmentsRequest: 'change',
+  PurgeSegmentsRequest: 'change',
+  AttachSegmentsRequest: 'change',
+  MigrateSegmentsRequest: 'change',
+  UpdateChannelRequest: 'change',
+
+  StartPositionRequest: 'read',
+  StopPositionRequest: 'read',
+  RecordingPositionRequest: 'read',
+  MaxRecordedPositionRequest: 'read',
+  DurablePositionRequest: 'read',
+  AwaitPositionRequest: 'read',
+  ReadTimesRequest: 'read',
+  VerifyRecordingRequest: 'read',
+  PositionAtTimeRequest: 'read',
+
+  ShareFilesRequest: 'local',
+  ReadFileRequest: 'readsFiles',
+} as const satisfies Record<string, Requirement>;
+
+type RequestName = keyof typeof REQUIREMENTS;
+type Digit = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
+type TemplateIdText<Name extends RequestName> = `${(typeof ARCHIVE_SCHEMA)['messages'][Name]['templateId']}`;
+/** The requests that Java Aeron lacks. Their template ids are from 1000 to 1999. */
+type ExtensionRequestName = {
+  [Name in RequestName]: TemplateIdText<Name> extends `1${Digit}${Digit}${Digit}` ? Name : never;
+}[RequestName];
+type JavaRequestName = Exclude<RequestName, ExtensionRequestName>;
+
+/**
+ * A policy that was written for Java Aeron does not know our own requests, so it is asked about the nearest requests
+ * that it does know. Then a deny-list can't miss ours, and an allow-list does not block them.
+ */
+const NEAREST_JAVA_REQUESTS: Record<ExtensionRequestName, readonly [JavaRequestName, ...JavaRequestName[]]> = {
+  ProtectRecordingsRequest: ['ArchiveIdRequest'], // It concerns only the session, and records nothing by itself.
+  RetentionRequest: ['PurgeRecordingRequest', 'PurgeSegmentsRequest'],
+  DurablePositionRequest: ['StopPositionRequest'],
+  AwaitPositionRequest: ['StopPositionRequest'],
+  PositionAtTimeRequest: ['ReplayRequest'],
+  ReadTimesRequest: ['ReplayRequest'],
+  VerifyRecordingRequest: ['ReplayRequest'],
+  ListCorruptionRequest: ['ListRecordingRequest'],
+  ShareFilesRequest: ['StartRecordingRequest2'],
+  ReadFileRequest: ['ReplayRequest'],
+};
+
+/** The ids of the actions that the authorisation service must allow for a request. */
+export function actionIdsOf(name: RequestName): number[] {
+  const names: readonly RequestName[] = NEAREST_JAVA_REQUESTS[name as ExtensionRequestName] ?? [name];
+  return names.map((each) => ARCHIVE_SCHEMA.messages[each].templateId);
+}
+
+/** The fields by which requests name recordings, streams and channels. */
+export interface TargetFields {
+  readonly recordingId?: number | bigint;
+  readonly srcRecordingId?: number | bigint;
+  readonly dstRecordingId?: number | bigint;
+  readonly streamId?: number;
+  readonly applyStreamId?: boolean;
+  readonly channel?: string;
+  readonly replayChannel?: string;
+  readonly srcControlChannel?: string;
+}
+
+/**
+ * The ids of this archive's recordings that a request names. The source of a replication is left out, because it is a
+ * recording of another archive.
+ */
+function referencedIds({
+  recordingId,
+  srcRecordingId,
+  dstRecordingId,
+  srcControlChannel,
+}: TargetFields): (number | bigint)[] {
+  return [recordingId, srcControlChannel === undefined ? srcRecordingId : undefined, dstRecordingId].filter(
+    (id) => id !== undefined,
+  );
+}
+
+/** @throws ArchiveError UNAUTHORISED_ACTION, UNKNOWN_RECORDING. */
+export function checkPermissions(
+  requirement: Requirement,
+  message: TargetFields,
+  permissions: Permissions,
+  catalog: Catalog,
+): void {
+  if (requirement === 'local' && !permissions.isLocal) {
+    permissions.reject("only a client on the archive's machine may share files");
+  }
+  if (permissions.isUnlimited) {
+    return;
+  }
+  if (requirement === 'unlimited') {
+    permissions.reject("only a member or a client on the archive's machine may replicate");
+  } else if (requirement === 'readsAll' && !permissions.readsAll) {
+    permissions.reject("it can't bound a replay by a counter of the archive's machine");
+  } else if (requirement === 'readsFiles' && !permissions.readsAll) {
+    permissions.reject('only a member or a replica may read the files of a service');
+  } else if (requirement === 'record' && !permissions.mayRecord) {
+    permissions.reject('the key of a replica may only read');
+  } else if (requirement === 'read' || requirement === 'change') {
+    for (const recordingId of referencedIds(message)) {
+      const owned = toOwnedResource(requireRecording(catalog, recordingId));
+      if (!(requirement === 'read' ? permissions.mayRead(owned) : permissions.mayChange(owned))) {
+        const advice = `It needs a grant in aeron.archive.grants, such as ${permissions.name}:${requirement}:stream=ID`;
+        permissions.reject(
+          withFields`it may not ${requirement} a recording that it has not made: recordingId=${recordingId}. ${advice}`,
+        );
+      }
+    }
+  }
+}
+
+/**
+ * The subjects to ask the authorisation service about: one for each recording that the request names, and at least one.
+ */
+export function subjectsOf(message: TargetFields, catalog: Catalog): AuthorisationSubject[] {
+  const channel = message.channel ?? message.replayChannel ?? message.srcControlChannel;
+  const streamId = message.applyStreamId === false ? undefined : message.streamId;
+  const recordings = referencedIds(message).flatMap((id) => catalog.find(Number(id)) ?? []);
+  return recordings.length === 0 ? [{ streamId, channel }] : recordings.map((each) => subjectOf(each, channel));
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads the protected recordings slowly, in a loop, so that damage is found while other copies are intact. */
+import { type MessageText, toError, withFields } from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { Session } from '../base/sessions.ts';
+import type { ServerOperations } from './server-operations.ts';
+
+const STEP_INTERVAL_NS = 1e9;
+/** Most bytes in one duty cycle. */
+const READ_LENGTH = 256 * 1024;
+/** Opening the files of a recording counts as this many bytes. */
+const RECORDING_COST = 16 * 1024;
+
+export class Scrubber implements Session {
+  readonly isDone = false;
+  readonly #archive: ServerOperations;
+  /** The current pass over the recordings. Each step yields the number of bytes that it has read. */
+  #pass: Generator<number, void> | undefined;
+  #nextStepNs: number;
+  /** Bytes that may still be read in this second. */
+  #budget = 0;
+
+  constructor(archive: ServerOperations) {
+    const { platform, config } = archive.dependencies;
+    this.#archive = archive;
+    this.#nextStepNs = platform.clock.nanoTime() + config.scrubIntervalNs;
+  }
+
+  get isDormant(): boolean {
+    return this.#budget <= 0;
+  }
+
+  doWork(nowNs: number): number {
+    const { config } = this.#archive.dependencies;
+    if (nowNs >= this.#nextStepNs) {
+      this.#nextStepNs = nowNs + STEP_INTERVAL_NS;
+      this.#budget = Math.min(this.#budget, 0) + config.scrubBytesPerSecond;
+    }
+    if (this.#budget <= 0) {
+      return 0;
+    }
+    this.#pass ??= this.#scrubAll();
+    const { done, value } = this.#pass.next();
+    this.#budget = done ? 0 : this.#budget - value;
+    if (done) {
+      this.#pass = undefined;
+      this.#nextStepNs = nowNs + config.scrubIntervalNs;
+    }
+    return done ? 0 : 1;
+  }
+
+  close(): void {
+    this.#pass = undefined;
+  }
+
+  *#scrubAll(): Generator<number, void> {
+    const { catalog, onError } = this.#archive.dependencies;
+    const recordingIds = catalog.commitRecords.all.map(({ descriptor }) => descriptor.recordingId);
+    yield* this.#restore('the catalog', () => recordingIds.length > 0 && catalog.restoreFile());
+    for (const recordingId of recordingIds) {
+      yield* this.#restore(withFields`the commit file of recordingId=${recordingId}`, () =>
+        catalog.commitRecords.restoreFile(recordingId),
+      );
+      try {
+        yield* this.#scrubRecording(recordingId);
+      } catch (error) {
+        onError(toError(error));
+      }
+    }
+  }
+
+  /**
+   * Verifies one recording, up to the end that it has when this call begins. The recording may grow faster than it is
+   * read, so following its end might never finish.
+   */
+  *#scrubRecording(recordingId: number): Generator<number, void> {
+    const { dependencies, integrity, recordings } = this.#archive;
+    const { catalog } = dependencies;
+    const end = recordings.find(recordingId)?.position ?? catalog.find(recordingId)?.stopPosition ?? 0;
+    for (let position = 0; position >= 0 && position < end; ) {
+      const recording = catalog.find(recordingId);
+      const outcome = recording && integrity.verify(recording, position, READ_LENGTH);
+      yield Math.min(end - position + RECORDING_COST, READ_LENGTH);
+      position = typeof outcome === 'number' ? outcome : end;
+    }
+  }
+
+  *#restore(name: MessageText, restore: () => boolean): Generator<number, void> {
+    const { onError, sessions } = this.#archive.dependencies;
+    while (!sessions.tryAcquireSyncPermit()) {
+      yield 0;
+    }
+    try {
+      if (restore()) {
+        onError(new ArchiveError('GENERIC', withFields`${name} was damaged, and is restored`, { category: 'WARN' }));
+      }
+    } catch (error) {
+      onError(toError(error));
+    }
+  }
+}

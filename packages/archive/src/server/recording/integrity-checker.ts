@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Verifies recordings, notes their damage, and tells clients about it. Damaged data is removed only when a client asks
+ * for that.
+ */
+
+import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import { RecordingCorruptionFlyweight } from '@aeron/codecs/internal-archive';
+import { AtomicBuffer, toError, withFields } from '@aeron/core/internal';
+import type { EpochSpan } from '../../checksum/frame-checksums.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
+import { type Corruption, corruptionText } from '../../storage/commit-file.ts';
+import { markCorrupt } from '../../storage/commit-record-changes.ts';
+import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from '../../storage/verify-frames.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import type { ControlRequest } from '../control/control-request.ts';
+import { toOwnedResource } from '../rules/permissions.ts';
+import { requireRecording } from '../rules/recording-rules.ts';
+import type { Recordings } from './recordings.ts';
+
+/** Bytes that one request verifies. That takes a few milliseconds. */
+const REQUEST_LENGTH = 2 * 1024 * 1024;
+const MAX_REASON_LENGTH = 256;
+
+const message = new RecordingCorruptionFlyweight();
+const buffer = AtomicBuffer.allocate(2 * MAX_REASON_LENGTH);
+
+type ReadRange = Pick<VerifiedRange, 'position' | 'problem'> & { readonly isUnreadable?: true };
+
+export class IntegrityChecker {
+  readonly #dependencies: ConductorDependencies;
+  readonly #recordings: Recordings;
+
+  constructor(dependencies: ConductorDependencies, recordings: Recordings) {
+    this.#dependencies = dependencies;
+    this.#recordings = recordings;
+  }
+
+  /** Sends the known damage, the newest recordings first. */
+  list(request: ControlRequest, maxCount: number): void {
+    const { catalog } = this.#dependencies;
+    const corrupt = catalog.commitRecords.all
+      .flatMap(({ descriptor, corruption }) => {
+        const recording = corruption && catalog.find(descriptor.recordingId);
+        return corruption === undefined || recording === undefined ? [] : [{ recording, corruption }];
+      })
+      .filter(({ recording }) => request.permissions.mayRead(toOwnedResource(recording)))
+      .sort((a, b) => b.recording.recordingId - a.recording.recordingId);
+    for (const { recording, corruption } of corrupt.slice(0, Math.max(maxCount, 0))) {
+      this.#send(request, recording, corruption);
+    }
+  }
+
+  /**
+   * Verifies the next part of a recording for a client, and sends the client any damage.
+   *
+   * @returns the position at which to continue; -1 at the end or after damage was sent.
+   * @throws ArchiveError.
+   */
+  verifyFor(request: ControlRequest, recordingId: number, position: number): number {
+    const { catalog } = this.#dependencies;
+    const recording = requireRecording(catalog, recordingId);
+    const outcome = this.verify(recording, position, REQUEST_LENGTH);
+    if (outcome === undefined) {
+      throw new ArchiveError(
+        'INVALID_POSITION',
+        withFields`no frame begins here: recordingId=${recordingId} position=${position}`,
+      );
+    }
+    const known = catalog.commitRecords.get(recordingId)?.corruption;
+    if (typeof outcome !== 'number') {
+      // If damage is already known in the requested range, report that damage instead, even if its frame can be read
+      // again by now. A client can truncate only at the position of the known damage.
+      const first = known !== undefined && known.position >= position ? known : outcome;
+      this.#send(request, recording, { ...first, end: known?.end ?? outcome.end });
+      return NULL_POSITION;
+    }
+    if (outcome === NULL_POSITION && known !== undefined && known.end !== 'intact') {
+      this.#send(request, recording, known);
+    }
+    return outcome;
+  }
+
+  /**
+   * Verifies about `length` bytes, and notes damage.
+   *
+   * @returns the damage; else the position at which to continue, or -1 at the end. Undefined if the position lies
+   * within an intact frame.
+   */
+  verify(recording: RecordingDescriptor, position: number, length: number): Corruption | number | undefined {
+    const from = Math.max(position, recording.startPosition);
+    const end = this.#endOf(recording);
+    let range = this.#read(recording, from, Math.min(from + length, end));
+    if (range.problem === undefined) {
+      return range.position < end ? range.position : NULL_POSITION;
+    }
+    if (range.position === from && !range.isUnreadable) {
+      // The data may be intact, and the position may just not be the start of a frame. Read from the start of the term
+      // to find out.
+      range = this.#read(recording, termStartOf(recording, from), from + 1);
+    }
+    return range.problem === undefined
+      ? undefined
+      : this.#note(recording, { position: range.position, end: 'intact', reason: range.problem });
+  }
+
+  /** Called when a replay has failed at this position. It checks whether the recording is damaged there. */
+  onReplayFailed(recordingId: number, position: number): void {
+    const recording = this.#dependencies.catalog.find(recordingId);
+    if (recording !== undefined && verifiedSpans(this.#dependencies, recordingId) !== undefined) {
+      this.verify(recording, position, FRAME_ALIGNMENT);
+    }
+  }
+
+  #read(recording: RecordingDescriptor, from: number, to: number): ReadRange {
+    const { catalog, store } = this.#dependencies;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return verifyFrames(store, recording, catalog.commitRecords.get(recording.recordingId)?.spans ?? [], from, to);
+      } catch (error) {
+        if ((error as { readonly code?: unknown }).code !== 'EIO') {
+          throw error;
+        }
+        if (attempt === READ_ATTEMPTS) {
+          return { position: from, problem: toError(error).message, isUnreadable: true };
+        }
+      }
+    }
+  }
+
+  #note(recording: RecordingDescriptor, corruption: Corruption): Corruption {
+    const { catalog, onError } = this.#dependencies;
+    const known = catalog.commitRecords.get(recording.recordingId)?.corruption;
+    if (known === undefined || corruption.position < known.position) {
+      onError(new ArchiveError('GENERIC', corruptionText(recording.recordingId, corruption)));
+      try {
+        markCorrupt(catalog, recording, corruption);
+      } catch (error) {
+        onError(toError(error));
+      }
+    }
+    return corruption;
+  }
+
+  #endOf({ recordingId, stopPosition }: RecordingDescriptor): number {
+    return this.#recordings.find(recordingId)?.position ?? stopPosition;
+  }
+
+  #send({ session, correlationId }: ControlRequest, recording: RecordingDescriptor, corruption: Corruption): void {
+    message.wrapAndApplyHeader(buffer, 0).set({
+      controlSessionId: session.sessionId,
+      correlationId,
+      recordingId: recording.recordingId,
+      intactPosition: corruption.position,
+      ackedPosition: corruption.end === 'unknown' ? NULL_POSITION : this.#endOf(recording),
+      reason: corruption.reason.slice(0, MAX_REASON_LENGTH),
+    });
+    session.responses.send(buffer, message.encodedLength);
+  }
+}
+
+/** The epochs against which the frames of a recording are verified; undefined if they are not verified. */
+export function verifiedSpans(
+  { catalog, config }: ConductorDependencies,
+  recordingId: number,
+): readonly EpochSpan[] | undefined {
+  return catalog.commitRecords.get(recordingId)?.spans ?? (config.protectRecordings ? [] : undefined);
+}

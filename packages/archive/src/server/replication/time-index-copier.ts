@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Copies the time index of a source recording to its copy, so that a point in time selects the same messages in both. A
+ * Java archive has no time index. If it is the source, the copy's index holds the times at which the copied data
+ * arrived. See docs/internals/archive.md#readers-and-copies.
+ */
+import { type Task, toError, until, withFields } from '@aeron/core/internal';
+import type { ArchiveRequest } from '../../client/control/archive-request.ts';
+import type { ArchiveSession } from '../../client/control/archive-session.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
+import { appendTimes, lastTimedPosition } from '../../storage/time-index.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+
+/** The interval at which the source is asked for new entries. The source adds an entry once a second. */
+const INTERVAL_NS = 1e9;
+
+interface ReplicaState {
+  readonly srcRecordingId: number;
+  readonly dstRecordingId: number;
+  /** The position up to which the copy is written. */
+  readonly position: () => number;
+}
+
+export class TimeIndexCopier {
+  readonly #dependencies: ConductorDependencies;
+  readonly #source: ArchiveSession;
+  readonly #copy: ReplicaState;
+  /** The position of the last entry that the copy has. */
+  #timedPosition: number;
+  #request: ArchiveRequest<Uint8Array> | undefined;
+  #nextNs = 0;
+  #hasFailed = false;
+
+  private constructor(dependencies: ConductorDependencies, source: ArchiveSession, copy: ReplicaState) {
+    this.#dependencies = dependencies;
+    this.#source = source;
+    this.#copy = copy;
+    this.#timedPosition = lastTimedPosition(dependencies.store, copy.dstRecordingId, copy.position());
+  }
+
+  /**
+   * Starts to copy times, if the source supports that. To find out, it sends a `ReadTimesRequest` followed by an
+   * `ArchiveIdRequest`. An archive that does not know the first request ignores it, and answers only the second.
+   *
+   * @returns undefined if the source has no times.
+   */
+  static *open<State extends string>(
+    dependencies: ConductorDependencies,
+    source: ArchiveSession,
+    copy: ReplicaState,
+    state: State,
+  ): Task<TimeIndexCopier | undefined, State> {
+    const request = source.request('ReadTimesRequest', {
+      recordingId: copy.srcRecordingId,
+      position: Number.MAX_SAFE_INTEGER,
+    });
+    const next = source.request('ArchiveIdRequest', {});
+    yield* until(state, () => next.isDone || undefined);
+    source.abandon(request);
+    return request.isDone && request.error === undefined ? new TimeIndexCopier(dependencies, source, copy) : undefined;
+  }
+
+  /**
+   * Advances the copying of the time index. A failure ends only this copying and not the replication, because the data
+   * matters more than its time index.
+   *
+   * @returns whether the local time index has all the entries that the source archive had for the copied data at the
+   * last request.
+   */
+  poll(): boolean {
+    const nowNs = this.#dependencies.platform.clock.nanoTime();
+    if (this.#hasFailed || nowNs < this.#nextNs) {
+      return true;
+    }
+    this.#request ??= this.#source.request('ReadTimesRequest', {
+      recordingId: this.#copy.srcRecordingId,
+      position: this.#timedPosition,
+    });
+    const request = this.#request;
+    if (request.isDone) {
+      this.#request = undefined;
+      this.#nextNs = this.#append(request) ? 0 : nowNs + INTERVAL_NS;
+    }
+    return false;
+  }
+
+  /** Copies the index entries for all data that the copy has now. */
+  *finish<State extends string>(state: State): Task<void, State> {
+    yield* until(state, () => this.poll() || undefined);
+    this.#nextNs = 0;
+    yield* until(state, () => this.poll() || undefined);
+  }
+
+  /** @returns whether the answer had a new entry. */
+  #append({ error, descriptors: [bytes = new Uint8Array(0)] }: ArchiveRequest<Uint8Array>): boolean {
+    const { store, onError } = this.#dependencies;
+    const { dstRecordingId, position: copiedPosition } = this.#copy;
+    const position = this.#timedPosition;
+    try {
+      if (error !== undefined) {
+        throw error;
+      }
+      this.#timedPosition = appendTimes(store, dstRecordingId, bytes, { position, endPosition: copiedPosition() });
+    } catch (thrown) {
+      this.#hasFailed = true;
+      const details = withFields`recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
+      const text = withFields`a copy lacks its times from this position on, until it is replicated again: ${details}`;
+      onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
+    }
+    return this.#timedPosition > position;
+  }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides, without I/O, which rights a client has in an archive because of its security key. An authorisation service
+ * can only take rights away, and only a grant adds rights. See docs/internals/archive.md#rights.
+ */
+
+import type { AuthorisationSubject } from '@aeron/client/low-level';
+import { type ChannelUri, type Identity, keyNameOf, keyRoleOf, uriParameter } from '@aeron/codecs/internal';
+import { type MessageText, withFields } from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import { type Grant, KEYLESS, parseGrant } from '../../config/grants.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { ownerOf } from '../../storage/recording-owner.ts';
+
+/** A recording, or a subscription that makes recordings. */
+export interface OwnedResource {
+  readonly streamId: number;
+  readonly owner: string | undefined;
+}
+
+export function toOwnedResource(recording: RecordingDescriptor): OwnedResource {
+  return { streamId: recording.streamId, owner: ownerOf(recording) };
+}
+
+export function subjectOf(recording: RecordingDescriptor, channel?: string): AuthorisationSubject {
+  const { recordingId, streamId, originalChannel } = recording;
+  return { streamId, channel, recording: { recordingId, channel: originalChannel, owner: ownerOf(recording) } };
+}
+
+/** Channel parameters that would let a channel use a socket or a stream that somebody else has opened. */
+const SHARING_PARAMETERS = ['tags', 'response-correlation-id'];
+
+export class Permissions {
+  /**
+   * The name under which the client owns recordings. It is undefined if the client may do everything. That holds for a
+   * member, for a local client, and for every client of an archive that runs without security keys.
+   */
+  readonly name: string | undefined;
+  readonly #identity: Identity;
+  readonly #isReplica: boolean;
+  readonly #grants: readonly Grant[];
+
+  /** @param hasKeys whether the archive's driver uses security keys. */
+  constructor(identity: Identity, hasKeys: boolean, grants: readonly string[]) {
+    const role = keyRoleOf(identity);
+    const isUnlimited = !hasKeys || role === 'member' || identity.startsWith('local:');
+    this.name = isUnlimited ? undefined : (keyNameOf(identity) ?? KEYLESS);
+    this.#identity = identity;
+    this.#isReplica = role === 'replica';
+    this.#grants = grants.flatMap((text) => parseGrant(text) ?? []).filter(({ keyName }) => keyName === this.name);
+  }
+
+  get isUnlimited(): boolean {
+    return this.name === undefined;
+  }
+
+  /** Whether the client uses the media driver of the archive. Only then may it name a directory of that machine. */
+  get isLocal(): boolean {
+    return this.#identity.startsWith('local:');
+  }
+
+  /**
+   * Whether the client may read every recording. Only such a client may bound a replay by a counter of the archive's
+   * machine.
+   */
+  get readsAll(): boolean {
+    return this.isUnlimited || this.#isReplica;
+  }
+
+  get mayRecord(): boolean {
+    return !this.#isReplica;
+  }
+
+  readonly mayRead = (owned: OwnedResource): boolean =>
+    this.readsAll || owned.owner === this.name || this.#grants.some((grant) => covers(grant, owned));
+
+  readonly mayChange = (owned: OwnedResource): boolean =>
+    this.isUnlimited ||
+    (this.mayRecord && owned.owner === this.name) ||
+    this.#grants.some((grant) => grant.mayChange && covers(grant, owned));
+
+  /**
+   * Whether the client may end a replay that `starter` has started. Clients without security keys are told apart by
+   * their addresses.
+   */
+  mayStopFor(starter: Identity | undefined): boolean {
+    return this.isUnlimited || starter === this.#identity;
+  }
+
+  /**
+   * Limits a channel that the archive opens for the client to what the client could reach itself. The caller adds the
+   * parameter `owner`, which makes the driver exchange data only with the client's security key.
+   *
+   * @throws ArchiveError UNAUTHORISED_ACTION.
+   */
+  restrictChannel(uri: ChannelUri): void {
+    if (this.isUnlimited) {
+      return;
+    }
+    const reject = (problem: string): never => this.reject(withFields`${problem}: channel=${uri}`);
+    if (!uri.isUdp || uri.prefix) {
+      reject("it can't use the shared memory of the archive's machine. Name a UDP channel");
+    }
+    const sharing = SHARING_PARAMETERS.find((name) => uri.containsKey(name));
+    if (sharing !== undefined || typeof uriParameter(uri, 'sessionId') === 'string') {
+      reject(`it can't refer to other channels of the archive's driver by ${sharing ?? 'the tag of a session'}`);
+    }
+    const isKeyless = this.name === KEYLESS;
+    const security = uriParameter(uri, 'security');
+    if (security !== undefined && (security === 'off') !== isKeyless) {
+      reject(isKeyless ? "it can't use the key of the archive" : "it can't have the archive use plain text");
+    }
+    // Set the channel's security to match the client. A replica gets `members`, because its subscriptions use that
+    // value and would refuse a publication with `clients`.
+    uri.put('security', isKeyless ? 'off' : this.#isReplica ? 'members' : 'clients');
+  }
+
+  /** @throws ArchiveError UNAUTHORISED_ACTION, always. */
+  reject(problem: MessageText): never {
+    throw new ArchiveError('UNAUTHORISED_ACTION', withFields`unauthorised action of ${this.#identity}: ${problem}`);
+  }
+}
+
+function covers({ owner, streamId }: Grant, owned: OwnedResource): boolean {
+  return (owner === undefined || owner === owned.owner) && (streamId === undefined || streamId === owned.streamId);
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tells a wrong checksum from a missing one. Nothing in a recording says whether it has checksums: a frame without one
+ * has its session id in that field.
+ */
+import { alignFrame, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
+import type { Checksum } from '../checksum/checksum.ts';
+import { hasValidChecksum } from '../checksum/payload-checksums.ts';
+import type { FrameCursor } from '../storage/frame-cursor.ts';
+
+export class ChecksumStats {
+  /** Whether anything has this checksum. Otherwise the recording was made with another algorithm, or with none. */
+  isUsed: boolean;
+  /** Whether everything has it. */
+  isComplete: boolean;
+  readonly #checksum: Checksum;
+  readonly #sessionId: number;
+  /** The first frame that has neither the checksum nor a session id. */
+  #suspect: { readonly position: number; readonly value: number } | undefined;
+  #earlierSessionId: number | undefined;
+
+  constructor(checksum: Checksum, sessionId: number, doesDescriptionMatch: boolean) {
+    this.#checksum = checksum;
+    this.#sessionId = sessionId;
+    this.isUsed = this.isComplete = doesDescriptionMatch;
+  }
+
+  /** The position of the first frame whose checksum is wrong. */
+  get corruptPosition(): number | undefined {
+    return this.isUsed ? this.#suspect?.position : undefined;
+  }
+
+  add({ buffer, offset, frameLength, position }: FrameCursor): void {
+    if (hasValidChecksum(this.#checksum, buffer, offset, alignFrame(frameLength))) {
+      this.isUsed = true;
+      return;
+    }
+    this.isComplete = false;
+    const value = buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET);
+    if (value === this.#suspect?.value) {
+      // A value that repeats is a session id. The catalog has only the last one of an extended recording.
+      this.#earlierSessionId = value;
+      this.#suspect = undefined;
+    } else if (value !== this.#sessionId && value !== this.#earlierSessionId) {
+      this.#suspect ??= { position, value };
+    }
+  }
+}

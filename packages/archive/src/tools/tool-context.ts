@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The context in which a command of archive-tool runs. An application that uses the tool as a library supplies its own
+ * context, which needs no terminal.
+ */
+
+import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
+import {
+  ARCHIVE_MARK_SCHEMA,
+  type MarkFileHeaderFields,
+  MarkFileHeaderFlyweight,
+} from '@aeron/codecs/internal-archive';
+import {
+  AeronError,
+  AtomicBuffer,
+  checkNoNewerFiles,
+  checkOptions,
+  Expect,
+  ExpectObject,
+  findMarkDirectory,
+  lockUnusedMarkFile,
+  type OptionKinds,
+  type Platform,
+  Progress,
+  withFields,
+} from '@aeron/core/internal';
+import { existingLayout, MARK_FILE_NAME, MARK_LINK_NAME } from '../server/base/archive-mark-file.ts';
+import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
+import { commitFilePath } from '../storage/commit-file.ts';
+import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
+import { SegmentStore } from '../storage/segment-store.ts';
+
+/** The directory that a tool works on, and its dialogue with the user. */
+export interface ArchiveToolContext {
+  readonly platform: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
+  /** The archive directory. */
+  readonly directory: string;
+  /**
+   * Receives each result. `text` is for people. `info` has the details for programs, and is left out for a mere remark.
+   */
+  readonly print: (text: string, info?: object) => void;
+  /** Receives a line every few seconds while a command reads much data. */
+  readonly printProgress?: (line: string) => void;
+  /** Asks the user for confirmation before data is deleted permanently. */
+  readonly confirm: (question: string) => Promise<boolean>;
+  /** Asks whether to print more. */
+  readonly promptToContinue: (question: string) => Promise<boolean>;
+  /**
+   * Whether to change the files even if an archive is running. That archive may overwrite the changes, and the changes
+   * may damage recordings.
+   */
+  readonly isForced: boolean;
+}
+
+const TOOL_CONTEXT: OptionKinds<ArchiveToolContext> = {
+  platform: Expect.required(ExpectObject.platform),
+  directory: Expect.required(Expect.name),
+  print: Expect.required(Expect.function),
+  printProgress: Expect.function,
+  confirm: Expect.required(Expect.function),
+  promptToContinue: Expect.required(Expect.function),
+  isForced: Expect.required(Expect.boolean),
+};
+
+/** The options of the commands that read the frames of recordings. */
+export const FRAME_OPTIONS = {
+  recordingId: Expect.nonNegativeInteger,
+  isComplete: Expect.boolean,
+  checksum: Expect.either(Expect.text, Expect.function),
+};
+
+/** Each public command begins with this. @throws AeronError INVALID_ARGUMENT. */
+export function checkToolContext(call: ArchiveToolContext): void {
+  checkOptions('call', call, TOOL_CONTEXT);
+}
+
+/** The error message for a recording id that does not exist, worded as in Java Aeron. */
+export function unknownRecording(recordingId: number): string {
+  return `no recording found with recordingId: ${recordingId}`;
+}
+
+export function listSegmentFiles({
+  platform,
+  directory,
+}: Pick<ArchiveToolContext, 'platform' | 'directory'>): SegmentStore {
+  return new SegmentStore(platform.files, directory);
+}
+
+/** Whether the recording has checksums of our own, which use the same field as those of Java Aeron. */
+export function isProtected({ platform, directory }: ArchiveToolContext, recordingId: number): boolean {
+  return platform.files.kind(commitFilePath(directory, recordingId)) === 'file';
+}
+
+/** Begins to show the progress of reading recordings. @param isComplete false if only their last segments are read. */
+export function startProgress(
+  call: ArchiveToolContext,
+  recordings: readonly RecordingDescriptor[],
+  isComplete: boolean,
+): Progress {
+  const progress = new Progress(call.platform.clock, (line) => call.printProgress?.(line));
+  const segments = listSegmentFiles(call).list();
+  progress.begin('reading recordings');
+  for (const { recordingId, startPosition, stopPosition, segmentFileLength } of recordings) {
+    const lastBase = segments.get(recordingId)?.at(-1);
+    if (lastBase !== undefined) {
+      const endPosition = stopPosition === NULL_POSITION ? lastBase + segmentFileLength : stopPosition;
+      progress.expect(Math.max(0, endPosition - Math.max(startPosition, isComplete ? 0 : lastBase)));
+    }
+  }
+  return progress;
+}
+
+// Reads the mark file of the archive that owns a directory, and keeps tools from changing the files of a running
+// archive.
+
+export interface ArchiveOwner {
+  readonly markFile: string;
+  readonly header: MarkFileHeaderFields;
+  readonly errorLog: AtomicBuffer;
+}
+
+/** Path of the mark file, which need not be in the archive directory. */
+export function markFilePath({ platform, directory }: ArchiveToolContext): string {
+  return `${findMarkDirectory(platform.files, `${directory}/${MARK_LINK_NAME}`, directory)}/${MARK_FILE_NAME}`;
+}
+
+/** @throws AeronError FILE_ACCESS if no archive has run in the directory. */
+export function readOwner(call: ArchiveToolContext): ArchiveOwner {
+  const { files } = call.platform;
+  const markFile = markFilePath(call);
+  if (files.kind(markFile) !== 'file') {
+    throw new AeronError('FILE_ACCESS', `no archive has run in this directory: there is no ${markFile}`);
+  }
+  const buffer = new AtomicBuffer(files.read(markFile));
+  const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), ARCHIVE_MARK_SCHEMA.id, buffer);
+  const problem = markHeaderProblem(message, ARCHIVE_FILES_VERSION);
+  if (problem !== undefined) {
+    throw new AeronError('FILE_ACCESS', withFields`mark file can't be read: path=${markFile} ${problem}`);
+  }
+  const header = message.toObject();
+  const errorLogLength = Math.min(header.errorBufferLength, buffer.capacity - header.headerLength);
+  return { markFile, header, errorLog: buffer.slice(header.headerLength, Math.max(0, errorLogLength)) };
+}
+
+/** Whether an archive is running in the directory, as far as can be told. */
+export function isArchiveRunning(call: ArchiveToolContext): boolean {
+  const unlock = lockDirectory(call);
+  unlock?.();
+  return unlock === undefined;
+}
+
+/**
+ * Runs an action that must not happen while an archive is running. The mark file is locked, so that no archive of this
+ * project can start meanwhile.
+ *
+ * @throws AeronError ACTIVE_MARK_FILE if an archive is running, unless forced.
+ */
+export async function whileStopped<T>(call: ArchiveToolContext, act: () => T | Promise<T>): Promise<T> {
+  checkNoNewerFiles(call.platform.files, call.directory);
+  const unlock = lockDirectory(call);
+  if (unlock === undefined && !call.isForced) {
+    const path = markFilePath(call);
+    throw new AeronError(
+      'ACTIVE_MARK_FILE',
+      withFields`an archive is running in this directory: path=${path}: stop it first, or use --force at your own risk`,
+    );
+  }
+  try {
+    return await act();
+  } finally {
+    unlock?.();
+  }
+}
+
+/** Locks the mark file. @returns a function that unlocks it; undefined if an archive is running. */
+function lockDirectory(call: ArchiveToolContext): (() => void) | undefined {
+  return lockUnusedMarkFile(call.platform, markFilePath(call), existingLayout);
+}

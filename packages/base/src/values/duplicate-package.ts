@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Recognises objects from a second copy of one of our packages, for which `instanceof` fails. */
+
+import { AeronError } from './aeron-error.ts';
+import { joinMessages, withFields } from './message-text.ts';
+
+/**
+ * Throws if `value` is an instance of another copy of one of `classes`. A hot path calls it only when it is about to
+ * refuse the value anyway.
+ *
+ * @param classes each has a getter `Symbol.for('aeron.class')` for its name, because bundlers rename classes.
+ * @throws AeronError INVALID_ARGUMENT.
+ */
+export function checkDuplicatePackage(value: unknown, ...classes: readonly { readonly prototype: object }[]): void {
+  const name = classNameOf(value);
+  const own = classes.find(({ prototype }) => classNameOf(prototype) === name);
+  if (own !== undefined && !Object.prototype.isPrototypeOf.call(own.prototype, Object(value))) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      joinMessages([
+        withFields`the object comes from a second copy of an @aeron package: class=${name}.`,
+        'Install each package only once (npm dedupe), and do not bundle only some of them',
+      ]),
+    );
+  }
+}
+
+function classNameOf(value: unknown): string | undefined {
+  return Object(value)[Symbol.for('aeron.class')];
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The records of the log that operators read. They are plain data, so that they can pass between threads. */
+
+import { type AeronErrorCode, CAUSE_DEPTH_LIMIT, isAeronError } from './aeron-error.ts';
+import type { INFO_CODES } from './info-codes.ts';
+import type { LogFields } from './message-text.ts';
+import { nodeModule } from './node-module.ts';
+import { printableLines, type TextLimits, truncateMiddle } from './printable.ts';
+
+/** `error` needs a person now, `warn` needs one if it lasts, and `info` is a change of state. */
+export type LogLevel = 'info' | 'warn' | 'error';
+
+/** The code of a log record. The meaning of a code never changes. */
+export type LogCode = AeronErrorCode | keyof typeof INFO_CODES;
+
+/** The first argument of the methods of a {@link Logger}. */
+export interface LogDetails {
+  /** When it happened, in ms since 1970. The record of another thread reaches the logger later. */
+  readonly timeMs: number;
+  readonly code: LogCode;
+  /** Such as `driver`, `archive`, `consensus`, `service` or `gateway`. */
+  readonly component: string;
+  /** The member of a cluster that has written the record, once it knows its id. */
+  readonly memberId?: number | undefined;
+  /** The values that the message names. */
+  readonly fields: LogFields;
+  /** The name of the error, if the record reports one that an `errorHandler` would get. */
+  readonly errorName?: string | undefined;
+  /** The stack of the root cause, if an error is unexpected or comes from a service. A warning has none. */
+  readonly stack?: string | undefined;
+}
+
+/** Receives log records. An instance of pino fits. If a method throws, only that record is lost. */
+export interface Logger {
+  /** A state has changed. */
+  info(details: LogDetails, message: string): void;
+  /** Something needs a person if it lasts. */
+  warn(details: LogDetails, message: string): void;
+  /** Something needs a person now. */
+  error(details: LogDetails, message: string): void;
+}
+
+export interface LogMessage extends LogDetails {
+  readonly level: LogLevel;
+  readonly message: string;
+}
+
+/** The list of all settings is long, and no peer has written it. */
+const SETTINGS_LIMITS: TextLimits = { maxLength: 65_536, maxLineCount: 1024 };
+const MAX_NAME_LENGTH = 100;
+const MAX_FIELD_COUNT = 32;
+const FIELD_LIMITS: TextLimits = { maxLength: 1024, maxLineCount: 8 };
+/** These causes are decisions, so their stack says nothing. */
+const EXPECTED_ERROR_CODES = [
+  'CONFIGURATION',
+  'FORMAT_TOO_NEW',
+  'TERMINATED',
+  'CLUSTER_RESTART',
+  'CLUSTER_APP_VERSION',
+] as const;
+
+/** The syslog priorities that journald takes from the start of a line. See sd-daemon(3). */
+const JOURNAL_PREFIXES: Readonly<Record<LogLevel, string>> = { info: '<6>', warn: '<4>', error: '<3>' };
+
+/** Returns a logger that passes whole records to one function. */
+export function loggerFromSink(write: (record: LogMessage) => unknown): Logger {
+  const at = (level: LogLevel) => (details: LogDetails, message: string) => write({ ...details, level, message });
+  return { info: at('info'), warn: at('warn'), error: at('error') };
+}
+
+/**
+ * Gives a record to a logger. All records pass here, so here their size is bounded.
+ *
+ * @returns what the logger returns, which may be a promise.
+ */
+export function dispatchLogMessage(logger: Logger, { level, message, ...details }: LogMessage): unknown {
+  const { code, errorName, stack } = details;
+  const bounded = {
+    ...details,
+    fields: boundedFields(details.fields),
+    ...(errorName !== undefined && { errorName: String(errorName).slice(0, MAX_NAME_LENGTH) }),
+    ...(stack !== undefined && { stack: truncateMiddle(String(stack)) }),
+  };
+  return logger[level](
+    bounded,
+    code === 'SETTINGS' ? truncateMiddle(message, SETTINGS_LIMITS) : truncateMiddle(message),
+  );
+}
+
+function boundedFields(fields: LogFields): LogFields {
+  const entries = Object.entries(fields).slice(0, MAX_FIELD_COUNT);
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, typeof value === 'string' ? truncateMiddle(value, FIELD_LIMITS) : value]),
+  );
+}
+
+export function errorLogMessage(error: Error, component: string, timeMs: number): LogMessage {
+  const { code, category } = isAeronError(error) ? error : ({ code: 'AERON', category: 'ERROR' } as const);
+  // The end of an outage is an error object only so that it reaches the handler that was told of the beginning.
+  const level = code.endsWith('_REACHABLE') ? 'info' : category === 'WARN' ? 'warn' : 'error';
+  const message = String(error.message);
+  const fields = isAeronError(error) ? { ...error.fields } : {};
+  const stack = level === 'error' ? rootCauseStack(error) : undefined;
+  return { timeMs, level, code, component, message, fields, errorName: error.name, stack };
+}
+
+function rootCauseStack(error: Error): string | undefined {
+  let origin = error;
+  for (let depth = 0; depth < CAUSE_DEPTH_LIMIT && origin.cause instanceof Error; depth++) {
+    origin = origin.cause;
+  }
+  const isCrash = isAeronError(error, 'TERMINATED') && !EXPECTED_ERROR_CODES.some((code) => isAeronError(origin, code));
+  const isServiceError = origin !== error && isAeronError(error, 'CLUSTER_SERVICE');
+  return isCrash || isServiceError || !('code' in origin) ? origin.stack : undefined;
+}
+
+/**
+ * Formats a record for people. Each line has the time and the level, and control characters are escaped. So a filter
+ * keeps a whole record, and the text of a peer can't pose as another record.
+ */
+export function formatLogMessage({ timeMs, level, code, component, memberId, message, stack }: LogMessage): string {
+  const source = memberId === undefined ? component : `${component}[${memberId}]`;
+  const head = `${new Date(timeMs).toISOString()} ${level.toUpperCase().padEnd(5)} ${source}`;
+  return printableLines((stack === undefined ? message : `${message}\ncaused by ${stack}`).trimEnd())
+    .split('\n')
+    .map((line, index) => (index === 0 ? `${head}: ${line} [${code}]` : `${head}| ${line}`))
+    .join('\n');
+}
+
+/** Prefixes each line with its priority if the descriptor leads to journald, which otherwise stores it as `info`. */
+export function withJournalPriority(text: string, level: LogLevel, descriptor: 1 | 2): string {
+  const prefix = JOURNAL_PREFIXES[level];
+  return isJournal(descriptor) ? prefix + text.replaceAll('\n', `\n${prefix}`) : text;
+}
+
+/** A child process inherits JOURNAL_STREAM even if its output is redirected, so the device and inode must match. */
+function isJournal(descriptor: number): boolean {
+  type Files = { fstatSync(descriptor: number, options: { bigint: true }): { dev: bigint; ino: bigint } };
+  try {
+    const stream = globalThis.process?.env?.['JOURNAL_STREAM'];
+    const info = stream && nodeModule<Files>('node:fs')?.fstatSync(descriptor, { bigint: true });
+    return typeof info === 'object' && stream === `${info.dev}:${info.ino}`;
+  } catch {
+    return false; // the descriptor is closed, or Deno has no permission to read the environment
+  }
+}
+
+/** The default of clients, which also works in a browser. */
+export function consoleLogger(method: 'error' | 'log' = 'error'): Logger {
+  const descriptor = method === 'log' ? 1 : 2;
+  return loggerFromSink((record) =>
+    // biome-ignore lint/suspicious/noConsole: this is the one place where a library prints to the console.
+    console[method](withJournalPriority(formatLogMessage(record), record.level, descriptor)),
+  );
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/** The fields of a table's row that are written for people. */
+type TextField = 'doc' | 'advice' | 'label';
+
+/**
+ * Returns a constant table unchanged, but widens the type of its texts to `string`, so that rewording a text does not
+ * change the public API. Codes and numbers keep their literal types. A row is either a text, or an object with texts in
+ * its `TextField`s.
+ *
+ * The return types are written inline. With a named generic type, the API reports would show the literal texts as its
+ * type argument.
+ */
+export function widenStrings<Table extends Readonly<Record<string, string>>>(
+  table: Table,
+): { readonly [Key in keyof Table]: string };
+export function widenStrings<Table>(table: Table): {
+  readonly [Key in keyof Table]: {
+    readonly [Field in keyof Table[Key]]: Field extends TextField ? string : Table[Key][Field];
+  };
+};
+export function widenStrings(table: unknown): unknown {
+  return table;
+}

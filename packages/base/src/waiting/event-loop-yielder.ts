@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps a loop of awaited calls from starving the event loop. A promise that settles at once resumes its caller in a
+ * microtask, so such a loop would never let timers and I/O run. Every awaited call therefore passes through here. Once
+ * the event loop has been held up for a millisecond, the call's promise settles only in the next turn. The work of the
+ * call is not delayed.
+ */
+import type { NanoClock, Scheduler } from './time.ts';
+
+/** How long calls and polls may follow each other before the event loop must get a turn. */
+export const TIME_SLICE_NS = 1_000_000;
+/**
+ * The most steps between two readings of the clock. A reading costs as much as a short call, so the clock is read less
+ * often while steps are quick.
+ */
+const MAX_STRIDE = 16;
+const FAST_STRIDE_NS = TIME_SLICE_NS / 4;
+
+/**
+ * The number of steps until the next reading of the clock.
+ *
+ * @param elapsedNs the time that the last `stride` steps have taken.
+ */
+export function nextStride(stride: number, elapsedNs: number): number {
+  return elapsedNs < FAST_STRIDE_NS ? Math.min(2 * stride, MAX_STRIDE) : 1;
+}
+
+export class EventLoopYielder {
+  readonly #clock: NanoClock;
+  readonly #scheduler: Pick<Scheduler, 'soon'>;
+  /** Resolves in the next turn. While it is defined, the event loop has not turned since `#sinceNs`. */
+  #nextIteration: Promise<void> | undefined;
+  #sinceNs: number;
+  #lastReadNs: number;
+  #stride = 1;
+  #countdown = 1;
+
+  constructor({ clock, scheduler }: { readonly clock: NanoClock; readonly scheduler: Pick<Scheduler, 'soon'> }) {
+    this.#clock = clock;
+    this.#scheduler = scheduler;
+    this.#sinceNs = this.#lastReadNs = clock.nanoTime();
+  }
+
+  /** Counts a step. @returns a promise to await if this turn has used up its time; otherwise undefined. */
+  yieldIfDue(): Promise<void> | undefined {
+    return --this.#countdown > 0 ? undefined : this.#check();
+  }
+
+  /**
+   * @returns a promise that settles as `result` does. If this turn has used up its time, it settles no earlier than the
+   * next turn.
+   */
+  settleFairly<T>(result: Promise<T>): Promise<T> {
+    const nextIteration = this.yieldIfDue();
+    return nextIteration === undefined ? result : settleAfter(nextIteration, result);
+  }
+
+  #check(): Promise<void> | undefined {
+    const nowNs = this.#clock.nanoTime();
+    this.#countdown = this.#stride = nextStride(this.#stride, nowNs - this.#lastReadNs);
+    this.#lastReadNs = nowNs;
+    if (nowNs - this.#sinceNs < TIME_SLICE_NS) {
+      return undefined;
+    }
+    if (this.#nextIteration === undefined) {
+      this.#watchIteration(nowNs);
+      return undefined;
+    }
+    this.#countdown = 1; // later calls wait too, so that promises settle in order
+    return this.#nextIteration;
+  }
+
+  #watchIteration(nowNs: number): void {
+    this.#sinceNs = nowNs;
+    this.#nextIteration = new Promise((resolve) => {
+      this.#scheduler.soon(() => {
+        this.#nextIteration = undefined;
+        resolve();
+      });
+    });
+  }
+}
+
+/**
+ * This is separate from `settleFairly`, because a closure inside `settleFairly` would make every call of `settleFairly`
+ * allocate.
+ */
+function settleAfter<T>(nextIteration: Promise<void>, result: Promise<T>): Promise<T> {
+  return result.finally(() => nextIteration);
+}

@@ -1,0 +1,502 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps a client's requests to a cluster until they are answered. Requests are sent in the order of the calls, and each
+ * answer settles one request. This file is in the base package, because both `ClusterClient` and the thin client use
+ * it.
+ */
+
+import { AeronError, toError } from '../values/aeron-error.ts';
+import type { Bytes } from '../values/bytes.ts';
+import { requireSyncResult } from '../values/callback-results.ts';
+import { type MessageText, withFields } from '../values/message-text.ts';
+import { type PendingCall, PendingCalls } from './pending-calls.ts';
+import { realTime } from './real-time.ts';
+import { ResponseProgress } from './response-progress.ts';
+import { type NanoClock, NS_PER_MS } from './time.ts';
+
+/** A request fails once the service has closed this many sessions instead of answering it. */
+const MAX_SESSION_CLOSES = 3;
+/**
+ * A query is not sent to the next leader if it has waited this long while the last leader was still connected. Such a
+ * query may have blocked the service. The value lies between two times. The stream to a dead leader stays connected for
+ * 5 s, and a leader whose service is blocked keeps running for at least 10 s.
+ */
+const POISON_QUERY_AFTER_NS = 7e9;
+
+/** A protocol in which one message can carry several requests or answers. */
+export interface Envelope {
+  /** The greatest sum of the lengths of items that share a message. */
+  readonly maxListLength: number;
+  /** Packs the items into one message. The result is valid until the next call. */
+  pack(items: readonly Uint8Array[]): Uint8Array;
+  /** Calls `onResponse` for each answer in a message. */
+  unpack(data: Bytes, onResponse: (id: number, response: unknown) => void): void;
+}
+
+/** How a request is sent, and how long it waits. */
+export interface RequestLimits {
+  readonly signal: AbortSignal | undefined;
+  readonly timeoutMs: number;
+  /** If `timeoutMs` is the rest of a timeout that the user gave, that option as `name=value`, for the error. */
+  readonly timeoutOptionText?: MessageText | undefined;
+  /** Whether the timeout begins anew whenever an earlier request of this client is answered. */
+  readonly extendsTimeoutOnProgress: boolean;
+  readonly idempotent: boolean;
+  readonly isQuery: boolean;
+  /** Called each time that the request has been sent. */
+  readonly onSent: (() => void) | undefined;
+  /**
+   * For a request that the envelope packs as an item, the upper bound of its packed length in bytes. 0 if the request
+   * is sent as a message of its own.
+   */
+  readonly itemLength: number;
+  /**
+   * Whether the request may still be sent after the cluster's incarnation has changed. That is safe if its answer tells
+   * the caller what was lost.
+   */
+  readonly survivesIncarnation?: boolean;
+  /**
+   * Whether the service holds this query until it has something to report. If so, a long wait does not mean that the
+   * service hangs.
+   */
+  readonly isLongPoll?: boolean;
+}
+
+export function incarnationChangedError(incarnationId: string | undefined, lastIncarnationId: string): AeronError {
+  const problem = 'the cluster has another incarnation, because it was restored or bootstrapped again';
+  const details = withFields`incarnationId=${incarnationId} lastIncarnationId=${lastIncarnationId}`;
+  return new AeronError(
+    'CLUSTER_INCARNATION_CHANGED',
+    withFields`${problem}: ${details}. It may lack what it has confirmed before`,
+  );
+}
+
+interface RequestQueueDependencies<Outgoing, Incoming> {
+  readonly clock: NanoClock;
+  readonly correlationIdOf: ((message: Incoming) => RequestKey | undefined) | undefined;
+  readonly onError: (error: Error) => void;
+  /** Tries to send a message. @returns a negative number if the message can't be sent yet. */
+  offer(message: Outgoing, isQuery: boolean): number;
+  /** The last time at which the stream to the leader was connected. */
+  leaderSeenNs(): number;
+  /** Describes why answers don't arrive, as the end of an error text. Empty if the cause is unknown. */
+  describeStall(): MessageText;
+  /** The longest message that the cluster takes, if that is known. */
+  maxLength(): number | undefined;
+  /** Called when the last request that is matched by key has ended. */
+  onIdle?(): void;
+}
+
+export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
+  /** If set, a request that is matched by key resolves with the answer that the envelope has unpacked. */
+  envelope: Envelope | undefined;
+  readonly #dependencies: RequestQueueDependencies<Outgoing, Incoming>;
+  readonly #calls: PendingCalls<QueuedRequest>;
+  readonly #unsent = new RequestList();
+  readonly #sentWithPredicate = new RequestList();
+  readonly #progress = new ResponseProgress();
+  readonly #onResponse = (key: unknown, response: unknown): void => {
+    const request = this.#calls.take(normalizeKey(key));
+    if (request !== undefined) {
+      this.#completedSequence = Math.min(this.#completedSequence, request.sequence);
+      request.resolve(response);
+    }
+  };
+  #nextSequence = 0;
+  /** The sequence number of the earliest request that was answered since the last poll. */
+  #completedSequence = Number.POSITIVE_INFINITY;
+  #keyedCount = 0;
+  /**
+   * Whether a microtask is scheduled to send the unsent requests. Items that are added before it runs share a message.
+   */
+  #isCollecting = false;
+
+  constructor(dependencies: RequestQueueDependencies<Outgoing, Incoming>) {
+    this.#dependencies = dependencies;
+    this.#calls = new PendingCalls({
+      clock: dependencies.clock,
+      timeoutError: ({ timeoutMs, timeoutOptionText = withFields`timeoutMs=${Math.ceil(timeoutMs)}` }) =>
+        new AeronError(
+          'TIMEOUT',
+          withFields`timed out waiting for the answer of the cluster: ${timeoutOptionText}${dependencies.describeStall()}`,
+        ),
+      extend: (request) => {
+        if (request.extendsTimeoutOnProgress) {
+          request.deadlineNs = this.#progress.lastBefore(request.sequence) + request.timeoutMs * NS_PER_MS;
+        }
+      },
+      onRemoved: (request) => {
+        request.list?.remove(request);
+        this.#keyedCount -= typeof request.match === 'function' ? 0 : 1;
+        if (this.#keyedCount === 0) {
+          dependencies.onIdle?.();
+        }
+      },
+    });
+  }
+
+  get size(): number {
+    return this.#calls.size;
+  }
+
+  get nextDeadlineNs(): number {
+    return this.#calls.nextDeadlineNs;
+  }
+
+  /** Whether a request that may change the service waits for its answer. */
+  get hasPendingCommands(): boolean {
+    return this.#calls.all().some(({ idempotent, itemLength }) => !idempotent || itemLength > 0);
+  }
+
+  /** How long the oldest request has waited since the cluster last made progress. Long polls do not count. */
+  get stalledMs(): number {
+    const oldest = this.#calls.all().find(({ isLongPoll }) => !isLongPoll);
+    if (oldest === undefined) {
+      return 0;
+    }
+    const sinceNs = Math.max(oldest.addedAtNs, this.#progress.lastBefore(oldest.sequence));
+    return (this.#dependencies.clock.nanoTime() - sinceNs) / NS_PER_MS;
+  }
+
+  /** Whether an item with this key waits for its answer. */
+  hasItem(key: RequestKey): boolean {
+    return (this.#calls.get(normalizeKey(key))?.itemLength ?? 0) > 0;
+  }
+
+  add<Response>(message: unknown, given: QueuedRequest['match'], limits: RequestLimits): Promise<Response> {
+    return new Promise((resolve, reject) => {
+      const { signal, timeoutMs, itemLength } = limits;
+      const match = normalizeKey(given);
+      signal?.throwIfAborted();
+      if (!(timeoutMs >= 0)) {
+        throw new AeronError('INVALID_ARGUMENT', withFields`expected a timeout of 0 or more: timeoutMs=${timeoutMs}`);
+      }
+      if (typeof match !== 'function') {
+        this.#checkKey(match);
+        this.#keyedCount++;
+      }
+      const request = new QueuedRequest(message, match, limits, resolve, reject);
+      request.sequence = this.#nextSequence++;
+      request.addedAtNs = this.#dependencies.clock.nanoTime();
+      request.deadlineNs = request.addedAtNs + timeoutMs * NS_PER_MS;
+      this.#calls.add(request);
+      this.#unsent.push(request);
+      if (itemLength === 0 && (this.#unsent.size === 1 || this.#isCollecting)) {
+        this.send();
+      } else if (this.#unsent.size === 1) {
+        this.#isCollecting = true;
+        realTime.queueMicrotask(this.send);
+      }
+    });
+  }
+
+  /** Whether any request is still waiting to be sent. */
+  get hasUnsent(): boolean {
+    return this.#unsent.size > 0;
+  }
+
+  /** Fails the expired requests, and sends the unsent ones. @returns how many requests were sent. */
+  poll(): number {
+    if (this.#completedSequence < this.#nextSequence && this.#calls.size > 0) {
+      this.#progress.recordResponse(this.#dependencies.clock.nanoTime(), this.#completedSequence);
+    }
+    this.#completedSequence = Number.POSITIVE_INFINITY;
+    this.#calls.expire();
+    return this.send();
+  }
+
+  onMessage(message: Incoming): void {
+    const request = this.#findByKey(message) ?? this.#findByPredicate(message);
+    if (request !== undefined) {
+      this.#onResponse(request.key, message);
+    }
+  }
+
+  /**
+   * Queues the repeatable requests for sending again, in front of later requests. A query that may have blocked the
+   * last leader's service fails instead, so that it can't block the next leader too. Failing a command would protect
+   * nobody: a command that has blocked the service is already in the log, so the next leader runs it anyway.
+   */
+  requeueIdempotent(): void {
+    for (const request of this.#calls.all()) {
+      const waitedNs =
+        this.#dependencies.leaderSeenNs() - Math.max(request.sentAtNs, this.#progress.lastBefore(request.sequence));
+      if (
+        request.isQuery &&
+        !request.isLongPoll &&
+        request.list !== this.#unsent &&
+        waitedNs >= POISON_QUERY_AFTER_NS
+      ) {
+        const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
+        this.#calls.fail(
+          request,
+          new AeronError('TIMEOUT', withFields`${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
+        );
+      } else if (request.idempotent || request.list === this.#unsent) {
+        this.#unsent.push(request);
+      }
+    }
+  }
+
+  onSessionLost(cause: Error, isClosedByService: boolean): void {
+    const lost = (text: string) => new AeronError('CLUSTER_SESSION_LOST', `${text}: ${cause.message}`, { cause });
+    const sent = this.#calls.all().filter(({ list }) => list !== this.#unsent);
+    const [oldest] = sent;
+    if (isClosedByService && oldest !== undefined && ++oldest.closeCount === MAX_SESSION_CLOSES) {
+      const advice = "the leader's error log tells if the answer is too long for the egress channel";
+      this.#calls.fail(
+        oldest,
+        lost(`the service has closed ${MAX_SESSION_CLOSES} sessions instead of answering (${advice})`),
+      );
+    }
+    for (const request of sent.filter(({ idempotent }) => !idempotent)) {
+      this.#calls.fail(request, lost('the session was lost before the answer of the cluster came'));
+    }
+    this.requeueIdempotent();
+  }
+
+  /**
+   * Fails the pending requests, because their callers assumed the state of the old incarnation. Requests with
+   * `survivesIncarnation` are kept.
+   */
+  onIncarnationChanged(error: Error): void {
+    for (const request of this.#calls.all().filter(({ survivesIncarnation }) => !survivesIncarnation)) {
+      this.#calls.fail(request, error);
+    }
+  }
+
+  failAll(reason: Error): void {
+    this.#calls.failAll(() => reason);
+  }
+
+  #checkKey(key: RequestKey): void {
+    if (typeof key !== 'number' && typeof key !== 'string' && typeof key !== 'bigint') {
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`expected a key, or a function that finds the answer: match=${key}`,
+      );
+    }
+    if (this.#dependencies.correlationIdOf === undefined && this.envelope === undefined) {
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`a request by key needs the option keyOf of connect: key=${key}`,
+      );
+    }
+    if (this.#calls.get(key) !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', withFields`another request with this key is pending: key=${key}`);
+    }
+  }
+
+  /** Sends the unsent requests until an offer is refused. @returns how many requests were sent. */
+  readonly send = (): number => {
+    let count = 0;
+    this.#isCollecting = false;
+    for (let first = this.#unsent.first; first !== undefined; first = this.#unsent.first) {
+      const requests = this.#nextBatch(first);
+      try {
+        const message =
+          first.itemLength > 0
+            ? this.envelope?.pack(requests.map((each) => each.message as Uint8Array))
+            : first.message;
+        if (this.envelope !== undefined && (message as Uint8Array).length > this.envelope.maxListLength) {
+          this.#checkLength((message as Uint8Array).length);
+        }
+        if (this.#dependencies.offer(message as Outgoing, first.isQuery) < 0) {
+          break;
+        }
+        count += requests.length;
+        requests.forEach(this.#onSent);
+      } catch (error) {
+        for (const request of requests) {
+          this.#calls.fail(request, error);
+        }
+      }
+    }
+    return count;
+  };
+
+  /**
+   * Throws if a message is too long for the cluster. If it were sent, the leader would close the session, and the
+   * outcome would be unknown.
+   */
+  #checkLength(length: number): void {
+    const maxLength = this.#dependencies.maxLength();
+    if (maxLength !== undefined && length > maxLength) {
+      const problem = withFields`the message is too long for this cluster: length=${length} maxLength=${maxLength}`;
+      const reason = 'The limit is an eighth of the term length, which is shorter where shared memory is small';
+      throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${reason}`);
+    }
+  }
+
+  readonly #onSent = (request: QueuedRequest): void => {
+    if (typeof request.match === 'function') {
+      this.#sentWithPredicate.push(request);
+    } else {
+      request.list?.remove(request);
+    }
+    request.sentAtNs = request.isQuery ? this.#dependencies.clock.nanoTime() : 0;
+    request.onSent?.();
+  };
+
+  /**
+   * Returns the requests that go into the next message: `first`, and as many of the following requests as fit. Only
+   * items, which are requests with an `itemLength` above 0, can share a message.
+   */
+  #nextBatch(first: QueuedRequest): QueuedRequest[] {
+    const requests = [first];
+    let freeBytes = first.itemLength > 0 ? (this.envelope?.maxListLength ?? 0) - first.itemLength : 0;
+    for (
+      let next = first.next;
+      next !== undefined && next.itemLength > 0 && next.itemLength <= freeBytes;
+      next = next.next
+    ) {
+      requests.push(next);
+      freeBytes -= next.itemLength;
+    }
+    return requests;
+  }
+
+  #findByKey(message: Incoming): QueuedRequest | undefined {
+    if (this.#keyedCount === 0) {
+      return undefined;
+    }
+    try {
+      this.envelope?.unpack(message.data, this.#onResponse);
+      const key = requireSyncResult('correlationIdOf', this.#dependencies.correlationIdOf?.(message));
+      return key === undefined ? undefined : this.#calls.get(normalizeKey(key));
+    } catch (error) {
+      this.#dependencies.onError(toError(error));
+      return undefined;
+    }
+  }
+
+  #findByPredicate(message: Incoming): QueuedRequest | undefined {
+    let request = this.#sentWithPredicate.first;
+    while (request !== undefined) {
+      const { match, next } = request;
+      try {
+        if (typeof match === 'function' && requireSyncResult('match', match(message as never))) {
+          return request;
+        }
+      } catch (error) {
+        this.#calls.fail(request, error);
+      }
+      // A predicate may have aborted the next request. If that request has left the list, start again from the
+      // beginning.
+      request = next === undefined || next.list !== undefined ? next : this.#sentWithPredicate.first;
+    }
+    return undefined;
+  }
+}
+
+/** An SBE field of 64 bits takes `5` and returns `5n`, which a `Map` would treat as another key. */
+function normalizeKey<Key>(key: Key): Key | number {
+  return typeof key === 'bigint' && Number.isSafeInteger(Number(key)) ? Number(key) : key;
+}
+
+// A linked list of requests in the order of their calls. Unlike with a Set, finding the first request stays fast after
+// many removals.
+
+/** Names the request that a message answers. `1` and `1n` are the same key, and `'1'` is another. */
+export type RequestKey = number | bigint | string;
+
+/**
+ * A request that waits for its answer. This is a class and not an object literal, because V8 allocates a literal's
+ * objects in the old generation once many of them have survived. There, an answered request would keep its message, its
+ * promise and its answer alive until the next full collection.
+ */
+class QueuedRequest implements PendingCall {
+  readonly key: unknown;
+  /** The number of this request among all requests of the client, in the order of the calls. */
+  sequence = 0;
+  addedAtNs = 0;
+  deadlineNs = Number.POSITIVE_INFINITY;
+  readonly signal: AbortSignal | undefined;
+  readonly extendsTimeoutOnProgress: boolean;
+  /** Bytes, or an item of a list that the envelope packs. */
+  readonly message: unknown;
+  /**
+   * If `message` is an item that the envelope packs into a list, this is the upper bound of its packed length. It is 0
+   * if `message` is bytes.
+   */
+  readonly itemLength: number;
+  readonly match: RequestKey | ((message: never) => boolean);
+  readonly idempotent: boolean;
+  readonly isQuery: boolean;
+  readonly survivesIncarnation: boolean;
+  readonly isLongPoll: boolean;
+  readonly onSent: (() => void) | undefined;
+  readonly timeoutMs: number;
+  readonly timeoutOptionText: MessageText | undefined;
+  readonly resolve: (response: unknown) => void;
+  readonly reject: (reason: unknown) => void;
+  /** The number of times that the service closed the session while this was the oldest unanswered request. */
+  closeCount = 0;
+  /** When a query was last sent. */
+  sentAtNs = 0;
+  list: RequestList | undefined;
+  previous: QueuedRequest | undefined;
+  next: QueuedRequest | undefined;
+
+  constructor(
+    message: unknown,
+    match: QueuedRequest['match'],
+    limits: RequestLimits,
+    resolve: (response: never) => void,
+    reject: (reason: unknown) => void,
+  ) {
+    this.key = typeof match === 'function' ? resolve : match;
+    this.message = message;
+    this.match = match;
+    this.signal = limits.signal;
+    this.extendsTimeoutOnProgress = limits.extendsTimeoutOnProgress;
+    this.itemLength = limits.itemLength;
+    this.idempotent = limits.idempotent;
+    this.isQuery = limits.isQuery;
+    this.survivesIncarnation = limits.survivesIncarnation ?? false;
+    this.isLongPoll = limits.isLongPoll ?? false;
+    this.onSent = limits.onSent;
+    this.timeoutMs = limits.timeoutMs;
+    this.timeoutOptionText = limits.timeoutOptionText;
+    this.resolve = resolve as (response: unknown) => void;
+    this.reject = reject;
+  }
+}
+
+class RequestList {
+  first: QueuedRequest | undefined;
+  size = 0;
+  #last: QueuedRequest | undefined;
+
+  /** Moves the request to the end of this list. */
+  push(request: QueuedRequest): void {
+    request.list?.remove(request);
+    request.list = this;
+    request.previous = this.#last;
+    if (this.#last === undefined) {
+      this.first = request;
+    } else {
+      this.#last.next = request;
+    }
+    this.#last = request;
+    this.size++;
+  }
+
+  remove(request: QueuedRequest): void {
+    const { previous, next } = request;
+    if (previous === undefined) {
+      this.first = next;
+    } else {
+      previous.next = next;
+    }
+    if (next === undefined) {
+      this.#last = previous;
+    } else {
+      next.previous = previous;
+    }
+    request.list = undefined;
+    request.previous = undefined;
+    request.next = undefined;
+    this.size--;
+  }
+}

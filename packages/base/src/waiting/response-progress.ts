@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Remembers when requests were answered, so that a queued request does not time out while earlier requests of its
+ * client are still being answered. Answers to later requests do not count, so a request that was lost still times out.
+ * See docs/internals/consensus.md#admission.
+ */
+
+/** The length of a period. All answers within one period share a record. */
+const PERIOD_NS = 100_000_000;
+const MAX_PERIOD_COUNT = 1024;
+
+interface Period {
+  readonly startNs: number;
+  /** The time of the last answer in this period. */
+  readonly lastNs: number;
+  /** The sequence number of the earliest request that was answered in this period. */
+  readonly sequence: number;
+}
+
+export class ResponseProgress {
+  /**
+   * The periods in which answers have arrived, oldest first. Each period has a higher `sequence` than the one before
+   * it.
+   */
+  readonly #periods: Period[] = [];
+
+  /**
+   * Records that answers have arrived. Call it soon after they arrive, if other requests are still waiting.
+   * @param completedSequence the sequence number of the earliest request that was answered.
+   */
+  recordResponse(nowNs: number, completedSequence: number): void {
+    const periods = this.#periods;
+    const last = periods.at(-1);
+    const period = last !== undefined && nowNs < last.startNs + PERIOD_NS ? last : undefined;
+    const sequence = Math.min(completedSequence, period?.sequence ?? Number.POSITIVE_INFINITY);
+    while ((periods.at(-1)?.sequence ?? -1) >= sequence) {
+      periods.pop();
+    }
+    if (periods.push({ startNs: period?.startNs ?? nowNs, lastNs: nowNs, sequence }) > MAX_PERIOD_COUNT) {
+      periods.shift();
+    }
+  }
+
+  /** The last time at which a request with a lower sequence number was answered. */
+  lastBefore(sequence: number): number {
+    return this.#periods.findLast((period) => period.sequence < sequence)?.lastNs ?? Number.NEGATIVE_INFINITY;
+  }
+}

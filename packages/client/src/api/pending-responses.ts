@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Counts the responses that a responder can't send yet because of flow control. The counts decide from which requesters
+ * the responder reads no requests for now. Unread requests stay in the requesters' logs.
+ */
+import { AtomicBuffer } from '@aeron/core';
+import type { AwaitableMessage } from '../publication/offer-queue.ts';
+
+/** Once a requester has this many waiting responses, its further requests are not read. */
+const MAX_COUNT_PER_REQUESTER = 256;
+/**
+ * Once all waiting responses take this many bytes, requests are read only from identities that have no waiting
+ * response.
+ */
+const HIGH_WATER_MARK_BYTES = 16 * 1024 * 1024;
+/**
+ * Once this many responses are waiting, no requests are read at all. This limit is a count and not a size, so that long
+ * responses to one identity can't block the other identities.
+ */
+const MAX_COUNT = 4096;
+/**
+ * The extra memory of a waiting response, in bytes: its promises, its timer and its queue entry, plus the block of
+ * Node's buffer pool that its request keeps alive.
+ */
+const OVERHEAD_LENGTH = 2048 + 8192;
+
+interface RequesterInfo {
+  readonly identity: string;
+}
+
+/** The memory that a response and its request take while they wait. */
+export function estimateResponseBytes(request: { readonly length: number }, response: AwaitableMessage): number {
+  return OVERHEAD_LENGTH + request.length + responseByteLength(response);
+}
+
+/**
+ * The length of a response. It accepts any value, because a handler may return anything. An invalid response is
+ * reported later, by the offer.
+ */
+function responseByteLength(message: unknown): number {
+  if (Array.isArray(message)) {
+    return message.reduce((sum, part) => sum + responseByteLength(part), 0);
+  }
+  const { byteLength, length = 0 } = (message ?? {}) as { byteLength?: number; length?: number };
+  return message instanceof AtomicBuffer ? message.capacity : Number(byteLength ?? length) || 0;
+}
+
+export class PendingResponses<Stream extends RequesterInfo> {
+  readonly #counts = new Map<Stream, number>();
+  readonly #countsByIdentity = new Map<string, number>();
+  #count = 0;
+  #fullCount = 0;
+  #length = 0;
+
+  get requesterCount(): number {
+    return this.#counts.size;
+  }
+
+  add(stream: Stream, length: number): void {
+    this.#fullCount += adjustCount(this.#counts, stream, 1) === MAX_COUNT_PER_REQUESTER ? 1 : 0;
+    adjustCount(this.#countsByIdentity, stream.identity, 1);
+    this.#count++;
+    this.#length += length;
+  }
+
+  /** @returns whether a stream may have become readable. */
+  remove(stream: Stream, length: number): boolean {
+    const wasAboveHighWaterMark = this.#length >= HIGH_WATER_MARK_BYTES;
+    const wasFull = adjustCount(this.#counts, stream, -1) === MAX_COUNT_PER_REQUESTER - 1;
+    adjustCount(this.#countsByIdentity, stream.identity, -1);
+    this.#fullCount -= wasFull ? 1 : 0;
+    this.#count--;
+    this.#length -= length;
+    return wasFull || wasAboveHighWaterMark;
+  }
+
+  readable(streams: readonly Stream[]): readonly Stream[] {
+    if (this.#length >= HIGH_WATER_MARK_BYTES) {
+      const hasCapacity = this.#count < MAX_COUNT;
+      return hasCapacity ? streams.filter(({ identity }) => !this.#countsByIdentity.has(identity)) : [];
+    }
+    return this.#fullCount === 0
+      ? streams
+      : streams.filter((stream) => (this.#counts.get(stream) ?? 0) < MAX_COUNT_PER_REQUESTER);
+  }
+}
+
+/** @returns the new count. */
+function adjustCount<Key>(counts: Map<Key, number>, key: Key, amount: 1 | -1): number {
+  const count = (counts.get(key) ?? 0) + amount;
+  if (count === 0) {
+    counts.delete(key);
+  } else {
+    counts.set(key, count);
+  }
+  return count;
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs a program with a client, and runs it again with a new client after the driver was lost.
+ *
+ * ```text
+ *   connect ──► program ──► returns or throws while the client is open ──► close, done
+ *      ▲           │
+ *      └───────────┴── the client has closed because of an error: wait for the program to end, then connect again
+ * ```
+ */
+import { AeronError, isAeronError } from '@aeron/core';
+
+/** The part of `Aeron` that a run uses. */
+interface RunClient {
+  readonly closeReason: Error | undefined;
+  once(event: 'close', listener: () => void): unknown;
+  off(event: 'close', listener: () => void): unknown;
+  close(): Promise<void>;
+}
+
+type RunCallback<Client, Result> = (aeron: Client, signal: AbortSignal) => Result | Promise<Result>;
+
+/**
+ * @param connect connects a client, or rejects when there is no driver in time.
+ * @param reportError receives the reason of each failed attempt.
+ * @param signal cancels the run.
+ */
+export async function runWithReconnect<Client extends RunClient, Result>(
+  connect: () => Promise<Client>,
+  program: RunCallback<Client, Result>,
+  reportError: (error: Error) => void,
+  signal: AbortSignal | undefined,
+): Promise<Result> {
+  for (;;) {
+    signal?.throwIfAborted();
+    const aeron = await connectOrReport(connect, reportError);
+    if (aeron === undefined) {
+      continue;
+    }
+    const outcome = await runOnce(aeron, program, signal);
+    if (outcome !== undefined) {
+      return outcome.result;
+    }
+  }
+}
+
+async function connectOrReport<Client>(
+  connect: () => Promise<Client>,
+  reportError: (error: Error) => void,
+): Promise<Client | undefined> {
+  try {
+    return await connect();
+  } catch (error) {
+    if (!isAeronError(error, 'DRIVER_TIMEOUT')) {
+      throw error; // waiting does not help
+    }
+    reportError(error);
+    return undefined;
+  }
+}
+
+/** @returns undefined when the client has closed because of an error, so that the program must run again. */
+async function runOnce<Client extends RunClient, Result>(
+  aeron: Client,
+  program: RunCallback<Client, Result>,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly result: Result } | undefined> {
+  const ending = new AbortController();
+  const onClose = (): void => ending.abort(aeron.closeReason ?? new AeronError('CLOSED', 'Aeron client is closed'));
+  const onAbort = (): void => ending.abort(signal?.reason);
+  aeron.once('close', onClose);
+  signal?.addEventListener('abort', onAbort, { once: true });
+  try {
+    const result = await program(aeron, ending.signal);
+    return aeron.closeReason === undefined ? { result } : undefined;
+  } catch (error) {
+    if (aeron.closeReason === undefined || signal?.aborted) {
+      throw error;
+    }
+    // This error is only a consequence of losing the driver, and the error handler has already been told of that loss.
+    return undefined;
+  } finally {
+    signal?.removeEventListener('abort', onAbort);
+    aeron.off('close', onClose);
+    await aeron.close();
+  }
+}

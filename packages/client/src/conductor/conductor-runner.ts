@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs the conductor: either on the event loop, or by an invoker that the application calls. The event loop is never
+ * blocked. The client keeps the process alive only while a promise is pending, or after `ref()`.
+ */
+
+import type { ErrorHandler, IdleStrategy } from '@aeron/core';
+import { AgentInvoker, AgentRunner, IDLE_CONTINUE, NS_PER_MS, namedWaitQueue } from '@aeron/core/internal';
+import { WakeSource } from '../waiting/wait-schedule.ts';
+import { Waiter } from '../waiting/waiter.ts';
+import type { ClientConductor } from './client-conductor.ts';
+import type { ClientConfig } from './client-options.ts';
+
+/**
+ * Added to each sleep until a deadline. Timers are rounded and can fire a millisecond early, and a duty cycle just
+ * before the deadline would find no work.
+ */
+const DEADLINE_MARGIN_NS = 2 * NS_PER_MS;
+
+export interface ConductorRunner {
+  /** The invoker for the application. Undefined when the event loop runs the client. */
+  readonly invoker: AgentInvoker | undefined;
+  /** Runs the next duty cycle as soon as possible, because a command was sent. */
+  wake(): void;
+  /** Sets whether the open client keeps the process alive. */
+  setKeepAlive(holds: boolean): void;
+  /** Closes the agent. Idempotent. */
+  close(): void;
+}
+
+/** Starts the agent as the options say. */
+export function startConductorRunner(
+  agent: ClientConductor,
+  config: ClientConfig,
+  errorHandler: ErrorHandler,
+): ConductorRunner {
+  return config.dependencies.useConductorAgentInvoker === true
+    ? new InvokerRunner(agent, config, errorHandler)
+    : new EventLoopRunner(agent, config, errorHandler);
+}
+
+class EventLoopRunner implements ConductorRunner {
+  readonly invoker = undefined;
+  readonly #agent: ClientConductor;
+  readonly #runner: AgentRunner;
+  readonly #awaiting: IdleStrategy;
+  /** Sleeps until the driver has an event, and then wakes the runner. */
+  readonly #events: Waiter;
+  readonly #onEvent = (): void => this.#runner.wake();
+  #keepsProcessAlive: boolean;
+  #wasAwaited = false;
+
+  constructor(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler) {
+    this.#agent = agent;
+    this.#awaiting = config.awaitingIdleStrategy;
+    this.#keepsProcessAlive = config.dependencies.keepProcessAlive === true;
+    const events = new WakeSource(agent.waitSchedule);
+    events.watch(namedWaitQueue(agent.waitSchedule.file, 'events'));
+    this.#events = new Waiter(events, { keepAlive: false });
+    const idleStrategy: IdleStrategy = {
+      alias: 'client',
+      idle: (workCount) => this.#idle(config, workCount),
+      reset: () => config.idleStrategy.reset(),
+    };
+    this.#runner = new AgentRunner({ agent, errorHandler, idleStrategy });
+    const { scheduler, clock } = config.platform;
+    this.#runner.startOnEventLoop({ scheduler, clock, keepAlive: this.#keepsProcessAlive });
+  }
+
+  wake(): void {
+    const isAwaited = this.#agent.commands.isAwaited;
+    if (isAwaited === this.#wasAwaited) {
+      this.#runner.wake();
+    } else {
+      this.#awaiting.reset();
+      this.#setAwaited(isAwaited);
+    }
+  }
+
+  setKeepAlive(holds: boolean): void {
+    this.#keepsProcessAlive = holds;
+    this.#setAwaited(this.#agent.commands.isAwaited);
+  }
+
+  close(): void {
+    this.#events.cancel();
+    void this.#runner.close();
+  }
+
+  /**
+   * Decides how long to idle. Normally the client sleeps until the driver has an event. It uses the idle strategy
+   * instead if the application has chosen one, or if the driver can't wake its clients.
+   */
+  #idle({ idleStrategy, dependencies, platform }: ClientConfig, workCount: number): number {
+    const strategy = this.#strategy(idleStrategy);
+    const isChosen = strategy === dependencies.idleStrategy || strategy === dependencies.awaitingIdleStrategy;
+    if (workCount > 0 || isChosen || !this.#agent.waitSchedule.canBeWoken) {
+      return strategy.idle(workCount);
+    }
+    if (!this.#events.isScheduled && this.#events.sleep(this.#onEvent)) {
+      return IDLE_CONTINUE;
+    }
+    return Math.max(this.#agent.nextDeadlineNs - platform.clock.nanoTime(), 0) + DEADLINE_MARGIN_NS;
+  }
+
+  /**
+   * Chooses the idle strategy. Once the driver has answered the last awaited command, this method also allows the
+   * process to exit again, unless the client holds the process open anyway.
+   */
+  #strategy(idle: IdleStrategy): IdleStrategy {
+    const isAwaited = this.#agent.commands.isAwaited;
+    if (isAwaited !== this.#wasAwaited) {
+      this.#setAwaited(isAwaited);
+    }
+    return isAwaited ? this.#awaiting : idle;
+  }
+
+  #setAwaited(isAwaited: boolean): void {
+    this.#wasAwaited = isAwaited;
+    this.#runner.keepAlive = this.#keepsProcessAlive || isAwaited; // also schedules the next duty cycle
+  }
+}
+
+/**
+ * The drive for a client whose invoker the application calls. While a promise is pending, the event loop also calls
+ * this invoker, and the driver's invoker.
+ */
+class InvokerRunner implements ConductorRunner {
+  readonly invoker: AgentInvoker;
+  readonly #agent: ClientConductor;
+  readonly #config: ClientConfig;
+  readonly #onScheduled = (): void => this.#run();
+  #handle: unknown;
+
+  constructor(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler) {
+    this.#agent = agent;
+    this.#config = config;
+    this.invoker = new AgentInvoker({ agent, errorHandler });
+    this.invoker.start();
+  }
+
+  wake(): void {
+    if (this.#handle === undefined && this.#agent.commands.isAwaited) {
+      this.#config.awaitingIdleStrategy.reset();
+      this.#handle = this.#config.platform.scheduler.soon(this.#onScheduled);
+    }
+  }
+
+  setKeepAlive(): void {}
+
+  close(): void {
+    this.#config.platform.scheduler.cancel(this.#handle);
+    this.#handle = undefined;
+    this.invoker.close();
+  }
+
+  #run(): void {
+    this.#handle = undefined;
+    const { driverAgentInvoker } = this.#config.dependencies;
+    const workCount = (driverAgentInvoker?.invoke() ?? 0) + this.invoker.invoke();
+    if (!this.#agent.commands.isAwaited || this.invoker.isClosed) {
+      return;
+    }
+    const { scheduler } = this.#config.platform;
+    const parkNs = this.#config.awaitingIdleStrategy.idle(workCount);
+    this.#handle =
+      parkNs > 0
+        ? scheduler.after(Math.max(1, Math.round(parkNs / NS_PER_MS)), this.#onScheduled, true)
+        : scheduler.soon(this.#onScheduled);
+  }
+}

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Waits until the connected receivers of a publication have received everything that was offered. The client waits like
+ * this in `flush`, when it closes, and when the program is about to exit. See
+ * docs/internals/transport.md#delivery-at-close.
+ */
+import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } from '@aeron/codecs/internal';
+import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
+import { checkOptions, type MessageText, NS_PER_MS, WAIT_OPTIONS, withFields } from '@aeron/core/internal';
+import type { Publication } from '../publication/publication.ts';
+import { timeoutOptionMs } from '../waiting/arguments.ts';
+import { closedError } from '../waiting/client-guard.ts';
+import type { WaitOptions } from '../waiting/resource-conductor.ts';
+import { Waiter, waitUntil } from '../waiting/waiter.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+
+const DEFAULT_CLOSE_TIMEOUT_NS = 3e9;
+
+type DeliveryProbe = () => DeliveryState;
+const DELIVERED: DeliveryProbe = () => 'delivered';
+
+export class DeliveryTracker {
+  /**
+   * How long closing waits for delivery; 0 if it does not wait. The default is 0 if the application runs the client's
+   * duty cycles, because it may stop running them after the close.
+   */
+  readonly closeTimeoutNs: number;
+  readonly #conductor: ConductorDependencies;
+  readonly #isDriverGone: () => boolean;
+  /**
+   * The publications for which a close waits until their messages are delivered. A publication that was added without a
+   * promise, for example by `asyncAddPublication`, is left out by default. Such publications belong to protocols that
+   * have their own acknowledgements.
+   */
+  readonly #included = new Set<Publication>();
+  readonly #running = new Set<Promise<void>>();
+  /** Set when the client begins to close. */
+  #closeDeadlineNs = Number.POSITIVE_INFINITY;
+
+  constructor(conductor: ConductorDependencies, isDriverGone: () => boolean) {
+    const { settings, dependencies } = conductor.config;
+    this.closeTimeoutNs =
+      settings.closeTimeoutNs ?? (dependencies.useConductorAgentInvoker ? 0 : DEFAULT_CLOSE_TIMEOUT_NS);
+    this.#conductor = conductor;
+    this.#isDriverGone = isDriverGone;
+  }
+
+  /** Makes closing wait for a publication. */
+  include(publication: Publication): void {
+    if (this.closeTimeoutNs > 0 && !publication.isClosed) {
+      this.#included.add(publication);
+      new Receipts(publication.logBuffers.metadata).isDeliveredAtClose = true;
+    }
+  }
+
+  /** Resolves when the deliveries of all closed publications have ended. Undefined if there are none. */
+  get ended(): Promise<unknown> | undefined {
+    return this.#running.size === 0 ? undefined : Promise.all(this.#running);
+  }
+
+  /** See `Publication.flush`. */
+  async flush(publication: Publication, options: WaitOptions): Promise<void> {
+    checkOptions('options', options, WAIT_OPTIONS);
+    const { config, callbacks } = this.#conductor;
+    const { signal } = options;
+    const timeoutMs = timeoutOptionMs(options) ?? config.settings.driverTimeoutMs;
+    const arePublished = publication.markPendingOffers();
+    let deadlineNs = this.#nowNs + timeoutMs * NS_PER_MS;
+    let limit = publication.positionLimit;
+    let probe: DeliveryProbe | undefined;
+    const isDelivered = (): boolean => {
+      if (publication.isClosed) {
+        throw (
+          publication.failure ??
+          closedError(
+            withFields`the publication is closed: ${describeStream(publication)}`,
+            callbacks.guard.closeReason,
+          )
+        );
+      }
+      probe ??= arePublished() ? this.#createProbe(publication) : undefined;
+      const state = probe?.() ?? 'pending';
+      if (state === 'delivered') {
+        return true;
+      }
+      if (options.timeoutMs === undefined && publication.positionLimit > limit) {
+        limit = publication.positionLimit;
+        deadlineNs = this.#nowNs + timeoutMs * NS_PER_MS;
+      }
+      if (state === 'abandoned' || this.#nowNs >= deadlineNs) {
+        throw notDeliveredError(publication, publication.position, state, withFields`timeoutMs=${timeoutMs}`);
+      }
+      return false;
+    };
+    await this.#poll(isDelivered, signal);
+  }
+
+  /**
+   * Waits until pending calls of `offerAsync` have published their messages. Call it before closing, because closing
+   * rejects those calls.
+   *
+   * @param publication the publication that closes. Leave it out when the whole client closes. The method then waits
+   * for all publications, and shares one time limit with the wait for their delivery.
+   * @returns undefined if there is nothing to wait for.
+   */
+  awaitOffers(publication?: Publication): Promise<void> | undefined {
+    const marks = (publication === undefined ? [...this.#included] : [publication])
+      .filter((each) => each.hasPendingOffers && each.isConnected)
+      .map((each) => each.markPendingOffers());
+    if (publication === undefined) {
+      this.#closeDeadlineNs = Math.min(this.#closeDeadlineNs, this.#nowNs + this.closeTimeoutNs);
+    }
+    return marks.length === 0 ? undefined : this.until(() => marks.every((arePublished) => arePublished()));
+  }
+
+  /** Waits until the condition holds, or the close timeout has passed. */
+  async until(condition: () => boolean): Promise<void> {
+    const deadlineNs = Math.min(this.#nowNs + this.closeTimeoutNs, this.#closeDeadlineNs);
+    const { guard } = this.#conductor.callbacks;
+    await this.#poll(
+      () => condition() || this.#nowNs >= deadlineNs || guard.state === 'closed' || this.#isDriverGone(),
+    );
+  }
+
+  /**
+   * Starts to wait for the delivery of a publication that the application closes. Call it before the close takes
+   * effect. The log stays mapped until the delivery has ended.
+   */
+  onClose(publication: Publication): void {
+    const wasIncluded = this.#included.delete(publication);
+    if (publication.failure !== undefined) {
+      new Receipts(publication.logBuffers.metadata).isDeliveredAtClose = false;
+    } else if (wasIncluded && !publication.isRevokeRequested) {
+      this.#deliver(publication);
+    }
+  }
+
+  /**
+   * Waits for all deliveries when the program has reached its end. A driver in this process would otherwise end with
+   * the program, before it has sent everything.
+   */
+  readonly onProcessExit = (): void => {
+    for (const publication of this.#included) {
+      this.#deliver(publication);
+    }
+  };
+
+  #deliver(publication: Publication): void {
+    const { logs, callbacks } = this.#conductor;
+    const { position, logBuffers, originalRegistrationId } = publication;
+    const probe = callbacks.guard.closeReason === undefined ? this.#createProbe(publication) : DELIVERED;
+    if (probe() === 'delivered') {
+      return;
+    }
+    logBuffers.referenceCount++;
+    const delivery = this.until(() => probe() !== 'pending').then(() => {
+      const state = probe();
+      if (state !== 'delivered') {
+        this.#included.delete(publication);
+        new Receipts(logBuffers.metadata).isDeliveredAtClose = false; // the driver need not wait again
+        const details = this.#isDriverGone()
+          ? 'driver=gone'
+          : withFields`closeTimeoutMs=${this.closeTimeoutNs / NS_PER_MS}`;
+        callbacks.reportError(notDeliveredError(publication, position, state, details));
+      }
+      logs.release(
+        originalRegistrationId,
+        logBuffers,
+        this.#nowNs + this.#conductor.config.settings.resourceLingerDurationNs,
+      );
+      this.#running.delete(delivery);
+    });
+    this.#running.add(delivery);
+  }
+
+  /** Returns a function that tells whether everything published so far has been delivered. */
+  #createProbe(publication: Publication): DeliveryProbe {
+    const { position, originalRegistrationId } = publication;
+    // An IPC stream counts as delivered, because its subscribers read the publication's own log.
+    if (publication.channelStatusId === NO_CHANNEL_STATUS_ID || !publication.isConnected) {
+      return DELIVERED;
+    }
+    const receipts = new Receipts(publication.logBuffers.metadata);
+    if (receipts.isSupported) {
+      if (receipts.stateAt(position) === 'pending') {
+        receipts.request();
+        publication.wakeSender();
+      }
+      return () => receipts.stateAt(position);
+    }
+    // A Java or C driver reports only what it has sent, so sent data counts as delivered. That is enough, because the
+    // driver outlives this client, and retransmits lost data.
+    const { counters } = this.#conductor;
+    const id = counters.findByTypeIdAndRegistrationId(DRIVER_COUNTERS.SENDER_POSITION.typeId, originalRegistrationId);
+    const isUnsent = (): boolean =>
+      id !== NULL_COUNTER_ID &&
+      counters.getCounterValue(id) < position &&
+      counters.getCounterRegistrationId(id) === originalRegistrationId;
+    return () => (isUnsent() ? 'pending' : 'delivered');
+  }
+
+  get #nowNs(): number {
+    return this.#conductor.config.platform.clock.nanoTime();
+  }
+
+  /**
+   * Tests a condition once per millisecond, because no wait queue announces receipts. If the application normally runs
+   * the client's duty cycles, this method runs them while it waits.
+   */
+  #poll(condition: () => boolean, signal?: AbortSignal): Promise<unknown> {
+    const { config, waitSchedule } = this.#conductor;
+    let hasWaited = false;
+    const probe = (): true | undefined => {
+      if (hasWaited && config.dependencies.useConductorAgentInvoker) {
+        config.dependencies.driverAgentInvoker?.invoke();
+        this.#conductor.service();
+      }
+      hasWaited = true;
+      return condition() || undefined;
+    };
+    return waitUntil(new Waiter(waitSchedule.anyEventSource, { eagerPolls: 0, mustPoll: true }), probe, { signal });
+  }
+}
+
+function describeStream({ channel, streamId }: Publication): MessageText {
+  return withFields`channel=${channel} streamId=${streamId}`;
+}
+
+function notDeliveredError(
+  publication: Publication,
+  position: number,
+  state: DeliveryState,
+  details: MessageText,
+): AeronError {
+  const advice =
+    state === 'abandoned'
+      ? 'A receiver has fallen silent or has failed'
+      : 'A subscriber is too slow, or a receiver can not be reached. Call flush with a longer timeout before closing';
+  return new AeronError(
+    'NOT_DELIVERED',
+    withFields`the last messages were not confirmed: ${describeStream(publication)} position=${position} ${details}. ${advice}`,
+  );
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Converts a string or a DataView into bytes that the append functions take. Each publication has its own instance. A
+ * result is valid until the next call.
+ *
+ * @hot
+ */
+import { AtomicBuffer } from '@aeron/core';
+
+const INITIAL_LENGTH = 256;
+export const MAX_UTF8_BYTES_PER_UNIT = 3;
+/** Up to this length, copying ASCII characters in JavaScript takes less time than a call of Node's encoder. */
+const SHORT_TEXT_LENGTH = 16;
+const FIRST_NON_ASCII = 0x80;
+/**
+ * Whether `Buffer.write` is faster than `encodeInto`. For 32 characters, Node 20 needs 86 ns with `Buffer.write` and 57
+ * ns with `encodeInto`. Node 22 needs 28 ns and 58 ns.
+ */
+const HAS_FAST_WRITE = Number.parseInt(process.versions.node, 10) >= 22;
+const NO_VIEW = new DataView(new ArrayBuffer(0));
+
+export class MessageEncoder {
+  /** Holds the UTF-8 bytes of the last text, from offset 0 on. */
+  buffer: AtomicBuffer;
+  readonly #encoder = new TextEncoder();
+  #bytes: Buffer;
+  #view: DataView = NO_VIEW;
+  #viewBytes: Uint8Array;
+
+  // Fields that depend on another field are set here, because the CommonJS build initializes private fields before
+  // public ones.
+  constructor() {
+    this.buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
+    this.#bytes = viewToBytes(this.buffer);
+    this.#viewBytes = this.#bytes;
+  }
+
+  /**
+   * Encodes `text` into `buffer`. If `buffer` may be too short, a longer one replaces it.
+   * @returns the length in bytes.
+   */
+  encode(text: string): number {
+    const { length } = text;
+    if (length <= SHORT_TEXT_LENGTH && this.#copyAscii(text)) {
+      return length;
+    }
+    const bound = length * MAX_UTF8_BYTES_PER_UNIT;
+    if (bound > this.#bytes.length) {
+      this.#grow(bound);
+    }
+    return HAS_FAST_WRITE ? this.#bytes.write(text, 0) : this.#encoder.encodeInto(text, this.#bytes).written;
+  }
+
+  /** The bytes of a DataView. Repeated calls with the same view return the same array. */
+  bytesOf(view: DataView): Uint8Array {
+    if (view !== this.#view) {
+      this.#wrap(view);
+    }
+    return this.#viewBytes;
+  }
+
+  /** Copies each character of the text as one byte. @returns whether all were ASCII. If not, the copy is invalid. */
+  #copyAscii(text: string): boolean {
+    const bytes = this.#bytes;
+    let all = 0;
+    for (let i = 0; i < text.length; i++) {
+      const code = text.charCodeAt(i);
+      bytes[i] = code;
+      all |= code;
+    }
+    return all < FIRST_NON_ASCII;
+  }
+
+  /** @cold */
+  #wrap(view: DataView): void {
+    this.#viewBytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+    this.#view = view;
+  }
+
+  /** @cold */
+  #grow(length: number): void {
+    this.buffer = AtomicBuffer.allocate(length + (length >> 1));
+    this.#bytes = viewToBytes(this.buffer);
+  }
+}
+
+function viewToBytes({ bytes }: AtomicBuffer): Buffer {
+  return Buffer.from(bytes.buffer as ArrayBuffer, bytes.byteOffset, bytes.length);
+}

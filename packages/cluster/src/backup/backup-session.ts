@@ -1,0 +1,373 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * One round of a backup, which copies from one member until something fails. A round never changes to another member,
+ * because a recording id is valid only in one member's archive.
+ *
+ *     query ─▶ snapshots ─▶ start the log (once) ─▶ terms ─▶ follow the log ─▶ query …
+ */
+
+import { losslessChannel, replayFields, settled, stopReplay } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import { addSubscription } from '@aeron/client/internal';
+import { ChannelUri } from '@aeron/codecs/internal';
+import type { BackupResponseFields } from '@aeron/codecs/internal-cluster';
+import {
+  AeronError,
+  isAeronError,
+  NS_PER_MS,
+  type Task,
+  toError,
+  until,
+  watchProgress,
+  withFields,
+  withTimeout,
+} from '@aeron/core/internal';
+import { memberFromEndpoints } from '../config/cluster-members.ts';
+import type { MemberConfiguration } from '../consensus/addresses.ts';
+import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
+import type { FileLists } from '../files/service-file-list.ts';
+import { recordedPosition } from '../recordings/archive-calls.ts';
+import { copiedText, FileCopier } from '../recordings/copy-files.ts';
+import { ArchiveFileSource } from '../recordings/file-sources.ts';
+import { Recording } from '../recordings/recording.ts';
+import { type CopySource, copySnapshots, deleteOrphanedCopies } from '../recordings/replicate.ts';
+import { readFileLists } from '../recordings/snapshot-format.ts';
+import type { BackupDependencies } from './backup-dependencies.ts';
+import { withEndpoint } from './backup-options.ts';
+import { type BackupSource, connectToSource, findSource } from './find-source.ts';
+import { type RecordedLog, resumePosition } from './resume-position.ts';
+
+/** The interval at which the backup asks its source how far the log is recorded, to notice a copy that has stalled. */
+const CHECK_INTERVAL_NS = 1_000_000_000;
+const NO_TIMESTAMP = -1;
+/** The channel and stream on which the backup replays its own snapshots, to read their lists of files. */
+const REPLAY_TARGET = { replayChannel: 'aeron:ipc', replayStreamId: 103 };
+
+export class BackupSession {
+  readonly #dependencies: BackupDependencies;
+  readonly #archive: ArchiveSession;
+  readonly #log: LiveLog;
+  readonly #task: Task<void>;
+  #sourceArchive: ArchiveSession | undefined;
+  #hasCheckedFiles = false;
+
+  /** @param endpoints the consensus endpoints of the members, in the order in which to try them. */
+  constructor(dependencies: BackupDependencies, archive: ArchiveSession, endpoints: readonly string[]) {
+    this.#dependencies = dependencies;
+    this.#archive = archive;
+    this.#log = new LiveLog(dependencies, archive);
+    this.#task = this.#run(endpoints);
+  }
+
+  /** @throws Error that ends the round. */
+  poll(): void {
+    this.#sourceArchive?.poll();
+    this.#log.poll();
+    this.#task.next();
+  }
+
+  close(): void {
+    this.#task.return();
+    this.#log.close();
+    this.#sourceArchive?.close();
+  }
+
+  *#run(endpoints: readonly string[]): Task<void> {
+    const dependencies = this.#dependencies;
+    const found = yield* this.#query(endpoints);
+    const { endpoint, member, response: first } = found;
+    this.#sourceArchive = yield* connectToSource(dependencies, member);
+    const source = { archive: this.#sourceArchive, recordingId: first.logRecordingId };
+    const position = yield* this.#startPosition(source, first);
+    let recordingId: number | undefined;
+    let { configuration, response } = found;
+    while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
+      BackupSession.storeMembers(dependencies.memberFiles, configuration);
+      yield* this.#retrieveSnapshots(source.archive, response);
+      yield* deleteOrphanedCopies(this.#archive, dependencies.memberFiles);
+      const problem = withFields`timed out waiting for the log: catchupChannel=${dependencies.config.catchupChannel}`;
+      recordingId ??= yield* withTimeout(
+        dependencies.platform.clock,
+        dependencies.config.progressTimeoutNs,
+        problem,
+        this.#log.start(source, position, response.commitPositionCounterId),
+      );
+      yield* this.#storeTerms(recordingId, response);
+      dependencies.emitNewEntries();
+      yield* this.#follow(source);
+      ({ configuration, response } = yield* this.#query([endpoint]));
+    }
+    throw new AeronError(
+      'BACKUP_NO_SOURCE',
+      withFields`the endpoint now belongs to another member or log: endpoint=${endpoint}`,
+    );
+  }
+
+  *#query(endpoints: readonly string[]): Task<BackupSource> {
+    const { config, counters, emit, enter, platform } = this.#dependencies;
+    // A tool can request a query by setting this deadline. So the next deadline is set before the query: setting it
+    // afterwards would overwrite a request that a tool has made meanwhile.
+    counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
+    enter('BACKUP_QUERY');
+    const source = yield* findSource(this.#dependencies, endpoints);
+    const { memberId, leaderMemberId, clusterMembers, snapshots } = source.response;
+    emit('response', memberId, leaderMemberId, clusterMembers, this.#findStoredCopy(snapshots) ? [] : snapshots);
+    return source;
+  }
+
+  #findStoredCopy(snapshots: BackupResponseFields['snapshots']): readonly RecordingLogEntry[] | undefined {
+    const sets = snapshotSets(this.#dependencies.recordingLog.entries, snapshots.length - 1);
+    return sets.find(([{ logPosition }]) => logPosition === snapshots[0]?.logPosition);
+  }
+
+  *#startPosition(source: RecordedLog, { snapshots }: BackupResponseFields): Task<number | undefined> {
+    const { recordingId } = this.#log;
+    if (recordingId !== undefined) {
+      return yield* resumePosition(this.#dependencies, { archive: this.#archive, recordingId }, source);
+    }
+    return this.#dependencies.config.initialReplayStart === 'LATEST_SNAPSHOT' ? snapshots[0]?.logPosition : undefined;
+  }
+
+  *#retrieveSnapshots({ config: source }: ArchiveSession, { snapshots }: BackupResponseFields): Task<void> {
+    const { config, counters, enter, recordingLog } = this.#dependencies;
+    const stored = this.#findStoredCopy(snapshots);
+    if (snapshots.length === 0 || (stored !== undefined && this.#hasCheckedFiles)) {
+      return;
+    }
+    const from = {
+      controlChannel: source.channels.request,
+      controlStreamId: source.settings.controlRequestStreamId,
+      responseChannel: source.settings.controlResponseChannel,
+      credentialsSupplier: source.credentialsSupplier,
+      replicationChannel: config.catchupChannel,
+      progressTimeoutNs: config.replicationProgressTimeoutNs,
+    };
+    if (stored !== undefined) {
+      // The snapshot is already stored, but its files are checked. This replaces a file that the operator has deleted
+      // because it was damaged.
+      const lists = yield* this.#storedLists(stored);
+      yield* this.#copyFiles(from, lists, lists);
+      return;
+    }
+    enter('SNAPSHOT_RETRIEVE');
+    const copies = yield* copySnapshots(this.#archive, from, snapshots, this.#dependencies.memberFiles);
+    const wanted = yield* readFileLists(this.#archive, REPLAY_TARGET, copies);
+    if (wanted.some(({ length }) => length > 0)) {
+      yield* this.#copyFiles(from, wanted, yield* this.#storedLists(latestSnapshots(recordingLog.entries) ?? []));
+    }
+    this.#hasCheckedFiles = true;
+    // Add the copies to the recording log at once, so that a later failure does not cause a second copy. The consensus
+    // module's entry comes last, because it marks the set as complete.
+    for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
+      recordingLog.appendSnapshot({ ...copy, timestamp: Number(copy.timestamp) });
+    }
+    yield* this.#dependencies.memberFiles.storeInBackground();
+    counters.snapshots.increment();
+  }
+
+  /**
+   * Reads the lists of files from a snapshot in the backup. A read error is only a warning, because a damaged snapshot
+   * must not keep the backup from getting newer ones.
+   */
+  *#storedLists(set: readonly RecordingLogEntry[]): Task<FileLists> {
+    try {
+      return yield* readFileLists(this.#archive, REPLAY_TARGET, set);
+    } catch (cause) {
+      const text = `a snapshot in the backup can't be read: ${toError(cause).message}`;
+      this.#dependencies.onError(new AeronError('SNAPSHOT_DISCARDED', text, { cause }));
+      return [];
+    }
+  }
+
+  /**
+   * Copies the files of the services. All members have the same files, so if the source's copy is damaged, another
+   * member's copy is used.
+   */
+  *#copyFiles(from: CopySource, wanted: FileLists, known: FileLists): Task<void> {
+    const { config, memberFiles, logger, platform } = this.#dependencies;
+    const others = (memberFiles.record.backedUpConfiguration?.members ?? [])
+      .map((member) => withEndpoint(from.controlChannel, memberFromEndpoints(member).archiveEndpoint))
+      .filter((controlChannel) => controlChannel !== from.controlChannel)
+      .map((controlChannel) => ({ ...from, controlChannel }));
+    const sources = [from, ...others].map((each) => new ArchiveFileSource(this.#archive, each, config.clusterId));
+    const copied = yield* new FileCopier(platform, config.clusterDirectoryName, known).copy(wanted, sources);
+    if (copied.fileCount > 0) {
+      logger.log('BACKUP_PROGRESS', withFields`the backup has copied files of the services: ${copiedText(copied)}`);
+    }
+    this.#hasCheckedFiles = true;
+  }
+
+  /**
+   * Stores the member configuration. This happens before the log that these members have committed is copied, so that a
+   * restore never pairs that log with a configuration of fewer voters.
+   */
+  static storeMembers(memberFiles: BackupDependencies['memberFiles'], configuration: MemberConfiguration): void {
+    const stored = memberFiles.record.backedUpConfiguration;
+    // An older configuration must not replace the stored one. The source may be a follower that has missed a change.
+    if (
+      configuration.changeTermId >= (stored?.changeTermId ?? -1) &&
+      JSON.stringify(configuration) !== JSON.stringify(stored)
+    ) {
+      memberFiles.change({ backedUpConfiguration: configuration });
+    }
+  }
+
+  /**
+   * Stores the leadership terms that a response names. These are only two: the term of the snapshots, and the last
+   * term. `restore` reads all other terms from the log.
+   */
+  *#storeTerms(recordingId: number, response: BackupResponseFields): Task<void> {
+    const { enter, recordingLog } = this.#dependencies;
+    enter('UPDATE_RECORDING_LOG');
+    const last = {
+      leadershipTermId: response.lastLeadershipTermId,
+      termBaseLogPosition: response.lastTermBaseLogPosition,
+    };
+    for (const { leadershipTermId, termBaseLogPosition } of [...response.snapshots, last]) {
+      if (leadershipTermId > (recordingLog.terms.at(-1)?.leadershipTermId ?? -1)) {
+        const term = { recordingId, leadershipTermId, termBaseLogPosition, timestamp: NO_TIMESTAMP };
+        yield* this.#dependencies.memberFiles.storeInBackground({}, () => recordingLog.storeTerm(term));
+      }
+    }
+  }
+
+  /** Follows the log until the next query is due. */
+  *#follow(source: RecordedLog): Task<void> {
+    const {
+      counters,
+      emit,
+      enter,
+      platform: { clock },
+    } = this.#dependencies;
+    const isDue = (): boolean => clock.epochMs() >= counters.queryDeadline.get();
+    enter('BACKING_UP');
+    yield* this.#catchUp(source);
+    emit('caughtUp', counters.logPosition.get());
+    while (!isDue()) {
+      const checkAtNs = clock.nanoTime() + CHECK_INTERVAL_NS;
+      yield* until('FOLLOW_LOG', () => isDue() || clock.nanoTime() >= checkAtNs || undefined);
+      yield* this.#catchUp(source);
+    }
+  }
+
+  *#catchUp(source: RecordedLog): Task<void> {
+    const { config, counters, platform } = this.#dependencies;
+    const goal = yield* recordedPosition(source.archive, source.recordingId);
+    const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'the copy of the log has stalled:');
+    while (counters.logPosition.get() < goal) {
+      checkProgress(counters.logPosition.get());
+      yield 'CATCH_UP';
+    }
+  }
+}
+
+// The running copy of the log. The member's archive replays the log up to the commit position, and the local archive
+// records that replay.
+
+class LiveLog {
+  /** The id of the log's recording in the local archive. Undefined until the first copy has begun. */
+  recordingId: number | undefined;
+  readonly #dependencies: BackupDependencies;
+  readonly #archive: ArchiveSession;
+  readonly #undo: (() => void)[] = [];
+  #recording: Recording | undefined;
+  #failure: Error | undefined;
+  readonly #follower = {
+    onAsyncError: (error: Error): void => {
+      this.#failure ??= error;
+    },
+  };
+
+  constructor(dependencies: BackupDependencies, archive: ArchiveSession) {
+    this.#dependencies = dependencies;
+    this.#archive = archive;
+    this.recordingId = dependencies.recordingLog.terms.at(-1)?.recordingId;
+  }
+
+  /**
+   * Starts to copy the log.
+   * @param position the position to copy from; undefined for the start of the source's recording.
+   * @returns the local recording id.
+   */
+  *start(source: RecordedLog, position: number | undefined, commitCounterId: number): Task<number> {
+    const { aeron, config, enter, platform } = this.#dependencies;
+    // Use a new session id, so that no data of an earlier replay is recorded, even if an earlier process started that
+    // replay.
+    const sessionId = (platform.clock.epochMs() + aeron.nextCorrelationId()) | 0;
+    enter('LIVE_LOG_RECORD');
+    const { channel, recording } = yield* this.#record(sessionId);
+    enter('LIVE_LOG_REPLAY');
+    const fields = replayFields(source.recordingId, channel, config.logStreamId, {
+      position,
+      boundingLimitCounterId: commitCounterId,
+    });
+    const replay = source.archive.request('BoundedReplayRequest', fields, this.#follower);
+    this.#undo.push(() => stopReplay(source.archive, replay));
+    yield* settled('START_REPLAY', replay);
+    this.recordingId = yield* recording.started();
+    this.poll();
+    return this.recordingId;
+  }
+
+  /** Reports the progress. @throws AeronError if the copy has ended. */
+  poll(): void {
+    const { counters, emit } = this.#dependencies;
+    if (this.#failure !== undefined) {
+      throw this.#failure;
+    }
+    if (this.#recording === undefined) {
+      return;
+    }
+    const { failure: cause, position } = this.#recording;
+    if (cause !== undefined) {
+      const text = 'the member has stopped sending the log: it may be in an election, down or out of reach';
+      throw isAeronError(cause, 'RECORDING_STOPPED') ? new AeronError('BACKUP_NO_SOURCE', text) : cause;
+    }
+    if (this.recordingId !== undefined && position > counters.logPosition.get()) {
+      counters.logPosition.set(position);
+      emit('liveLogProgress', position, this.recordingId);
+    }
+  }
+
+  close(): void {
+    for (const undo of this.#undo.splice(0)) {
+      undo();
+    }
+  }
+
+  /**
+   * Starts the local recording. It first opens a subscription to learn which UDP port is bound. The archive then shares
+   * that subscription's socket through a channel tag.
+   *
+   * @returns the channel to replay to, and the recording.
+   */
+  *#record(sessionId: number): Task<{ readonly channel: string; readonly recording: Recording }> {
+    const { aeron, config, platform } = this.#dependencies;
+    const { recordingId } = this;
+    const uri = ChannelUri.parse(config.catchupChannel);
+    const hasFreePort = uri.get('endpoint')?.endsWith(':0') === true;
+    uri.put('session-id', String(sessionId));
+    if (hasFreePort) {
+      uri.put('tags', `${aeron.nextCorrelationId()},${aeron.nextCorrelationId()}`);
+    }
+    const pending = addSubscription(aeron, losslessChannel(uri.toString()), config.logStreamId);
+    try {
+      const resolved = yield* until('RESOLVE_PORT', () =>
+        pending.poll(platform.clock.nanoTime())?.tryResolveChannelEndpointPort(),
+      );
+      if (hasFreePort) {
+        uri.remove('endpoint');
+      }
+      const source = { channel: uri.toString(), streamId: config.logStreamId, sourceLocation: 'REMOTE' } as const;
+      const recording = new Recording(this.#archive, source, recordingId);
+      this.#recording = recording;
+      this.#undo.push(() => recording.stop());
+      yield* recording.subscribed();
+      const target = ChannelUri.parse(resolved);
+      target.remove('tags');
+      return { channel: target.toString(), recording };
+    } finally {
+      pending.cancel();
+    }
+  }
+}

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What a client has learnt about its cluster: the members and the incarnation. This object outlives the client's
+ * sessions. It also decides when the client changes to another incarnation. See
+ * docs/internals/consensus.md#client-sessions.
+ */
+import { type MessageText, withFields } from '@aeron/core/internal';
+import { incarnationIdOf, maxMessageLengthOf } from '../state/session-owner.ts';
+import type { ClusterClientConfig } from './cluster-client-options.ts';
+import { parseEndpoints } from './ingress-endpoints.ts';
+
+/**
+ * The client changes to another incarnation when only members of other incarnations have answered for this long. If its
+ * own incarnation still exists, it answers again within this time. That holds even after a power failure, when the
+ * members wait 10 s for their mark files.
+ */
+const INCARNATION_SWITCH_DELAY_NS = 20e9;
+/**
+ * A member's address is the `host:port` of its reply endpoint. The member's ingress port is higher than that port by
+ * this offset.
+ */
+const INGRESS_PORT_OFFSET = 2;
+
+export class ClusterMetadata {
+  /**
+   * The incarnation id of the last session. It is undefined before the first session, and for a cluster with Java
+   * members.
+   */
+  incarnationId: string | undefined;
+  /** The longest message that the log takes, with its session header. It is the same for the whole incarnation. */
+  maxMessageLength: number | undefined;
+  readonly #config: ClusterClientConfig;
+  /** The ingress endpoints that the cluster has named last. */
+  #discovered: readonly string[] = [];
+  /**
+   * The members that have answered with a foreign incarnation since the last session. It maps the ingress endpoint of
+   * each to its incarnation id.
+   */
+  readonly #foreignMembers = new Map<string | undefined, string>();
+  /** The time since which only members of other incarnations have answered. */
+  #foreignOnlySinceNs = Number.POSITIVE_INFINITY;
+
+  constructor(config: ClusterClientConfig) {
+    this.#config = config;
+  }
+
+  /**
+   * The client's options, extended by the endpoints of all members that it has learnt of. The configured endpoints stay
+   * in the list, because the cluster may be restored at them, and because a host name can stand for any member.
+   */
+  get config(): ClusterClientConfig {
+    const { channels, settings } = this.#config;
+    if (channels.endpoints === undefined || settings.readFromStandby) {
+      return this.#config;
+    }
+    const all = new Set([...this.#discovered, ...channels.endpoints.values()]);
+    return { ...this.#config, channels: { ...channels, endpoints: new Map([...all].entries()) } };
+  }
+
+  /** The reply endpoints of all known members, by their ingress endpoints. Empty if the client opens no paths. */
+  get replyEndpoints(): ReadonlyMap<string, string> {
+    const given = this.#config.channels.replyEndpoints;
+    const discovered = given.size === 0 || this.#config.settings.readFromStandby ? [] : this.#discovered;
+    const others = discovered.filter((ingress) => !given.has(ingress));
+    return new Map([
+      ...given,
+      ...others.map((each) => [each, withPort(each, portOf(each) - INGRESS_PORT_OFFSET)] as const),
+    ]);
+  }
+
+  /**
+   * Returns the ingress endpoint at which this client reaches a new leader. The address that the leader announces may
+   * be unreachable from this client's network. But the leader's stream comes from its reply endpoint as this client
+   * sees it, so the source of that stream is used where possible.
+   *
+   * @param source the source address of the leader's stream. If the leader has sent directly to the egress endpoint,
+   * its port matches no reply endpoint.
+   */
+  ingressOf(announced: string | undefined, source: string): string | undefined {
+    const members = [...this.replyEndpoints].filter(([, reply]) => portOf(reply) === portOf(source));
+    const exact = members.find(([, reply]) => reply === source);
+    // A reply endpoint with a host name never equals the source, because only the media driver resolves names. In that
+    // case, the port alone identifies the member.
+    return exact?.[0] ?? (members[0] === undefined ? announced : withPort(source, portOf(members[0][0])));
+  }
+
+  /**
+   * The incarnation that the next session must have. It is undefined once the client has given up on its own
+   * incarnation.
+   */
+  get requiredIncarnationId(): string | undefined {
+    const endpoints = [...(this.config.channels.endpoints?.values() ?? [undefined])];
+    const isGone =
+      endpoints.every((endpoint) => this.#foreignMembers.has(endpoint)) ||
+      this.#config.platform.clock.nanoTime() - this.#foreignOnlySinceNs >= INCARNATION_SWITCH_DELAY_NS;
+    return isGone ? undefined : this.incarnationId;
+  }
+
+  /** The end of an error text that names the members of another incarnation. Empty if there are none. */
+  get foreignMembersText(): MessageText {
+    const foreignMembers = Array.from(
+      this.#foreignMembers,
+      ([endpoint = 'ingress', incarnationId]) => `${endpoint}(${incarnationId})`,
+    );
+    const rule = 'The client changes to it only when no member of its own incarnation answers any more';
+    return foreignMembers.length === 0
+      ? ''
+      : withFields`; members of another incarnation answer: ownIncarnationId=${this.incarnationId} others=${foreignMembers}. ${rule}`;
+  }
+
+  /** Whether a member's introduction text names an incarnation other than the one of the last session. */
+  isForeign(clusterInfo: string): boolean {
+    return (
+      this.incarnationId !== undefined && (incarnationIdOf(clusterInfo) ?? this.incarnationId) !== this.incarnationId
+    );
+  }
+
+  /** Notes that a member has answered with a redirect. @returns whether the client may follow the redirect. */
+  onRedirect(endpoint: string | undefined, clusterInfo: string): boolean {
+    if (!this.isForeign(clusterInfo)) {
+      this.onMemberContact(endpoint);
+      this.updateMembers(clusterInfo);
+      return true;
+    }
+    this.#foreignMembers.set(endpoint, incarnationIdOf(clusterInfo) as string);
+    this.#foreignOnlySinceNs = Math.min(this.#foreignOnlySinceNs, this.#config.platform.clock.nanoTime());
+    return this.requiredIncarnationId === undefined;
+  }
+
+  /** Notes that a member of the client's own incarnation has answered. Any answer counts, even a refusal. */
+  onMemberContact(endpoint: string | undefined): void {
+    this.#foreignMembers.delete(endpoint);
+    this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;
+  }
+
+  /**
+   * Notes that a leader has opened a session.
+   * @param endpoint the endpoint at which the client has reached the leader.
+   */
+  onOpened(clusterInfo: string, endpoint = ''): void {
+    this.incarnationId = incarnationIdOf(clusterInfo) ?? this.incarnationId;
+    this.maxMessageLength = maxMessageLengthOf(clusterInfo);
+    this.#foreignMembers.clear();
+    this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;
+    this.updateMembers(clusterInfo);
+    if (this.#discovered.length === 1 && this.#config.channels.replyEndpoints.has(endpoint)) {
+      // The client already reaches the only member. The address that this member announces adds nothing, and may be
+      // unreachable from here.
+      this.#discovered = [];
+    }
+  }
+
+  /**
+   * Remembers the members that an introduction lists. A Java leader lists none when it opens a session, and then the
+   * previous list is kept.
+   */
+  updateMembers(clusterInfo: string): void {
+    const endpoints = [...parseEndpoints(clusterInfo).values()];
+    this.#discovered = endpoints.length > 0 ? endpoints : this.#discovered;
+  }
+}
+
+function portOf(endpoint: string): number {
+  return Number(endpoint.slice(endpoint.lastIndexOf(':') + 1));
+}
+
+function withPort(endpoint: string, port: number): string {
+  return endpoint.replace(/(?<=:)\d+$/, String(port));
+}

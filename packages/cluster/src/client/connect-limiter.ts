@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Lets the clients of one thread connect to a cluster a few at a time. If hundreds connected at once, they would all
+ * wait for the same media drivers, and none would finish in time. Later clients ask only the leader that an earlier
+ * client has found. See docs/internals/consensus.md#client-sessions.
+ */
+
+/**
+ * How many clients may connect at once in the beginning. The number is small, because the first clients ask all
+ * members, which costs several times as much as asking the leader. Each success raises the limit by one.
+ */
+const INITIAL_CONCURRENT_CONNECTS = 2;
+const MAX_CONCURRENT_CONNECTS = 16;
+
+interface Waiter {
+  readonly isOverdue: () => boolean;
+  readonly begin: (leaderEndpoint: string | undefined) => void;
+}
+
+/** The clients that connect to one cluster at present. */
+interface ConnectQueue {
+  activeCount: number;
+  successCount: number;
+  readonly waiters: Set<Waiter>;
+}
+
+/** The permission to connect. */
+export interface ConnectPermit {
+  /** The ingress endpoint of the leader, if the previous client has just found it. */
+  readonly leaderEndpoint: string | undefined;
+  /**
+   * Ends the turn. Call it when the attempt has opened a session or has failed. Idempotent.
+   *
+   * @param leaderEndpoint the ingress endpoint of the leader. It is undefined after an error, and empty if the ingress
+   * channel alone reaches the cluster.
+   */
+  end(leaderEndpoint?: string): void;
+  /**
+   * Call it at each timeout of an attempt that goes on. If another client has connected since the last timeout, the
+   * turn is kept: the machines may be overloaded, and more attempts would slow them further. Otherwise the turn ends,
+   * so that clients that can't connect do not hold up the others.
+   */
+  onTimeout(): void;
+}
+
+/** The clients of one thread that wait for a turn to connect, in one queue for each cluster. */
+export class ConnectLimiter {
+  readonly #queues = new Map<string, ConnectQueue>();
+
+  /**
+   * Returns a turn to connect, or a promise of a turn if the client has to wait.
+   *
+   * @param cluster a key that identifies the cluster.
+   * @param isOverdue tells whether the client has used up its time. An overdue client stops waiting if the attempts
+   * ahead of it all fail.
+   * @throws the reason of the signal.
+   */
+  acquire(cluster: string, isOverdue: () => boolean, signal?: AbortSignal): ConnectPermit | Promise<ConnectPermit> {
+    signal?.throwIfAborted();
+    const queue = this.#queues.get(cluster) ?? {
+      activeCount: 0,
+      successCount: 0,
+      waiters: new Set(),
+    };
+    this.#queues.set(cluster, queue);
+    if (hasCapacity(queue)) {
+      return this.#begin(cluster, queue, undefined);
+    }
+    return new Promise((resolve, reject) => {
+      const leave = (): void => {
+        queue.waiters.delete(waiter);
+        signal?.removeEventListener('abort', onAbort);
+      };
+      const onAbort = (): void => {
+        leave();
+        reject(signal?.reason);
+      };
+      const begin = (leaderEndpoint: string | undefined): void => {
+        leave();
+        resolve(this.#begin(cluster, queue, leaderEndpoint));
+      };
+      const waiter = { isOverdue, begin };
+      queue.waiters.add(waiter);
+      signal?.addEventListener('abort', onAbort);
+    });
+  }
+
+  #begin(cluster: string, queue: ConnectQueue, likelyLeader: string | undefined): ConnectPermit {
+    const { successCount } = queue;
+    let isOver = false;
+    queue.activeCount++;
+    const end = (leaderEndpoint?: string): void => {
+      if (isOver) {
+        return;
+      }
+      isOver = true;
+      queue.activeCount--;
+      queue.successCount += leaderEndpoint === undefined ? 0 : 1;
+      const isStuck = queue.successCount === successCount;
+      for (const waiter of queue.waiters) {
+        if (hasCapacity(queue) || (isStuck && waiter.isOverdue())) {
+          waiter.begin(leaderEndpoint);
+        }
+      }
+      if (queue.activeCount === 0) {
+        this.#queues.delete(cluster);
+      }
+    };
+    let seenCount = successCount;
+    const onTimeout = (): void => {
+      if (queue.successCount === seenCount) {
+        end();
+      }
+      seenCount = queue.successCount;
+    };
+    return { leaderEndpoint: likelyLeader, end, onTimeout };
+  }
+}
+
+function hasCapacity({ activeCount, successCount }: ConnectQueue): boolean {
+  return activeCount < Math.min(INITIAL_CONCURRENT_CONNECTS + successCount, MAX_CONCURRENT_CONNECTS);
+}
+
+const threadLimiter = new ConnectLimiter();
+const platformLimiters = new WeakMap<object, ConnectLimiter>();
+
+/**
+ * Returns the connect turns of this thread, or of a simulated process.
+ *
+ * @param platform the platform in the client's options, if any. Each simulated process has its own platform, and so its
+ * own turns.
+ */
+export function connectLimiterOf(platform: object | undefined): ConnectLimiter {
+  if (platform === undefined) {
+    return threadLimiter;
+  }
+  const limiter = platformLimiters.get(platform) ?? new ConnectLimiter();
+  platformLimiters.set(platform, limiter);
+  return limiter;
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps a member from starting without the access checks that it had before. One empty file in the cluster directory
+ * records that the member has had an authenticator, and another file records an authorisation service. Without these
+ * files, a forgotten setting would open the member's data to everybody. See
+ * docs/internals/consensus.md#messages-between-members.
+ */
+import { ConfigurationError, type Files, joinMessages, withFields } from '@aeron/core/internal';
+import { accessChecksOf, type MemberPolicy, POLICY_SETTINGS } from '../config/member-policy.ts';
+
+/**
+ * Checks the marker files against the policy, and creates the missing ones.
+ * @throws ConfigurationError if the member has lost its authenticator or authorisation service since its last start.
+ */
+export function requireAccessChecks(files: Files, directory: string, policy: MemberPolicy): void {
+  const guards = accessChecksOf(policy);
+  for (const name of Object.keys(guards) as (keyof typeof guards)[]) {
+    const path = `${directory}/needs-${name}`;
+    const hadCheck = files.kind(path) !== 'none';
+    if (hadCheck && !guards[name]) {
+      const { what, property } = POLICY_SETTINGS[name];
+      throw new ConfigurationError(
+        joinMessages([
+          `this member had an ${what} at its last start, and now has none. Set ${property} again.`,
+          withFields`To run without one, delete this file first: path=${path}`,
+        ]),
+      );
+    }
+    if (guards[name] && !hadCheck) {
+      files.write(path, new Uint8Array(0));
+      files.syncDirectory(directory);
+    }
+  }
+}

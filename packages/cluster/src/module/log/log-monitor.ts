@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Watches how far the log is recorded and applied, and whether it has failed. Also publishes the commit position. */
+
+import type { Image } from '@aeron/client';
+import { CounterWatch } from '@aeron/client/internal';
+import { DRIVER_COUNTERS, readStreamCounterKey, resendWindowLength } from '@aeron/codecs/internal';
+import { counterValueOf, type Job, NS_PER_MS, readCounters, type WaitQueue } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
+import type { LogDependencies } from './log-dependencies.ts';
+
+/**
+ * The shortest time between two checks for a gap. A sleeping driver updates the receiver position only with its next
+ * status message, so a quicker check could mistake an outdated position for a gap.
+ */
+const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
+const LOG_ENDED = 'the log of the leader has ended';
+
+export class LogMonitor {
+  /**
+   * The time at which the archive last resumed recording after a stall. `poll` sets it when the recorded position moves
+   * past the position that `pollLaggingPosition` last returned.
+   */
+  lagEndNs: number | undefined;
+  readonly #dependencies: LogDependencies;
+  readonly #counterWatch: CounterWatch;
+  #recordedPosition = -1;
+  #polledPosition: number;
+  #publishedPosition = 0;
+  #checkedPosition = -1;
+  #isLagging = false;
+  #statusAtNs: number | undefined;
+  #gapCheckedNs = Number.NEGATIVE_INFINITY;
+  /** Where the image had a gap at the last check. */
+  #gapPosition: number | undefined;
+
+  /**
+   * @param polledPosition the position up to which the module has applied the log.
+   * @param job the job that calls `poll`. It is woken when the recorded position changes.
+   */
+  constructor(dependencies: LogDependencies, polledPosition: number, job: Job) {
+    this.#counterWatch = new CounterWatch(dependencies.aeron, job);
+    this.#dependencies = dependencies;
+    this.#polledPosition = polledPosition;
+  }
+
+  /** @returns the recorded and the applied position, if either has changed. */
+  poll(): LogProgress | undefined {
+    const { reader, recording } = this.#dependencies;
+    if (recording.counterId !== this.#counterWatch.counterId) {
+      this.#counterWatch.follow(recording.counterId);
+    }
+    const recordedPosition = recording.position;
+    const polledPosition = Math.max(this.#polledPosition, reader.image?.position ?? 0);
+    if (recordedPosition === this.#recordedPosition && polledPosition === this.#polledPosition) {
+      return undefined;
+    }
+    if (this.#isLagging && recordedPosition !== this.#checkedPosition) {
+      this.#isLagging = false;
+      this.lagEndNs = this.#dependencies.platform.clock.nanoTime();
+    }
+    this.#recordedPosition = recordedPosition;
+    this.#polledPosition = polledPosition;
+    return { type: 'logProgress', recordedPosition, polledPosition };
+  }
+
+  /** @returns the end of the leader's log if that has changed. */
+  pollAppended(): LogAppended | undefined {
+    const publishedPosition = this.#dependencies.streams.publication?.position;
+    if (publishedPosition === undefined || publishedPosition === this.#publishedPosition) {
+      return undefined;
+    }
+    this.#publishedPosition = publishedPosition;
+    return { type: 'logAppended', publishedPosition };
+  }
+
+  status(
+    nowNs: number,
+    info: Pick<LocalStatus, 'hasClientContact' | 'hasSnapshotAdvanced' | 'diskLevel'>,
+  ): LocalStatus {
+    const { image } = this.#dependencies.reader;
+    const { publication } = this.#dependencies.streams;
+    const intervalMs = (nowNs - (this.#statusAtNs ?? nowNs)) / NS_PER_MS;
+    this.#statusAtNs = nowNs;
+    return {
+      type: 'localStatus',
+      intervalMs,
+      syncMs: this.#dependencies.memberFiles.syncTimer.syncMs,
+      ...info,
+      publishedPosition: publication?.position ?? 0,
+      receivesLiveLog: image !== undefined && image.activeTransportCount > 1,
+    };
+  }
+
+  /** @returns the recorded position, if it has not moved since the last call although there is more to record. */
+  pollLaggingPosition(): number | undefined {
+    const { reader, recording, streams } = this.#dependencies;
+    const { image } = reader;
+    const { position } = recording;
+    if (position !== this.#checkedPosition) {
+      this.#checkedPosition = position;
+      return undefined; // returning early also avoids `image.lag`, which walks over the frames of the image
+    }
+    const endPosition = streams.publication?.position ?? (image === undefined ? 0 : image.position + image.lag);
+    this.#isLagging = position < endPosition;
+    this.lagEndNs = undefined;
+    return this.#isLagging ? position : undefined;
+  }
+
+  /**
+   * Makes `poll` report the positions again. That is needed because the consensus rules ignore the reports that arrive
+   * during a log operation.
+   */
+  forceReport(): void {
+    this.#recordedPosition = -1;
+  }
+
+  /** The reason why the member can't continue with this log; undefined if it can. */
+  failure(nowNs: number, view: ConsensusView): LogFailed | undefined {
+    const { reader, recording, streams } = this.#dependencies;
+    const { image } = reader;
+    if (recording.failure !== undefined) {
+      // The end of the stream also stops its recording. That is no fault of the archive or the disk.
+      const hasEnded = streams.subscription !== undefined && (image?.isClosed || image?.isEndOfStream);
+      return { type: 'logFailed', reason: hasEnded ? LOG_ENDED : recording.failure, isEndOfStream: false };
+    }
+    if (streams.publication?.isClosed === true) {
+      return { type: 'logFailed', reason: 'the log publication was closed', isEndOfStream: false };
+    }
+    if (streams.subscription === undefined || image === undefined) {
+      return undefined;
+    }
+    if (!image.isClosed && !image.isEndOfStream) {
+      const reason = 'the leader does not resend a missing part of its log';
+      return this.#hasPersistentGap(image, nowNs, view)
+        ? { type: 'logFailed', reason, isEndOfStream: false }
+        : undefined;
+    }
+    const isEndOfStream = image.isEndOfStream && recording.position >= image.endOfStreamPosition;
+    return { type: 'logFailed', reason: LOG_ENDED, isEndOfStream };
+  }
+
+  close(): void {
+    this.#counterWatch.close();
+  }
+
+  /**
+   * Whether the image has a gap that the leader does not fill, because the data has left the leader's log buffer. Such
+   * an image never times out, because heartbeats still arrive. The follower must give it up, and catch up from the
+   * leader's archive.
+   */
+  #hasPersistentGap(image: Image, nowNs: number, view: ConsensusView): boolean {
+    const { aeron, config, recording } = this.#dependencies;
+    const isUnrecoverable =
+      isBeyondRetransmit(view, recording.position, image.termBufferLength) && this.#areReadersWaiting(image, view);
+    const maxWaitNs = isUnrecoverable ? 0 : config.leaderHeartbeatTimeoutNs;
+    if (nowNs - this.#gapCheckedNs < Math.max(maxWaitNs, MIN_GAP_CHECK_INTERVAL_NS)) {
+      return false;
+    }
+    const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM].map(
+      ({ typeId }) => counterValueOf(aeron.countersReader, typeId, image.correlationId),
+    );
+    // If the follower is too far behind for a resend, it has a gap that the counters don't show. Its driver drops
+    // packets that are too far ahead, so `highestPosition` does not rise.
+    const hasGap = isUnrecoverable || position < highestPosition;
+    const isPersistent = hasGap && position === this.#gapPosition;
+    this.#gapPosition = hasGap && !isPersistent ? position : undefined;
+    this.#gapCheckedNs = nowNs;
+    return isPersistent;
+  }
+
+  /**
+   * Whether the archive and the services have read all that they can. A catch-up would fail while any of these readers
+   * is blocked.
+   */
+  #areReadersWaiting(image: Image, { commitPosition }: ConsensusView): boolean {
+    const { aeron, config, recording } = this.#dependencies;
+    const counters = aeron.countersReader;
+    const positions = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
+      const stream = readStreamCounterKey(counters.getCounterKey(id));
+      const readsLog = stream?.sessionId === image.sessionId && stream.streamId === config.logStreamId;
+      return readsLog ? counters.getCounterValue(id) : undefined;
+    });
+    return Math.min(...positions) >= commitPosition && recording.position >= image.position + image.lag;
+  }
+}
+
+/**
+ * Whether the live log is so far ahead that the leader can no longer resend the data at `position`. It is false during
+ * a catch-up, because the replay is a separate stream that waits for the follower.
+ */
+function isBeyondRetransmit(view: ConsensusView, position: number, termLength: number): boolean {
+  // The resend window ends at what the leader's driver has sent, which can be half a term behind the leader's log.
+  const minSentPosition = (view.leaderPosition ?? 0) - termLength / 2;
+  return view.electionState === 'CLOSED' && position < minSentPosition - resendWindowLength(termLength);
+}
+
+/**
+ * Releases committed entries to the services, by setting the commit position counter. The services apply the log up to
+ * that counter, so its value must never decrease.
+ */
+export function publishCommitPosition(dependencies: LogDependencies, view: ConsensusView, waitQueue: WaitQueue): void {
+  const { counters, memberFiles, syncLevel = 0 } = dependencies;
+  if (view.commitPosition > counters.commitPosition.get()) {
+    if (syncLevel > 0) {
+      // The position is stored before the services see it. After a restart, the member then knows that every entry
+      // which a service has answered is committed.
+      memberFiles.recordCommit(view.commitPosition);
+    }
+    counters.commitPosition.set(view.commitPosition);
+    waitQueue.signal();
+  }
+}

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Notices a service that has died or hangs. */
+
+import { findHeartbeatCounterId, isHeartbeatActive } from '@aeron/client/low-level';
+import { CLUSTER_COUNTERS, DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
+import { AeronError, AgentTerminationError, type CountersReader, type ErrorHandler } from '@aeron/core';
+import { NS_PER_MS, readCounters, withFields } from '@aeron/core/internal';
+import type { Readiness } from '../../status/readiness.ts';
+
+const CHECKS_PER_TIMEOUT = 20;
+const HANG_CHECK_INTERVAL_NS = 1e9;
+/**
+ * A service is reported as hanging after this many seconds. The report must come before the media driver removes the
+ * client of a blocked service, which happens after 10 s.
+ */
+const HANG_SECONDS = 5;
+
+interface ServiceClient {
+  readonly serviceId: number;
+  readonly clientId: number;
+  readonly counterId: number;
+}
+
+type TimeCounter = 'CONTAINER_REPLAY_TIME' | 'CONTAINER_SNAPSHOT_TIME';
+
+/** Notices the death of a service, by seeing that the media driver has removed the service's Aeron client. */
+export class ServiceMonitor {
+  readonly #counters: CountersReader;
+  readonly #clients: readonly ServiceClient[];
+  readonly #timeCounterIds: Readonly<Record<TimeCounter, readonly number[]>>;
+
+  /** @param clientIds the Aeron client id of each service, indexed by service id; -1 if its start has failed. */
+  constructor(counters: CountersReader, clientIds: readonly number[]) {
+    const failed = clientIds.indexOf(-1);
+    if (failed !== -1) {
+      throw new AgentTerminationError(
+        withFields`a service could not start, its error log says why: serviceId=${failed}`,
+      );
+    }
+    this.#counters = counters;
+    this.#clients = clientIds.map((clientId, serviceId) => ({
+      serviceId,
+      clientId,
+      counterId: findHeartbeatCounterId(counters, clientId),
+    }));
+    const idsOf = (name: TimeCounter): number[] =>
+      readCounters(counters, CLUSTER_COUNTERS[name].typeId, (id) =>
+        clientIds.includes(counters.getCounterOwnerId(id)) ? id : undefined,
+      );
+    this.#timeCounterIds = {
+      CONTAINER_REPLAY_TIME: idsOf('CONTAINER_REPLAY_TIME'),
+      CONTAINER_SNAPSHOT_TIME: idsOf('CONTAINER_SNAPSHOT_TIME'),
+    };
+  }
+
+  /** Adds up a counter of all services. A Java service has neither of them. */
+  totalNs(name: TimeCounter): number {
+    return this.#timeCounterIds[name].reduce((sum, id) => sum + this.#counters.getCounterValue(id), 0);
+  }
+
+  /** @throws AgentTerminationError if a service is gone: without it the member can't follow the log. */
+  check(): void {
+    for (const { serviceId, clientId, counterId } of this.#clients) {
+      if (counterId === -1 || !isHeartbeatActive(this.#counters, counterId, clientId)) {
+        // Keep this wording and the category WARN: programs written for Java Aeron look for both.
+        const problem = withFields`Aeron client in service closed unexpectedly: serviceId=${serviceId} clientId=${clientId}`;
+        const cause = 'the service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout';
+        throw new AgentTerminationError(withFields`${problem}; ${cause}`, { category: 'WARN' });
+      }
+    }
+  }
+}
+
+/**
+ * Reads the two counters that describe the entry which a service is handling. A Java service has no such counters, so
+ * both values are 0 for it.
+ */
+function readEntry(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
+  const readOwn = (id: number) =>
+    counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;
+  return {
+    position: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY.typeId, readOwn).at(-1) ?? 0,
+    stepCount: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY_STEPS.typeId, readOwn).at(-1) ?? 0,
+  };
+}
+
+interface HangTargets {
+  readonly platform: { readonly host: { isDebugged(): boolean } };
+  readonly readiness: Readiness;
+  readonly onError: ErrorHandler;
+}
+
+/** Reports the log entry on which a service hangs. It works on every member, also while the member replays its log. */
+export class HangDetector {
+  readonly #counters: CountersReader;
+  readonly #services: { readonly clientId: number; place: string; checkCount: number }[];
+  readonly #targets: HangTargets;
+  #checkAtNs = 0;
+
+  constructor(counters: CountersReader, clientIds: readonly number[], targets: HangTargets) {
+    this.#counters = counters;
+    this.#services = clientIds.map((clientId) => ({ clientId, place: '', checkCount: 0 }));
+    this.#targets = targets;
+  }
+
+  check(nowNs: number): void {
+    if (nowNs < this.#checkAtNs) {
+      return;
+    }
+    this.#checkAtNs = nowNs + HANG_CHECK_INTERVAL_NS;
+    const { platform, readiness, onError } = this.#targets;
+    this.#services.forEach((service, serviceId) => {
+      const { position, stepCount } = readEntry(this.#counters, service.clientId);
+      const place = `${position} ${stepCount}`;
+      service.checkCount = position > 0 && place === service.place ? service.checkCount + 1 : 0;
+      service.place = place;
+      if (service.checkCount === 0) {
+        readiness.clear(`hang ${serviceId}`);
+      } else if (service.checkCount === HANG_SECONDS) {
+        const problem = withFields`a service hangs on an entry of the log: serviceId=${serviceId} logPosition=${position}`;
+        const breakpoint = platform.host.isDebugged() ? 'That is harmless at a breakpoint. ' : '';
+        const advice = withFields`${breakpoint}If it never ends on any member, start all of them with aeron.cluster.service.skip.positions=${position}`;
+        readiness.report(`hang ${serviceId}`, 'SERVICE_STALLED', problem);
+        onError(new AeronError('SERVICE_STALLED', withFields`${problem}. ${advice}`));
+      }
+    });
+  }
+}
+
+interface LogStream {
+  readonly sessionId: number;
+  readonly streamId: number;
+}
+
+/**
+ * Notices a service of the leader that is alive but no longer reads the log. Such a service blocks the log publication,
+ * and thus the whole cluster. The service's position is read from the counters of the media driver, so this also works
+ * for Java services.
+ */
+export class ServiceProgress {
+  readonly #counters: CountersReader;
+  readonly #clientIds: readonly number[];
+  readonly #timeoutNs: number;
+  readonly #onWarning: ErrorHandler;
+  #checkAtNs = 0;
+  #position = -1;
+  #stepCount = 0;
+  /**
+   * The number of consecutive checks without progress. Counting checks instead of time means that a pause of the whole
+   * process counts as only one check.
+   */
+  #stalledChecks = 0;
+
+  /**
+   * @param clientIds the Aeron client id of each service, indexed by service id.
+   * @param timeoutNs how long a service may make no progress; 0 for no limit.
+   */
+  constructor(counters: CountersReader, clientIds: readonly number[], timeoutNs: number, onWarning: ErrorHandler) {
+    this.#counters = counters;
+    this.#clientIds = clientIds;
+    this.#timeoutNs = timeoutNs;
+    this.#onWarning = onWarning;
+  }
+
+  /**
+   * Warns when a service has made no progress for half of the timeout.
+   *
+   * @throws AgentTerminationError when it has made none for the whole timeout.
+   */
+  check(nowNs: number, log: LogStream, commitPosition: number): void {
+    if (this.#timeoutNs === 0 || nowNs < this.#checkAtNs || this.#position >= commitPosition) {
+      return;
+    }
+    this.#checkAtNs = nowNs + this.#timeoutNs / CHECKS_PER_TIMEOUT;
+    const { serviceId, position } = this.#slowest(log, commitPosition);
+    const { stepCount } = readEntry(this.#counters, this.#clientIds[serviceId] ?? -1);
+    this.#stalledChecks = position === this.#position && stepCount === this.#stepCount ? this.#stalledChecks + 1 : 0;
+    this.#stepCount = stepCount;
+    this.#position = position;
+    const details = withFields`serviceId=${serviceId} position=${position} commitPosition=${commitPosition} aeron.cluster.service.stall.timeout=${this.#timeoutNs / NS_PER_MS}ms`;
+    if (this.#stalledChecks === CHECKS_PER_TIMEOUT / 2) {
+      this.#onWarning(new AeronError('SERVICE_LAGGING', withFields`a service does not read the log: ${details}`));
+    } else if (this.#stalledChecks > CHECKS_PER_TIMEOUT) {
+      throw new AgentTerminationError(
+        withFields`a service hangs, so this member ends and another one will lead: ${details}`,
+      );
+    }
+  }
+
+  #slowest(log: LogStream, commitPosition: number): { readonly serviceId: number; readonly position: number } {
+    const counters = this.#counters;
+    const services = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
+      const serviceId = this.#clientIds.indexOf(counters.getCounterOwnerId(id));
+      const stream = serviceId >= 0 ? readStreamCounterKey(counters.getCounterKey(id)) : undefined;
+      const readsLog = stream?.sessionId === log.sessionId && stream.streamId === log.streamId;
+      return readsLog ? { serviceId, position: counters.getCounterValue(id) } : undefined;
+    });
+    const none = { serviceId: -1, position: commitPosition };
+    return services.reduce((slowest, service) => (service.position < slowest.position ? service : slowest), none);
+  }
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Collects what `explainElection` needs, from the moment at which a member has last led or followed. */
+import { type MessageText, NS_PER_MS } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { type ElectionWait, explainElection } from '../../consensus/explain-election.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
+
+/**
+ * A wait or a silence is reported only after this time. A normal election is shorter. Followers talk only to their
+ * leader, but they respond to the recovery probes that a member without a leader sends about every 2 s.
+ */
+const REPORT_DELAY_MS = 5000;
+/** A new cause replaces the reported one only after this time, so that the short steps of a retry do not. */
+const SETTLE_MS = 1500;
+const POLL_INTERVAL_MS = 100;
+/** A longer time between two polls is a pause of this member, which must not count against the others. */
+const MAX_STEP_MS = 500;
+
+export class ElectionMonitor {
+  /** The voters from which nothing has arrived for `REPORT_DELAY_MS`. */
+  unreachableIds: readonly number[] = [];
+  readonly #dependencies: ModuleDependencies;
+  readonly #view: ConsensusView;
+  readonly #inbox: MemberInbox;
+  readonly #peers = new Map<number, { readonly contact: Contact | undefined; readonly lastContactMs: number }>();
+  #polledNs: number | undefined;
+  /** The time since the member has last led or followed, without its own pauses. The other times use this clock. */
+  #waitedMs = 0;
+  #leader = { messageCount: 0, lastContactMs: 0 };
+  #rejection: { readonly reason: MessageText; readonly lastContactMs: number } | undefined;
+  #hasServed = false;
+  #next: { readonly text: string; readonly sinceMs: number } | undefined;
+  #wait: ElectionWait | undefined;
+
+  constructor(dependencies: ModuleDependencies, view: ConsensusView, inbox: MemberInbox) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#inbox = inbox;
+  }
+
+  /** @returns undefined while the member leads or follows, and during the first seconds of an election. */
+  poll(nowNs: number): ElectionWait | undefined {
+    const { electionState, leaderMemberId: leaderId, voters } = this.#view;
+    if (electionState === 'CLOSED') {
+      this.#reset();
+      return undefined;
+    }
+    this.#polledNs ??= nowNs;
+    const stepMs = (nowNs - this.#polledNs) / NS_PER_MS;
+    if (stepMs < POLL_INTERVAL_MS) {
+      return this.#wait;
+    }
+    this.#polledNs = nowNs;
+    this.#waitedMs += Math.min(stepMs, MAX_STEP_MS);
+    this.#listen();
+    if (this.#waitedMs >= REPORT_DELAY_MS + MAX_STEP_MS) {
+      const { addresses, config, memberFiles, membership } = this.#dependencies;
+      const isRejoining = (id: number): boolean | undefined =>
+        id === membership.memberId
+          ? config.rejoinEnabled && memberFiles.record.isRejoining
+          : this.#inbox.lastContact(id)?.isRejoining;
+      this.unreachableIds = voters.otherIds.filter((id) => !this.#isRecent(this.#peers.get(id)));
+      this.#settle(
+        explainElection({
+          electionState,
+          voters,
+          leaderId,
+          appointedLeaderId: config.appointedLeaderId,
+          hasLeaderContact: this.#isRecent(this.#leader),
+          unreachableIds: this.unreachableIds,
+          rejoiningIds: voters.ids.filter((id) => !this.unreachableIds.includes(id) && isRejoining(id)),
+          rejection: this.#isRecent(this.#rejection) ? this.#rejection?.reason : undefined,
+          addressError: addresses.firstError,
+          hasServed: this.#hasServed,
+        }),
+      );
+    }
+    return this.#wait;
+  }
+
+  #reset(): void {
+    this.#hasServed = true;
+    if (this.#polledNs !== undefined) {
+      this.#polledNs = undefined;
+      this.#waitedMs = 0;
+      this.#peers.clear();
+      this.#leader.lastContactMs = 0;
+      this.#rejection = undefined;
+      this.#next = undefined;
+      this.#wait = undefined;
+    }
+  }
+
+  #listen(): void {
+    const lastContactMs = this.#waitedMs;
+    for (const id of this.#view.voters.otherIds) {
+      const contact = this.#inbox.lastContact(id);
+      if (!this.#peers.has(id) || this.#peers.get(id)?.contact !== contact) {
+        this.#peers.set(id, { contact, lastContactMs });
+      }
+    }
+    if (this.#inbox.leaderMessageCount !== this.#leader.messageCount) {
+      this.#leader = { messageCount: this.#inbox.leaderMessageCount, lastContactMs };
+    }
+    const reason = this.#inbox.takeRejection();
+    if (reason !== undefined) {
+      this.#rejection = { reason, lastContactMs };
+    }
+  }
+
+  #isRecent(sign: { readonly lastContactMs: number } | undefined): boolean {
+    return sign !== undefined && this.#waitedMs - sign.lastContactMs < REPORT_DELAY_MS;
+  }
+
+  #settle(wait: ElectionWait): void {
+    const text = `${wait.text}`;
+    if (this.#next?.text !== text) {
+      this.#next = { text, sinceMs: this.#waitedMs };
+    }
+    if (this.#wait === undefined || this.#waitedMs - this.#next.sinceMs >= SETTLE_MS) {
+      this.#wait = wait;
+    }
+  }
+}

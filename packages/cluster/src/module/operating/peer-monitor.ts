@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Logs when another member stops, goes silent, or returns. Only a leader can notice silence, because followers talk
+ * only to it.
+ */
+import { NS_PER_MS, withFields } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { EXPECTED_WAIT_MS } from '../../status/readiness.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
+
+const POLL_INTERVAL_MS = 100;
+/** A longer time between two polls is a pause of this member, which must not count against the others. */
+const MAX_STEP_MS = 500;
+const MIN_CONTACT_TIMEOUT_MS = 3000;
+const MISSED_HEARTBEAT_COUNT = 10;
+/** One stop and one start. Without a limit, a member that fails after each start would never be reported. */
+const MAX_GRACE_COUNT = 2;
+
+class PeerLiveness {
+  contact: Contact | undefined;
+  /** For how long it should have been heard, and was not. */
+  lastContactAgeMs = 0;
+  /** For how much longer its stop or its start explains silence. */
+  graceMs = EXPECTED_WAIT_MS;
+  state: 'REACHABLE' | 'STOPPED' | 'UNREACHABLE' = 'REACHABLE';
+  unreachableSinceMs = 0;
+  startMs = 0;
+  /** Its stops and starts under this leader, since it was last in step or had run for `EXPECTED_WAIT_MS`. */
+  graceCount = 0;
+}
+
+export class PeerMonitor {
+  readonly #dependencies: ModuleDependencies;
+  readonly #view: ConsensusView;
+  readonly #inbox: MemberInbox;
+  readonly #peers = new Map<number, PeerLiveness>();
+  #nowMs = Number.NEGATIVE_INFINITY;
+
+  constructor(dependencies: ModuleDependencies, view: ConsensusView, inbox: MemberInbox) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#inbox = inbox;
+  }
+
+  poll(nowNs: number): void {
+    const stepMs = Math.min(nowNs / NS_PER_MS - this.#nowMs, MAX_STEP_MS);
+    if (stepMs < POLL_INTERVAL_MS) {
+      return;
+    }
+    this.#nowMs = nowNs / NS_PER_MS;
+    for (const { id } of this.#dependencies.membership.others) {
+      const peer = this.#peers.get(id) ?? new PeerLiveness();
+      this.#peers.set(id, peer);
+      peer.graceMs -= stepMs;
+      const contact = this.#inbox.lastContact(id);
+      if (contact === undefined || contact === peer.contact) {
+        this.#onNoContact(id, peer, stepMs);
+      } else if (contact.hasStopped) {
+        this.#onStopped(id, peer);
+      } else {
+        this.#onContact(id, peer, contact);
+      }
+      peer.contact = contact;
+    }
+  }
+
+  get #leads(): boolean {
+    return this.#view.role === 'LEADER' && this.#view.electionState === 'CLOSED';
+  }
+
+  #startGrace(peer: PeerLiveness): void {
+    peer.graceCount = this.#leads ? peer.graceCount + 1 : 0;
+    if (peer.graceCount <= MAX_GRACE_COUNT) {
+      peer.graceMs = EXPECTED_WAIT_MS;
+    }
+  }
+
+  #onContact(id: number, peer: PeerLiveness, { imageId }: Contact): void {
+    const { inSyncFollowerIds, leaderMemberId } = this.#view;
+    if (peer.state !== 'REACHABLE') {
+      const details = withFields`peerId=${id} durationMs=${Math.round(this.#nowMs - peer.unreachableSinceMs)}`;
+      this.#dependencies.logger.log('MEMBER_REACHABLE', withFields`member ${id} is heard again: ${details}`);
+    }
+    // A member that has just started is silent while it loads its snapshot.
+    if (imageId !== peer.contact?.imageId) {
+      peer.startMs = this.#nowMs;
+      this.#startGrace(peer);
+    } else if (
+      id === leaderMemberId ||
+      inSyncFollowerIds.includes(id) ||
+      this.#nowMs - peer.startMs >= EXPECTED_WAIT_MS
+    ) {
+      peer.graceMs = 0;
+      peer.graceCount = 0;
+    }
+    peer.lastContactAgeMs = 0;
+    peer.state = 'REACHABLE';
+  }
+
+  #onStopped(id: number, peer: PeerLiveness): void {
+    if (peer.state !== 'STOPPED') {
+      this.#dependencies.logger.log('MEMBER_STOPPED', withFields`member ${id} stops in order: peerId=${id}`);
+    }
+    peer.state = 'STOPPED';
+    this.#startGrace(peer);
+    peer.unreachableSinceMs = this.#nowMs;
+  }
+
+  #onNoContact(id: number, peer: PeerLiveness, stepMs: number): void {
+    const { config, logger } = this.#dependencies;
+    const limitMs = Math.max(
+      MIN_CONTACT_TIMEOUT_MS,
+      (MISSED_HEARTBEAT_COUNT * config.leaderHeartbeatIntervalNs) / NS_PER_MS,
+    );
+    peer.lastContactAgeMs = this.#leads ? peer.lastContactAgeMs + stepMs : 0;
+    if (peer.state === 'UNREACHABLE' || peer.lastContactAgeMs < limitMs || peer.graceMs > 0) {
+      return;
+    }
+    const text =
+      peer.state === 'STOPPED' ? 'has not come back after its stop' : 'is silent. It may be down, paused or cut off';
+    if (peer.state === 'REACHABLE') {
+      peer.unreachableSinceMs = this.#nowMs - peer.lastContactAgeMs;
+    }
+    peer.state = 'UNREACHABLE';
+    logger.log(
+      'MEMBER_UNREACHABLE',
+      withFields`member ${id} ${text}: peerId=${id} lastContactAgeMs=${Math.round(this.#nowMs - peer.unreachableSinceMs)}`,
+    );
+  }
+}

@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Publishes the member's state in counters, and logs its changes and pauses. */
+
+import { AeronError } from '@aeron/core';
+import { withFields } from '@aeron/core/internal';
+import { maxParkNs } from '../../config/consensus-module-config.ts';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { ElectionStarted, ElectionStateChanged, ModuleStateChanged } from '../../consensus/effects.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
+import { ELECTION_STATES, MODULE_STATES, ROLES } from '../../consensus/states.ts';
+import { CONSENSUS_SUBJECT, type ProblemCode } from '../../status/readiness.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
+import type { LogMonitor } from '../log/log-monitor.ts';
+import type { MemberInbox } from '../peers/member-inbox.ts';
+import { BlockedLogDetector } from './blocked-log.ts';
+import { ElectionMonitor } from './election-monitor.ts';
+import { PeerMonitor } from './peer-monitor.ts';
+
+/**
+ * Two fractions of the session limit. The leader warns when the sessions reach `WARN_FRACTION`. It can warn again only
+ * after they have fallen below `CLEAR_FRACTION`.
+ */
+const WARN_FRACTION = 0.9;
+const CLEAR_FRACTION = 0.8;
+/** Single clients time out all the time. This many within one period point to the network, or to overload. */
+const TIMEOUT_WARN_COUNT = 20;
+const TIMEOUT_PERIOD_NS = 10e9;
+/** Errors count as one series until none has come for `FAILURE_GAP_NS`. A series is reported after `FAILING_NS`. */
+const FAILURE_GAP_NS = 15e9;
+const FAILING_NS = 1e9;
+
+export class StatusReporter {
+  readonly #dependencies: LogDependencies;
+  readonly #view: ConsensusView;
+  readonly #inbox: MemberInbox;
+  readonly #peers: PeerMonitor;
+  readonly #election: ElectionMonitor;
+  readonly #blockedLog: BlockedLogDetector;
+  /** The leader of the last term in which this member took part. */
+  #leaderId = -1;
+  #electionMs: () => number;
+  #suspensionMs: (() => number) | undefined;
+  #snapshotStartNs = 0;
+  /** The position at which the archive is stuck although it has more to record, and since when it has been stuck. */
+  #laggingPosition: number | undefined;
+  #laggingSinceNs = 0;
+  #reportedAtNs: number | undefined;
+  #catchupPosition: number | undefined;
+  #endSessionWarning: ((message: string) => void) | undefined;
+  /** The count of client timeouts before the present period. A period begins with the first timeout after that. */
+  #timeoutCount: number;
+  #timeoutsSinceNs: number | undefined;
+  #failures: { readonly message: string; readonly firstNs: number; readonly lastNs: number } | undefined;
+
+  constructor(dependencies: LogDependencies, view: ConsensusView, inbox: MemberInbox) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#inbox = inbox;
+    this.#peers = new PeerMonitor(dependencies, view, inbox);
+    this.#election = new ElectionMonitor(dependencies, view, inbox);
+    this.#blockedLog = new BlockedLogDetector(dependencies.config.leaderHeartbeatTimeoutNs / 2);
+    this.#electionMs = dependencies.logger.startTimer();
+    this.#timeoutCount = dependencies.counters.clientTimeouts.get();
+    dependencies.counters.electionCount.increment(); // a member starts with an election
+  }
+
+  reportStates(): void {
+    const { counters, memberFiles } = this.#dependencies;
+    counters.role.set(ROLES[this.#view.role]);
+    counters.incarnationId.set(memberFiles.record.incarnationId ?? NO_INCARNATION);
+    counters.leadershipTermId.set(this.#view.leadershipTermId);
+    this.#reportCatchup();
+  }
+
+  /**
+   * Detects and reports pauses of this thread and of the archive. Call it at each tick. The ticks of an idle member can
+   * be far apart, so a long gap between them is not always a pause.
+   */
+  reportPauses(nowNs: number, watch: LogMonitor): void {
+    const { config, pauses, syncLevel } = this.#dependencies;
+    // Detects a thread that has woken up late. That delay is outside any duty cycle, so the cycle time does not show
+    // it.
+    const lateNs = nowNs - Math.max(this.#reportedAtNs ?? nowNs, pauses.stallEndNs) - maxParkNs(config);
+    if (lateNs > config.cycleThresholdNs) {
+      pauses.onStall(lateNs);
+    }
+    this.#reportedAtNs = nowNs;
+    pauses.poll(nowNs);
+    const position = this.#view.electionState === 'CLOSED' ? watch.pollLaggingPosition() : undefined;
+    if (position === this.#laggingPosition) {
+      return;
+    }
+    // A stall of this thread is reported separately, so its time is not counted against the archive.
+    const durationNs = (watch.lagEndNs ?? nowNs) - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
+    if (this.#laggingPosition !== undefined && durationNs > config.cycleThresholdNs) {
+      const work = syncLevel ? 'write and sync' : 'write';
+      pauses.report(
+        durationNs,
+        withFields`its archive took that long to ${work} the log: logPosition=${this.#laggingPosition}`,
+      );
+    }
+    this.#laggingPosition = position;
+    this.#laggingSinceNs = nowNs;
+  }
+
+  /** Notes an error that has ended a duty cycle. */
+  onFailure(error: Error, nowNs: number): void {
+    const { message = error.message, firstNs = nowNs } = this.#failures ?? {};
+    this.#failures = { message, firstNs, lastNs: nowNs };
+    // The error may keep the regular call from being reached.
+    this.reportProblem(nowNs);
+  }
+
+  reportProblem(nowNs: number): void {
+    this.#peers.poll(nowNs);
+    if (this.#failures !== undefined && nowNs - this.#failures.lastNs > FAILURE_GAP_NS) {
+      this.#failures = undefined;
+    }
+    const { readiness } = this.#dependencies;
+    const { electionState } = this.#view;
+    const wait = this.#election.poll(nowNs);
+    const problem = this.#view.problem ?? wait;
+    const failures = this.#failures;
+    const log = electionState === 'CLOSED' ? this.#dependencies.publisher.publication : undefined;
+    const blockage = this.#blockedLog.poll(log, nowNs);
+    // A member that fails to handle messages hears nobody, and must not blame the others for that.
+    if (
+      failures !== undefined &&
+      failures.lastNs - failures.firstNs >= FAILING_NS &&
+      (problem !== undefined || electionState !== 'CLOSED')
+    ) {
+      const text = `the member itself keeps failing; its error log has the stack: ${failures.message}`;
+      readiness.report(CONSENSUS_SUBJECT, 'MEMBER_FAILING', text);
+    } else if (problem !== undefined) {
+      readiness.report(CONSENSUS_SUBJECT, problem.code, problem.text, this.#isUsual(problem.code));
+    } else if (blockage !== undefined) {
+      readiness.report(CONSENSUS_SUBJECT, 'LOG_STALLED', blockage);
+    } else if (electionState === 'CLOSED') {
+      // A problem that has led to an election is not over before that election is.
+      readiness.clear(CONSENSUS_SUBJECT);
+    }
+  }
+
+  /** Whether members that have shut down gracefully, or have not started yet, explain the problem. */
+  #isUsual(code: ProblemCode): boolean {
+    const hasNoQuorum = this.#isExplainedByStops() && this.#inbox.isQuorumUnreachable(this.#view.voters);
+    if (code === 'NO_LEADER' || code === 'WAITING_FOR_MEMBERS') {
+      return (
+        hasNoQuorum || this.#election.unreachableIds.every((id) => this.#inbox.lastContact(id)?.hasStopped ?? true)
+      );
+    }
+    return hasNoQuorum && (code === 'QUORUM_UNREACHABLE' || code === 'LOG_STALLED');
+  }
+
+  reportSessionCount(sessionCount: number, relayedCount: number): void {
+    const { config, counters, logger, onError } = this.#dependencies;
+    const fraction = sessionCount / config.maxConcurrentSessions;
+    counters.openSessions.set(sessionCount);
+    counters.relayedSessions.set(relayedCount);
+    if (fraction < CLEAR_FRACTION) {
+      this.#endSessionWarning?.(`the cluster has room for sessions again: sessionCount=${sessionCount}`);
+      this.#endSessionWarning = undefined;
+    } else if (fraction >= WARN_FRACTION && this.#endSessionWarning === undefined && this.#view.isAppending) {
+      this.#endSessionWarning = logger.beginProblem('SESSIONS_NEAR_LIMIT');
+      const details = withFields`sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
+      onError(new AeronError('SESSIONS_NEAR_LIMIT', withFields`the cluster is near its limit of sessions: ${details}`));
+    }
+  }
+
+  /** Sums up the timeouts of clients, because a record for each would flood the log. */
+  reportTimeouts(nowNs: number, sessionCount: number): void {
+    const { counters, logger } = this.#dependencies;
+    const count = counters.clientTimeouts.get() - this.#timeoutCount;
+    this.#timeoutsSinceNs ??= count > 0 ? nowNs : undefined;
+    if (nowNs - (this.#timeoutsSinceNs ?? nowNs) < TIMEOUT_PERIOD_NS) {
+      return;
+    }
+    this.#timeoutCount += count;
+    this.#timeoutsSinceNs = undefined;
+    if (count >= TIMEOUT_WARN_COUNT) {
+      const details = withFields`count=${count} periodMs=${TIMEOUT_PERIOD_NS / 1e6} sessionCount=${sessionCount}`;
+      logger.log('SESSIONS_LOST', withFields`many clients have timed out: ${details}`);
+    }
+  }
+
+  #reportCatchup(): void {
+    const { catchupDistance, catchupBytes } = this.#dependencies.counters;
+    const { electionState, recordedPosition, leaderPosition } = this.#view;
+    if (leaderPosition !== undefined) {
+      catchupDistance.set(Math.max(0, leaderPosition - recordedPosition));
+    }
+    if (this.#catchupPosition !== undefined && recordedPosition > this.#catchupPosition) {
+      catchupBytes.getAndAdd(recordedPosition - this.#catchupPosition);
+    }
+    this.#catchupPosition = electionState.startsWith('FOLLOWER') ? recordedPosition : undefined;
+  }
+
+  onChange(effect: ElectionStarted | ElectionStateChanged | ModuleStateChanged, nowNs: number): void {
+    this.reportStates();
+    if (effect.type === 'electionStarted') {
+      this.#onElectionStarted(effect);
+    } else if (effect.type === 'electionStateChanged') {
+      this.#onElectionState(effect);
+    } else {
+      this.#logModuleState(effect);
+      this.#onModuleState(effect, nowNs);
+    }
+  }
+
+  /** Whether the members that this one has relied on have stopped in order: its leader, or else a majority. */
+  #isExplainedByStops(): boolean {
+    const leader = this.#inbox.lastContact(this.#leaderId);
+    if (leader === undefined) {
+      return this.#inbox.isQuorumUnreachable(this.#view.voters);
+    }
+    // Followers talk only to their leader. So the silence of another follower does not show that it has stopped.
+    return leader.hasStopped || this.#inbox.isQuorumStopped(this.#view.voters);
+  }
+
+  #onElectionStarted({ isPlanned, reason }: ElectionStarted): void {
+    const { config, counters, logger, onError } = this.#dependencies;
+    counters.electionCount.increment();
+    if (counters.electionState.get() === ELECTION_STATES.CLOSED) {
+      this.#electionMs = logger.startTimer();
+    }
+    const text = this.#leaderId < 0 ? reason : withFields`${reason} (lastLeaderId=${this.#leaderId})`;
+    if (isPlanned || (this.#leaderId >= 0 && this.#isExplainedByStops())) {
+      logger.log('TERM_LEFT', withFields`member ${config.clusterMemberId} leaves its term: ${text}`);
+    } else {
+      onError(new AeronError('CLUSTER_ELECTION', withFields`election started: ${text}`, { category: 'WARN' }));
+    }
+  }
+
+  #onElectionState({ to, reason }: ElectionStateChanged): void {
+    const { config, counters, logger } = this.#dependencies;
+    counters.electionState.set(ELECTION_STATES[to]);
+    if (to === 'CLOSED') {
+      const { commitPosition, leaderMemberId, leadershipTermId } = this.#view;
+      const details = withFields`leadershipTermId=${leadershipTermId} leaderId=${leaderMemberId} logPosition=${commitPosition} durationMs=${this.#electionMs()}`;
+      this.#leaderId = leaderMemberId;
+      logger.log('TERM_JOINED', withFields`member ${config.clusterMemberId} ${reason}: ${details}`);
+    }
+  }
+
+  #logModuleState({ to }: ModuleStateChanged): void {
+    const { logger } = this.#dependencies;
+    // During an election, the member replays suspensions that are long over.
+    if (to === 'SUSPENDED' && this.#suspensionMs === undefined && this.#view.electionState === 'CLOSED') {
+      this.#suspensionMs = logger.startTimer();
+      logger.log('SUSPENDED', 'the cluster is suspended, and takes no messages');
+    } else if (to === 'ACTIVE' && this.#suspensionMs !== undefined) {
+      logger.log('RESUMED', withFields`the cluster takes messages again: durationMs=${this.#suspensionMs()}`);
+      this.#suspensionMs = undefined;
+    }
+  }
+
+  #onModuleState(effect: ModuleStateChanged, nowNs: number): void {
+    const { config, counters, pauses } = this.#dependencies;
+    counters.moduleState.set(MODULE_STATES[effect.to]);
+    if (effect.to === 'SNAPSHOT') {
+      this.#snapshotStartNs = nowNs;
+    } else if (effect.from === 'SNAPSHOT') {
+      const durationNs = nowNs - this.#snapshotStartNs;
+      counters.maxSnapshotDuration.proposeMax(Math.round(durationNs));
+      if (durationNs > config.cycleThresholdNs && effect.to === 'ACTIVE' && this.#view.electionState === 'CLOSED') {
+        pauses.report(durationNs, 'the log waited until the services had reached a snapshot and copied their state');
+      }
+      if (durationNs > config.totalSnapshotDurationThresholdNs) {
+        counters.snapshotDurationThresholdExceeded.increment();
+      }
+    }
+  }
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The two clocks of a member: cluster time, which the log records, and the time of the consensus rules. */
+
+import { ActiveProblems, AeronError, elapsedNs, LARGE_STEP_MS, NS_PER_MS, withFields } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { Effect } from '../../consensus/effects.ts';
+import type { MemberMessage } from '../../consensus/messages.ts';
+import {
+  type ClockFinding,
+  MAX_SKEW_MS,
+  SlewedClock,
+  TIME_AHEAD_TIMER_ID,
+  WallClocks,
+} from '../../state/cluster-clock.ts';
+import type { LogPublisher } from '../base/log-publisher.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { Origin } from './member-inbox.ts';
+
+/** Cluster time is slowed only until it is ahead by half of `MAX_SKEW_MS`, so this limit lies above that. */
+const CLOCK_RECOVERED_MS = 0.75 * MAX_SKEW_MS;
+/** The services learn of a change of the difference to the wall clocks once it is this large. */
+const AHEAD_PRECISION_MS = 500;
+const AHEAD_ADVICE =
+  'If that clock is right, the cluster has once run with a clock that was ahead, and cluster time never goes back. ' +
+  'To correct it, stop all members for that long, or restore a backup from before. Otherwise check the time service';
+
+/** Lets the leader's cluster time follow the wall clocks of a quorum, and reports the clocks that are wrong. */
+export class ClockSynchroniser {
+  readonly #dependencies: ModuleDependencies;
+  readonly #view: ConsensusView;
+  readonly #hasJavaPeer: () => boolean;
+  readonly #problems = new ActiveProblems<number>();
+  readonly #clocks: WallClocks;
+  #isStarting = true;
+  /** How far cluster time is ahead of the wall clocks, as last measured. */
+  #aheadMs = 0;
+  #loggedAhead = { leadershipTermId: -1, aheadMs: 0 };
+
+  constructor(dependencies: ModuleDependencies, view: ConsensusView, hasJavaPeer: () => boolean) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#hasJavaPeer = hasJavaPeer;
+    const { membership } = dependencies;
+    this.#clocks = new WallClocks(membership.memberId, membership.voters);
+    membership.onChange(() => this.#clocks.setVoters(membership.voters));
+  }
+
+  onMessage(message: MemberMessage, { memberId, wallMs }: Origin): void {
+    const { clusterClock, platform } = this.#dependencies;
+    if (memberId !== undefined && wallMs !== undefined) {
+      this.#clocks.onReading(memberId, wallMs, elapsedNs(platform.clock) / NS_PER_MS);
+    }
+    if (message.type === 'NewLeadershipTerm') {
+      // A follower stores the new term, with a timestamp, before it reads any entry of that term. So it needs the time
+      // now.
+      clusterClock.advanceTo(message.timestamp);
+    }
+  }
+
+  /** Updates cluster time before a term is stored, because a new leader needs the time for that term at once. */
+  onEffect(effect: Effect): void {
+    if (effect.type === 'storeTerm') {
+      this.poll();
+    }
+  }
+
+  /** Call it every few milliseconds. */
+  poll(): void {
+    const { clusterClock, config, counters, platform } = this.#dependencies;
+    if (!(clusterClock instanceof SlewedClock)) {
+      return; // The application's own clock need not agree with any wall clock.
+    }
+    const wallMs = platform.clock.epochMs();
+    const nowMs = elapsedNs(platform.clock) / NS_PER_MS;
+    this.#clocks.onReading(config.clusterMemberId, wallMs, nowMs);
+    const isLeader = this.#view.role === 'LEADER';
+    // At a start, cluster time must jump over the downtime before the first entry is appended. A later jump would make
+    // new timers and idempotency keys expire early.
+    const wasStarting = this.#isStarting;
+    const beforeMs = clusterClock.timeMs();
+    const loggedMs = wasStarting ? beforeMs : undefined;
+    this.#isStarting &&= this.#view.electionState !== 'CLOSED';
+    clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasJavaPeer(), loggedMs) : undefined);
+    if (isLeader && !this.#isStarting) {
+      this.#reportStep(wasStarting ? clusterClock.loggedMs : beforeMs, clusterClock.timeMs());
+    }
+    const aheadMs = this.#clocks.aheadMs(clusterClock.timeMs(), nowMs, this.#hasJavaPeer());
+    if (aheadMs !== undefined && this.#view.electionState === 'CLOSED') {
+      this.#aheadMs = aheadMs;
+      this.#storeTimeAhead(aheadMs);
+    }
+    const finding = isLeader ? this.#clocks.check(clusterClock.timeMs(), nowMs) : undefined;
+    if (finding !== undefined) {
+      this.#report(finding, aheadMs);
+    }
+    counters.skewedClocks.set(isLeader ? this.#clocks.wrongCount : 0);
+  }
+
+  /**
+   * Tells the services how far cluster time is ahead of the wall clocks, so that they can keep times that a user has
+   * read from a right clock. Call it only on a leader that is appending, and whose service has typed calls.
+   */
+  logTimeAhead(publisher: LogPublisher): void {
+    const { clusterClock } = this.#dependencies;
+    const { leadershipTermId } = this.#view;
+    const loggedMs = this.#loggedAhead.leadershipTermId === leadershipTermId ? this.#loggedAhead.aheadMs : 0;
+    const aheadMs = this.#aheadMs < (loggedMs === 0 ? MAX_SKEW_MS : CLOCK_RECOVERED_MS) ? 0 : this.#aheadMs;
+    if (Math.abs(aheadMs - loggedMs) >= AHEAD_PRECISION_MS) {
+      const entry = { leadershipTermId, correlationId: TIME_AHEAD_TIMER_ID - aheadMs, timestamp: clusterClock.time() };
+      if (publisher.appendTimer(entry) !== undefined) {
+        this.#loggedAhead = { leadershipTermId, aheadMs };
+      }
+    }
+  }
+
+  #reportStep(fromMs: number, toMs: number): void {
+    if (fromMs > 0 && toMs - fromMs > LARGE_STEP_MS) {
+      const [from, to] = [fromMs, toMs].map((timeMs) => new Date(timeMs).toISOString());
+      this.#dependencies.logger.log(
+        'CLUSTER_CLOCK',
+        withFields`cluster time has jumped ahead by more than a day: stepMs=${Math.round(toMs - fromMs)} from=${from} to=${to}. If the new time is right, there is nothing to do. Otherwise correct the wall clock within an hour, because topics then begin to delete by age again`,
+      );
+    }
+  }
+
+  /** Stores when cluster time begins and ceases to be ahead. A backup must learn of it, even after it has ended. */
+  #storeTimeAhead(aheadMs: number): void {
+    const { memberFiles } = this.#dependencies;
+    if (memberFiles.isStoring) {
+      return; // A change now would block for the syncs of the earlier one too. A later poll stores it.
+    }
+    const { timeAhead } = memberFiles.record;
+    const wasAhead = timeAhead !== undefined && timeAhead.endPosition === undefined;
+    if (aheadMs >= (wasAhead ? timeAhead.aheadMs : 0) + MAX_SKEW_MS) {
+      memberFiles.changeWithOneSync({ timeAhead: { aheadMs } });
+    } else if (wasAhead && aheadMs < CLOCK_RECOVERED_MS) {
+      memberFiles.changeWithOneSync({ timeAhead: { ...timeAhead, endPosition: this.#view.commitPosition } });
+    }
+  }
+
+  #report({ memberId, offsetMs, isWrong }: ClockFinding, aheadMs = 0): void {
+    const { config, logger, onError } = this.#dependencies;
+    if (isWrong) {
+      // A late message carries an old reading, which looks like a clock that is behind.
+      const caveat =
+        offsetMs < 0 && memberId !== config.clusterMemberId ? ', unless its messages only arrive late' : '';
+      const text =
+        offsetMs < 0 && aheadMs >= MAX_SKEW_MS
+          ? withFields`cluster time is ahead of the wall clock of member ${memberId}: aheadMs=${-offsetMs}. ${AHEAD_ADVICE}`
+          : withFields`the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service${caveat}`;
+      this.#problems.begin(memberId, logger, 'CLUSTER_CLOCK');
+      onError(new AeronError('CLUSTER_CLOCK', text, { category: 'WARN' }));
+    } else {
+      this.#problems.end(memberId, `the wall clock of member ${memberId} agrees with cluster time again`);
+    }
+  }
+}
+
+/**
+ * The clock of the consensus rules, which leaves out the member's own stalls. A member that waits for its disk or a
+ * processor can't receive messages, so it must not conclude that the other members were silent. Leaving out that time
+ * is safe, because no safety rule of the consensus depends on time.
+ */
+export class StallFreeClock {
+  readonly #maxStepNs: number;
+  #lastNs: number;
+  #stalledNs = 0;
+
+  /** @param maxStepNs the most that the clock advances between two readings. */
+  constructor(nowNs: number, maxStepNs: number) {
+    this.#lastNs = nowNs;
+    this.#maxStepNs = maxStepNs;
+  }
+
+  /** @param nowNs the time of the monotonic clock. */
+  read(nowNs: number): number {
+    this.#stalledNs += Math.max(0, nowNs - this.#lastNs - this.#maxStepNs);
+    this.#lastNs = nowNs;
+    return nowNs - this.#stalledNs;
+  }
+}

@@ -1,0 +1,329 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps the record of a running member up to date, and watches for missing data. Data is missing if the archive has
+ * found it damaged, or if the other members have deleted log that this member still needs. The next start then installs
+ * a snapshot. See docs/internals/recovery.md#repairing-a-member.
+ */
+
+import { listCorruption, type RecordingCorruption } from '@aeron/archive/internal';
+import {
+  AeronError,
+  isAeronError,
+  type MessageText,
+  plainText,
+  type Task,
+  until,
+  withFields,
+} from '@aeron/core/internal';
+import { formatClusterMembers, formatEndpoints } from '../../config/cluster-members.ts';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { DISK_EXHAUSTED } from '../../consensus/disk-levels.ts';
+import type { LogStateReport } from '../../consensus/messages.ts';
+import { type DiskInfo, recoveryBases } from '../../consensus/plan-recovery.ts';
+import {
+  canStartRepair,
+  chooseIncarnation,
+  findPurgedGap,
+  isRepairSlot,
+  NO_INCARNATION,
+} from '../../consensus/plan-rejoin.ts';
+import { restartRequest } from '../../protocol/restart-request.ts';
+import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
+import { corruptionText } from '../../recordings/snapshot-format.ts';
+import { ControlToggle } from '../base/control-toggle.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import { TaskQueue } from '../base/task-queue.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
+import { purgeRetired } from './install-snapshot.ts';
+import { joinIncarnation } from './join-incarnation.ts';
+import type { RecoveryProbe } from './recovery-probe.ts';
+import { canRepair, requestInstall } from './repair-member.ts';
+import { handleRewriteRequests } from './rewrite-files.ts';
+import { DISK_FULL_REASON, REPAIR_SUBJECT } from './start-dependencies.ts';
+import { otherArchives } from './startup-file-repair.ts';
+
+const CHECK_INTERVAL_NS = 1_000_000_000;
+const SCRUB_INTERVAL_NS = 10_000_000_000;
+/**
+ * The most archives that are listed in the greeting to the services. The greeting must fit one message, even at the
+ * shortest term length.
+ */
+const MAX_ARCHIVE_COUNT = 10;
+
+/** Marks snapshots as invalid, so that the member neither loads them nor offers them to other members. */
+export function* invalidateSnapshots(dependencies: ModuleDependencies, unusable: DiskInfo['unusable']): Task<void> {
+  const { memberFiles, onError, recordingLog } = dependencies;
+  for (const { logPosition, reason } of unusable) {
+    const lostSnapshotPosition = Math.max(logPosition, memberFiles.record.lostSnapshotPosition ?? 0);
+    yield* memberFiles.storeInBackground({ lostSnapshotPosition }, () =>
+      recordingLog.invalidate((entry) => entry.type === 'SNAPSHOT' && entry.logPosition === logPosition),
+    );
+    const text = withFields`the snapshots at logPosition=${logPosition} are no longer used: ${reason}`;
+    onError(new AeronError('SNAPSHOT_DISCARDED', text));
+  }
+}
+
+/**
+ * Sends the greeting to services of this implementation. The greeting tells the services which messages they may use.
+ * It also names the incarnation id, the voters, and the archives that have copies of the services' files.
+ */
+export function sendServiceHello({ archive, config, memberFiles, membership, serviceLink }: HelloDependencies): void {
+  const { incarnationId = NO_INCARNATION } = memberFiles.record;
+  serviceLink.post('ModuleHello', {
+    memberId: membership.memberId,
+    incarnationId,
+    voters: formatClusterMembers(membership.votingMembers),
+    endpoints: formatEndpoints(config.member),
+    archives: JSON.stringify(otherArchives({ archive, config, membership }).slice(0, MAX_ARCHIVE_COUNT)),
+  });
+}
+
+type HelloDependencies = Pick<LogDependencies, 'archive' | 'config' | 'memberFiles' | 'membership' | 'serviceLink'>;
+
+export class RecoveryMonitor {
+  /**
+   * Whether the leader lacks entries that this member knows to be committed. If so, no installed snapshot may replace
+   * those entries.
+   */
+  hasRejectedLeader = false;
+  readonly #dependencies: LogDependencies;
+  readonly #view: ConsensusView;
+  readonly #recoveryProbe: RecoveryProbe;
+  readonly #isHelloSent: boolean;
+  readonly #tasks = new TaskQueue();
+  #checkAtNs = 0;
+  #scrubAtNs = 0;
+  /** End of the log when the member had caught up. */
+  #joinedPosition = 0;
+  /** End of the log at the last check, if the member was in an election. */
+  #electionPosition: number | undefined;
+  #lastReason = '';
+  /** The last rewrite request of a service that `poll` has seen. A new request triggers a check at once. */
+  #seenRequest: object | undefined;
+
+  /** @param isHelloSent whether the services understand `sendServiceHello`. */
+  constructor(dependencies: LogDependencies, view: ConsensusView, recoveryProbe: RecoveryProbe, isHelloSent: boolean) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#recoveryProbe = recoveryProbe;
+    this.#isHelloSent = isHelloSent;
+  }
+
+  /** Call it every few milliseconds. @throws a `restartRequest`. */
+  poll(nowNs: number): void {
+    const request = this.#dependencies.serviceLink.rewriteRequests[0];
+    if (this.#tasks.isEmpty && (nowNs >= this.#checkAtNs || request !== this.#seenRequest)) {
+      this.#seenRequest = request;
+      this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+      this.#tasks.add(this.#check(nowNs), {
+        reject: (error) =>
+          isAeronError(error, 'CLOSED') || isAeronError(error, 'TERMINATED') || this.#dependencies.onError(error),
+      });
+    }
+    this.#tasks.poll();
+  }
+
+  onElectionCompleted(): void {
+    const { memberFiles, readiness, recording } = this.#dependencies;
+    if (memberFiles.record.isRejoining) {
+      memberFiles.changeWithOneSync({ isRejoining: false });
+    }
+    readiness.clear(REPAIR_SUBJECT);
+    this.hasRejectedLeader = false;
+    this.#joinedPosition = recording.position;
+    this.#electionPosition = undefined;
+    this.#scrubAtNs = 0;
+  }
+
+  close(): void {
+    this.#tasks.close();
+  }
+
+  *#check(nowNs: number): Task<void> {
+    const { archive, memberFiles } = this.#dependencies;
+    memberFiles.syncCommit();
+    const corruptions = yield* listCorruption(archive);
+    if (corruptions.length > 0) {
+      yield* this.#onCorruption(corruptions);
+    }
+    const reason = this.#seenRequest && (yield* handleRewriteRequests(this.#dependencies));
+    if (reason !== undefined) {
+      yield* this.#transferLeadership();
+      throw restartRequest(reason);
+    }
+    // A scrub would complete a background change with blocking syncs, so it lets that change finish first.
+    const isScrubDue = nowNs >= this.#scrubAtNs && !memberFiles.isStoring;
+    if (isScrubDue) {
+      this.#scrubAtNs = nowNs + SCRUB_INTERVAL_NS;
+      while (!memberFiles.isStoring && memberFiles.scrub()) {
+        yield 'RESTORE_FILE';
+      }
+    }
+    if (this.#view.electionState !== 'CLOSED') {
+      yield* this.#checkPurgedGap();
+    } else if (isScrubDue || memberFiles.record.retiredRecordingIds.length > 0) {
+      yield* this.#checkDurable();
+    }
+    if (isScrubDue && memberFiles.record.incarnationId === NO_INCARNATION) {
+      yield* this.#findIncarnation();
+    }
+  }
+
+  *#checkDurable(): Task<void> {
+    const { archive, memberFiles, recording } = this.#dependencies;
+    const { commitPosition } = this.#view;
+    const position = yield* durablePosition(archive, recording.recordingId);
+    memberFiles.recordCommit(Math.min(commitPosition, position ?? 0));
+    const isDurable = position === undefined || position >= this.#joinedPosition;
+    if (isDurable && memberFiles.record.retiredRecordingIds.length > 0) {
+      yield* purgeRetired(this.#dependencies);
+    }
+  }
+
+  /**
+   * Checks whether the other members have deleted log that this member needs. The sign of that is an election during
+   * which the log does not grow.
+   */
+  *#checkPurgedGap(): Task<void> {
+    const { onError, recording, recordingLog } = this.#dependencies;
+    const logPosition = recording.position;
+    const hasStalled = logPosition === this.#electionPosition;
+    this.#electionPosition = logPosition;
+    const probeReplies = hasStalled ? yield* this.#recoveryProbe.queryMembers() : [];
+    const end = { logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? -1, logPosition };
+    const other = findPurgedGap(probeReplies, end, this.#view);
+    if (recording.position !== this.#electionPosition || this.hasRejectedLeader) {
+      return;
+    }
+    if (other === undefined) {
+      this.#checkFreeSpace(probeReplies, logPosition);
+      return;
+    }
+    const details = withFields`logStartPosition=${other.logStartPosition} needed=${logPosition}`;
+    const reason = withFields`member ${other.memberId} has deleted a part of the log that this member needs: ${details}`;
+    if (canRepair(this.#dependencies) && other.snapshots.length > 0) {
+      throw requestInstall(this.#dependencies, { kind: 'OUTDATED', reason: reason.text });
+    }
+    if (reason.text !== this.#lastReason) {
+      this.#lastReason = reason.text;
+      onError(
+        new AeronError(
+          'CLUSTER',
+          withFields`${reason}; no snapshot can be installed, see aeron.cluster.rejoin.enabled`,
+        ),
+      );
+    }
+  }
+
+  /**
+   * Requests an installation of newer snapshots if the disk is exhausted. A member that can't record anything would
+   * never reach the log entries that free its disk. Newer snapshots let it skip those entries.
+   */
+  #checkFreeSpace(probeReplies: readonly LogStateReport[], endPosition: number): void {
+    const dependencies = this.#dependencies;
+    const isBehindSnapshot = probeReplies.some(({ snapshots }) =>
+      snapshots.some(({ logPosition }) => logPosition > endPosition),
+    );
+    const isMixed =
+      dependencies.memberFiles.record.incarnationId === NO_INCARNATION || probeReplies.some((each) => each.hasJavaPeer);
+    if (
+      isBehindSnapshot &&
+      !isMixed &&
+      dependencies.counters.diskLevel.get() === DISK_EXHAUSTED &&
+      canRepair(dependencies)
+    ) {
+      throw requestInstall(dependencies, { kind: 'OUTDATED', reason: DISK_FULL_REASON });
+    }
+  }
+
+  /**
+   * Tries to find an incarnation id for a cluster that has none. A cluster gets its id when its last Java member has
+   * been replaced.
+   */
+  *#findIncarnation(): Task<void> {
+    const { memberFiles, membership } = this.#dependencies;
+    const probeResult = { probeReplies: yield* this.#recoveryProbe.queryMembers(), hasJavaMember: false };
+    while (memberFiles.isStoring) {
+      yield 'AWAIT_EARLIER_CHANGE'; // Otherwise the change below would block for its syncs too.
+    }
+    const incarnationId =
+      chooseIncarnation(memberFiles.record, membership.repairIds.length, probeResult) ?? NO_INCARNATION;
+    joinIncarnation(this.#dependencies, incarnationId);
+    if (incarnationId !== NO_INCARNATION && this.#isHelloSent) {
+      sendServiceHello(this.#dependencies);
+    }
+  }
+
+  *#onCorruption(corruptions: readonly RecordingCorruption[]): Task<void> {
+    const { archive, config, recording, recordingLog } = this.#dependencies;
+    const startPosition = (yield* describeRecording(archive, recording.recordingId))?.startPosition ?? 0;
+    const bases = () =>
+      recoveryBases(recordingLog.entries, { startPosition, stopPosition: recording.position }, config.serviceCount);
+    const unusable = bases().flatMap(({ logPosition, recordingIds }) => {
+      const corruption = corruptions.find(({ recordingId }) => recordingIds.includes(recordingId));
+      return corruption === undefined
+        ? []
+        : [{ logPosition, reason: plainText(corruptionText('a snapshot', corruption)) }];
+    });
+    yield* invalidateSnapshots(this.#dependencies, unusable);
+    const [base] = bases();
+    const corruption = corruptions.find(({ recordingId }) => recordingId === recording.recordingId);
+    if (base === undefined) {
+      yield* this.#repair('no intact set of snapshots is left', true);
+    } else if (corruption !== undefined) {
+      yield* this.#repair(corruptionText('the log', corruption), corruption.intactPosition >= base.logPosition);
+    }
+  }
+
+  /**
+   * Reacts to damage in the member's recordings.
+   *
+   * @param isNeeded whether the next start needs the damaged data. If not, the data matters only to other members that
+   * may ask for it.
+   */
+  *#repair(reason: MessageText, isNeeded: boolean): Task<void> {
+    const { clusterClock, counters, onError, readiness, membership } = this.#dependencies;
+    const isNew = plainText(reason) !== this.#lastReason;
+    this.#lastReason = plainText(reason);
+    if (isNew) {
+      onError(new AeronError('CLUSTER', reason));
+    }
+    if (!isNeeded) {
+      if (isNew) {
+        yield* this.#transferLeadership();
+      }
+      const { memberId, repairIds: ids } = membership;
+      const mayProbe =
+        canRepair(this.#dependencies) && isRepairSlot(ids.indexOf(memberId), ids.length, clusterClock.timeMs());
+      const probeReplies = mayProbe ? yield* this.#recoveryProbe.queryMembers() : undefined;
+      if (probeReplies !== undefined && canStartRepair(membership.repairIds.length, probeReplies)) {
+        throw requestInstall(this.#dependencies, { kind: 'CORRUPT', reason: plainText(reason) });
+      }
+    } else if (membership.voters.otherIds.length === 0 && this.#view.electionState === 'CLOSED') {
+      // No other voter can repair this member. Its services have the only intact copy of the state, so it takes a
+      // snapshot.
+      new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
+    } else {
+      readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', reason);
+      yield* this.#transferLeadership();
+      throw restartRequest(reason); // the next start finds the damage again, and repairs it
+    }
+  }
+
+  /**
+   * Transfers leadership if this member leads. The other members then need not wait for a timeout when this member
+   * leaves.
+   */
+  *#transferLeadership(): Task<void> {
+    const { config, platform, streams, submit } = this.#dependencies;
+    const { leadershipTermId, role } = this.#view;
+    if (role === 'LEADER' && this.#view.voters.otherIds.length > 0) {
+      const deadlineNs = platform.clock.nanoTime() + config.electionTimeoutNs;
+      submit({ type: 'transferLeadership', transfereeId: -1, logPosition: streams.publication?.position ?? 0 });
+      yield* until(
+        'TRANSFER_LEADERSHIP',
+        () => this.#view.leadershipTermId > leadershipTermId || platform.clock.nanoTime() >= deadlineNs || undefined,
+      );
+    }
+  }
+}

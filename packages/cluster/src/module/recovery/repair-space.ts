@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Frees disk space for an installation of snapshots. If a member has room for both the old and the new data, it keeps
+ * the old data until it switches to the new. Otherwise it deletes the old data first. Even then it remembers its votes
+ * and where its log ended, so it is like a member whose snapshots are damaged. See
+ * docs/internals/recovery.md#low-disks.
+ */
+import { ArchiveError } from '@aeron/archive';
+import { segmentBasePosition } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import { AeronError, type Task, withFields, withOpenFile } from '@aeron/core/internal';
+import { DISK_LOW, DISK_OK, EXHAUSTED_FRACTION } from '../../consensus/disk-levels.ts';
+import { type FileLists, filePath, namesOnDisk, serviceFilesDirectory } from '../../files/service-file-list.ts';
+import { describeRecording, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
+import { type ModuleDependencies, usableDiskBytes } from '../base/module-dependencies.ts';
+
+const SUBJECT = 'room';
+/**
+ * The free space that a deletion needs, because the archive writes a pending deletion to disk before it frees anything.
+ */
+const DELETION_LENGTH = 16 * 1024;
+
+type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+
+export class RepairSpace {
+  /** Whether old recordings were deleted. If so, the member can't fall back on its old data. */
+  hasDiscarded = false;
+  /**
+   * The member's old recordings, which may be deleted to free disk space. Undefined while the cluster may need the old
+   * data.
+   */
+  spareRecordingIds: readonly number[] | undefined;
+  readonly #disk: Disk;
+  /** The snapshots whose files did not fit. */
+  #tooLarge: { readonly logPosition: number; readonly lists: FileLists } | undefined;
+  #isWaiting = false;
+
+  constructor(disk: Disk) {
+    this.#disk = disk;
+  }
+
+  /**
+   * Frees space for the snapshots at this position.
+   *
+   * @returns false if an earlier attempt has shown that their service files don't fit, and the files still don't fit.
+   */
+  *freeForSnapshots(logPosition: number): Task<boolean> {
+    if (this.#tooLarge?.logPosition === logPosition) {
+      return yield* this.freeForFiles(logPosition, this.#tooLarge.lists);
+    }
+    const { storageReserveBytes } = this.#disk.config;
+    if (storageReserveBytes > 0 && usableDiskBytes(this.#disk) < storageReserveBytes) {
+      this.#disk.counters.diskLevel.set(DISK_LOW);
+      yield* this.#discardRecordings();
+    }
+    return true;
+  }
+
+  /**
+   * Frees space after copying snapshots has failed on a full disk. After the first failure, it deletes the old
+   * recordings. After a further failure, it shortens the longest service file, whose end is copied again later. It
+   * never deletes a whole service file, because only the snapshots can tell which files are still needed.
+   */
+  *onFailedCopy(error: unknown): Task<void> {
+    if (error instanceof ArchiveError && error.errorCode === 'STORAGE_SPACE' && this.spareRecordingIds !== undefined) {
+      if (this.hasDiscarded) {
+        this.#truncateLargestFile();
+      }
+      yield* this.#discardRecordings();
+    }
+  }
+
+  /** Frees space for the service files that the snapshots name. @returns whether the files fit. */
+  *freeForFiles(logPosition: number, lists: FileLists): Task<boolean> {
+    const disk = this.#disk;
+    const { storageReserveBytes } = disk.config;
+    const missingLength = this.#missingLengthOf(lists);
+    if (usableDiskBytes(disk) < missingLength + storageReserveBytes && this.spareRecordingIds !== undefined) {
+      yield* this.#discardRecordings();
+      this.#deleteOtherFiles(lists);
+    }
+    // The files may use a part of the disk reserve. The other members may be below their reserves too, and need this
+    // member before they can delete anything.
+    const neededBytes = Math.ceil(missingLength + 2 * EXHAUSTED_FRACTION * storageReserveBytes);
+    const fits = usableDiskBytes(disk) >= neededBytes;
+    this.#tooLarge = fits ? undefined : { logPosition, lists };
+    this.#report(fits, neededBytes);
+    return fits;
+  }
+
+  #report(fits: boolean, neededBytes: number): void {
+    const { counters, onError, readiness, membership } = this.#disk;
+    counters.diskLevel.set(fits ? DISK_OK : DISK_LOW);
+    if (fits) {
+      readiness.clear(SUBJECT);
+    } else if (!this.#isWaiting) {
+      const problem = `the disk of member ${membership.memberId} has no room for the data of the cluster`;
+      const details = withFields`neededBytes=${neededBytes} usableSpace=${usableDiskBytes(this.#disk)}`;
+      const advice = 'Delete data in the cluster, or give this member more space. It then goes on by itself';
+      readiness.report(SUBJECT, 'STORAGE_SPACE', problem);
+      onError(new AeronError('STORAGE_SPACE', withFields`${problem}: ${details}. ${advice}`));
+    }
+    this.#isWaiting = !fits;
+  }
+
+  #missingLengthOf(lists: FileLists): number {
+    const { config, platform } = this.#disk;
+    let sum = 0;
+    for (const [serviceId, list] of lists.entries()) {
+      for (const { name, length } of list) {
+        const path = filePath(serviceFilesDirectory(config.servicesDirectoryName, serviceId), name);
+        sum += Math.max(0, length - (platform.files.kind(path) === 'file' ? platform.files.length(path) : 0));
+      }
+    }
+    return sum;
+  }
+
+  /**
+   * Deletes the old recordings. The snapshots are invalidated first, so that a start after a crash never loads a
+   * snapshot whose log or files are gone.
+   */
+  *#discardRecordings(): Task<void> {
+    const { archive, logger, recordingLog, membership } = this.#disk;
+    if (this.hasDiscarded || !this.spareRecordingIds?.length) {
+      return;
+    }
+    this.hasDiscarded = true;
+    logger.log(
+      'DATA_DISCARDED',
+      withFields`member ${membership.memberId} deletes its log and snapshots, to make room for those of the others: usableSpace=${usableDiskBytes(this.#disk)}`,
+    );
+    recordingLog.invalidate(({ type }) => type === 'SNAPSHOT');
+    yield* this.#disk.memberFiles.storeInBackground();
+    if (usableDiskBytes(this.#disk) < DELETION_LENGTH) {
+      this.#truncateLargestFile();
+    }
+    for (const recordingId of this.spareRecordingIds.toSorted((a, b) => b - a)) {
+      const log =
+        recordingId === recordingLog.terms.at(-1)?.recordingId && (yield* describeRecording(archive, recordingId));
+      if (!log) {
+        yield* purgeRecording(archive, recordingId);
+      } else if (segmentBasePosition(log, log.stopPosition) > log.startPosition) {
+        yield* purgeSegments(archive, recordingId, segmentBasePosition(log, log.stopPosition));
+      }
+    }
+  }
+
+  #truncateLargestFile(): void {
+    const {
+      config,
+      platform: { files },
+    } = this.#disk;
+    const [longest] = Array.from({ length: config.serviceCount }, (_, id) =>
+      serviceFilesDirectory(config.servicesDirectoryName, id),
+    )
+      .flatMap((directory) => Array.from(namesOnDisk(files, directory).dat, (name) => filePath(directory, name)))
+      .map((path) => ({ path, length: files.length(path) }))
+      .sort((a, b) => b.length - a.length);
+    if (longest !== undefined) {
+      const keptLength = longest.length - Math.ceil(DELETION_LENGTH + EXHAUSTED_FRACTION * config.storageReserveBytes);
+      withOpenFile(files, longest.path, 'read-write', (file) => file.truncate(Math.max(0, keptLength)));
+    }
+  }
+
+  #deleteOtherFiles(lists: FileLists): void {
+    const { config, platform } = this.#disk;
+    for (const [serviceId, list] of lists.entries()) {
+      const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
+      const wanted = new Set(list.map(({ name }) => name));
+      for (const name of [...namesOnDisk(platform.files, directory).dat].filter((each) => !wanted.has(each))) {
+        platform.files.deleteFile(filePath(directory, name));
+      }
+    }
+  }
+}

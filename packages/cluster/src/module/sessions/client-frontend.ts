@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Builds the parts that serve clients, and opens and closes them together: ingress, authentication, open sessions. */
+
+import { peerWarner } from '@aeron/client/internal';
+import { PeerQuotas } from '@aeron/codecs/internal';
+import { type Job, NS_PER_MS } from '@aeron/core/internal';
+import type { SessionDependencies } from '../base/session-dependencies.ts';
+import type { MemberChanges } from '../operating/member-changes.ts';
+import { Admission } from './admission.ts';
+import { ConnectingClients } from './connecting-clients.ts';
+import { ClientRequests, Ingress } from './ingress.ts';
+import { OpenClients } from './open-clients.ts';
+import type { Queries } from './queries.ts';
+import { type ReaderLinks, Readers } from './readers.ts';
+import { RelayedClients } from './relayed-clients.ts';
+import { ReplyPort } from './reply-port.ts';
+import { UnusedStreams } from './unused-streams.ts';
+
+interface ClientTargets extends Omit<ReaderLinks, 'admission'> {
+  readonly queries: Queries;
+  readonly changes: MemberChanges;
+  /** The job that polls the ingress. */
+  readonly ingressJob: Job;
+}
+
+export class ClientFrontend {
+  readonly ingress: Ingress;
+  readonly connecting: ConnectingClients;
+  readonly readers: Readers;
+  readonly admission: Admission;
+  readonly replyPort: ReplyPort | undefined;
+  readonly #isOpen: (clusterSessionId: number) => boolean;
+  readonly #open: OpenClients;
+  readonly #relayed: RelayedClients;
+  readonly #requests: ClientRequests;
+  readonly #unused: UnusedStreams;
+
+  /** @param trySnapshot see `ClientRequests`. */
+  constructor(shared: SessionDependencies, given: ClientTargets, trySnapshot: () => boolean) {
+    const { queries, changes, ingressJob, ...links } = given;
+    const warnings = new PeerQuotas('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
+    const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
+    this.#open = new OpenClients(dependencies);
+    this.connecting = new ConnectingClients(dependencies, (client) => this.#open.add(client));
+    const admission = new Admission(shared, links.serviceLink, queries, ingressJob);
+    this.admission = admission;
+    this.readers = new Readers(dependencies, { ...links, admission });
+    this.#isOpen = (id) => shared.state.sessions.isOpen(id) || this.readers.isOpen(id);
+    this.#relayed = new RelayedClients(shared, this.#open, admission);
+    this.#unused = new UnusedStreams(dependencies, this.#open, this.connecting, this.readers);
+    const targets = {
+      unused: this.#unused,
+      connecting: this.connecting,
+      open: this.#open,
+      readers: this.readers,
+      relayed: this.#relayed,
+      queries,
+      admission,
+      changes,
+    };
+    this.#requests = new ClientRequests(dependencies, targets, trySnapshot);
+    const { replyEndpoint } = shared.config;
+    this.replyPort = replyEndpoint ? new ReplyPort(shared, replyEndpoint) : undefined;
+    this.ingress = new Ingress(dependencies, this.#requests, ingressJob);
+  }
+
+  /** Whether no client is connecting, and no client is waiting for a session event. */
+  get isIdle(): boolean {
+    return this.connecting.isIdle && this.#open.isIdle && !this.readers.isBusy;
+  }
+
+  /** Opens ingress after an election. A follower only redirects clients to the leader. */
+  open({
+    isLeader,
+    isStartup,
+    nowNs,
+  }: {
+    readonly isLeader: boolean;
+    readonly isStartup: boolean;
+    readonly nowNs: number;
+  }): void {
+    this.#open.onElectionCompleted();
+    this.#requests.isBetweenTerms = false;
+    if (isLeader || !this.readers.isServing) {
+      this.ingress.open(isLeader);
+    }
+    // `onBecomeLeader` must come after the ingress is opened. The media driver runs commands in order, so the ingress
+    // then listens before any client learns of this leader and sends its SETUP frame.
+    if (isLeader) {
+      this.#open.onBecomeLeader(nowNs / NS_PER_MS, isStartup);
+    }
+    this.readers.onElectionCompleted();
+  }
+
+  /** Call it every few milliseconds, on a leader that may append to the log. */
+  pollSessions(nowNs: number): number {
+    this.#relayed.sendUnsent();
+    return this.#open.poll(nowNs, this.ingress, this.#relayed);
+  }
+
+  /** Call it every few milliseconds, in any role. */
+  reviewCallers(nowNs: number): void {
+    this.admission.review(nowNs, this.#isOpen);
+    this.#unused.review(nowNs, this.ingress);
+  }
+
+  /** See `OpenClients.sendPendingEvents`. */
+  sendPendingEvents(): void {
+    this.#open.sendPendingEvents();
+  }
+
+  /** @returns whether the message was sent to the client. */
+  sendBytes(clusterSessionId: number, bytes: Uint8Array): boolean {
+    return this.#open.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
+  }
+
+  /** Drops the clients, because the term has ended. A standby keeps its ingress open for its readers. */
+  leaveTerm(): void {
+    this.#requests.isBetweenTerms = true;
+    this.admission.reset();
+    this.connecting.clear();
+    this.#relayed.clear();
+    this.#open.clear();
+    if (!this.readers.isServing) {
+      // The ingress is closed only after the clients have been forgotten, because closing it reports its images as
+      // lost. The sessions of any clients that were still known would be closed when this member leads again.
+      this.ingress.close();
+    }
+  }
+
+  close(): void {
+    this.readers.close();
+    this.leaveTerm();
+    this.replyPort?.close();
+  }
+}

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Divides the time of the services fairly among the callers. `scheduler.ts` has the rules. This file gives them their
+ * inputs: the accounts of callers and sessions, the costs that the services report, and the delay until a message
+ * reaches the services. See docs/internals/consensus.md#admission.
+ */
+import type { ServiceCostsFields } from '@aeron/codecs/internal-cluster';
+import type { ServiceLink } from '../base/service-link.ts';
+import type { SessionDependencies } from '../base/session-dependencies.ts';
+import { AdmissionCaller, AdmissionSession } from './admission-accounts.ts';
+import { FairScheduler, type ServiceRoute, type WorkItem } from './fair-scheduler.ts';
+import type { IngressMessage } from './ingress-message.ts';
+
+const REVIEW_INTERVAL_NS = 1e9;
+const MAX_NAMED_CALLERS = 4;
+
+export class FairAdmission {
+  /** The state of the fairness rules. It is replaced in each leadership term. */
+  scheduler: FairScheduler;
+  readonly #dependencies: SessionDependencies;
+  readonly #serviceLink: ServiceLink;
+  readonly #sessions = new Map<number, AdmissionSession>();
+  readonly #callers = new Map<string, AdmissionCaller>();
+  /** The log position and the last query that each service has finished, by service id. */
+  readonly #logPositions: number[];
+  readonly #queryIds: number[];
+  /** The callers that have had to wait since the last review. */
+  readonly #waitedCallers = new Set<AdmissionCaller>();
+  readonly #label: string;
+  #shownNames = '';
+  #reviewAtNs = 0;
+  /** Whether the services were asked for their next report of costs. */
+  #hasRequested = false;
+  /** The message whose delay is being measured. */
+  #probe: { readonly route: ServiceRoute; readonly place: number; readonly startNs: number } | undefined;
+
+  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink) {
+    const { config, counters } = dependencies;
+    this.#dependencies = dependencies;
+    this.#serviceLink = serviceLink;
+    this.scheduler = new FairScheduler(config.admissionAheadNs);
+    this.#logPositions = Array(config.serviceCount).fill(0);
+    this.#queryIds = Array(config.serviceCount).fill(0);
+    this.#label = counters.throttledCallers.label;
+  }
+
+  /** Forgets all accounts, and all messages that were on their way to the services. */
+  reset(): void {
+    this.scheduler = new FairScheduler(this.#dependencies.config.admissionAheadNs);
+    this.#sessions.clear();
+    this.#callers.clear();
+    this.#probe = undefined;
+    this.#hasRequested = false;
+  }
+
+  /**
+   * Finds or opens the account of the session that has sent a message.
+   *
+   * @returns undefined if a service reports no costs, which is true of Java services. Then all messages pass at once.
+   */
+  sessionOf({ clusterSessionId, image, relayedFor }: IngressMessage): AdmissionSession | undefined {
+    let session = this.#sessions.get(clusterSessionId);
+    if (session === undefined && this.#serviceLink.reportsCosts) {
+      const identity = relayedFor ?? image.identity;
+      const caller = this.#callers.get(identity) ?? new AdmissionCaller(identity);
+      session = new AdmissionSession(caller);
+      this.#callers.set(identity, caller);
+      this.#sessions.set(clusterSessionId, session);
+    }
+    return session;
+  }
+
+  findSession(clusterSessionId: number): AdmissionSession | undefined {
+    return this.#sessions.get(clusterSessionId);
+  }
+
+  /** Counts the session's caller in the metric of callers that are held back. */
+  countAsThrottled({ caller }: AdmissionSession): void {
+    this.#waitedCallers.add(caller);
+  }
+
+  /**
+   * Charges a session for a message that is on its way to the services.
+   *
+   * @param place the log position after the message, or the id of the query.
+   * @param canProbe whether `checkDelay` can see when this message reaches the services.
+   */
+  onAdmitted(session: AdmissionSession, load: WorkItem, route: ServiceRoute, place: number, canProbe: boolean): void {
+    // The delay matters only while a session waits, so it is measured only then.
+    if (canProbe && this.#probe === undefined && this.scheduler.throttled.size > 0) {
+      this.#probe = { route, place, startNs: this.#dependencies.platform.clock.nanoTime() };
+    }
+    this.scheduler.onAdmitted(session, load, route, place);
+  }
+
+  /** Checks whether the message that is being timed has reached the services. If so, it records the message's delay. */
+  checkDelay(nowNs: number, releasedQueryId: number): void {
+    const probe = this.#probe;
+    if (probe === undefined) {
+      return;
+    }
+    if ((probe.route === 'log' ? this.#dependencies.view.commitPosition : releasedQueryId) >= probe.place) {
+      this.scheduler.onDelay(Math.max(nowNs - probe.startNs, 0));
+      this.#probe = undefined;
+    }
+  }
+
+  /**
+   * Ends a pass over the ingress. If a session is still held back, the services are asked for a report of their
+   * progress.
+   */
+  endPass(fragmentCount: number): void {
+    if (this.scheduler.throttled.size === 0) {
+      return;
+    }
+    if (fragmentCount === 0) {
+      this.scheduler.removeInactive();
+    }
+    this.#hasRequested ||= this.#serviceLink.send('CostsRequest', {});
+  }
+
+  /** Books the work that a service has done. @returns whether a waiting session may be able to go on now. */
+  onCosts({ serviceId, logPosition, queryId, sessions }: ServiceCostsFields): boolean {
+    if (this.#logPositions[serviceId] === undefined) {
+      return false;
+    }
+    for (const { clusterSessionId, durationNs, rejectedLength } of sessions) {
+      const session = this.#sessions.get(clusterSessionId);
+      if (session !== undefined) {
+        this.scheduler.onCost(session, Math.max(durationNs, 0));
+        session.caller.onInvalidRequests(rejectedLength);
+      }
+    }
+    this.#hasRequested = false;
+    this.#logPositions[serviceId] = logPosition;
+    this.#queryIds[serviceId] = queryId;
+    this.scheduler.onDone(Math.min(...this.#logPositions), Math.min(...this.#queryIds));
+    return this.scheduler.throttled.size > 0;
+  }
+
+  /** Once a second, it updates the counters, and removes the accounts that are no longer needed. */
+  review(nowNs: number, isOpen: (clusterSessionId: number) => boolean): void {
+    if (nowNs < this.#reviewAtNs) {
+      return;
+    }
+    this.#reviewAtNs = nowNs + REVIEW_INTERVAL_NS;
+    this.#updateCounters();
+    const present = new Set<AdmissionCaller>();
+    for (const [clusterSessionId, session] of this.#sessions) {
+      if (session.inFlightCount > 0 || isOpen(clusterSessionId)) {
+        present.add(session.caller);
+      } else {
+        this.#sessions.delete(clusterSessionId);
+        this.scheduler.throttled.delete(session);
+      }
+    }
+    for (const caller of this.#callers.values()) {
+      caller.review();
+      if (caller.penaltyBytes === 0 && !present.has(caller)) {
+        this.#callers.delete(caller.identity);
+      }
+    }
+  }
+
+  /**
+   * Updates the counters of admission. The label of `throttledCallers` names the callers with the most work. It
+   * contains no numbers, because each new label would be a new metric series.
+   */
+  #updateCounters(): void {
+    const { throttledCallers, admittedWork } = this.#dependencies.counters;
+    const heaviest = [...this.#waitedCallers].sort((a, b) => b.inFlightNs - a.inFlightNs).slice(0, MAX_NAMED_CALLERS);
+    const names = heaviest
+      .map(({ identity }) => identity)
+      .sort()
+      .join();
+    if (names !== this.#shownNames) {
+      this.#shownNames = names;
+      throttledCallers.updateLabel(names === '' ? this.#label : `${this.#label} callers=${names}`);
+    }
+    throttledCallers.set(this.#waitedCallers.size);
+    admittedWork.set(this.scheduler.inFlightNs);
+    this.#waitedCallers.clear();
+  }
+}

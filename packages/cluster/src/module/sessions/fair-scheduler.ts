@@ -1,0 +1,495 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The rules of admission, without I/O. They decide whose message may go to the services now. Work is "ahead" if it is
+ * admitted but not yet done. See docs/internals/consensus.md#admission.
+ *
+ * - Room: the work that is ahead may take the services only a short time.
+ * - Turns: among the waiting callers, the one that will have used the least service time goes first. The same rule
+ *   orders the sessions of one caller.
+ * - Aging: a message that has waited for long may pass out of turn. Otherwise a session would wait for its cost times
+ *   the number of busy sessions, even if that cost was only a pause of the service.
+ * - Windows: an estimate of time can be wrong. So the number of calls ahead starts low, and grows only while the calls
+ *   turn out to be cheap.
+ */
+import { NS_PER_MS } from '@aeron/core/internal';
+
+/**
+ * A caller may exceed its fair share by this much service time, so that callers with cheap calls do not alternate after
+ * every call.
+ */
+const FAIR_SHARE_SLACK_NS = 2 * NS_PER_MS;
+/**
+ * A caller gets little more than its slack in one pass over the ingress, and each waiting session makes a pass longer.
+ * So the slack grows with them while the service is short of work. Otherwise a caller with hundreds of sessions would
+ * leave the service idle.
+ */
+const SLACK_PER_SESSION_NS = 0.2 * NS_PER_MS;
+const MAX_SLACK_NS = 50 * NS_PER_MS;
+/** An account is overdue when it has waited this long without any work ahead. */
+const OVERDUE_NS = 1000 * NS_PER_MS;
+/** The part of the service's time that aging may give to the overdue accounts of one queue together. */
+const AGING_FRACTION = 0.25;
+/** That share is saved up for this long, so that several cheap messages can use it in one pass. */
+const AGING_BURST_NS = 200 * NS_PER_MS;
+/** The estimate for a session whose calls have not been measured yet. */
+const INITIAL_CALL_NS = 5 * NS_PER_MS;
+const INITIAL_WINDOW = 2;
+/**
+ * The least number of calls that a session may have in flight once its calls have been timed, and the same for a
+ * caller. A service reports its progress only after several messages, so a smaller window would fill up and stall.
+ */
+const SESSION_WINDOW = 16;
+const CALLER_WINDOW = 32;
+/** A window shrinks when it was not used for this long. */
+const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
+/**
+ * A window holds this much work, in service time, to keep a service busy. The work that is still passing through the
+ * log comes on top of that.
+ */
+const BUSY_NS = 10 * NS_PER_MS;
+/**
+ * A window holds enough work for this many times the measured delay. The measurement covers only the way to the
+ * services. The way back and the wake-ups in both directions each add a similar delay.
+ */
+const DELAYS_PER_WINDOW = 4;
+const PEAK_DECAY = 0.9;
+const MAX_DELAY_NS = 500 * NS_PER_MS;
+/** The time that is charged for a byte. It stands for network and disk, at 250 MB/s. */
+const BYTE_NS = 4;
+const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
+
+/** What a caller and a session have in common. */
+class Account {
+  /**
+   * The service time that the account has used. It is raised after an idle period, so that idle time earns no credit.
+   */
+  spentNs = 0;
+  /** Calls that are admitted and not done, and their estimated time. */
+  inFlightCount = 0;
+  inFlightNs = 0;
+  /** The estimated time for the waiting message. For a caller, that is the message of its first waiting session. */
+  pendingNs = 0;
+  /** The service time by which the account may exceed its fair share before its turn ends. */
+  slackNs = FAIR_SHARE_SLACK_NS;
+  /** From this time on, aging may promote the account. Each admission resets it. */
+  overdueAtNs = Number.POSITIVE_INFINITY;
+  /** Whether aging has given the account a turn for its next message. */
+  isPromoted = false;
+  /** The highest value of `inFlightCount` that the account has reached, in this period and in the previous period. */
+  #peakCount = 0;
+  #previousPeakCount = 0;
+  #periodEndNs = 0;
+
+  /**
+   * Returns the window that the account has earned. That is twice the highest number of unfinished calls that the
+   * account has recently had.
+   */
+  adaptiveWindow(nowNs: number, periodNs: number): number {
+    if (nowNs >= this.#periodEndNs) {
+      this.#previousPeakCount = nowNs < this.#periodEndNs + periodNs ? this.#peakCount : 0;
+      this.#peakCount = 0;
+      this.#periodEndNs = nowNs + periodNs;
+    }
+    return 2 * Math.max(this.#peakCount, this.#previousPeakCount);
+  }
+
+  onAdmitted(callCount: number, length: number): void {
+    this.spentNs += length * BYTE_NS;
+    this.inFlightCount += callCount;
+    this.overdueAtNs = Number.POSITIVE_INFINITY;
+    this.isPromoted = false;
+  }
+
+  onDone(count: number): void {
+    const grownCount = Math.max(this.#peakCount, this.#previousPeakCount) + 2 * count;
+    this.#peakCount = Math.max(this.#peakCount, Math.min(this.inFlightCount, grownCount));
+    this.inFlightCount -= count;
+  }
+}
+
+/** Decides the turns among callers, or among the sessions of one caller. */
+class FairQueue {
+  /** The virtual time of the queue. An account in the queue counts as having used at least this much service time. */
+  clockNs = 0;
+  /** The lowest total time that any waiting account will have used after its next message. */
+  minFinishNs = Number.POSITIVE_INFINITY;
+  #lowestNs = Number.POSITIVE_INFINITY;
+  /** Until this time, aging has used up its share. Each queue has its own, so no caller can use up that of another. */
+  #nextAgingAtNs = Number.NEGATIVE_INFINITY;
+
+  clear(): void {
+    this.minFinishNs = Number.POSITIVE_INFINITY;
+    this.#lowestNs = Number.POSITIVE_INFINITY;
+  }
+
+  /** Adds a waiting account. @returns whether it goes before all accounts that were added so far. */
+  add({ spentNs, inFlightNs, pendingNs }: Account): boolean {
+    const isFirst = spentNs + inFlightNs + pendingNs < this.minFinishNs;
+    this.minFinishNs = Math.min(this.minFinishNs, spentNs + inFlightNs + pendingNs);
+    this.#lowestNs = Math.min(this.#lowestNs, spentNs);
+    return isFirst;
+  }
+
+  isEligible(account: Account, pendingNs: number): boolean {
+    const lowestNs = this.#lowestNs === Number.POSITIVE_INFINITY ? account.spentNs : this.#lowestNs;
+    this.clockNs = Math.max(this.clockNs, lowestNs);
+    account.spentNs = Math.max(account.spentNs, this.clockNs);
+    return account.isPromoted || pendingNs <= this.remainingNsOf(account);
+  }
+
+  /** The service time that an account may still take before its turn ends. */
+  remainingNsOf({ spentNs, inFlightNs, slackNs }: Account): number {
+    return this.minFinishNs + slackNs - spentNs - inFlightNs;
+  }
+
+  /**
+   * Gives an overdue account a turn, and forgets the time that it has used beyond its share. The others keep their
+   * turns, because a pass over many sessions is costly and must be able to admit many messages.
+   */
+  promoteIfOverdue(account: Account, nowNs: number): void {
+    if (account.inFlightCount === 0) {
+      account.overdueAtNs = Math.min(account.overdueAtNs, nowNs + OVERDUE_NS);
+    }
+    if (nowNs >= Math.max(account.overdueAtNs, this.#nextAgingAtNs) && !this.isEligible(account, account.pendingNs)) {
+      const excessNs = Math.max(-this.remainingNsOf(account), 0);
+      account.spentNs -= excessNs;
+      account.isPromoted = true;
+      const givenNs = Math.max(excessNs, account.pendingNs);
+      this.#nextAgingAtNs = Math.max(this.#nextAgingAtNs, nowNs - AGING_BURST_NS) + givenNs / AGING_FRACTION;
+    }
+  }
+}
+
+/** The account of one caller: all sessions with the same security key or, without keys, from the same address. */
+export class CallerAccount extends Account {
+  readonly line = new FairQueue();
+  /** The latest estimate of the time per call, from any of the caller's sessions. */
+  callNs = 0;
+}
+
+export class SessionAccount extends Account {
+  readonly caller: CallerAccount;
+  /** The average service time of the session's recent calls. */
+  callNs: number;
+  /** The sum of the prices (expected run times) of the session's calls that are admitted but not yet done. */
+  estimatedNs = 0;
+  /** The last pass in which it was held back. */
+  throttledPass = 0;
+  /** The service time and the number of calls that were reported since the last estimate. */
+  newNs = 0;
+  newCount = 0;
+  #pastNs = 0;
+  #pastCount = 0;
+
+  constructor(caller: CallerAccount) {
+    super();
+    this.caller = caller;
+    this.callNs = Math.max(INITIAL_CALL_NS, caller.callNs);
+  }
+
+  get isMeasured(): boolean {
+    return this.#pastCount > 0;
+  }
+
+  /** Updates the average cost of a call. Earlier reports lose half their weight each time. */
+  updateEstimate(): void {
+    this.#pastNs = this.#pastNs / 2 + this.newNs;
+    this.#pastCount = this.#pastCount / 2 + this.newCount;
+    this.newNs = 0;
+    this.newCount = 0;
+    this.callNs = this.#pastNs / this.#pastCount;
+    this.caller.callNs = this.callNs;
+  }
+}
+
+/** A message or a query, as admission weighs it. */
+export interface WorkItem {
+  readonly callCount: number;
+  /** The sum of the prices (expected run times) of the message's calls; 0 if the service reports no prices. */
+  readonly estimatedNs: number;
+  readonly length: number;
+  /** Whether each call is an entry of its own. Then `length` is the length of all these entries in the log. */
+  readonly isBatch?: boolean;
+}
+
+interface AdmittedItem extends WorkItem {
+  readonly session: SessionAccount;
+  /** The log position at the end of the message, or the id of the query. */
+  readonly position: number;
+  /** The calls that were already counted as done. */
+  doneCount: number;
+  next: AdmittedItem | undefined;
+}
+
+/**
+ * Returns how many calls of a load are done at a place. A service can report from within a run. That counts in
+ * proportion, so that the estimate rises at once if the calls turn out to be costly.
+ */
+function doneCountOf({ callCount, isBatch, length, position: end }: AdmittedItem, position: number): number {
+  if (position >= end) {
+    return callCount;
+  }
+  return isBatch === true ? Math.min(Math.ceil((callCount * (position - end + length)) / length), callCount - 1) : 0;
+}
+
+/** The two routes to the services. Each route keeps its messages in order. */
+export type ServiceRoute = 'log' | 'queries';
+
+export class FairScheduler {
+  /** The estimated service time of all work that is admitted but not yet done. */
+  inFlightNs = 0;
+  /** The sessions whose next message waits. */
+  readonly throttled = new Set<SessionAccount>();
+  readonly #maxInFlightNs: number;
+  readonly #line = new FairQueue();
+  readonly #queuedCallers = new Set<CallerAccount>();
+  readonly #routes: Record<ServiceRoute, { first: AdmittedItem | undefined; last: AdmittedItem | undefined }> = {
+    log: { first: undefined, last: undefined },
+    queries: { first: undefined, last: undefined },
+  };
+  #inFlightBytes = 0;
+  #nowNs = 0;
+  #pass = 0;
+  /**
+   * How long a message takes to reach the services. It is added to the limit on the work ahead, because work that is
+   * still on its way does not keep the services busy.
+   */
+  #delayNs = 0;
+  #lastDelayNs = 0;
+  /**
+   * The longest recent value of `#delayNs`. A window must hold enough work for this long, or a service on a busy
+   * machine would run out of work.
+   */
+  #peakDelayNs = 0;
+
+  constructor(maxInFlightNs: number) {
+    this.#maxInFlightNs = maxInFlightNs;
+  }
+
+  /** Call it before the ingress is read. It decides whose turn it is. */
+  beginPass(nowNs: number): void {
+    this.#nowNs = nowNs;
+    this.#pass++;
+    if (this.throttled.size > 0 || this.#queuedCallers.size > 0) {
+      this.#rebuildQueue();
+      this.#promoteOverdue();
+    }
+  }
+
+  /**
+   * Call it after a pass that has taken no message. A session that has offered nothing in that pass no longer waits, so
+   * it is removed from the queue, where it would block others.
+   */
+  removeInactive(): void {
+    for (const session of this.throttled) {
+      if (session.throttledPass !== this.#pass) {
+        this.throttled.delete(session);
+      }
+    }
+  }
+
+  /**
+   * Returns the session's window, as a number of calls. The window sets two limits: how many of the session's calls may
+   * be admitted but unfinished when it adds a message, and how many calls that message may contain.
+   */
+  windowOf(session: SessionAccount): number {
+    if (!session.isMeasured) {
+      return INITIAL_WINDOW;
+    }
+    // The window grows by the unfinished work of the other sessions. Otherwise this session would get less service time
+    // than they do.
+    const usefulNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.inFlightNs - session.inFlightNs;
+    const adaptive = session.adaptiveWindow(this.#nowNs, this.#periodNs());
+    return Math.max(SESSION_WINDOW, Math.min(adaptive, Math.ceil(usefulNs / Math.max(session.callNs, 1))));
+  }
+
+  /**
+   * Returns how many more calls may share the turn in which a session was just admitted. They fit into the windows and
+   * the room that are left, and into the session's and the caller's turn.
+   */
+  maxBatchSize(session: SessionAccount): number {
+    const { caller } = session;
+    const callerWindow = Math.max(CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()));
+    const capacityNs = this.#hasRoom() ? this.#maxInFlightNs + this.#delayNs - this.inFlightNs : 0;
+    const remainingNs = Math.min(capacityNs, this.#line.remainingNsOf(caller), caller.line.remainingNsOf(session));
+    const fittingCount = Math.floor(remainingNs / Math.max(session.callNs, 1));
+    return Math.min(this.windowOf(session) - session.inFlightCount, callerWindow - caller.inFlightCount, fittingCount);
+  }
+
+  /**
+   * Whether a waiting session must go on waiting, whatever its message costs. If so, the message need not be priced
+   * again.
+   */
+  staysThrottled(session: SessionAccount): boolean {
+    const staysThrottled =
+      this.throttled.size > 0 && this.throttled.has(session) && !(this.#hasRoom() && this.#isWithinWindows(session));
+    if (staysThrottled) {
+      session.throttledPass = this.#pass;
+    }
+    return staysThrottled;
+  }
+
+  /**
+   * Whether the session's message may go to the services now. If not, the session counts as waiting until `onAdmitted`.
+   */
+  mayAdmit(session: SessionAccount, { callCount, estimatedNs, length }: WorkItem): boolean {
+    const { caller } = session;
+    session.pendingNs = Math.max(callCount * session.callNs, estimatedNs) + length * BYTE_NS;
+    // A caller's turn is sized for the message of its first waiting session. A promoted session's message can cost more
+    // and would never fit, so its cost is left out of this check. The caller is still charged for it.
+    const isCallerEligible = this.#line.isEligible(caller, session.isPromoted ? 0 : session.pendingNs);
+    const isSessionEligible = caller.line.isEligible(session, session.pendingNs) && isCallerEligible;
+    return (isSessionEligible && this.#hasRoom() && this.#isWithinWindows(session)) || this.throttle(session);
+  }
+
+  /**
+   * Marks the session as waiting. Call it if the session's message may be admitted, but the route to the services has
+   * no room.
+   */
+  throttle(session: SessionAccount): false {
+    session.throttledPass = this.#pass;
+    this.throttled.add(session);
+    return false;
+  }
+
+  onAdmitted(
+    session: SessionAccount,
+    { callCount, estimatedNs, length, isBatch = false }: WorkItem,
+    route: ServiceRoute,
+    position: number,
+  ): void {
+    const admitted = { session, position, callCount, estimatedNs, length, isBatch, doneCount: 0, next: undefined };
+    const queue = this.#routes[route];
+    if (queue.last === undefined) {
+      queue.first = admitted;
+    } else {
+      queue.last.next = admitted;
+    }
+    queue.last = admitted;
+    this.throttled.delete(session);
+    this.#inFlightBytes += length;
+    session.onAdmitted(callCount, length);
+    session.caller.onAdmitted(callCount, length);
+    session.estimatedNs += estimatedNs;
+    this.#updateInFlightCost(session);
+  }
+
+  /** Charges the session and its caller for time that a service has spent on the session. */
+  onCost(session: SessionAccount, durationNs: number): void {
+    session.spentNs += durationNs;
+    session.caller.spentNs += durationNs;
+    session.newNs += durationNs;
+  }
+
+  /** Records that all services have finished the work up to this position and this query. Call it after `onCost`. */
+  onDone(logPosition: number, queryId: number): void {
+    const sessions: SessionAccount[] = [];
+    this.#removeCompleted('log', logPosition, sessions);
+    this.#removeCompleted('queries', queryId, sessions);
+    for (const session of sessions) {
+      session.onDone(session.newCount);
+      session.caller.onDone(session.newCount);
+      session.updateEstimate();
+      this.#updateInFlightCost(session);
+    }
+  }
+
+  /**
+   * Records a measured delay. The lower of the last two measurements is used, so that one slow sync does not cause more
+   * work to be admitted.
+   */
+  onDelay(delayNs: number): void {
+    this.#delayNs = Math.min(delayNs, this.#lastDelayNs, MAX_DELAY_NS);
+    this.#lastDelayNs = delayNs;
+    this.#peakDelayNs = Math.min(Math.max(delayNs, PEAK_DECAY * this.#peakDelayNs), MAX_DELAY_NS);
+  }
+
+  #periodNs(): number {
+    return WINDOW_PERIOD_NS + 2 * this.#delayNs;
+  }
+
+  #hasRoom(): boolean {
+    return this.inFlightNs < this.#maxInFlightNs + this.#delayNs && this.#inFlightBytes < MAX_IN_FLIGHT_BYTES;
+  }
+
+  #isWithinWindows(session: SessionAccount): boolean {
+    const { caller } = session;
+    return (
+      (session.inFlightCount < INITIAL_WINDOW || session.inFlightCount < this.windowOf(session)) &&
+      (caller.inFlightCount < CALLER_WINDOW ||
+        caller.inFlightCount < caller.adaptiveWindow(this.#nowNs, this.#periodNs()))
+    );
+  }
+
+  /** Rebuilds the admission queue. It skips sessions and callers at their in-flight limit, so they block nobody. */
+  #rebuildQueue(): void {
+    const callers = this.#queuedCallers;
+    this.#line.clear();
+    for (const caller of callers) {
+      caller.line.clear();
+      caller.slackNs = FAIR_SHARE_SLACK_NS;
+    }
+    callers.clear();
+    const slackPerSessionNs = this.inFlightNs < BUSY_NS + this.#delayNs ? SLACK_PER_SESSION_NS : 0;
+    for (const session of this.throttled) {
+      const { caller, pendingNs } = session;
+      if (session.inFlightCount < this.windowOf(session)) {
+        caller.pendingNs = caller.line.add(session) ? pendingNs : caller.pendingNs;
+        caller.slackNs = Math.min(caller.slackNs + slackPerSessionNs, MAX_SLACK_NS);
+        callers.add(caller);
+      }
+    }
+    for (const caller of callers) {
+      if (caller.inFlightCount < Math.max(CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()))) {
+        this.#line.add(caller);
+      }
+    }
+  }
+
+  /**
+   * Promotes overdue accounts, the longest waiting first, until they have used `AGING_FRACTION`. A session is promoted
+   * only among the sessions of its caller, so a caller gains no time by opening many sessions.
+   */
+  #promoteOverdue(): void {
+    for (const session of this.throttled) {
+      session.caller.line.promoteIfOverdue(session, this.#nowNs);
+      this.#line.promoteIfOverdue(session.caller, this.#nowNs);
+    }
+  }
+
+  #removeCompleted(route: ServiceRoute, position: number, sessions: SessionAccount[]): void {
+    const queue = this.#routes[route];
+    for (let done = queue.first; done !== undefined; done = done.next) {
+      const { session } = done;
+      const count = doneCountOf(done, position) - done.doneCount;
+      if (count > 0) {
+        if (session.newCount === 0) {
+          sessions.push(session);
+        }
+        session.newCount += count;
+        done.doneCount += count;
+      }
+      if (done.position > position) {
+        break;
+      }
+      session.estimatedNs -= done.estimatedNs;
+      this.#inFlightBytes -= done.length;
+      queue.first = done.next;
+    }
+    if (queue.first === undefined) {
+      queue.last = undefined;
+    }
+  }
+
+  /**
+   * Applies the session's new cost estimate to its calls that are admitted but not yet done. So a caller whose calls
+   * become costly is stopped at once.
+   */
+  #updateInFlightCost(session: SessionAccount): void {
+    const changeNs =
+      Math.max(Math.round(session.inFlightCount * session.callNs), session.estimatedNs) - session.inFlightNs;
+    session.inFlightNs += changeNs;
+    session.caller.inFlightNs += changeNs;
+    this.inFlightNs += changeNs;
+  }
+}

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Copies finished recordings from one member: its snapshots, and the log that lies before its newest snapshots. */
+import type { RecordingDescriptor } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import {
+  AeronError,
+  isAeronError,
+  type Progress,
+  type Task,
+  toError,
+  withFields,
+  withPolling,
+} from '@aeron/core/internal';
+import type { BackupPlan } from '../backup/backup-options.ts';
+import { type BackupSource, type QueryDependencies, queryMember } from '../backup/find-source.ts';
+import { describeRecording, recordedPosition } from '../recordings/archive-calls.ts';
+import type { BackupDirectory } from './backup-directory.ts';
+import { copyOlderFiles } from './file-parts.ts';
+import {
+  type BackupPart,
+  olderRestorePoint,
+  type PointFile,
+  type PointRecording,
+  type PointSnapshot,
+  type RestorePoint,
+  type SnapshotsAndLog,
+  totalBytes,
+} from './manifest.ts';
+import { MemberSources } from './member-sources.ts';
+import { BackupDiskError } from './part-store.ts';
+import { PointReader } from './read-point.ts';
+import { RecordingWriter } from './recording-parts.ts';
+import { ReplayCopy } from './replay-copy.ts';
+
+export interface CopyDependencies extends BackupPlan, QueryDependencies {
+  readonly backup: BackupDirectory;
+  readonly progress: Progress;
+  readonly readsLocalFiles: boolean;
+  readonly print: (line: string) => void;
+}
+
+/** What the backup has already, and need not copy again. */
+interface Copied {
+  /** These parts are proven to be of the member's log. */
+  readonly logParts: readonly BackupPart[];
+  readonly files: readonly PointFile[];
+}
+
+export class MemberCopier {
+  readonly #dependencies: CopyDependencies;
+  readonly #archive: ArchiveSession;
+  readonly #incarnation: string;
+
+  constructor(dependencies: CopyDependencies, archive: ArchiveSession, incarnation: string) {
+    this.#dependencies = dependencies;
+    this.#archive = archive;
+    this.#incarnation = incarnation;
+  }
+
+  /** Copies the snapshots that the member's answer names. */
+  *snapshots(source: BackupSource): Task<readonly PointSnapshot[]> {
+    const { backup } = this.#dependencies;
+    const known = this.#ownPoints.flatMap(withOlder).findLast((point) => hasSnapshots(point, source));
+    if (known && (yield* backup.parts.findCorrupt(known.snapshots.flatMap(({ parts }) => parts))).length === 0) {
+      return known.snapshots;
+    }
+    const snapshots: PointSnapshot[] = [];
+    for (const { recordingId, ...info } of source.response.snapshots.toSorted((a, b) => a.serviceId - b.serviceId)) {
+      const stream = yield* requireRecording(this.#archive, recordingId);
+      const writer = new RecordingWriter(backup.parts, stream.startPosition);
+      const recording = yield* this.#copy(
+        'a snapshot',
+        stream,
+        writer,
+        yield* recordedPosition(this.#archive, recordingId),
+      );
+      snapshots.push({ ...info, timestamp: Number(info.timestamp), ...recording });
+    }
+    return snapshots;
+  }
+
+  /**
+   * Copies all that the member could replay before the snapshots of `source`. A point can be restored without that, so
+   * what is damaged or has been purged meanwhile is reported and left out.
+   *
+   * @param mayFail whether to throw if the member does not answer, so that another attempt can ask another member.
+   */
+  *older(source: BackupSource, copied: Copied, mayFail: boolean): Task<SnapshotsAndLog | undefined> {
+    const report = (position: number, error: unknown): void =>
+      this.#dependencies.print(`the point leaves out the log before position ${position}: ${toError(error).message}`);
+    try {
+      const starts = yield* this.#olderStarts(source);
+      for (const [index, start] of starts.entries()) {
+        try {
+          const older = yield* this.#copyFrom(start, snapshotPositionOf(source), copied);
+          if (older !== undefined) {
+            return older;
+          }
+        } catch (error) {
+          if (!(isAeronError(error) && ['ARCHIVE', 'LOG_GAP', 'SNAPSHOT_UNUSABLE'].includes(error.code))) {
+            throw error;
+          }
+          report(snapshotPositionOf(starts[index + 1] ?? source), error);
+        }
+      }
+    } catch (error) {
+      if (mayFail || error instanceof BackupDiskError) {
+        throw error;
+      }
+      report(snapshotPositionOf(source), error);
+    }
+    return undefined;
+  }
+
+  get #ownPoints(): RestorePoint[] {
+    return this.#dependencies.backup.points.filter(({ incarnation }) => incarnation === this.#incarnation);
+  }
+
+  /** The last point, whose parts the next one can share. */
+  get #lastCopies(): RestorePoint[] {
+    return this.#ownPoints.slice(-1).flatMap(withOlder);
+  }
+
+  /** Lists where the member could begin a replay before the snapshots of `source`, oldest first. */
+  *#olderStarts(source: BackupSource): Task<BackupSource[]> {
+    const { endpoint, origin, response } = source;
+    const { startPosition } = yield* requireRecording(this.#archive, response.logRecordingId);
+    const starts: BackupSource[] = [];
+    let position = snapshotPositionOf(source);
+    while (position > startPosition) {
+      const response = yield* queryMember(this.#dependencies, endpoint, position - 1);
+      const found = response.response.snapshots[0]?.logPosition ?? position;
+      if (found >= position || found < startPosition) {
+        break;
+      }
+      starts.unshift(response);
+      position = found;
+    }
+    const hasWholeLog = position > 0 && startPosition === 0 && origin?.isSeeded !== true;
+    return hasWholeLog ? [{ ...source, response: { ...response, snapshots: [] } }, ...starts] : starts;
+  }
+
+  /** @returns undefined if the state at the start of the log is not known. */
+  *#copyFrom(start: BackupSource, stopPosition: number, copied: Copied): Task<SnapshotsAndLog | undefined> {
+    const dependencies = this.#dependencies;
+    const { backup, progress } = dependencies;
+    const snapshots = yield* this.snapshots(start);
+    const log = yield* this.#copyLog(start, stopPosition, copied.logParts);
+    yield* backup.parts.flush();
+    const reader = new PointReader(backup.parts, snapshots);
+    yield* reader.readLog(log);
+    const { fileLists, startTimeMs, clockRegressions, terms } = reader;
+    // A Java member does not say whether its log was seeded from a snapshot, but a seeded log never has term 0.
+    if (snapshots.length === 0 && start.origin === undefined && terms[0]?.leadershipTermId !== 0) {
+      return undefined;
+    }
+    progress.expect(totalBytes(fileLists.flat()));
+    const sources = new MemberSources(dependencies, this.#archive, start, fileLists);
+    try {
+      const knownFiles = [copied, ...this.#lastCopies].flatMap(({ files }) => files);
+      const files = yield* withPolling(sources, copyOlderFiles(dependencies, knownFiles, fileLists, sources.pool));
+      return { startTimeMs, snapshots, files, log, clockRegressions };
+    } finally {
+      sources.pool.close();
+    }
+  }
+
+  /** Takes the intact known parts from the end backwards, and copies what lies before them. */
+  *#copyLog(start: BackupSource, stopPosition: number, known: readonly BackupPart[]): Task<PointRecording> {
+    const { parts: store } = this.#dependencies.backup;
+    const startPosition = snapshotPositionOf(start);
+    const byEnd = new Map(known.map((each) => [each.endPosition, each]));
+    const shared: BackupPart[] = [];
+    let part = known.find(({ position, endPosition }) => position < stopPosition && stopPosition <= endPosition);
+    while (part !== undefined && part.endPosition > startPosition && (yield* store.findCorrupt([part])).length === 0) {
+      shared.unshift(part);
+      part = byEnd.get(part.position);
+    }
+    const writer = new RecordingWriter(store, startPosition);
+    // Equal cuts give equal parts, so a part that is copied again repairs the earlier points.
+    for (const { endPosition } of this.#lastCopies.flatMap(({ log }) => log.parts)) {
+      writer.splitPositions.add(endPosition);
+    }
+    const stream = yield* requireRecording(this.#archive, start.response.logRecordingId);
+    const sharedPosition = Math.max(startPosition, shared[0]?.position ?? stopPosition);
+    const head = yield* this.#copy('the older log', stream, writer, sharedPosition);
+    if (head.stopPosition !== sharedPosition) {
+      const details = withFields`logPosition=${head.stopPosition} expected=${sharedPosition}`;
+      throw new AeronError('LOG_GAP', withFields`the older log does not end with an entry: ${details}`);
+    }
+    return { ...head, stopPosition, parts: [...head.parts, ...shared] };
+  }
+
+  *#copy(
+    what: string,
+    stream: RecordingDescriptor,
+    writer: RecordingWriter,
+    stopPosition: number,
+  ): Task<PointRecording> {
+    const { backup, config, progress } = this.#dependencies;
+    const position = writer.splitPosition;
+    const copy = new ReplayCopy(this.#archive, (buffer, offset) => writer.add(buffer, offset));
+    progress.expect(stopPosition - position);
+    try {
+      yield* copy.open({ ...replayTarget(config, stream), params: { position, length: stopPosition - position } });
+      yield* withPolling(
+        { poll: () => backup.parts.poll() && progress.advance(copy.poll()) },
+        copy.reach(stopPosition, config.replicationProgressTimeoutNs, `the copy of ${what} has stalled:`),
+      );
+      return writer.recording(stream, position);
+    } finally {
+      copy.close();
+    }
+  }
+}
+
+function withOlder(point: RestorePoint): RestorePoint[] {
+  return [...olderRestorePoint(point), point];
+}
+
+export function snapshotPositionOf({ response }: BackupSource): number {
+  return response.snapshots[0]?.logPosition ?? 0;
+}
+
+export function replayTarget(config: BackupPlan['config'], { recordingId }: RecordingDescriptor) {
+  return { recordingId, replayChannel: config.catchupChannel, replayStreamId: config.logStreamId };
+}
+
+/** @throws AeronError LOG_GAP if the member no longer has the recording. */
+export function* requireRecording(archive: ArchiveSession, recordingId: number): Task<RecordingDescriptor> {
+  const descriptor = yield* describeRecording(archive, recordingId);
+  if (descriptor === undefined) {
+    throw new AeronError(
+      'LOG_GAP',
+      withFields`the member has purged a recording meanwhile: recordingId=${recordingId}`,
+    );
+  }
+  return descriptor;
+}
+
+export function hasSnapshots({ snapshots }: RestorePoint, { response }: BackupSource): boolean {
+  const [own, other] = [snapshots[0], response.snapshots.find(({ serviceId }) => serviceId < 0)];
+  return (
+    own !== undefined &&
+    own.logPosition === other?.logPosition &&
+    own.leadershipTermId === other.leadershipTermId &&
+    own.timestamp === Number(other.timestamp)
+  );
+}

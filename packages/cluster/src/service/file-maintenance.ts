@@ -1,0 +1,425 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Maintains the files of a service outside the service's own calls. It truncates the files at a start, lists them for a
+ * snapshot, writes and syncs them in the background, removes deleted files, and runs the scrub. See
+ * docs/internals/recovery.md#service-files.
+ */
+import { DeletedFilesFlyweight } from '@aeron/codecs/internal-cluster';
+import {
+  AeronError,
+  type ErrorHandler,
+  type FileSync,
+  type Platform,
+  parentDirectory,
+  type Task,
+  toError,
+  until,
+  withFields,
+  withOpenFile,
+} from '@aeron/core/internal';
+import {
+  deleteIfPresent,
+  filePath,
+  findIncompleteFiles,
+  formatFileList,
+  inspectFile,
+  type ListedFile,
+  namesOnDisk,
+  takeCorruptionReports,
+} from '../files/service-file-list.ts';
+import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
+import type { Readiness } from '../status/readiness.ts';
+import { type FileStore, LostWritesError, type StoredFile } from './file-store.ts';
+import type { ModuleLink } from './module-link.ts';
+import type { OnlineFileRepair } from './online-file-repair.ts';
+import type { ServiceIoObserver } from './service-io-observer.ts';
+
+const SUBJECT = 'files';
+const CHECK_INTERVAL_NS = 50e6;
+/** A buffer is written after about this time, so that a file that is no longer appended to holds no memory. */
+const FLUSH_INTERVAL_NS = 2e9;
+const RETRY_INTERVAL_NS = 250e6;
+/** These two constants limit the work of one duty cycle, so that log entries are not delayed. */
+const FLUSHES_PER_STEP = 8;
+const FILES_PER_STEP = 200;
+/** The most syncs that run at once. Node has four threads for syncs, and the archive needs some of them for the log. */
+const MAX_SYNC_COUNT = 2;
+/**
+ * A sync begins early, without waiting for a snapshot, when one file or all files together have this many unsynced
+ * bytes. Otherwise one long sync would hold up the syncs of the log on the same disk.
+ */
+const UNSYNCED_FILE_LENGTH = 4 * 1024 * 1024;
+const UNSYNCED_TOTAL_LENGTH = 64 * 1024 * 1024;
+/** The time between two steps of the scrub. A step reads 512 KiB, so the scrub reads 1 MiB per second. */
+const SCRUB_STEP_NS = 500e6;
+const SCRUB_PAUSE_NS = 60e9;
+const REPORT_INTERVAL_NS = 1e9;
+/**
+ * A damage report makes the member verify a file. A reader's report may be false, so these verifications are limited to
+ * 8 MiB per second, on average.
+ */
+const REPORT_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
+
+interface FileMaintenanceDependencies {
+  readonly platform: Pick<Platform, 'clock' | 'files' | 'host'>;
+  readonly serviceId: number;
+  readonly store: FileStore;
+  readonly fileRepair: OnlineFileRepair;
+  readonly link: ModuleLink;
+  readonly state: ServiceLogState;
+  readonly ioObserver: ServiceIoObserver;
+  readonly readiness: Readiness;
+  readonly onError: ErrorHandler;
+}
+
+export class FileMaintenance {
+  readonly store: FileStore;
+  readonly fileRepair: OnlineFileRepair;
+  /**
+   * Files that were deleted up to this log position may be removed from the disk. The consensus module sends this
+   * position.
+   */
+  releasedPosition = -1;
+  /** Whether the next duty cycle has work. */
+  isBusy = false;
+  readonly #dependencies: FileMaintenanceDependencies;
+  readonly #syncs = new Set<{ readonly file: StoredFile; readonly length: number; readonly sync: FileSync }>();
+  /** The files of the current snapshot that were not durable when it began, and their lengths then. */
+  #changed: (readonly [StoredFile, number])[] = [];
+  #isSyncingForSnapshot = false;
+  #toFlush: StoredFile[] = [];
+  #toRemove: string[] = [];
+  #postedPosition = -1;
+  #checkAtNs = Number.NEGATIVE_INFINITY;
+  #flushAtNs = Number.NEGATIVE_INFINITY;
+  #retryAtNs: number | undefined;
+  #scrubAtNs: number;
+  #scrub: Task<void> | undefined;
+  #reportsAtNs = Number.NEGATIVE_INFINITY;
+  readonly #reported = new Set<string>();
+
+  constructor(dependencies: FileMaintenanceDependencies) {
+    this.#dependencies = dependencies;
+    this.store = dependencies.store;
+    this.fileRepair = dependencies.fileRepair;
+    this.#scrubAtNs = dependencies.platform.clock.nanoTime() + SCRUB_PAUSE_NS;
+  }
+
+  /** Truncates the files to the lengths that a snapshot lists. The replay of the log writes the rest again. */
+  *load(listed: readonly ListedFile[]): Task<void> {
+    const { platform, state } = this.#dependencies;
+    const { files } = platform;
+    const { store } = this;
+    const { directory } = store;
+    const incomplete = yield* findIncompleteFiles(files, directory, listed);
+    const names = namesOnDisk(files, directory);
+    for (const [index, file] of listed.entries()) {
+      const path = filePath(directory, file.name);
+      if (names.dat.delete(file.name) && files.length(path) > file.length) {
+        withOpenFile(files, path, 'read-write', (open) => open.truncate(file.length));
+      }
+      store.add(file);
+      if ((index + 1) % FILES_PER_STEP === 0) {
+        yield 'CUT_FILES';
+      }
+    }
+    const incompleteNames = new Set(incomplete.map(({ file }) => file.name));
+    for (const kind of ['unverified', 'needed'] as const) {
+      for (const name of names[kind]) {
+        // Keep the `unverified` mark of a file that is still on the disk, even if this snapshot does not list the file.
+        // An older snapshot may list it.
+        if (kind === 'needed' || !(names.dat.has(name) || incompleteNames.has(name))) {
+          deleteIfPresent(files, filePath(directory, name, kind));
+        }
+      }
+    }
+    for (const each of incomplete) {
+      this.fileRepair.onLoaded(each);
+    }
+    // The remaining files count as deleted. They belong to older snapshots, or the replay creates them again.
+    for (const name of names.dat) {
+      store.deleted.set(name, { logPosition: Math.max(0, state.logPosition) });
+      store.isUsed = true;
+    }
+  }
+
+  /**
+   * Returns the snapshot entries that list the files. Call it before the next log entry is applied, and call
+   * `makeDurable` afterwards.
+   */
+  list(): SnapshotEntry[] {
+    const listed: ListedFile[] = [];
+    this.#changed = [];
+    for (const file of this.store.live.values()) {
+      const { name, length, checksum, abandoned } = file;
+      listed.push({ name, length, checksum, abandoned });
+      if (file.syncedLength < length) {
+        this.#changed.push([file, length]);
+      }
+    }
+    return formatFileList(listed).map((lines) => {
+      this.#dependencies.ioObserver.onSnapshotMessage(lines);
+      return ['ServiceFileList', { lines }];
+    });
+  }
+
+  /** Whether `makeDurable` has to wait for the disk. */
+  get needsSync(): boolean {
+    return this.#changed.length > 0 || this.store.hasNewFiles;
+  }
+
+  /**
+   * Syncs everything that `list` has listed, and ends when it is durable. The service may apply more log entries
+   * meanwhile.
+   * @throws Error if the disk fails.
+   */
+  *makeDurable(): Task<void> {
+    const { store } = this;
+    this.#isSyncingForSnapshot = true;
+    try {
+      for (const [file, length] of this.#changed.splice(0)) {
+        yield* until('SYNC_FILES', () => this.#pollSyncs() < MAX_SYNC_COUNT || undefined);
+        if (file.writtenLength < length && !store.flush(file)) {
+          throw store.failure?.error;
+        }
+        if (file.syncedLength < length && !file.isDiscarded) {
+          this.#startSync(file);
+        }
+      }
+      yield* until('SYNC_FILES', () => this.#pollSyncs() === 0 || undefined);
+      if (store.hasNewFiles) {
+        yield* this.#syncDirectories();
+      }
+    } finally {
+      this.#isSyncingForSnapshot = false;
+    }
+  }
+
+  /** Call it in each duty cycle while the store is used. @returns the work count. @throws a `restartRequest`. */
+  poll(nowNs: number): number {
+    if (!this.isBusy && nowNs < this.#checkAtNs && nowNs < this.fileRepair.dueNs && this.store.failure === undefined) {
+      return 0;
+    }
+    this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+    this.#pollSyncs();
+    const workCount = this.#flush(nowNs) + this.#removeReleased() + this.fileRepair.poll(nowNs);
+    this.#syncEarly();
+    this.#pollScrub(nowNs);
+    this.#pollReports(nowNs);
+    this.isBusy = workCount > 0 || this.fileRepair.isBusy;
+    return workCount;
+  }
+
+  close(): void {
+    this.#scrub?.return();
+    this.fileRepair.close();
+    this.store.close();
+  }
+
+  #flush(nowNs: number): number {
+    const { store } = this;
+    if (store.failure !== undefined && !this.#retry(nowNs, store.failure)) {
+      return 0;
+    }
+    if (this.#toFlush.length === 0 && nowNs >= this.#flushAtNs) {
+      this.#flushAtNs = nowNs + FLUSH_INTERVAL_NS;
+      this.#toFlush = [...store.buffered].reverse();
+    }
+    let count = 0;
+    while (count < FLUSHES_PER_STEP && this.#toFlush.length > 0 && store.flush(this.#toFlush.pop() as StoredFile)) {
+      count++;
+    }
+    return count;
+  }
+
+  /**
+   * Retries a write that has failed. Until writes work again, appended bytes stay in their buffers. When the buffers
+   * are full, the service stops reading the log.
+   *
+   * @returns whether writes work again.
+   */
+  #retry(nowNs: number, { file, error }: NonNullable<FileStore['failure']>): boolean {
+    const { onError, readiness } = this.#dependencies;
+    const { store } = this;
+    if (error instanceof LostWritesError && !file.isDiscarded) {
+      this.fileRepair.onLostWrites(file.name, error.message);
+    }
+    if (this.#retryAtNs === undefined) {
+      const text = withFields`a file of a service can't be written; the member tries again: path=${filePath(store.directory, file.name)}`;
+      onError(new AeronError('FILE_ACCESS', withFields`${text}: ${error.message}`, { cause: error }));
+      readiness.report(SUBJECT, 'FILE_ACCESS', "its disk takes no writes to the service's files");
+    } else if (nowNs < this.#retryAtNs) {
+      return false;
+    }
+    this.#retryAtNs = nowNs + RETRY_INTERVAL_NS;
+    store.failure = undefined;
+    if (!store.flush(file)) {
+      return false;
+    }
+    this.#retryAtNs = undefined;
+    this.#flushAtNs = nowNs;
+    readiness.clear(SUBJECT);
+    return true;
+  }
+
+  /**
+   * Removes a deleted file from the disk, once the consensus module has released it. Each call removes at most one
+   * file, because the file system needs some time to remove a long file.
+   */
+  #removeReleased(): number {
+    const { link, platform, serviceId } = this.#dependencies;
+    const { deleted, directory } = this.store;
+    if (this.#toRemove.length === 0) {
+      let logPosition = -1;
+      for (const [name, deletion] of deleted) {
+        if (deletion.logPosition <= this.releasedPosition) {
+          this.#toRemove.push(name);
+        } else if (logPosition === -1) {
+          logPosition = deletion.logPosition;
+        }
+      }
+      if (logPosition !== this.#postedPosition && link.hasExtendedProtocol) {
+        this.#postedPosition = logPosition;
+        link.post(new DeletedFilesFlyweight(), { logPosition, serviceId });
+      }
+    }
+    const name = this.#toRemove.pop();
+    if (name === undefined || (deleted.get(name)?.logPosition ?? Number.POSITIVE_INFINITY) > this.releasedPosition) {
+      return name === undefined ? 0 : 1;
+    }
+    try {
+      this.store.remove(name);
+      deleteIfPresent(platform.files, filePath(directory, name, 'unverified'));
+      return 1;
+    } catch (error) {
+      this.#reportOnce(`a deleted file stays on the disk; the member tries again: ${toError(error).message}`);
+      return 0;
+    }
+  }
+
+  /** Runs one sync at a time, for the file with the most unsynced bytes. */
+  #syncEarly(): void {
+    if (this.#syncs.size > 0 || this.#isSyncingForSnapshot || this.store.failure !== undefined) {
+      return;
+    }
+    let [totalLength, largestLength] = [0, 0];
+    let longest: StoredFile | undefined;
+    for (const file of this.store.unsynced) {
+      const length = file.writtenLength - file.syncedLength;
+      totalLength += length;
+      if (length > largestLength) {
+        longest = file;
+        largestLength = length;
+      }
+    }
+    if (longest !== undefined && (largestLength >= UNSYNCED_FILE_LENGTH || totalLength >= UNSYNCED_TOTAL_LENGTH)) {
+      this.#startSync(longest);
+    }
+  }
+
+  #startSync(file: StoredFile): void {
+    const { store } = this;
+    try {
+      const open = store.openedForWriting(file);
+      this.#syncs.add({ file, length: file.writtenLength, sync: open.startSync() });
+      store.unsynced.delete(file);
+    } catch (error) {
+      this.fileRepair.onLostWrites(file.name, toError(error).message);
+    }
+  }
+
+  /** @returns the number of syncs that still run. */
+  #pollSyncs(): number {
+    for (const running of this.#syncs) {
+      const { file, length, sync } = running;
+      if (sync.state === 'failed' && !file.isDiscarded) {
+        // Retrying is unsafe, because a later sync could succeed without storing these bytes. So the service restarts.
+        // The next start cuts the bytes off, and its replay writes them again.
+        this.fileRepair.onLostWrites(file.name, `a sync has failed: ${sync.error?.message}`);
+      }
+      if (sync.state !== 'pending') {
+        file.syncedLength = Math.max(file.syncedLength, length);
+        this.#syncs.delete(running);
+      }
+    }
+    return this.#syncs.size;
+  }
+
+  *#syncDirectories(): Task<void> {
+    const { store } = this;
+    const root = parentDirectory(store.directory);
+    store.hasNewFiles = false;
+    try {
+      for (const path of store.hasNewDirectory ? [store.directory, root, parentDirectory(root)] : [store.directory]) {
+        const sync = this.#dependencies.platform.files.startDirectorySync(path);
+        yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
+        if (sync.error !== undefined) {
+          throw sync.error;
+        }
+      }
+    } catch (error) {
+      store.hasNewFiles = true;
+      throw error;
+    }
+    store.hasNewDirectory = false;
+  }
+
+  /** Schedules the verification of files in which another member or a backup has reported damage. */
+  #pollReports(nowNs: number): void {
+    if (nowNs < this.#reportsAtNs) {
+      return;
+    }
+    const { directory, live } = this.store;
+    const taken = new Set<StoredFile>();
+    this.#reportsAtNs = nowNs + REPORT_INTERVAL_NS;
+    try {
+      for (const { name, position } of takeCorruptionReports(this.#dependencies.platform.files, directory)) {
+        const file = live.get(name);
+        const isNewCorruption =
+          file !== undefined && !taken.has(file) && this.fileRepair.corruptionAt(name, position) === undefined;
+        if (isNewCorruption && position < file.writtenLength) {
+          taken.add(file);
+          this.fileRepair.onReported(name);
+          this.#reportsAtNs += REPORT_NS_PER_BYTE * file.writtenLength;
+        }
+      }
+    } catch (error) {
+      this.#reportOnce(`the reports of damage can't be read: ${toError(error).message}`);
+    }
+  }
+
+  #pollScrub(nowNs: number): void {
+    if (nowNs >= this.#scrubAtNs) {
+      this.#scrub ??= this.#scrubAll();
+      const { done } = this.#scrub.next();
+      this.#scrub = done ? undefined : this.#scrub;
+      this.#scrubAtNs = nowNs + (done ? SCRUB_PAUSE_NS : SCRUB_STEP_NS);
+    }
+  }
+
+  /**
+   * Verifies all files once. It begins at a random file, so that a member that restarts often does not always read the
+   * same files.
+   */
+  *#scrubAll(): Task<void> {
+    const { platform } = this.#dependencies;
+    const { directory, live } = this.store;
+    const all = [...live.values()];
+    const first = (platform.host.randomInt32() >>> 0) % Math.max(1, all.length);
+    for (const file of [...all.slice(first), ...all.slice(0, first)]) {
+      const isLive = (): boolean => live.get(file.name) === file;
+      const found = isLive() && (yield* inspectFile(platform.files, directory, file.written));
+      if (found && isLive()) {
+        this.fileRepair.onFound(file.name, found.corrupt);
+      }
+    }
+  }
+
+  #reportOnce(text: string): void {
+    if (!this.#reported.has(text)) {
+      this.#reported.add(text);
+      this.#dependencies.onError(new AeronError('FILE_ACCESS', text));
+    }
+  }
+}

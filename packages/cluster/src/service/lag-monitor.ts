@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Makes a member not ready while its service is far behind the committed log. */
+import { EXPECTED_WAIT_MS, type Readiness } from '../status/readiness.ts';
+
+const SUBJECT = 'lag';
+const LAG_CHECK_INTERVAL_NS = 100_000_000;
+const MAX_LAG_SECONDS = 3;
+/**
+ * The member becomes ready again below this lag. It is lower than `MAX_LAG_SECONDS`, so that readiness does not
+ * flap.
+ */
+const CAUGHT_UP_NS = 1e9;
+
+export class LagMonitor {
+  /** The time from which the next `check` is due. */
+  checkAtNs = 0;
+  readonly #readiness: Readiness;
+  /**
+   * The commit position at the time `#markNs`. Until the service reaches this position, its lag counts from that time.
+   */
+  #markPosition = 0;
+  #markNs = 0;
+  /** Until this time, the replay after the start explains a lag. */
+  #startEndNs: number | undefined;
+
+  constructor(readiness: Readiness) {
+    this.#readiness = readiness;
+  }
+
+  /** @param commitPosition undefined if the service has applied all that is committed. */
+  check(nowNs: number, logPosition: number, commitPosition: number | undefined): void {
+    this.checkAtNs = nowNs + LAG_CHECK_INTERVAL_NS;
+    this.#startEndNs ??= nowNs + EXPECTED_WAIT_MS * 1e6;
+    const lagNs = nowNs - this.#markNs;
+    if (commitPosition === undefined || logPosition >= this.#markPosition) {
+      if (commitPosition === undefined || lagNs < CAUGHT_UP_NS) {
+        this.#readiness.clear(SUBJECT);
+      }
+      this.#markPosition = commitPosition ?? 0;
+      this.#markNs = nowNs;
+    } else if (lagNs >= MAX_LAG_SECONDS * 1e9) {
+      this.#readiness.report(
+        SUBJECT,
+        'SERVICE_LAGGING',
+        `its service is more than ${MAX_LAG_SECONDS} s behind the committed log`,
+        nowNs < this.#startEndNs,
+      );
+    }
+  }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Passes the inputs and outputs of a service to the divergence check, and to the observer of a simulation. */
+import type { MessageBytes, MessageParts } from '@aeron/client';
+import type { PayloadSource } from '@aeron/codecs/internal';
+import { AeronError, withFields } from '@aeron/core/internal';
+import { messageView, toByteArray } from '../protocol/clone-message.ts';
+import type { ServiceLogState } from '../state/service-log-state.ts';
+import type { DigestBuilder } from './digest-builder.ts';
+import type { CallbackName, OutputKind, ServiceObserver } from './service-observer.ts';
+
+const EMPTY: PayloadSource = new Uint8Array(0);
+
+export class ServiceIoObserver {
+  readonly digests: DigestBuilder | undefined;
+  /**
+   * An error that ends the service, even if the service catches it. Once it is set, the service may send nothing more.
+   */
+  termination: Error | undefined;
+  /** Told when an entry begins and ends. */
+  entryListener: { onEntry(): void; onEntryEnd(): void } | undefined;
+  readonly #state: ServiceLogState;
+  readonly #observer: ServiceObserver | undefined;
+  #isInEntry = false;
+
+  constructor(state: ServiceLogState, digests: DigestBuilder | undefined, observer: ServiceObserver | undefined) {
+    this.#state = state;
+    this.digests = digests;
+    this.#observer = observer;
+  }
+
+  onStart(): void {
+    const logPosition = Math.max(0, this.#state.logPosition);
+    this.digests?.onStart(logPosition);
+    this.#observer?.onStart(logPosition);
+  }
+
+  /**
+   * Notes that the service has read a value that is local to this member. Its answers may then differ between the
+   * members.
+   */
+  onLocalValue(flag: 'usesRole' | 'usesMemberId' | 'usesLeaderId'): void {
+    if (this.digests !== undefined) {
+      this.digests[flag] = true;
+    }
+  }
+
+  onEntry(callback: CallbackName, id: number | bigint, source: PayloadSource = EMPTY, offset = 0, length = 0): void {
+    const { logPosition, time: timestamp } = this.#state;
+    this.#isInEntry = true;
+    this.entryListener?.onEntry();
+    this.digests?.onEntry(id, source, offset, length);
+    this.#observer?.onEntry({
+      callback,
+      logPosition,
+      timestamp,
+      id,
+      payload: toByteArray(source).subarray(offset, offset + length),
+    });
+  }
+
+  /**
+   * Records an output of the service. Outputs outside a log entry are not replicated and may differ between members, so
+   * they are ignored.
+   *
+   * @throws AeronError INVALID_ARGUMENT for a bad range. The range is checked here so that all members throw alike,
+   * because only the leader goes on to send.
+   */
+  onOutput(
+    kind: OutputKind,
+    id: number | bigint,
+    source: PayloadSource = EMPTY,
+    offset = 0,
+    length = toByteArray(source).length - offset,
+  ): void {
+    if (this.termination !== undefined) {
+      throw this.termination;
+    }
+    if (offset >>> 0 !== offset || length >>> 0 !== length || offset + length > toByteArray(source).length) {
+      rejectRange(offset, length, toByteArray(source).length);
+    }
+    if (this.#isInEntry) {
+      this.digests?.onOutput(kind, id, source, offset, length);
+      this.#observer?.onOutput(kind, id, toByteArray(source).subarray(offset, offset + length));
+    }
+  }
+
+  /** @returns whether the members vote on the failure. */
+  onFailure(): boolean {
+    this.onOutput('throw', -1);
+    return this.#isInEntry && this.digests?.onFailure() === true;
+  }
+
+  /** Runs `act` as if no entry were being handled, so that its outputs do not count as replicated. */
+  outsideEntry(act: () => void): void {
+    const wasInEntry = this.#isInEntry;
+    this.#isInEntry = false;
+    try {
+      act();
+    } finally {
+      this.#isInEntry = wasInEntry;
+    }
+  }
+
+  onEntryEnd(): void {
+    this.#isInEntry = false;
+    this.#observer?.onEntryEnd();
+    this.entryListener?.onEntryEnd();
+  }
+
+  onSnapshotBegin(): void {
+    this.digests?.onSnapshotBegin();
+    this.#observer?.onSnapshotBegin();
+  }
+
+  onSnapshotMessage(message: MessageBytes | MessageParts): void {
+    this.digests?.onSnapshotMessage(messageView(message));
+    this.#observer?.onSnapshotMessage(messageView(message));
+  }
+
+  onSnapshotEnd(logPosition: number, isComplete: boolean): void {
+    this.digests?.onSnapshotEnd(isComplete);
+    if (isComplete) {
+      this.#observer?.onSnapshotEnd(logPosition);
+    }
+  }
+}
+
+function rejectRange(offset: number, length: number, capacity: number): never {
+  const details = withFields`offset=${offset} length=${length} capacity=${capacity}`;
+  throw new AeronError('INVALID_ARGUMENT', withFields`the range is not within the message: ${details}`);
+}

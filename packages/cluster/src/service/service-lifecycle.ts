@@ -1,0 +1,428 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The life cycle of a service, as one task:
+ *
+ * ```text
+ *   load the snapshot → acknowledge → ┌→ join the log → read it up to the end or the next request ─┐
+ *                                     └────────────────────────────────────────────────────────────┘
+ * ```
+ *
+ * The consensus module asks for another log whenever the leader changes. If the service has not applied everything
+ * then, it reads the rest from the archive of this member before it goes on with the new log.
+ *
+ * @source aeron-cluster/ClusteredServiceAgent
+ */
+
+import { findActiveRecording, losslessChannel, openReplay } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import type { Image } from '@aeron/client';
+import { addSubscription, CounterWatch } from '@aeron/client/internal';
+import { ChannelUriStringBuilder } from '@aeron/client/low-level';
+import { computeMaxMessageLength } from '@aeron/codecs/internal';
+import { AcceptAdmissionFlyweight, AcceptQueriesFlyweight } from '@aeron/codecs/internal-cluster';
+import { AgentTerminationError } from '@aeron/core';
+import {
+  AeronError,
+  awaitPromise,
+  type GuardedCounter,
+  isAeronError,
+  isPromiseLike,
+  requireSyncResult,
+  type Task,
+  toError,
+  until,
+  withFields,
+} from '@aeron/core/internal';
+import { restartOnCorruption, withArchive } from '../recordings/archive-calls.ts';
+import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
+import type { RecoveryInfo } from '../status/cluster-counter-details.ts';
+import { findClusterCounter, readRecoveryInfo } from '../status/cluster-counter-details.ts';
+import type { SnapshotMessages } from './clustered-service.ts';
+import type { JoinRequest } from './module-requests.ts';
+import type { ServiceDependencies } from './service-dependencies.ts';
+import { loadSnapshot, ServiceSnapshots } from './service-snapshots.ts';
+
+const STANDBY_SNAPSHOT_FLAG = 1;
+const RETRY_DELAY_NS = 250_000_000;
+/** If the image of the log has not arrived after this time, the subscription is added again. */
+const IMAGE_TIMEOUT_NS = 10e9;
+const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+
+/** The log as the service reads it now. */
+interface JoinedLog {
+  readonly request: JoinRequest;
+  readonly image: Image;
+}
+
+export class ServiceLifecycle {
+  /** The work count since the last reset to 0. */
+  workCount = 0;
+  /** Undefined until the consensus module of this member runs. */
+  commitPosition: GuardedCounter | undefined;
+  /** Whether the last poll has left committed entries unread. While that is so, the service keeps polling. */
+  isBehind = false;
+  /** Whether `onStart` has succeeded. */
+  hasStarted = false;
+  readonly snapshots: ServiceSnapshots;
+  readonly #dependencies: ServiceDependencies;
+  /** Recording of the log in the archive of this member; -1 until the service has read a live log. */
+  #logRecordingId = -1;
+  #commitWatch: CounterWatch | undefined;
+  /** The version of the snapshot that `onStart` was given, until that callback has succeeded. */
+  #unreadVersion: string | undefined;
+  #isStandby = false;
+  #hasTerminated = false;
+
+  constructor(dependencies: ServiceDependencies) {
+    this.#dependencies = dependencies;
+    this.snapshots = new ServiceSnapshots(dependencies);
+  }
+
+  /** Runs the whole life cycle of the service. @throws AgentTerminationError when the service ends. */
+  *run(): Task<never> {
+    const { aeron, config, requests } = this.#dependencies;
+    const { countersReader: counters } = aeron;
+    // The recovery counter is awaited first, because it exists only while a module starts. A commit position counter
+    // alone could be left over from a module that has ended, since such a counter stays until the driver's next tick.
+    const recovery = yield* until('AWAIT_CONSENSUS_MODULE', () => readRecoveryInfo(counters, config.clusterId));
+    this.commitPosition = yield* until('AWAIT_CONSENSUS_MODULE', () =>
+      findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId),
+    );
+    this.#commitWatch = new CounterWatch(aeron, aeron.waitSchedule.anyEventSource.agentJob);
+    this.#commitWatch.follow(this.commitPosition.counterId);
+    requests.attach();
+    yield* this.#recover(recovery);
+    this.hasStarted = true;
+    for (;;) {
+      if (requests.join === undefined) {
+        yield* this.#serveRequests();
+        yield 'AWAIT_LOG';
+      } else {
+        const log = yield* this.#join(requests.join);
+        if (log !== undefined) {
+          yield* this.#read(log);
+        }
+      }
+    }
+  }
+
+  /** Loads the snapshot that the consensus module has chosen, and acknowledges success or failure. */
+  *#recover({ logPosition, timestamp, leadershipTermId, snapshotRecordingIds }: RecoveryInfo): Task<void> {
+    const { aeron, config, state, link, archiveConfig, rollbackGuard } = this.#dependencies;
+    Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
+    let failure: Error | undefined;
+    try {
+      // This check comes first, because loading truncates the files of the service.
+      rollbackGuard.checkReplay(logPosition);
+      const recordingId = snapshotRecordingIds[config.serviceId];
+      if (recordingId === undefined) {
+        yield* this.#dependencies.files.load([]);
+        yield* this.#start(undefined);
+      } else {
+        yield* withArchive(aeron, archiveConfig, (archive) =>
+          restartOnCorruption(archive, this.#load(archive, recordingId)),
+        );
+      }
+      rollbackGuard.start();
+    } catch (error) {
+      failure = toError(error);
+    }
+    if (this.#dependencies.ioObserver.termination !== undefined) {
+      // The service throws without reporting a failed start to the consensus module, because such an acknowledgement
+      // would make the module end permanently.
+      throw this.#dependencies.ioObserver.termination;
+    }
+    link.postPosition(logPosition);
+    const { service } = this.#dependencies;
+    const served = {
+      servesClients: service.onQuery !== undefined,
+      servesReaders: service.onStandbyQuery !== undefined,
+    };
+    if (served.servesClients || served.servesReaders) {
+      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, ...served });
+    }
+    const traits = { validates: service.onValidate !== undefined, hasTypedCalls: service.hasTypedCalls === true };
+    link.post(new AcceptAdmissionFlyweight(), { serviceId: config.serviceId, ...traits });
+    link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
+    if (failure !== undefined) {
+      yield* until('FLUSH', () => link.isFlushed || undefined);
+      // A service that ends the node on purpose gives its own advice.
+      const advice =
+        this.#unreadVersion === undefined || isAeronError(failure.cause, 'TERMINATED')
+          ? ''
+          : `. The snapshot is of version ${this.#unreadVersion}. If the code has changed, undo the last deployment`;
+      throw new AgentTerminationError(`the service can't start: ${failure.message}${advice}`, { cause: failure });
+    }
+  }
+
+  *#load(archive: ArchiveSession, recordingId: number): Task<void> {
+    const { state, sessions, config } = this.#dependencies;
+    const snapshot = yield* loadSnapshot(archive, { ...config, recordingId }, this.#dependencies.logger);
+    try {
+      for (const session of snapshot.sessions) {
+        sessions.add(session);
+      }
+      state.timeUnit = snapshot.timeUnit;
+      this.#dependencies.entries.versions.logVersion = snapshot.appVersion;
+      yield* this.#dependencies.files.load(snapshot.files);
+      this.#unreadVersion = snapshot.messages.version;
+      yield* this.#start(snapshot.messages);
+      this.#unreadVersion = undefined;
+      snapshot.checkRead();
+    } finally {
+      snapshot.close();
+    }
+  }
+
+  *#start(snapshot: SnapshotMessages | undefined): Task<void> {
+    const { service, callbacks, cluster, ioObserver } = this.#dependencies;
+    ioObserver.onStart();
+    const started = callbacks.run('onStart', () => {
+      const result = service.onStart?.(cluster, snapshot);
+      return isPromiseLike(result) ? Promise.resolve(result) : requireSyncResult('onStart', result);
+    });
+    if (started instanceof Promise) {
+      try {
+        yield* awaitPromise('START_SERVICE', started);
+      } catch (error) {
+        throw callbacks.failure('onStart', error);
+      }
+    }
+  }
+
+  /**
+   * Joins the log of a request.
+   * @returns undefined if the log can't be joined now, or if the module has meanwhile asked the service to join another
+   * log.
+   */
+  *#join(request: JoinRequest): Task<JoinedLog | undefined> {
+    const { aeron, clock, config, requests, onError } = this.#dependencies;
+    const isOld = (): boolean => requests.join !== request;
+    const channel = new ChannelUriStringBuilder(request.logChannel).alias(`log-sc-${config.serviceId}`).build();
+    const pending = addSubscription(aeron, losslessChannel(channel), request.logStreamId, NO_HANDLERS);
+    let log: JoinedLog | undefined;
+    try {
+      const deadlineNs = clock.nanoTime() + IMAGE_TIMEOUT_NS;
+      const image = yield* until('AWAIT_LOG_IMAGE', () => {
+        if (clock.nanoTime() >= deadlineNs) {
+          const details = withFields`logSessionId=${request.logSessionId} timeoutNs=${IMAGE_TIMEOUT_NS}`;
+          throw new AeronError('TIMEOUT', withFields`timed out waiting for the log image: ${details}`);
+        }
+        const found = pending.poll(clock.nanoTime())?.imageBySessionId(request.logSessionId);
+        return found ?? (isOld() ? 'OLD' : undefined);
+      });
+      if (image !== 'OLD') {
+        yield* this.#reach(request, image);
+      }
+      if (image !== 'OLD' && !isOld()) {
+        log = { request, image };
+        this.#onJoined(log);
+      }
+      return log;
+    } catch (error) {
+      if (isAeronError(error, 'TERMINATED')) {
+        throw error;
+      }
+      const details = withFields`logChannel=${channel} logStreamId=${request.logStreamId} logSessionId=${request.logSessionId}`;
+      onError(
+        new AeronError('CLUSTER', withFields`can't join the log, trying again: ${toError(error).message}: ${details}`),
+      );
+      const retryAtNs = clock.nanoTime() + RETRY_DELAY_NS;
+      yield* until('PAUSE', () => isOld() || clock.nanoTime() >= retryAtNs || undefined);
+      return undefined;
+    } finally {
+      if (log === undefined) {
+        pending.cancel();
+      }
+    }
+  }
+
+  /** Applies all entries before the start of this log. */
+  *#reach({ logPosition }: JoinRequest, { joinPosition }: Image): Task<void> {
+    const { state, aeron, archiveConfig } = this.#dependencies;
+    const details = withFields`logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
+    if (joinPosition > logPosition) {
+      // The log has moved past the requested position, because the module's subscription no longer holds it there. A
+      // new election has closed that subscription, and another join request will follow.
+      throw new AeronError('CLUSTER', withFields`the consensus module has left this log: ${details}`);
+    }
+    if (joinPosition < logPosition || joinPosition < state.logPosition) {
+      throw new AgentTerminationError(withFields`the log does not continue at the position of the service: ${details}`);
+    }
+    if (state.logPosition < joinPosition) {
+      yield* withArchive(aeron, archiveConfig, (archive) => this.#catchUp(archive, joinPosition));
+    }
+  }
+
+  *#catchUp(archive: ArchiveSession, toPosition: number): Task<void> {
+    const { state, config } = this.#dependencies;
+    const details = withFields`servicePosition=${state.logPosition} logPosition=${toPosition}`;
+    if (this.#logRecordingId === -1) {
+      throw new AgentTerminationError(
+        withFields`the service is behind, and the recording of the log is unknown: ${details}`,
+      );
+    }
+    const position = state.logPosition;
+    const replay = yield* openReplay(archive, {
+      recordingId: this.#logRecordingId,
+      replayChannel: config.replayChannel,
+      replayStreamId: config.replayStreamId,
+      params: { position, length: toPosition - position },
+    });
+    try {
+      while (replay.image.position < toPosition) {
+        const fragments = yield* this.#readSome(replay.image, toPosition);
+        if (fragments === 0 && replay.image.isClosed) {
+          throw new AeronError('CLUSTER', withFields`the archive has stopped the replay of the log: ${details}`);
+        }
+        yield 'CATCH_UP';
+      }
+      state.logPosition = toPosition;
+    } finally {
+      replay.close();
+    }
+  }
+
+  #onJoined({ request, image }: JoinedLog): void {
+    const { aeron, config, state, link, requests, sessions, onMember } = this.#dependencies;
+    const { countersReader: counters } = aeron;
+    requests.join = undefined;
+    link.maxLogMessageLength = computeMaxMessageLength(image.termBufferLength);
+    link.acknowledge(request.logPosition, state.time);
+    const recording = findActiveRecording(counters, (key) => key.sessionId === request.logSessionId);
+    this.#logRecordingId = recording?.recordingId ?? this.#logRecordingId;
+    this.#isStandby = request.isStandby;
+    state.memberId = request.memberId;
+    onMember(request.memberId);
+    const role = CLUSTER_ROLES[request.role] ?? 'FOLLOWER';
+    if (role !== 'LEADER') {
+      sessions.disconnectAll();
+    } else {
+      sessions.retryCloseRequests();
+      if (config.isRespondingService && !request.isStartup) {
+        sessions.connectAll();
+      }
+    }
+    this.#enterRole(role);
+  }
+
+  /** Reads the current log until it ends, or up to the position at which the next log to join begins. */
+  *#read({ request, image }: JoinedLog): Task<void> {
+    const { requests, state, sessions } = this.#dependencies;
+    // New data need not wake the service, because an entry is of no use before it is committed.
+    image.dataWatch.close();
+    try {
+      for (;;) {
+        const endPosition = requests.join?.logPosition ?? request.maxLogPosition;
+        const fragments = yield* this.#readSome(image, endPosition);
+        yield* this.#serveRequests();
+        if (fragments === 0 && this.#isOver(image, endPosition)) {
+          break;
+        }
+        yield 'READ_LOG';
+      }
+      // the image's position also covers trailing padding
+      state.logPosition = Math.max(state.logPosition, image.position);
+    } finally {
+      image.subscription.close();
+    }
+    sessions.disconnectAll();
+    this.#enterRole('FOLLOWER');
+  }
+
+  #isOver(image: Image, endPosition: number): boolean {
+    const { position } = image;
+    if (position >= endPosition || image.isClosed || image.isEndOfStream) {
+      return true;
+    }
+    // The leader may be gone before it has sent all committed entries on this image. The service stops waiting for
+    // those entries, because the local archive has them.
+    const isBehind = position < (this.commitPosition?.get() ?? 0);
+    return (
+      this.#dependencies.requests.join !== undefined && isBehind && this.#dependencies.link.isFlushed && image.lag === 0
+    );
+  }
+
+  /** Applies a batch of committed entries. @returns the number of fragments read. */
+  *#readSome(image: Image, endPosition: number): Task<number> {
+    const { reader, entries, files, link, callbacks, clock, meter, replayCost } = this.#dependencies;
+    if (!link.isFlushed || (files.store.failure !== undefined && files.store.isFull)) {
+      return 1; // there is more to read, but it must wait
+    }
+    const limitPosition = Math.min(this.commitPosition?.get() ?? 0, endPosition);
+    const fragments = reader.poll(image, limitPosition);
+    this.isBehind = image.position < limitPosition;
+    this.workCount += fragments;
+    if (fragments > 0) {
+      replayCost.onApplied(reader.durationNs);
+    }
+    while (callbacks.isWithinEntry) {
+      this.workCount++;
+      yield 'CONTINUE_ENTRY';
+      meter.startNs = clock.nanoTime();
+      callbacks.step();
+      const nowNs = clock.nanoTime();
+      replayCost.onApplied(nowNs - meter.startNs);
+      meter.nextWorkUnit(nowNs, callbacks.isWithinEntry);
+    }
+    if (entries.snapshotRequest !== undefined) {
+      const { flags } = entries.snapshotRequest;
+      entries.snapshotRequest = undefined;
+      if (flags === 0 || (this.#isStandby && (flags & STANDBY_SNAPSHOT_FLAG) !== 0)) {
+        yield* this.snapshots.take();
+      }
+    }
+    return fragments;
+  }
+
+  /**
+   * Carries out the consensus module's requests to acknowledge or to terminate at a position, once the service has
+   * reached that position.
+   */
+  *#serveRequests(): Task<void> {
+    const { requests, state, link } = this.#dependencies;
+    const { termination, ackPosition } = requests;
+    if (ackPosition !== undefined && state.logPosition >= ackPosition) {
+      requests.ackPosition = undefined;
+      link.acknowledge(state.logPosition, state.time);
+    }
+    if (termination !== undefined && state.logPosition >= termination.logPosition) {
+      this.terminate();
+      if (termination.ackRequired) {
+        link.acknowledge(state.logPosition, state.time);
+      }
+      yield* until('FLUSH', () => link.isFlushed || undefined);
+      const isExpected = state.logPosition === termination.logPosition;
+      const details = withFields`logPosition=${state.logPosition} terminationPosition=${termination.logPosition}`;
+      throw new AgentTerminationError(withFields`the cluster has ended this member: ${details}`, { isExpected });
+    }
+  }
+
+  close(): void {
+    this.#commitWatch?.close();
+    this.snapshots.close();
+  }
+
+  /** Tells the service, once, that the node ends. */
+  terminate(): void {
+    const { service, callbacks, cluster, onError, ioObserver } = this.#dependencies;
+    if (!this.#hasTerminated) {
+      this.#hasTerminated = true;
+      try {
+        callbacks.attempt('onTerminate', () => service.onTerminate?.(cluster));
+      } catch (error) {
+        if (error !== ioObserver.termination) {
+          onError(toError(error));
+        }
+      }
+    }
+  }
+
+  #enterRole(role: ClusterRole): void {
+    const { state, service, callbacks } = this.#dependencies;
+    if (state.role !== role) {
+      state.role = role;
+      callbacks.attempt('onRoleChange', () => service.onRoleChange?.(role));
+    }
+  }
+}

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Counts the pauses of a consensus module or a service, and names their causes in the log of the member. See
+ * docs/internals/consensus.md#pauses.
+ */
+import type { Counter } from '@aeron/client';
+import {
+  type ComponentLogger,
+  elapsedNs,
+  type MessageText,
+  NS_PER_MS,
+  type Platform,
+  type ThreadTimes,
+  type ThreadWatch,
+  withFields,
+} from '@aeron/core/internal';
+
+/**
+ * How often the times of the thread are sampled. The parts of a pause are measured from the last sample, so they can
+ * include up to this much time from before the pause.
+ */
+const SAMPLE_INTERVAL_NS = 20 * NS_PER_MS;
+/**
+ * A pause is reported after this delay, because the runtime reports a garbage collection only when the event loop
+ * turns.
+ */
+const REPORT_DELAY_NS = 100 * NS_PER_MS;
+/** Shorter pauses share one record in each period, so that a busy machine does not flood the log. */
+const LONG_PAUSE_NS = 1e9;
+/** After a long pause, this is the limit for one period. */
+const REPEATED_LONG_PAUSE_NS = 5e9;
+const PERIOD_NS = 60e9;
+/** A cause is named only if it took at least this fraction of the pause. */
+const MIN_FRACTION = 0.2;
+
+/** What is known about a pause of a thread. The parts can overlap. */
+export interface PauseInfo {
+  readonly durationNs: number;
+  readonly gcNs: number;
+  readonly syncingNs: number;
+  /**
+   * The times for which the thread ran, and waited for a processor. Undefined if the operating system does not report
+   * them.
+   */
+  readonly scheduler: ThreadTimes['scheduler'];
+  /** The longest unit of work that the component has timed itself. */
+  readonly work: TimedWork | undefined;
+}
+
+export interface TimedWork {
+  /** What it was, such as `a handler`. */
+  readonly name: string;
+  readonly durationNs: number;
+}
+
+/** Describes the causes of a pause, the longest first. It names only causes that were measured. */
+export function describePauseCauses({ durationNs, gcNs, syncingNs, scheduler, work }: PauseInfo): string {
+  const parts: [text: string, durationNs: number][] = [
+    ['garbage collection took', gcNs],
+    ['syncs of the disk blocked it for', syncingNs],
+  ];
+  // Don't blame a handler for the time in which the thread collected garbage or waited for a processor.
+  const workNs = (work?.durationNs ?? 0) - Math.max(gcNs, scheduler?.runnableNs ?? 0);
+  const isWorkNamed = work !== undefined && workNs >= MIN_FRACTION * durationNs;
+  if (isWorkNamed) {
+    parts.push([`${work.name} took`, work.durationNs]);
+  }
+  if (scheduler !== undefined) {
+    const { runningNs, runnableNs } = scheduler;
+    const namedNs = gcNs + (isWorkNamed ? workNs : 0);
+    const restNs = durationNs - Math.max(runningNs + runnableNs, namedNs) - syncingNs;
+    parts.push(
+      ['it waited for a processor for', runnableNs],
+      ['other code in its thread ran for', runningNs - namedNs],
+      ['it was stopped, or blocked in a system call, for', restNs],
+    );
+  }
+  const named = parts.filter(([, partNs]) => partNs >= MIN_FRACTION * durationNs).sort(([, a], [, b]) => b - a);
+  const texts = named.map(([text, partNs]) => `${text} ${inMs(Math.min(partNs, durationNs))} ms`);
+  return texts.join('; ') || 'the cause is unknown';
+}
+
+interface PauseMonitorDependencies {
+  /** Begins each line, such as `member 0`. */
+  readonly subject: string;
+  readonly counter: Pick<Counter, 'increment' | 'isClosed'>;
+  readonly platform: Pick<Platform, 'clock' | 'host'>;
+  readonly logger: ComponentLogger;
+}
+
+interface Stall extends Omit<PauseInfo, 'gcNs'> {
+  readonly endNs: number;
+}
+
+const NO_PAUSES = { count: 0, totalNs: 0, longestNs: 0, longestText: '' as MessageText };
+
+export class PauseMonitor {
+  /** The time from which the next `poll` is due. */
+  pollAtNs = 0;
+  /** The end of the last stall of this thread. */
+  stallEndNs = Number.NEGATIVE_INFINITY;
+  /** Returns the longest unit of work since this function was last called. */
+  takeWork: (() => TimedWork | undefined) | undefined;
+  readonly #dependencies: PauseMonitorDependencies;
+  readonly #stalls: Stall[] = [];
+  /** Undefined until the first `poll`, and in a simulation. */
+  #watch: ThreadWatch | undefined;
+  #sample: ThreadTimes | undefined;
+  /**
+   * The sample before `#sample`, if that was taken late in its pass. A stall is noticed only in the next pass, and a
+   * sample from after the stall would hide what the thread has done.
+   */
+  #earlierSample: ThreadTimes | undefined;
+  #isWatching = false;
+  #periodEndNs = Number.NEGATIVE_INFINITY;
+  #longPauseAtNs = Number.NEGATIVE_INFINITY;
+  #lastStallNs = 0;
+  #excludedNs = 0;
+  /** The short pauses that have no record yet. */
+  #short = NO_PAUSES;
+
+  constructor(dependencies: PauseMonitorDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /**
+   * Samples the thread's times, and reports past stalls. Call it in the watched thread, once the component has started.
+   * Earlier stalls do not matter, because nobody waits for the component yet.
+   */
+  poll(nowNs: number): void {
+    if (nowNs < this.pollAtNs) {
+      return;
+    }
+    this.pollAtNs = nowNs + SAMPLE_INTERVAL_NS;
+    const { clock, host } = this.#dependencies.platform;
+    this.#watch ??= host.watchThread?.();
+    if (!this.#isWatching) {
+      this.#takeExcludedNs();
+    }
+    this.#isWatching = true;
+    this.#earlierSample = clock.nanoTime() >= this.pollAtNs ? this.#sample : undefined;
+    this.#sample = this.#watch?.times();
+    this.takeWork?.();
+    for (let stall = this.#stalls[0]; stall && nowNs - stall.endNs >= REPORT_DELAY_NS; stall = this.#stalls[0]) {
+      this.#stalls.shift();
+      const { durationNs, endNs } = stall;
+      const gcNs = this.#watch?.gcNs(clock.nanoTime() - endNs + durationNs, durationNs) ?? 0;
+      this.#log(durationNs, describePauseCauses({ ...stall, gcNs }));
+    }
+    if (nowNs >= this.#periodEndNs) {
+      this.#summarise();
+    }
+  }
+
+  /** A duty cycle of this thread has taken too long. */
+  readonly onStall = (durationNs: number): void => {
+    const nowNs = this.#dependencies.platform.clock.nanoTime();
+    // A stall that was just recorded is not recorded again. A module that shares its thread can run several times in
+    // one pass, and learns of the same stall each time. On a real clock, no two stalls are equally long.
+    const isSame = this.#watch !== undefined && durationNs === this.#lastStallNs;
+    if (!this.#isWatching || isSame || nowNs - this.stallEndNs < durationNs / 2) {
+      return;
+    }
+    const [before, after] = [this.#earlierSample ?? this.#sample, this.#watch?.times()];
+    const scheduler = before?.scheduler &&
+      after?.scheduler && {
+        runningNs: after.scheduler.runningNs - before.scheduler.runningNs,
+        runnableNs: after.scheduler.runnableNs - before.scheduler.runnableNs,
+      };
+    const syncingNs = (after?.syncingNs ?? 0) - (before?.syncingNs ?? 0);
+    this.#sample = after;
+    this.#earlierSample = undefined;
+    this.stallEndNs = nowNs;
+    this.#lastStallNs = durationNs;
+    this.#stalls.push({
+      durationNs: durationNs + this.#takeExcludedNs(),
+      endNs: this.stallEndNs,
+      scheduler,
+      syncingNs,
+      work: this.takeWork?.(),
+    });
+    this.#count();
+  };
+
+  /** Reports a pause in which the cluster's log had to wait, although this thread kept running. */
+  report(durationNs: number, cause: MessageText): void {
+    this.#count();
+    this.#log(durationNs, cause);
+  }
+
+  close(): void {
+    this.#summarise();
+    this.#watch?.close();
+  }
+
+  /** The time since the last call in which the whole process was stopped, and which `nanoTime` has left out. */
+  #takeExcludedNs(): number {
+    const { clock } = this.#dependencies.platform;
+    const newNs = Math.max(0, elapsedNs(clock) - clock.nanoTime() - this.#excludedNs);
+    this.#excludedNs += newNs;
+    return newNs;
+  }
+
+  #count(): void {
+    const { counter } = this.#dependencies;
+    if (!counter.isClosed) {
+      counter.increment();
+    }
+  }
+
+  #log(durationNs: number, cause: MessageText): void {
+    const { logger, platform, subject } = this.#dependencies;
+    const nowNs = platform.clock.nanoTime();
+    const text = withFields`${subject} has paused for ${inMs(durationNs)} ms: ${cause}`;
+    if (durationNs >= (nowNs < this.#longPauseAtNs + PERIOD_NS ? REPEATED_LONG_PAUSE_NS : LONG_PAUSE_NS)) {
+      this.#longPauseAtNs = nowNs;
+      logger.log('LONG_PAUSE', withFields`${text} (durationMs=${inMs(durationNs)})`);
+      return;
+    }
+    const { count, totalNs, ...earlier } = this.#short;
+    const longest = durationNs > earlier.longestNs ? { longestNs: durationNs, longestText: text } : earlier;
+    this.#short = { count: count + 1, totalNs: totalNs + durationNs, ...longest };
+  }
+
+  #summarise(): void {
+    const { logger, platform } = this.#dependencies;
+    const { count, totalNs, longestNs, longestText } = this.#short;
+    if (count > 0) {
+      this.#short = NO_PAUSES;
+      this.#periodEndNs = platform.clock.nanoTime() + PERIOD_NS;
+      logger.log(
+        'PAUSES',
+        withFields`short pauses in the last minute: count=${count} totalMs=${inMs(totalNs)} longestMs=${inMs(longestNs)}. In the longest, ${longestText}`,
+      );
+    }
+  }
+}
+
+function inMs(durationNs: number): number {
+  return Math.round(durationNs / NS_PER_MS);
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The media driver and archive that the backup commands run for themselves. */
+import { ArchivingMediaDriver } from '@aeron/archive';
+import { AeronArchive } from '@aeron/archive/low-level';
+import { randomAeronDirectory } from '@aeron/codecs/internal';
+import type { Logger } from '@aeron/core';
+import { type LogCode, loggerFromSink, withoutErrors } from '@aeron/core/internal';
+import type { ClusterToolContext } from './tool-context.ts';
+
+/**
+ * The timeouts are long because all parts share one thread. Otherwise a slow disk or service would look like a dead
+ * client.
+ */
+const DEFAULTS = {
+  'aeron.archive.protect.recordings': 'true',
+  'aeron.term.buffer.sparse.file': 'true',
+  'aeron.client.liveness.timeout': '600s',
+  'aeron.driver.timeout': '600000',
+  'aeron.publication.unblock.timeout': '700s',
+};
+
+/** A new path for temporary files. */
+export function scratchDirectoryOf(call: ClusterToolContext): string {
+  const { clock, files, host } = call.platform;
+  const name = `cluster-tool-${host.pid}-${Math.floor(clock.nanoTime())}`;
+  return files.canonical(`${call.settings.scratchDirectoryName ?? host.temporaryDirectory}/${name}`);
+}
+
+export function embeddedDriverOptions(call: ClusterToolContext) {
+  const { platform, print } = call;
+  return {
+    platform,
+    // If the command is killed, a later driver recognises a directory of this form, and deletes it.
+    aeronDirectoryName: randomAeronDirectory(platform.host),
+    properties: { ...DEFAULTS, ...call.properties },
+    errorHandler: (error: Error): void => print(error.message),
+  };
+}
+
+export async function withEmbeddedArchive<Result>(
+  call: ClusterToolContext,
+  archiveDirectoryName: string,
+  act: (archive: AeronArchive, aeronDirectoryName: string) => Promise<Result>,
+): Promise<Result> {
+  const { platform, print } = call;
+  const { aeronDirectoryName, errorHandler, properties } = embeddedDriverOptions(call);
+  const common = { platform, threadingMode: 'SHARED', callingThread: 'cooperative' } as const;
+  const server = await ArchivingMediaDriver.launch({
+    errorHandler,
+    properties,
+    // Ignore the environment, because on a member's machine it holds the ports and directories of that member.
+    environment: {},
+    driver: { ...common, aeronDirectoryName, dirDeleteOnShutdown: true, logger: toolLogger(print) },
+    archive: { ...common, archiveDirectoryName, controlChannelEnabled: false, logger: toolLogger(print) },
+  });
+  let archive: AeronArchive | undefined;
+  try {
+    archive = await AeronArchive.connect({
+      platform,
+      errorHandler,
+      aeronDirectoryName,
+      controlRequestChannel: 'aeron:ipc',
+      controlResponseChannel: 'aeron:ipc',
+      controlRequestStreamId: server.archive.config.localControlStreamId,
+    });
+    return await act(archive, aeronDirectoryName);
+  } finally {
+    await archive?.close();
+    await server.close();
+  }
+}
+
+/** These records are routine in a tool. Its service replays a whole log, and no client waits for it. */
+const UNPRINTED_CODES: readonly LogCode[] = [
+  'STARTED',
+  'STOPPED',
+  'WAITING',
+  'PROBLEM_RESOLVED',
+  'RECORDING_STARTED',
+  'RECORDING_FINISHED',
+  'RECORDING_CHANGED',
+  'SERVICE_LAGGING',
+  'PAUSES',
+  'BACKUP_STATE',
+  'LONG_PAUSE',
+];
+
+/** Prints the records of the servers that a tool runs, as a part of its output. */
+export function toolLogger(print: (line: string) => void): Logger {
+  return withoutErrors(loggerFromSink(({ code, message }) => UNPRINTED_CODES.includes(code) || print(message)));
+}

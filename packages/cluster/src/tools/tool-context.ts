@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The context of a cluster-tool command. */
+import type { AeronArchive } from '@aeron/archive/low-level';
+import { delay } from '@aeron/client/internal';
+import {
+  boolean,
+  duration,
+  durationInMs,
+  EXIT_FAILURE,
+  integer,
+  NS_PER_MS,
+  type Platform,
+  type Print,
+  printable,
+  type SettingsConfig,
+  settingsTable,
+  type Task,
+  text,
+  withPolling,
+} from '@aeron/core/internal';
+import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
+
+const DISK_STEPS_PER_ITERATION = 64;
+const POLL_INTERVAL_MS = 2;
+
+export interface ClusterToolContext {
+  readonly platform: Platform;
+  /** The cluster directory, as an absolute path. */
+  readonly directory: string;
+  readonly settings: SettingsConfig<typeof clusterToolSettings>;
+  /** The properties of the components that a command launches or connects. */
+  readonly properties: Readonly<Record<string, string | undefined>>;
+  readonly credentials: Pick<ClusterBackupDependencies, 'clusterArchive' | 'credentialsSupplier'>;
+  readonly print: Print;
+  /** Takes the reason why a command was refused. */
+  readonly printRejection: (line: string) => void;
+  /** Takes lines that only a waiting person needs. */
+  readonly printProgress: (line: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** Prints why a command has failed. @returns its exit code. */
+export function fail(call: ClusterToolContext, line: string): number {
+  call.printRejection(line);
+  return EXIT_FAILURE;
+}
+
+/** A time limit, which the setting `timeoutNs` can extend. */
+export function limitMs({ settings }: ClusterToolContext, minMs: number): number {
+  return Math.max(minMs, settings.timeoutNs / NS_PER_MS);
+}
+
+/** Calls `probe` until it returns something. @returns undefined if the time is up. */
+export async function waitFor<Result>(
+  { platform, signal }: ClusterToolContext,
+  timeoutMs: number,
+  probe: () => Result | undefined,
+): Promise<Result | undefined> {
+  const deadlineNs = platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
+  for (;;) {
+    const result = probe();
+    if (result !== undefined || platform.clock.nanoTime() >= deadlineNs) {
+      return result;
+    }
+    signal.throwIfAborted(); // on an abort, `delay` returns early but does not throw
+    await delay(platform.scheduler, POLL_INTERVAL_MS, signal);
+  }
+}
+
+/** Runs a task that uses the archive, until it ends or the command is aborted. */
+export async function runTask<Result>(
+  call: ClusterToolContext,
+  archive: AeronArchive,
+  task: Task<Result>,
+): Promise<Result> {
+  const steps = withPolling(archive.session, task);
+  try {
+    const end = await waitFor(call, Number.POSITIVE_INFINITY, () => {
+      const step = steps.next();
+      return step.done === true ? step : undefined;
+    });
+    return end?.value as Result;
+  } finally {
+    steps.return(undefined as never);
+  }
+}
+
+/**
+ * Runs a task that reads and writes files. The task pauses only to wait for syncs, and now and then to let the process
+ * handle signals.
+ */
+export async function runDiskTask<Result>(
+  { platform, signal }: ClusterToolContext,
+  task: Task<Result>,
+): Promise<Result> {
+  try {
+    for (let step = task.next(), count = 1; ; step = task.next(), count++) {
+      if (step.done === true) {
+        return step.value;
+      }
+      if (platform.files.pendingSyncCount > 0 || count % DISK_STEPS_PER_ITERATION === 0) {
+        await delay(platform.scheduler, 1, signal);
+        signal.throwIfAborted();
+      }
+    }
+  } finally {
+    task.return(undefined as never);
+  }
+}
+
+/** Matches a package name, `NAME` or `@SCOPE/NAME`. It allows no dot, so that file names don't match. */
+const PACKAGE_NAME = /^(@[\w-]+\/)?[\w-]+$/;
+
+/**
+ * Resolves an argument that names a service's module: either a file, or an installed package such as `@aeron/topics`.
+ */
+export function serviceModuleOf({ platform: { files } }: ClusterToolContext, argument: string): string {
+  return PACKAGE_NAME.test(argument) && files.kind(argument) !== 'file' ? argument : files.canonical(argument);
+}
+
+/** Fields as Java Aeron prints them: `a=1, b=[2, 3]`. */
+export function fieldsText(fields: object, separator = ', '): string {
+  return Object.entries(fields)
+    .map(([name, value]) => printable(`${name}=${Array.isArray(value) ? `[${value.join(', ')}]` : value}`))
+    .join(separator);
+}
+
+// The settings of cluster-tool, and their command-line options.
+
+/** Every setting of cluster-tool. */
+export const clusterToolSettings = settingsTable({
+  timeoutNs: duration({
+    property: 'aeron.cluster.tool.timeout',
+    default: '0',
+    doc: 'How long to wait for the mark file of a node that is starting. It also extends the waits for the answers of a node, and for the end of an election or a snapshot.',
+  }),
+  isDryRun: boolean({ default: false, doc: 'Only print what the command would do.' }),
+  follow: boolean({ default: false, doc: 'Go on copying until the tool is stopped.' }),
+  catchupEndpoint: text({
+    doc: 'An address of this machine that the members can reach. Port 0 is any free one. Unset: it is found by itself.',
+  }),
+  archiveDirectoryName: text({
+    doc: 'Archive directory of a member, or of the mirror of a ClusterBackup. Unset: the folder archive in the cluster directory, or beside it.',
+  }),
+  to: text({ doc: 'End at this log position. A restore also takes a time, such as 2030-01-31T14:05:00Z.' }),
+  pointId: integer({ min: 1, doc: 'The restore point, as list-points names it. Unset: the newest.' }),
+  keepLast: integer({ min: 1, doc: 'Keep this many of the newest restore points, and delete the others.' }),
+  keepWithinMs: durationInMs({
+    doc: 'Keep the restore points for this time before the newest, such as 14d, and delete the others.',
+  }),
+  acceptedIncarnation: text({ doc: 'Back up this incarnation, although the last restore point is from another.' }),
+  droppedIncarnation: text({ doc: 'Delete all restore points of this earlier incarnation.' }),
+  isQuick: boolean({
+    default: false,
+    doc: 'Check only the lengths of the files that the backup has already, and not their bytes.',
+  }),
+  followTimeoutMs: durationInMs({
+    property: 'aeron.cluster.tool.follow.timeout',
+    default: '5m',
+    doc: 'A following backup ends with an error if it has failed for this long.',
+  }),
+  readsLocalFiles: boolean({
+    property: 'aeron.cluster.tool.read.local.files',
+    default: true,
+    doc: 'Whether backup reads the files of the services directly, if the member runs on this machine.',
+  }),
+  isJson: boolean({ default: false, doc: 'Print the results as JSON, one object on each line.' }),
+  scratchDirectoryName: text({
+    doc: 'Where to put temporary files. Unset: the temporary directory.',
+  }),
+  replayChannel: text({
+    property: 'aeron.cluster.tool.replay.channel',
+    default: 'aeron:ipc',
+    doc: 'Channel on which the tool reads recordings.',
+  }),
+  replayStreamId: integer({
+    property: 'aeron.cluster.tool.replay.stream.id',
+    default: 103,
+    doc: 'Stream id on this channel.',
+  }),
+});
+
+export const TOOL_OPTIONS = {
+  isDryRun: '--dry-run',
+  timeoutNs: '--timeout <duration>',
+  follow: '--follow',
+  catchupEndpoint: '--endpoint <host:port>',
+  archiveDirectoryName: '--archive-dir <path>',
+  scratchDirectoryName: '--scratch-dir <path>',
+  to: '--to <position|time>',
+  pointId: '--point <id>',
+  keepLast: '--keep-last <count>',
+  keepWithinMs: '--keep-within <duration>',
+  acceptedIncarnation: '--accept-incarnation <id>',
+  droppedIncarnation: '--drop-incarnation <id>',
+  isQuick: '--quick',
+} as const;

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * ListCorruptionRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this
+ * file.
+ */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import {
+  describeMessage,
+  getExactInt64,
+  NO_BUFFER,
+  putInt64Data,
+  type SbeFlyweight,
+  tooShortError,
+} from '../../sbe/flyweight.ts';
+
+const TEMPLATE_ID = 1112;
+const BLOCK_LENGTH = 20;
+const SCHEMA_ID = 101;
+const SCHEMA_VERSION = 14;
+
+/** The fields of ListCorruptionRequest as a plain object. */
+export interface ListCorruptionRequestFields {
+  readonly controlSessionId: number;
+  readonly correlationId: number | bigint;
+  readonly maxCount: number;
+}
+
+/**
+ * Answered by a RecordingCorruption for each recording that is known to be damaged, then OK.
+ *
+ * @source aeron-archive-codecs.xml template 1112
+ */
+export class ListCorruptionRequestFlyweight implements SbeFlyweight {
+  buffer: AtomicBuffer = NO_BUFFER;
+  messageStart = 0;
+  offset = 0;
+  actingBlockLength = BLOCK_LENGTH;
+  actingVersion = SCHEMA_VERSION;
+
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+    buffer.putUint16(offset, BLOCK_LENGTH);
+    buffer.putUint16(offset + 2, TEMPLATE_ID);
+    buffer.putUint16(offset + 4, SCHEMA_ID);
+    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    return this.wrap(buffer, offset);
+  }
+
+  wrap(buffer: AtomicBuffer, offset: number): this {
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
+    this.messageStart = offset;
+    return this;
+  }
+
+  wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength = BLOCK_LENGTH, version = SCHEMA_VERSION): this {
+    this.buffer = buffer;
+    this.messageStart = offset;
+    this.offset = offset;
+    this.actingBlockLength = blockLength;
+    this.actingVersion = version;
+    return this;
+  }
+
+  /** Session that the archive gave to the client when it connected. */
+  get controlSessionId(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set controlSessionId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
+  }
+
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
+  }
+
+  get maxCount(): number {
+    return this.buffer.getInt32(this.offset + 16);
+  }
+
+  set maxCount(value: number) {
+    this.buffer.putInt32(this.offset + 16, value);
+  }
+
+  /** Bytes of a message with its header. */
+  static computeLength(): number {
+    return 28;
+  }
+
+  get encodedLength(): number {
+    return this.offset + this.actingBlockLength - this.messageStart;
+  }
+
+  validate(length: number): string | undefined {
+    const limit = this.messageStart + length;
+    const required = 20;
+    const end = this.offset + this.actingBlockLength;
+    if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
+      return tooShortError(length);
+    }
+    return undefined;
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): ListCorruptionRequestFields {
+    return {
+      controlSessionId: this.controlSessionId,
+      correlationId: this.correlationId,
+      maxCount: this.maxCount,
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: ListCorruptionRequestFields): this {
+    this.controlSessionId = values.controlSessionId;
+    this.correlationId = values.correlationId;
+    this.maxCount = values.maxCount;
+    return this;
+  }
+
+  toString(): string {
+    return describeMessage('ListCorruptionRequest', this);
+  }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tells the publishers of a log how far the driver has booked memory, and lets them ask for more. The fields for this
+ * are in a part of the log's metadata that Java Aeron does not use. See docs/internals/transport.md#memory-of-logs.
+ *
+ * @hot
+ */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import {
+  LOG_METADATA_IS_MEMORY_STARVED_OFFSET,
+  LOG_METADATA_REQUESTED_LENGTH_OFFSET,
+  LOG_METADATA_RESERVED_POSITION_OFFSET,
+} from './generated/log-metadata.ts';
+
+const MAX_AVAILABLE_BYTES = 2 ** 30;
+
+export class SharedReservation {
+  readonly #metadata: AtomicBuffer;
+  /** It is an array, because V8 would allocate a large number that a call returns. */
+  readonly #end = new Float64Array(1);
+
+  constructor(metadata: AtomicBuffer) {
+    this.#metadata = metadata;
+  }
+
+  /** Whether the log may be written only as far as it is booked. False with a Java or C driver, and for a whole log. */
+  get isLimiting(): boolean {
+    return this.#metadata.getInt64Volatile(LOG_METADATA_RESERVED_POSITION_OFFSET) > 0;
+  }
+
+  /** Whether the stream has less memory than its publishers need. */
+  get isStarved(): boolean {
+    return this.#metadata.getInt32Volatile(LOG_METADATA_IS_MEMORY_STARVED_OFFSET) === 1;
+  }
+
+  /** The bytes that a publisher waits to write, or 0. */
+  get requestedLength(): number {
+    return this.#metadata.getInt32Volatile(LOG_METADATA_REQUESTED_LENGTH_OFFSET);
+  }
+
+  /** @param position element 0 holds a position. @returns the bytes that may be written from there, at most a term. */
+  availableBytes(position: Float64Array): number {
+    this.#metadata.getInt64Into(LOG_METADATA_RESERVED_POSITION_OFFSET, this.#end);
+    const end = this.#end[0] as number;
+    return end === 0
+      ? MAX_AVAILABLE_BYTES
+      : Math.min(Math.max(end - (position[0] as number), 0), MAX_AVAILABLE_BYTES) | 0;
+  }
+
+  /**
+   * Asks for the memory of `length` bytes, unless another request waits. The driver signals the log's `window` wait
+   * queue when it has ended a request.
+   *
+   * @returns whether the caller must signal the log's `consumed` wait queue, which wakes the driver.
+   */
+  request(length: number): boolean {
+    return this.#metadata.compareAndSetInt32(LOG_METADATA_REQUESTED_LENGTH_OFFSET, 0, length);
+  }
+
+  /** @cold The driver calls it after it has granted or dropped the request for this length. */
+  endRequest(length: number): void {
+    this.#metadata.compareAndSetInt32(LOG_METADATA_REQUESTED_LENGTH_OFFSET, length, 0);
+  }
+
+  /** @cold The driver calls it whenever the booking has changed. */
+  publish(end: number, isStarved: boolean): void {
+    this.#metadata.putInt64Release(LOG_METADATA_RESERVED_POSITION_OFFSET, end);
+    this.#metadata.putInt32Release(LOG_METADATA_IS_MEMORY_STARVED_OFFSET, isStarved ? 1 : 0);
+  }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Limits the records that callers can cause. A limit for all callers together would let one of them push out the
+ * records of the others.
+ */
+const MAX_LOGS_PER_CALLER = 20;
+/** Beyond this many records in a second, each further caller gets only its first. */
+const THROTTLE_THRESHOLD = 100;
+const MAX_LOGS_PER_SECOND = 1000;
+
+export class CallerLogLimiter {
+  readonly #counts = new Map<string, number>();
+  #totalCount = 0;
+  #secondEndMs = Number.NEGATIVE_INFINITY;
+
+  /** @returns whether this caller may cause another record in the current second. If so, that record is counted. */
+  admit(caller: string, nowMs: number): boolean {
+    if (nowMs >= this.#secondEndMs) {
+      this.#secondEndMs = nowMs + 1000;
+      this.#counts.clear();
+      this.#totalCount = 0;
+    }
+    const count = this.#counts.get(caller) ?? 0;
+    if (
+      this.#totalCount >= MAX_LOGS_PER_SECOND ||
+      count >= (this.#totalCount < THROTTLE_THRESHOLD ? MAX_LOGS_PER_CALLER : 1)
+    ) {
+      return false;
+    }
+    this.#counts.set(caller, count + 1);
+    this.#totalCount++;
+    return true;
+  }
+}

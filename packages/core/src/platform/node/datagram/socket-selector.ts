@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Waits until a datagram arrives at a socket of this thread, and tells which sockets have one. Only polled sockets are
+ * watched, because a socket that nobody reads would end every wait at once.
+ *
+ * @hot
+ */
+
+import { realTime } from '@aeron/base/internal';
+import { NS_PER_SECOND } from '../../time-units.ts';
+import { EPOLL_CTL_ADD, EPOLLIN, type NativeSockets, POLLIN, systemCallError } from '../native/native-sockets.ts';
+import { NativeBlock } from './native-block.ts';
+
+/** EPOLL_CLOEXEC */
+const CLOSE_ON_EXEC = 0x80000;
+/** Offsets in the native block, which holds a `struct pollfd`, a `struct timespec` and a `struct epoll_event`. */
+const POLL_DESCRIPTOR = 0;
+const POLL_EVENTS = 4;
+const TIMEOUT = 8;
+const EPOLL_EVENT = 24;
+const BLOCK_LENGTH = 40;
+const TIMEOUT_LENGTH = 16;
+
+/** `struct epoll_event` is packed on x64 only. */
+const EVENT_DATA = process.arch === 'x64' ? 4 : 8;
+const EVENT_LENGTH = EVENT_DATA + 8;
+/** The maximum number of sockets that one scan reports. If more are ready, the kernel reports them in turns. */
+const EVENTS_PER_SCAN = 1024;
+/** Up to this number of sockets, reading each of them costs no more than a scan. */
+const DIRECT_POLL_MAX_SOCKETS = 3;
+const SLOW_YIELD_MS = 1.5;
+const YIELD_BACKOFF_MS = 200;
+/** Scan numbers wrap around at this mask, so that V8 can store them as small integers. */
+const SCAN_MASK = 0x3fffffff;
+
+const { floor } = Math;
+
+/**
+ * The state of one watched socket. `usedScan` is the last scan whose result the socket has used. `readyScan` is the
+ * last scan that found a datagram at the socket.
+ */
+export interface SocketWatch {
+  usedScan: number;
+  readyScan: number;
+  readonly onReadable: (() => void) | undefined;
+}
+
+export class SocketSelector {
+  /** Set by a wait that has found no datagram, so that the next scan can be skipped. */
+  isIdle = false;
+  readonly #native: NativeSockets;
+  readonly #block: NativeBlock;
+  readonly #timeout: Uint8Array;
+  readonly #events: NativeBlock;
+  /** The watched sockets, by descriptor. */
+  readonly #watches = new Map<number, SocketWatch>();
+  #epoll: number;
+  #scan = 0;
+  #isScanStale = true;
+  #hasWaited = false;
+  /** Whether the thread calls `scan`, and so polls only what is readable. */
+  #isScanned = false;
+  #nextYieldMs = 0;
+
+  constructor(native: NativeSockets) {
+    this.#native = native;
+    this.#block = new NativeBlock(native, BLOCK_LENGTH);
+    this.#timeout = this.#block.bytes.subarray(TIMEOUT, TIMEOUT + TIMEOUT_LENGTH);
+    this.#events = new NativeBlock(native, EVENTS_PER_SCAN * EVENT_LENGTH);
+    this.#epoll = -1;
+  }
+
+  /** @cold */
+  add(descriptor: number, onReadable?: () => void): SocketWatch {
+    if (this.#epoll < 0) {
+      this.#open();
+    }
+    this.#block.putInt32(EPOLL_EVENT, EPOLLIN);
+    this.#block.putWord(EPOLL_EVENT + EVENT_DATA, descriptor);
+    if (this.#native.epollControl(this.#epoll, EPOLL_CTL_ADD, descriptor, this.#block.address + EPOLL_EVENT) < 0) {
+      throw systemCallError('epoll_ctl', this.#native.errno(), `descriptor=${descriptor}`);
+    }
+    const watch = { usedScan: this.#scan, readyScan: -1, onReadable };
+    this.#watches.set(descriptor, watch);
+    return watch;
+  }
+
+  /** Stops watching a closed socket. The kernel has already removed it from the epoll set. @cold */
+  unwatch(descriptor: number): void {
+    this.#watches.delete(descriptor);
+  }
+
+  /**
+   * Whether reading the socket can be skipped. One system call scans all sockets, and each socket may use that result
+   * once, so the result can be one duty cycle old. This is safe only in a thread that sleeps in `wait`, because a
+   * missed datagram ends that sleep at once.
+   */
+  isEmpty(watch: SocketWatch): boolean {
+    if (this.#isScanned || !this.#hasWaited || this.#watches.size <= DIRECT_POLL_MAX_SOCKETS) {
+      return false;
+    }
+    if (this.#isScanStale || watch.usedScan === this.#scan) {
+      this.#takeScan();
+    }
+    watch.usedScan = this.#scan;
+    return watch.readyScan !== this.#scan;
+  }
+
+  /** Calls `onReadable` for each socket that has a datagram. */
+  readonly scan = (): void => {
+    this.#isScanned = true;
+    if (this.isIdle) {
+      this.isIdle = false;
+    } else if (this.#epoll >= 0) {
+      this.#takeScan();
+    }
+  };
+
+  /**
+   * Call it before each sleep.
+   *
+   * @returns a descriptor that is readable while any socket is readable; -1 if there are no sockets.
+   */
+  prepareWait(): number {
+    this.#hasWaited = true;
+    this.#isScanStale = true;
+    return this.#epoll;
+  }
+
+  /** Returns when a datagram arrives, the time is over, or a signal arrives. With 0, it only lets other threads run. */
+  wait(timeoutNs: number): void {
+    this.prepareWait();
+    if (timeoutNs === 0) {
+      this.#yield();
+      return;
+    }
+    const block = this.#block;
+    const seconds = floor(timeoutNs / NS_PER_SECOND);
+    block.putWord(TIMEOUT, seconds);
+    block.putWord(TIMEOUT + 8, timeoutNs - seconds * NS_PER_SECOND);
+    this.#native.ppoll(block.bytes, this.#epoll < 0 ? 0 : 1, this.#timeout, null);
+  }
+
+  close(): void {
+    if (this.#epoll >= 0) {
+      this.#native.close(this.#epoll);
+      this.#epoll = -1;
+    }
+  }
+
+  /**
+   * Yields the processor. On a machine with too few cores, the thread that will send the next datagram may be waiting
+   * for this core. But the core may go to a spinning thread instead, which keeps it for a whole time slice. So after a
+   * slow yield, this method does not yield again for a while.
+   */
+  #yield(): void {
+    const startMs = realTime.nowMs();
+    if (startMs < this.#nextYieldMs) {
+      return;
+    }
+    this.#native.schedYield();
+    if (realTime.nowMs() - startMs > SLOW_YIELD_MS) {
+      this.#nextYieldMs = startMs + YIELD_BACKOFF_MS;
+    }
+  }
+
+  #takeScan(): void {
+    this.#scan = (this.#scan + 1) & SCAN_MASK;
+    this.#isScanStale = false;
+    const count = this.#native.epollWait(this.#epoll, this.#events.bytes, EVENTS_PER_SCAN, 0);
+    for (let i = 0; i < count; i++) {
+      const watch = this.#watches.get(this.#events.view.getInt32(i * EVENT_LENGTH + EVENT_DATA, true));
+      if (watch !== undefined) {
+        watch.readyScan = this.#scan;
+        watch.onReadable?.();
+      }
+    }
+  }
+
+  /** @cold */
+  #open(): void {
+    this.#epoll = this.#native.epollCreate(CLOSE_ON_EXEC);
+    if (this.#epoll < 0) {
+      throw systemCallError('epoll_create1', this.#native.errno(), 'too many open files');
+    }
+    this.#block.putInt32(POLL_DESCRIPTOR, this.#epoll);
+    this.#block.putInt32(POLL_EVENTS, POLLIN);
+  }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Releases descriptors and mappings when a worker thread ends. They belong to the process, so they would outlive the
+ * thread, and a terminated thread can't run JavaScript to release them. This module therefore uses Node's native
+ * cleanup hooks, which are still called, each with one argument. See docs/internals/transport.md#files-and-processes.
+ */
+import { isMainThread } from 'node:worker_threads';
+import { bindKoffi, boundOnce } from './bind-koffi.ts';
+import { isBunOrDeno } from './runtime.ts';
+
+type Call = (...values: unknown[]) => unknown;
+
+interface Koffi {
+  load(path: null): { func(...definition: unknown[]): Call; symbol(name: string): unknown };
+  struct(members: Readonly<Record<string, string>>): unknown;
+  readonly node: { readonly env: unknown };
+}
+
+interface Hooks {
+  addClose(descriptor: number): void;
+  removeClose(descriptor: number): void;
+  /** Registers a hook that unmaps the memory. @returns a function that removes the hook and unmaps at once. */
+  addUnmap(address: bigint, length: number): () => void;
+}
+
+/**
+ * `v8::ArrayBuffer::NewBackingStore(data, length, deleter, deleterData)` and `v8::BackingStore::~BackingStore()`, of
+ * V8's API for add-ons.
+ */
+const NEW_BACKING_STORE = '_ZN2v811ArrayBuffer15NewBackingStoreEPvmPFvS1_mS1_ES1_';
+const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
+
+const loaded = boundOnce(load);
+
+/** Closes the descriptor when this thread ends. Call `cancelCloseAtThreadExit` before closing it yourself. */
+export function closeAtThreadExit(descriptor: number): void {
+  hooks()?.addClose(descriptor);
+}
+
+export function cancelCloseAtThreadExit(descriptor: number): void {
+  hooks()?.removeClose(descriptor);
+}
+
+/**
+ * Unmaps the memory when this thread ends.
+ *
+ * @returns a function that unmaps the memory at once, or undefined if no hook could be registered. If a function is
+ * returned, do not unmap the memory in any other way.
+ */
+export function unmapAtThreadExit(address: bigint, length: number): (() => void) | undefined {
+  return hooks()?.addUnmap(address, length);
+}
+
+/**
+ * Returns the hooks, or undefined on platforms where they are not known to work. It also returns undefined on the main
+ * thread, which needs no hooks because it ends with the process.
+ */
+function hooks(): Hooks | undefined {
+  const found = loaded();
+  return found instanceof Error ? undefined : found;
+}
+
+function load(): Hooks | Error {
+  const { platform, arch, versions } = process;
+  const isNode = !(isBunOrDeno() || 'electron' in versions);
+  if (isMainThread || platform !== 'linux' || !['x64', 'arm64'].includes(arch) || !isNode) {
+    return new Error('this thread needs no hooks for its end, or has none');
+  }
+  return bindKoffi(bind);
+}
+
+function bind(koffi: Koffi): Hooks {
+  const library = koffi.load(null);
+  const { env } = koffi.node;
+  const add = library.func('int napi_add_env_cleanup_hook(void *, void *, uintptr_t)');
+  const remove = library.func('int napi_remove_env_cleanup_hook(void *, void *, uintptr_t)');
+  const [close, munmap, destructor] = ['close', 'munmap', DESTROY_BACKING_STORE].map((name) => library.symbol(name));
+  // C++ returns a unique_ptr through a hidden pointer. A struct that does not fit into two registers is returned in the
+  // same way, so the result is declared as such a struct.
+  const result = koffi.struct({ store: 'uintptr_t', unused1: 'uintptr_t', unused2: 'uintptr_t' });
+  const newStore = library.func(NEW_BACKING_STORE, result, ['void *', 'size_t', 'void *', 'void *']);
+  const destroy = library.func(DESTROY_BACKING_STORE, 'void', ['uintptr_t']);
+  const deleteObject = library.func('_ZdlPv', 'void', ['uintptr_t']);
+  return {
+    addClose: (descriptor) => void add(env, close, descriptor),
+    removeClose: (descriptor) => void remove(env, close, descriptor),
+    // munmap needs two arguments, but a hook gets only one. So the hook is the destructor of a V8 backing store, which
+    // holds the address and the length, and passes both to munmap as its deleter.
+    addUnmap: (address, length) => {
+      const { store } = newStore(address, length, munmap, null) as { readonly store: unknown };
+      add(env, destructor, store);
+      return () => {
+        remove(env, destructor, store);
+        destroy(store);
+        deleteObject(store);
+      };
+    },
+  };
+}

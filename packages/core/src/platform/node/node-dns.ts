@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Name look-up by the operating system, in Node's thread pool. */
+import { type LookupAddress, lookup } from 'node:dns';
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import type { Dns, NameLookup } from '../platform.ts';
+
+/** Node gives look-ups half of its thread pool, which has four threads by default. Further ones wait in a queue. */
+const PARALLEL_LOOKUPS = 2;
+const HOSTS_FILE = '/etc/hosts';
+
+class NodeNameLookup implements NameLookup {
+  state: NameLookup['state'] = 'pending';
+  addresses: NameLookup['addresses'] = [];
+  error: Error | undefined = undefined;
+
+  resolve(addresses: readonly LookupAddress[]): void {
+    this.addresses = addresses.map(({ address, family }) => ({ address, family: family === 6 ? 'IPv6' : 'IPv4' }));
+    this.state = 'resolved';
+  }
+
+  fail(error: Error): void {
+    this.error = error;
+    this.state = 'failed';
+  }
+}
+
+/**
+ * Looks up host names. The addresses are in the order that the operating system's resolver returns.
+ *
+ * @source aeron-driver/DefaultNameResolver
+ */
+export class NodeDns implements Dns {
+  /**
+   * The look-ups in progress, by name. Requests for the same name share one look-up, so that retries do not fill Node's
+   * queue while a name server does not answer.
+   */
+  readonly #pending = new Map<string, NodeNameLookup>();
+
+  lookup(host: string): NameLookup {
+    const result = new NodeNameLookup();
+    const known = this.#knownAddresses(host);
+    if (known.length > 0) {
+      result.resolve(known);
+      return result;
+    }
+    const pending = this.#pending.get(host);
+    if (pending !== undefined) {
+      return pending;
+    }
+    lookup(host, { all: true, verbatim: true }, (error, addresses) => {
+      this.#pending.delete(host);
+      if (error === null) {
+        result.resolve(addresses);
+      } else {
+        result.fail(error);
+      }
+    });
+    this.#pending.set(host, result);
+    return result;
+  }
+
+  /**
+   * Resolves a numeric address at once. If all look-up threads are busy, it also reads the hosts file, so that a name
+   * such as `localhost` does not wait behind look-ups that need a name server.
+   */
+  #knownAddresses(host: string): readonly LookupAddress[] {
+    const family = isIP(host);
+    if (family !== 0) {
+      return [{ address: host, family }];
+    }
+    return this.#pending.size < PARALLEL_LOOKUPS ? [] : addressesInHostsFile(host);
+  }
+}
+
+function addressesInHostsFile(host: string): LookupAddress[] {
+  let text: string;
+  try {
+    text = readFileSync(HOSTS_FILE, 'utf8');
+  } catch {
+    return []; // Ignore the error, because the operating system then resolves the name instead.
+  }
+  return text.split('\n').flatMap((line) => {
+    const [address = '', ...names] = line.replace(/#.*/, '').trim().toLowerCase().split(/\s+/);
+    const family = isIP(address);
+    return family !== 0 && names.includes(host.toLowerCase()) ? [{ address, family }] : [];
+  });
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Interrupts code that runs too long, even inside a regular expression. */
+import { readFileSync } from 'node:fs';
+import { type Context, createContext, Script } from 'node:vm';
+import { NS_PER_MS } from '../time-units.ts';
+
+/** A run that has had this part of its limit on a processor is too slow. With less, the machine may be to blame. */
+const MIN_CPU_FRACTION = 1 / 2;
+/** Code that blocks uses no processor time, so the timeout stops growing at this multiple of the limit. */
+const MAX_TIMEOUT_FACTOR = 8;
+const US_PER_MS = 1000;
+
+/** It is made at the first use, because a context takes memory and most threads never need it. */
+let runner: { readonly script: Script; readonly context: Context } | undefined;
+
+/** Implements `Host.runWithTimeout`. */
+export function runWithTimeout<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined {
+  runner ??= { script: new Script('run()'), context: createContext({ run: undefined }) };
+  const { script, context } = runner;
+  // The timeout of `node:vm` counts the time in which the thread waits for a processor. So a run that was kept waiting
+  // is repeated with a longer timeout.
+  for (let timeout = Math.ceil(limitMs); ; timeout *= 2) {
+    const startMs = cpuTimeMs();
+    context['run'] = run;
+    try {
+      return { result: script.runInContext(context, { timeout, displayErrors: false }) };
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException | undefined)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
+        throw error;
+      }
+    } finally {
+      context['run'] = undefined;
+    }
+    if (cpuTimeMs() - startMs >= MIN_CPU_FRACTION * limitMs || timeout >= MAX_TIMEOUT_FACTOR * limitMs) {
+      return undefined;
+    }
+  }
+}
+
+/** The processor time of this thread. Where the system does not tell it, that of the whole process. */
+function cpuTimeMs(): number {
+  try {
+    const runningNs = Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'latin1'), 10);
+    if (runningNs > 0) {
+      return runningNs / NS_PER_MS;
+    }
+  } catch {
+    // Only Linux has this file.
+  }
+  const { user, system } = process.cpuUsage();
+  return (user + system) / US_PER_MS;
+}

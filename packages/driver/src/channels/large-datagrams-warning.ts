@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The warning about a path that drops long datagrams. The page of aeron-view reads it too, so this file imports
+ * nothing.
+ */
+
+export const LARGE_DATAGRAMS = 'the network seems to drop long datagrams';
+
+export interface DroppedStream {
+  readonly streamId: number;
+  readonly sessionId: number;
+}
+
+/** Parses the `LARGE_DATAGRAMS` warning from the text of an error log entry. @returns undefined for any other text. */
+export function parseLargeDatagramsWarning(text: string): (DroppedStream & { readonly mtuLength: number }) | undefined {
+  const start = text.indexOf(LARGE_DATAGRAMS);
+  const warning = start < 0 ? '' : text.slice(start);
+  const mtu = / mtu=(\d+)/.exec(warning);
+  const stream = / streamId=(-?\d+) sessionId=(-?\d+)/.exec(warning);
+  return mtu === null || stream === null
+    ? undefined
+    : { mtuLength: Number(mtu[1]), streamId: Number(stream[1]), sessionId: Number(stream[2]) };
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import { type ErrorHandler, toError } from '@aeron/core/internal';
+
+/** Registers a resource that is closed if the creation fails. @returns the resource. */
+export type TrackResource = <R extends { close(): void }>(resource: R) => R;
+
+/**
+ * Creates something that consists of several resources. If `create` throws, the resources that it has passed to `keep`
+ * are closed, the last one first.
+ *
+ *     withCleanupOnError((keep) => {
+ *       const counter = keep(counters.newCounter(…));
+ *       …
+ *     });
+ */
+export function withCleanupOnError<T>(create: (keep: TrackResource) => T): T {
+  const resources: { close(): void }[] = [];
+  try {
+    return create((resource) => {
+      resources.push(resource);
+      return resource;
+    });
+  } catch (error) {
+    for (const resource of resources.reverse()) {
+      resource.close();
+    }
+    throw error;
+  }
+}
+
+/** Closes all resources, also if one of them fails. */
+export function closeEach(resources: readonly { close(): void }[], onError: ErrorHandler): void {
+  for (const resource of resources) {
+    try {
+      resource.close();
+    } catch (error) {
+      onError(toError(error));
+    }
+  }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Reads the mark file of an archive, a consensus module or a service container. A mark file names the server's driver,
+ * and holds the server's error log.
+ */
+
+import { wrapMarkHeader } from '@aeron/codecs/internal';
+import { ARCHIVE_MARK_SCHEMA, MarkFileHeaderFlyweight as ArchiveMark } from '@aeron/codecs/internal-archive';
+import { CLUSTER_MARK_SCHEMA, MarkFileHeaderFlyweight as ClusterMark } from '@aeron/codecs/internal-cluster';
+import type { Files } from '@aeron/core/internal';
+import type { LoggedError } from './driver-state.ts';
+import { copyUsed, ifReadable, readFileRange, withFile } from './file-copies.ts';
+import { ERROR_LOG_LENGTH_MAX, readErrors } from './read-errors.ts';
+
+const MARK_HEADER_LENGTH = 8192;
+
+export interface MarkFileInfo {
+  readonly directory: string;
+  readonly driverDirectory: string;
+  readonly errors: readonly LoggedError[];
+  readonly archiveId?: string;
+  readonly member?: { readonly clusterId: number; readonly memberId: number };
+}
+
+/** @returns undefined if the file is gone or invalid. */
+export function readMarkFileInfo(files: Files, path: string, nowMs: number): MarkFileInfo | undefined {
+  return ifReadable(() =>
+    withFile(files, path, (file) => {
+      const header = path.endsWith('archive-mark.dat') ? new ArchiveMark() : new ClusterMark();
+      const { id } = header instanceof ArchiveMark ? ARCHIVE_MARK_SCHEMA : CLUSTER_MARK_SCHEMA;
+      wrapMarkHeader(header, id, readFileRange(file, 0, MARK_HEADER_LENGTH));
+      if (header.validate(MARK_HEADER_LENGTH) !== undefined || header.aeronDirectory === '') {
+        return undefined;
+      }
+      const log = copyUsed(file, MARK_HEADER_LENGTH, Math.min(header.errorBufferLength, ERROR_LOG_LENGTH_MAX));
+      const place = { directory: parentOf(path), driverDirectory: files.canonical(header.aeronDirectory) };
+      if (header instanceof ArchiveMark) {
+        return { ...place, errors: readErrors(log, 'archive', nowMs), archiveId: String(header.archiveIdExact) };
+      }
+      const { clusterId, memberId, serviceId } = header;
+      return path.endsWith('cluster-mark.dat')
+        ? { ...place, errors: readErrors(log, 'cluster node', nowMs), member: { clusterId, memberId } }
+        : { ...place, errors: readErrors(log, `service ${serviceId}`, nowMs) };
+    }),
+  );
+}
+
+export function parentOf(path: string): string {
+  return path.replace(/[/\\][^/\\]*$/, '');
+}

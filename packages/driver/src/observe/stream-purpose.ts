@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tells the streams that clusters and archives need for themselves from those of the user. */
+import type { Flow } from './flows.ts';
+import { channelParameter } from './format.ts';
+
+/** The default stream ids. A user may choose the same ids, so they count only if such a server is at one end. */
+export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
+  100: 'Cluster log',
+  101: 'Cluster ingress',
+  102: 'Cluster egress',
+  103: 'Cluster replay',
+  104: 'Module to services',
+  105: 'Services to module',
+  106: 'Service snapshot',
+  107: 'Module snapshot',
+  108: 'Consensus',
+};
+/** The cluster's streams that a service uses without its module. Its other streams are the user's. */
+const SERVICE_STREAM_IDS = [102, 103, 106];
+const ARCHIVE_REQUEST_STREAM_ID = 10;
+const RECORDING_EVENTS_STREAM_ID = 30;
+/** A client that shares its driver picks a random egress stream id from here on. */
+const FIRST_RANDOM_STREAM_ID = 2 ** 30;
+
+// The client names that our servers and Java's give themselves.
+const MODULE = /^(consensus-module|cluster-backup)\b/;
+const SERVICE = /^clustered-service\b/;
+const ARCHIVE = /^archive($| archiveId=)/;
+
+/** @returns undefined for a stream of the user. */
+export function streamPurposeOf(flow: Flow): string | undefined {
+  const { publication, readers, source } = flow;
+  const names = [publication?.client.name ?? '', ...readers.map(({ subscriber }) => subscriber.client.name)];
+  const hasModule = names.some((name) => MODULE.test(name));
+  // The driver of Java Aeron 1.47 does not say who owns a publication, so the module may be the unknown publisher.
+  const isServiceStream = SERVICE_STREAM_IDS.includes(source.streamId) || publication?.client.id === 0;
+  const hasMember = hasModule || (isServiceStream && names.some((name) => SERVICE.test(name)));
+  const known = archivePurposeOf(flow) ?? (hasMember ? CLUSTER_STREAMS[source.streamId] : undefined);
+  if (known !== undefined || !hasModule) {
+    return known;
+  }
+  if (channelParameter(source.channel, 'alias') === 'reply-port') {
+    return 'Cluster reply port';
+  }
+  return source.streamId >= FIRST_RANDOM_STREAM_ID ? 'Cluster egress' : 'Cluster stream';
+}
+
+/** 2 for a stream of the user, 1 for a cluster's stream that carries the user's messages, and otherwise 0. */
+export function relevanceOf(flow: Flow): number {
+  const purpose = streamPurposeOf(flow);
+  return purpose === undefined ? 2 : Number(/^Cluster (log|ingress|egress)$/.test(purpose));
+}
+
+/** The streams that an archive records or replays have no such purpose. */
+function archivePurposeOf({ driver, publication, readers, source: { id, streamId } }: Flow): string | undefined {
+  if (ARCHIVE.test(publication?.client.name ?? '')) {
+    const isReplay = driver.archives.some(({ replayIds }) => replayIds.includes(id));
+    if (!isReplay && streamId !== ARCHIVE_REQUEST_STREAM_ID) {
+      return streamId === RECORDING_EVENTS_STREAM_ID ? 'Recording events' : 'Archive responses';
+    }
+  }
+  const archives = readers.find(({ subscriber }) => ARCHIVE.test(subscriber.client.name))?.driver.archives;
+  const isRecorded = archives?.some(({ recordings }) => recordings.some((each) => each.streamId === streamId));
+  return isRecorded === false ? 'Archive requests' : undefined;
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps open the network paths by which senders reach the subscriptions that have a `path-id`. To do so, it sends a
+ * probe to each target of those subscriptions at intervals. The sender's half is sender/reply-paths.ts. Runs in the
+ * receiver. See ADR 276.
+ */
+import type { CycleTime, SocketAddress } from '@aeron/core/internal';
+import { isSameSocketAddress } from '../channels/ip-addresses.ts';
+import { DESTINATION_TIMEOUT_NS, PATH_PROBE_INTERVAL_NS } from '../channels/udp-channel.ts';
+import type { ConductorOutbox } from '../shared/driver-queues.ts';
+import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
+
+/**
+ * Probes and name lookups are this many times more frequent while a subscription has no image, because its sender may
+ * be just starting.
+ */
+const STARTUP_RATE_FACTOR = 5;
+const TICK_NS = PATH_PROBE_INTERVAL_NS / STARTUP_RATE_FACTOR;
+
+/** A host to which probes are sent. All subscriptions with this target share the lookups of its name. */
+interface Target {
+  readonly name: string;
+  /** The endpoints that probe this target, each with the time of its last probe. */
+  readonly endpoints: Map<ReceiveChannelEndpoint, number>;
+  address: SocketAddress | undefined;
+  /** When the last lookup of the name ended. Infinity while a lookup is in progress. */
+  resolvedNs: number;
+}
+
+export class PathKeepalive {
+  readonly #outbox: ConductorOutbox;
+  readonly #targets = new Map<string, Target>();
+  #nextTickNs = Number.NEGATIVE_INFINITY;
+
+  constructor(outbox: ConductorOutbox) {
+    this.#outbox = outbox;
+  }
+
+  add(endpoint: ReceiveChannelEndpoint, name: string): void {
+    const never = Number.NEGATIVE_INFINITY;
+    const target = this.#targets.get(name) ?? { name, endpoints: new Map(), address: undefined, resolvedNs: never };
+    this.#targets.set(name, target);
+    target.endpoints.set(endpoint, never);
+    this.#serve(target, endpoint, endpoint.now.ns);
+  }
+
+  /** @param names the targets that the endpoint stops probing. By default, all targets. */
+  remove(endpoint: ReceiveChannelEndpoint, names: Iterable<string> = this.#targets.keys()): void {
+    for (const name of names) {
+      const endpoints = this.#targets.get(name)?.endpoints;
+      if (endpoints?.delete(endpoint) && endpoints.size === 0) {
+        this.#targets.delete(name);
+      }
+    }
+  }
+
+  /** @param address undefined if the name could not be resolved. The previous address then stays in use. */
+  onResolved(name: string, address: SocketAddress | undefined, nowNs: number): void {
+    const target = this.#targets.get(name);
+    if (target === undefined) {
+      return;
+    }
+    target.resolvedNs = nowNs;
+    if (address !== undefined && !(target.address && isSameSocketAddress(target.address, address))) {
+      target.address = address;
+      for (const endpoint of target.endpoints.keys()) {
+        target.endpoints.set(endpoint, nowNs);
+        endpoint.probePath(address);
+      }
+    }
+  }
+
+  onTimers(now: CycleTime): void {
+    if (this.#targets.size > 0 && now.ns >= this.#nextTickNs) {
+      this.#nextTickNs = now.ns + TICK_NS;
+      for (const target of this.#targets.values()) {
+        for (const endpoint of target.endpoints.keys()) {
+          this.#serve(target, endpoint, now.ns);
+        }
+      }
+    }
+  }
+
+  /**
+   * Sends a probe and starts a name lookup, if they are due. The name is looked up at intervals, because probes get no
+   * answer, so nothing else reveals that its address has changed.
+   */
+  #serve(target: Target, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
+    const { name, address, endpoints } = target;
+    const rateFactor = endpoint.dispatcher.isMissingStream ? STARTUP_RATE_FACTOR : 1;
+    const isStale = (nowNs - target.resolvedNs) * rateFactor >= DESTINATION_TIMEOUT_NS;
+    if (isStale && this.#outbox.offer({ kind: 'resolve-path', target: name, isRepeated: address !== undefined })) {
+      target.resolvedNs = Number.POSITIVE_INFINITY;
+    }
+    if (address !== undefined && (nowNs - (endpoints.get(endpoint) as number)) * rateFactor >= PATH_PROBE_INTERVAL_NS) {
+      endpoints.set(endpoint, nowNs);
+      endpoint.probePath(address);
+    }
+  }
+}

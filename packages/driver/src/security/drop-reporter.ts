@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Writes the reasons for dropped datagrams to the error log. Strangers cause these entries, so their number and rate
+ * are bounded.
+ */
+import { AeronError, type MessageText, plainText, withFields } from '@aeron/core/internal';
+
+/**
+ * The minimum time before a message is logged again. It is shorter than the time for which aeron-view shows an error,
+ * so a lasting problem stays visible.
+ */
+const REPEAT_INTERVAL_MS = 20_000;
+const MIN_LOG_INTERVAL_MS = 1000;
+/** The most distinct messages that one subject may log. The error log keeps each text for ever. */
+const MAX_DISTINCT_MESSAGES = 16;
+const WATCHED_PEERS_MAX = 64;
+/** A peer makes 12 attempts in this time, so that a lossy network hardly drops all that are for this driver's key. */
+const KEY_MISMATCH_WINDOW_MS = 6000;
+/** Fewer initiations in that time are stray datagrams, and say nothing about the keys of a peer. */
+const MIN_KEY_MISMATCHES = 4;
+
+const DROP_REASONS = {
+  SECURITY_PLAINTEXT_PEER: 'a peer sends without security. Give it keys, or add security=off to the channel',
+  SECURITY_ENCRYPTED_PEER:
+    'a peer sends with security, and this channel has none. Set aeron.security.key.file and aeron.security.peers.file here, ' +
+    'or add security=off to the channel on both sides',
+  SECURITY_KEY_MISMATCH:
+    'the handshakes of a peer are all for other keys, so it belongs to another cluster, or its peers file lacks the key of this driver. If it belongs to this cluster, add the key there, as a member unless this is a client',
+  SECURITY_UNKNOWN_KEY: 'the key of a peer is not in the peers file',
+  SECURITY_REJECTED: 'a peer may not use the channel',
+  SECURITY_MISDIRECTED:
+    'a handshake was sent to another address. If the network translates addresses, ' +
+    'add that address to the line of this driver in its peers file, and a translated port to aeron.security.published.ports. ' +
+    'The clients of topics and typed services need neither if the keys name their cluster',
+  SECURITY_NO_RESPONSE:
+    'a peer does not answer handshakes, and the cause is not known yet. It may be down, slow or still starting, or the network may drop datagrams. ' +
+    'If it has no keys, or a peers file lacks a key, its own error log says so',
+  SECURITY_NEWER_PEER: 'a peer offers a handshake of a newer release. Install that release here',
+  SECURITY_SEND_FAILED: "can't send a handshake or a keepalive",
+} as const;
+
+export type DropReason = keyof typeof DROP_REASONS;
+
+interface WatchedPeer {
+  readonly address: string;
+  readonly firstMs: number;
+  lastMs: number;
+  count: number;
+  isCleared: boolean;
+}
+
+export class DropReporter {
+  readonly #onError: (error: Error) => void;
+  readonly #reasons = new Map<DropReason, { lastMs: number; readonly texts: Map<string, number> }>();
+  readonly #watchedPeers = new Map<string, WatchedPeer>();
+
+  constructor(onError: (error: Error) => void) {
+    this.#onError = onError;
+  }
+
+  /**
+   * Logs a problem, within the limits on number and rate.
+   *
+   * @param details `name=value` pairs. They must omit the UDP ports of peers, which change and would make each text
+   * distinct.
+   */
+  report(subject: DropReason, nowMs: number, details: MessageText): void {
+    const state = this.#reasons.get(subject) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
+    this.#reasons.set(subject, state);
+    const text =
+      state.texts.has(plainText(details)) || state.texts.size < MAX_DISTINCT_MESSAGES ? details : 'further peers';
+    const lastMs = state.texts.get(plainText(text));
+    if (lastMs === undefined || (nowMs - lastMs >= REPEAT_INTERVAL_MS && nowMs - state.lastMs >= MIN_LOG_INTERVAL_MS)) {
+      state.lastMs = nowMs;
+      state.texts.set(plainText(text), nowMs);
+      this.#onError(new AeronError(subject, withFields`${DROP_REASONS[subject]}: ${text}`));
+    }
+  }
+
+  /** Whether these details were logged. That is true of a bounded number. */
+  hasReported(subject: DropReason, details: string): boolean {
+    return this.#reasons.get(subject)?.texts.has(details) === true;
+  }
+
+  /**
+   * Records a handshake initiation, to detect a peer that does not know this driver's key. A peer tries all keys that
+   * it trusts, so initiations for other keys are normal. They are a problem only if they continue, and none of them is
+   * for this driver's key.
+   */
+  recordInitiation(address: string, port: number, isForOwnKey: boolean, nowMs: number): void {
+    const name = `${address} ${port}`;
+    const watched = this.#watchedPeers.get(name);
+    if (watched !== undefined) {
+      watched.lastMs = nowMs;
+      watched.count++;
+      watched.isCleared ||= isForOwnKey;
+    } else if (this.#watchedPeers.size < WATCHED_PEERS_MAX) {
+      this.#watchedPeers.set(name, { address, firstMs: nowMs, lastMs: nowMs, count: 1, isCleared: isForOwnKey });
+    }
+  }
+
+  onTick(nowMs: number, own: object): void {
+    if (this.#watchedPeers.size === 0) {
+      return;
+    }
+    for (const [name, { address, firstMs, lastMs, count, isCleared }] of this.#watchedPeers) {
+      if (nowMs - firstMs >= KEY_MISMATCH_WINDOW_MS) {
+        this.#watchedPeers.delete(name);
+        if (!isCleared && count >= MIN_KEY_MISMATCHES && lastMs - firstMs >= KEY_MISMATCH_WINDOW_MS / 2) {
+          this.report('SECURITY_KEY_MISMATCH', nowMs, withFields`address=${address} ownKey=${own}`);
+        }
+      }
+    }
+  }
+}

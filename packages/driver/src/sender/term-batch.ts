@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A run: consecutive datagrams of a term that one call can send. Each consists of whole committed frames up to the MTU.
+ * Padding ends a run, because the next frame is in another term. The object is refilled for each run. Runs in the
+ * sender.
+ *
+ * @hot
+ */
+import { TermScanner } from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core/internal';
+
+export class TermBatch {
+  /** Length of each datagram. */
+  readonly lengths: Int32Array;
+  /** Number of datagrams. */
+  count: number;
+  /** The length of the padding after the last datagram. The padding is not sent. */
+  padding: number;
+  /** Whether the window ended the run. */
+  isBackPressured: boolean;
+  readonly #scanner: TermScanner;
+
+  /** @param limit maximum number of datagrams. */
+  constructor(limit: number) {
+    this.lengths = new Int32Array(limit);
+    this.count = 0;
+    this.padding = 0;
+    this.isBackPressured = false;
+    this.#scanner = new TermScanner();
+  }
+
+  /**
+   * @param windowLength maximum number of bytes, including padding.
+   * @returns number of datagrams.
+   */
+  collect(term: AtomicBuffer, termOffset: number, windowLength: number, mtuLength: number): number {
+    const limit = this.lengths.length;
+    let count = 0;
+    let length = 0;
+    let padding = 0;
+    let isBackPressured = false;
+    while (count < limit && padding === 0 && termOffset + length < term.capacity) {
+      if (length >= windowLength) {
+        isBackPressured = true;
+        break;
+      }
+      const available = this.#scanner.scan(term, termOffset + length, Math.min(windowLength - length, mtuLength));
+      if (available <= 0) {
+        isBackPressured = available < 0; // the next frame exceeds the window
+        break;
+      }
+      this.lengths[count] = available;
+      padding = this.#scanner.padding;
+      length += available;
+      count++;
+    }
+    this.count = count;
+    this.padding = padding;
+    this.isBackPressured = isBackPressured;
+    return count;
+  }
+
+  /** Total length of the first `count` datagrams. */
+  lengthOf(count: number): number {
+    let length = 0;
+    for (let i = 0; i < count; i++) {
+      length += this.lengths[i] as number;
+    }
+    return length;
+  }
+}

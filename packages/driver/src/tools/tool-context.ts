@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The interface between the command line and the tools. A tool yields the text to print, so that it can be tested
+ * without a process. It throws an AeronError if it fails.
+ */
+
+import { siblingDriverDirectories } from '@aeron/codecs/internal';
+import {
+  boolean,
+  choice,
+  durationInMs,
+  isAeronError,
+  isPermissionError,
+  type Platform,
+  settingsTable,
+  size,
+  text,
+} from '@aeron/core/internal';
+import { directorySettings } from '../config/directory-settings.ts';
+
+/** The parts of the platform that tools use. */
+export type ToolPlatform = Pick<Platform, 'clock' | 'files' | 'mapper' | 'scheduler' | 'host'>;
+
+/** The input of every tool. */
+export interface ToolContext {
+  readonly platform: ToolPlatform;
+  /** Absolute path of the driver's directory. */
+  readonly directory: string;
+  /** How long to wait for a driver that is starting. */
+  readonly timeoutMs: number;
+  /** Whether to print JSON, one document per line. */
+  readonly json: boolean;
+  /** Aborted when the user stops the tool. */
+  readonly signal: AbortSignal;
+  /** Prints a remark to standard error. */
+  readonly printWarning: (text: string) => void;
+}
+
+/** Adds a line end to each line. */
+export function joinLines(lines: readonly string[]): string {
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+/** First line of the tools that show counters. */
+export function cncFileLine(path: string): string {
+  return `Command \`n Control file ${path}`;
+}
+
+// Explains why a tool failed, and how to fix it. Slow path.
+
+function permissionAdvice(): string[] {
+  return [
+    'This user has no access to the file. The driver runs as another user.',
+    'Run the tool as the same user as the driver, or join its group and start the driver with aeron.file.access=group.',
+  ];
+}
+
+/** @returns lines of advice for standard error, or undefined if the error's message needs no addition. */
+export function adviceFor(error: Error, platform: ToolPlatform, directory: string | undefined): string[] | undefined {
+  if (isPermissionError(error)) {
+    return permissionAdvice();
+  }
+  if (directory === undefined || !isAeronError(error)) {
+    return undefined;
+  }
+  switch (error.code) {
+    case 'CNC_NOT_READY':
+      return noDriverAdvice(platform, directory);
+    case 'CNC_VERSION':
+      return [
+        'The driver of this directory has another version of Aeron. Use the tools of that version.',
+        'Or the file does not belong to a driver.',
+      ];
+    case 'CNC_CORRUPT':
+      return [
+        'The file is damaged, or does not belong to a driver. If a driver is running there, stop it. Then start it with',
+        '  aeron.dir.delete.on.start=true',
+      ];
+    default:
+      return undefined;
+  }
+}
+
+function noDriverAdvice(platform: ToolPlatform, directory: string): string[] {
+  const advice = [
+    'No media driver has been started in this directory. Start one:',
+    `  aeronmd -Daeron.dir=${directory}`,
+    'or specify the directory of a running driver: -d <directory>, -Daeron.dir=<directory> or AERON_DIR=<directory>.',
+  ];
+  const others = siblingDriverDirectories(platform.files, directory);
+  return others.length === 0 ? advice : [...advice, `Other directories with driver files: ${others.join(' ')}`];
+}
+
+// Settings of the tools. Options have precedence over properties (`-D`) and the environment.
+
+/** How to find the driver. */
+export const toolSettings = settingsTable({
+  aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
+  mappingProvider: directorySettings.rows.mappingProvider,
+});
+
+/** The file that error-stat reads. */
+export const errorStatSettings = settingsTable({
+  errorFileName: text({
+    property: 'aeron.samples.error.file.name',
+    doc: 'File with an error log, instead of the driver’s.',
+  }),
+  errorFileOffset: size({
+    property: 'aeron.samples.error.file.offset',
+    default: '0',
+    doc: 'Offset of the log in that file.',
+  }),
+});
+
+/** Settings for how aeron-stat updates its output. The tool's `name=value` arguments can set the same values. */
+export const aeronStatSettings = settingsTable({
+  updateMs: durationInMs({ default: '1s', min: '1ms', doc: 'Time between updates, in ms or with a unit.' }),
+  watch: text({ doc: 'false: print the counters once and exit (default: true).' }),
+  explain: boolean({ default: false, doc: 'Watch the whole driver for 3 s, and say in plain words what is wrong.' }),
+});
+
+export const backlogStatSettings = settingsTable({
+  all: boolean({ default: false, doc: 'Include IPC subscribers and spies.' }),
+});
+
+export const driverToolSettings = settingsTable({
+  pid: boolean({ default: false, doc: 'Same as pid.' }),
+  terminate: boolean({ default: false, doc: 'Same as terminate.' }),
+});
+
+/** Output format of log-inspector. */
+export const logInspectorSettings = settingsTable({
+  dataFormat: choice(['hex', 'ascii'], {
+    property: 'aeron.log.inspector.data.format',
+    default: 'hex',
+    aliases: { 'us-ascii': 'ascii', us_ascii: 'ascii' },
+    doc: 'Format of message bodies.',
+  }),
+  skipDefaultHeader: boolean({
+    property: 'aeron.log.inspector.skipDefaultHeader',
+    default: false,
+    doc: 'Omit the default frame header.',
+  }),
+  scanOverZeroes: boolean({
+    property: 'aeron.log.inspector.scanOverZeroes',
+    default: false,
+    doc: 'Search for frames after gaps.',
+  }),
+});

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The checks and the limits that a WebSocket and an HTTP request have in common. See ADR 283 and
+ * docs/internals/typed-services.md#the-gateway.
+ */
+
+import type { IncomingMessage } from 'node:http';
+import { BlockList, isIP } from 'node:net';
+import { AeronError, type MessageText, withFields } from '@aeron/base/internal';
+import type { ComponentLogger } from '@aeron/core/internal';
+import { allowsPlaintext, type CallError } from '@aeron/thin-client/internal';
+import type { GatewayConfig } from '../config/gateway-config.ts';
+import { GATEWAY_LIMITS } from '../config/limits.ts';
+import { TimeSlices, threadHost } from '../relay/time-slices.ts';
+import { GatewayQuotas, OpenRateLimiter, type QuotaHolder, SerialQueues } from './gateway-quotas.ts';
+import { RejectedTokens } from './rejected-tokens.ts';
+import { type OnError, rejection, rejectionMessage } from './rejection.ts';
+import { networkOf, type SocketState, Sockets } from './sockets.ts';
+import { type Bearer, familyOf, Tokens, type VerifiedToken } from './tokens.ts';
+import { headBytesOf, Unauthenticated } from './unauthenticated.ts';
+
+const WARNING_INTERVAL_MS = 60_000;
+/** A usual head does not count against the caller's memory, because the number of connections bounds its sum. */
+const FREE_HEAD_BYTES = 4096;
+const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'];
+
+export class AccessControl {
+  readonly config: GatewayConfig;
+  readonly onError: OnError;
+  readonly tokens: Tokens;
+  readonly rejectedTokens: RejectedTokens;
+  readonly sockets: Sockets;
+  readonly unauthenticated: Unauthenticated;
+  readonly connections: GatewayQuotas;
+  readonly buffers = new GatewayQuotas('bufferLength', GATEWAY_LIMITS.bufferLength);
+  readonly opens: OpenRateLimiter;
+  /** Shares the time for making and writing JSON. */
+  readonly slices: TimeSlices;
+  readonly conversions = new SerialQueues();
+  readonly accesses = new Set<ClientAccess>();
+  readonly #proxies = new BlockList();
+  #warnedMs = Number.NEGATIVE_INFINITY;
+
+  /** @throws ConfigurationError. */
+  constructor(config: GatewayConfig, onError: OnError, logger?: ComponentLogger) {
+    this.config = config;
+    this.onError = onError;
+    this.tokens = new Tokens(config, onError);
+    this.rejectedTokens = new RejectedTokens(logger);
+    this.sockets = new Sockets(config.maxConnections);
+    this.connections = new GatewayQuotas('maxConnections', config.maxConnections);
+    this.slices = new TimeSlices(threadHost(onError));
+    this.opens = new OpenRateLimiter(config.maxConnections);
+    this.unauthenticated = new Unauthenticated(config.tls !== undefined, (network) =>
+      this.warnIfFull(withFields`unauthenticatedBytes=${GATEWAY_LIMITS.unauthenticatedBytes} network=${network}`),
+    );
+    config.proxies.forEach((network) => void this.#proxies.addSubnet(...network));
+  }
+
+  onSecond(): void {
+    this.tokens.check();
+    this.rejectedTokens.report(performance.now());
+    this.sockets.expire(performance.now());
+    this.opens.onSecond();
+  }
+
+  warnIfFull(details: MessageText): void {
+    if (performance.now() > this.#warnedMs + WARNING_INTERVAL_MS) {
+      this.#warnedMs = performance.now();
+      this.onError(
+        new AeronError(
+          'LIMIT_REACHED',
+          withFields`the gateway is full, and ends connections that no caller uses: ${details}`,
+        ),
+      );
+    }
+  }
+
+  /** @returns why a request must not be served, whatever token it has. */
+  rejectionOf({ headers, socket }: IncomingMessage): CallError | undefined {
+    const { needsTokens, origins, proxies, tls } = this.config;
+    const { host = '', origin, 'sec-fetch-site': site } = headers;
+    const forbidden = (text: string): CallError => rejection('FORBIDDEN', text);
+    if (proxies.length > 0 && tls === undefined && !this.#isProxy(socket.remoteAddress)) {
+      return forbidden(`a gateway without TLS serves only its proxies: address=${socket.remoteAddress}`);
+    }
+    // Prevents DNS rebinding: a web page can point its own host name at 127.0.0.1, and would then pass the origin
+    // check.
+    if (!needsTokens && !allowsPlaintext(host.replace(/:\d+$/, ''))) {
+      return forbidden(`a gateway without tokens answers only to localhost: host=${host}`);
+    }
+    if (!needsTokens && PROXY_HEADERS.some((name) => name in headers)) {
+      return forbidden('a gateway without tokens serves no proxy. Declare it in proxies (--gateway-proxies)');
+    }
+    // A browser sends no `Origin` header for an image, a script or a frame. Then `Sec-Fetch-Site` tells whether the
+    // request comes from another site.
+    const isAllowed =
+      origin === undefined
+        ? needsTokens || site === undefined || site === 'none' || site === 'same-origin'
+        : origins.includes(origin) || origins.includes('*') || origin.replace(/^https?:\/\//, '') === host;
+    return isAllowed
+      ? undefined
+      : forbidden(`this web page may not use the gateway: origin=${origin}. Add it to origins (--gateway-origins)`);
+  }
+
+  /**
+   * Returns the client's network. Behind a known proxy, it uses the last address in `X-Forwarded-For`, which the proxy
+   * has added. The network is only used for fair scheduling, and never for rights.
+   */
+  networkOf({ headers, socket }: IncomingMessage, line: SocketState): string {
+    const addresses = String(headers['x-forwarded-for'] ?? '');
+    const client = addresses.slice(addresses.lastIndexOf(',') + 1).trim();
+    return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : line.network;
+  }
+
+  /** Whether a request is known to come through a proxy. Anybody can claim that, so it must grant nothing. */
+  isProxied({ headers }: IncomingMessage): boolean {
+    return PROXY_HEADERS.some((name) => name in headers);
+  }
+
+  #isProxy(address = ''): boolean {
+    return this.#proxies.check(address, familyOf(address));
+  }
+}
+
+/**
+ * A WebSocket or an HTTP request. It tracks the gateway's resources that it holds, and releases them when it closes.
+ */
+export abstract class ClientAccess implements Bearer, QuotaHolder {
+  readonly address: string;
+  readonly network: string;
+  readonly headBytes: number;
+  hasEnded = false;
+  /** Undefined until a token was accepted. */
+  caller: string | undefined;
+  protected readonly accessControl: AccessControl;
+  readonly #line: SocketState;
+  /** A body in chunks can end with trailers, which may be as long as a head. */
+  readonly #trailerBytes: number;
+
+  constructor(accessControl: AccessControl, line: SocketState, request: IncomingMessage) {
+    this.accessControl = accessControl;
+    this.#line = line;
+    this.address = request.socket.remoteAddress ?? '';
+    this.network = accessControl.networkOf(request, line);
+    line.requests.add(this);
+    accessControl.accesses.add(this);
+    this.headBytes = headBytesOf(request);
+    this.#trailerBytes = 'transfer-encoding' in request.headers ? GATEWAY_LIMITS.headBytes : 0;
+    accessControl.unauthenticated.onArrival(line);
+    accessControl.unauthenticated.addRequest(this, request);
+  }
+
+  /** Ends the visit, and tells the client why. */
+  abstract end(reason: CallError): void;
+
+  /** @throws CallError. */
+  async admit(token: string | undefined): Promise<VerifiedToken> {
+    const verified = await this.accessControl.tokens.admit(this, token).catch((error: CallError) => {
+      if (error.code === 'UNAUTHENTICATED') {
+        this.accessControl.rejectedTokens.add(this.network, rejectionMessage(error));
+      }
+      throw error;
+    });
+    if (this.hasEnded) {
+      throw rejection('UNAVAILABLE', 'the connection has ended');
+    }
+    if (this.caller === undefined) {
+      this.accessControl.connections.add(verified.caller, this, 1);
+      this.accessControl.sockets.use(this.#line);
+      this.caller = verified.caller;
+      this.accessControl.unauthenticated.remove(this);
+      this.hold(Math.max(0, this.headBytes - FREE_HEAD_BYTES) + this.#trailerBytes);
+    }
+    return verified;
+  }
+
+  /**
+   * Counts bytes in memory against the caller's quota.
+   *
+   * @param length the number of bytes. A negative number releases bytes.
+   * @throws CallError LIMIT_REACHED.
+   */
+  hold(length: number): void {
+    if (this.caller !== undefined && length !== 0 && this.#line.requests.has(this)) {
+      this.accessControl.buffers.add(this.caller, this, length);
+    }
+  }
+
+  evict(reason: CallError): void {
+    this.end(reason);
+    // Only the end of the socket frees what waits in it. The reason leaves first, unless the client reads nothing.
+    setImmediate(() => this.#line.socket.destroy());
+  }
+
+  /** Releases all resources that this visit holds. Idempotent. */
+  onClose(): void {
+    this.hasEnded = true;
+    this.accessControl.tokens.release(this);
+    this.accessControl.accesses.delete(this);
+    this.accessControl.unauthenticated.remove(this);
+    if (this.#line.requests.delete(this) && this.caller !== undefined) {
+      this.accessControl.connections.release(this.caller, this);
+      this.accessControl.buffers.release(this.caller, this);
+      this.accessControl.sockets.release(this.#line);
+    }
+  }
+}

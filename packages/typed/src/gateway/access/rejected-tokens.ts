@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Sums up the refused tokens for the log. Anybody can send a token, so none gets a record of its own, and the summary
+ * is no error for the application's `errorHandler`.
+ */
+import { type ComponentLogger, joinMessages, printable, withFields } from '@aeron/core/internal';
+
+const REPORT_INTERVAL_MS = 60_000;
+const MAX_NETWORK_COUNT = 1024;
+const MAX_REPORTED_NETWORKS = 10;
+const MAX_REASON_LENGTH = 200;
+
+export class RejectedTokens {
+  readonly #logger: Pick<ComponentLogger, 'log'> | undefined;
+  /** For each network, the number of its refusals since the last record, and the reason for the last one. */
+  readonly #byNetwork = new Map<string, { readonly count: number; readonly reason: string }>();
+  #count = 0;
+  #nextReportMs = Number.NEGATIVE_INFINITY;
+
+  constructor(logger: Pick<ComponentLogger, 'log'> | undefined) {
+    this.#logger = logger;
+  }
+
+  add(network: string, reason: string): void {
+    this.#count++;
+    const earlier = this.#byNetwork.get(network);
+    if (earlier !== undefined || this.#byNetwork.size < MAX_NETWORK_COUNT) {
+      this.#byNetwork.set(network, { count: (earlier?.count ?? 0) + 1, reason: reason.slice(0, MAX_REASON_LENGTH) });
+    }
+  }
+
+  /** Logs the refusals since the last record, unless that is less than a minute old. */
+  report(nowMs: number): void {
+    if (this.#count === 0 || nowMs < this.#nextReportMs) {
+      return;
+    }
+    const lines = [...this.#byNetwork]
+      .sort(([, a], [, b]) => b.count - a.count)
+      .slice(0, MAX_REPORTED_NETWORKS)
+      .map(([network, { count, reason }]) => `${count} from ${network}, the last because ${printable(reason)}`);
+    const head = withFields`the gateway has refused tokens: count=${this.#count} networkCount=${this.#byNetwork.size}`;
+    this.#count = 0;
+    this.#byNetwork.clear();
+    this.#nextReportMs = nowMs + REPORT_INTERVAL_MS;
+    this.#logger?.log('TOKENS_REJECTED', joinMessages([head, ...lines], '\n'));
+  }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The errors that the gateway itself answers with. */
+import { type Format, newerVersionError } from '@aeron/core/internal';
+import { CallError, type CallErrorCode, type TransientReason } from '@aeron/thin-client/internal';
+
+const MAX_TEXT_LENGTH = 1000;
+
+export type OnError = (error: Error) => void;
+
+export function rejection(code: CallErrorCode, text: string): CallError {
+  return new CallError(code, text, { outcome: 'not-applied' });
+}
+
+/** Refuses a token for a reason that says nothing against its caller. A thin client keeps trying. */
+export class TransientRejection extends CallError {
+  readonly reason: TransientReason;
+
+  constructor(reason: TransientReason, text: string) {
+    super('UNAUTHENTICATED', text, { outcome: 'not-applied' });
+    this.reason = reason;
+  }
+}
+
+/**
+ * Returns a `CallError` unchanged. Any other error is a fault of the gateway: it is reported to the operator, and the
+ * client gets an error without its text.
+ */
+export function asCallError(thrown: unknown, onError: OnError): CallError {
+  if (thrown instanceof CallError) {
+    return thrown;
+  }
+  onError(thrown instanceof Error ? thrown : new Error(String(thrown)));
+  return new CallError('UNAVAILABLE', 'the gateway has failed. Its log has the cause', { outcome: 'unknown' });
+}
+
+/**
+ * The message without the code and the outcome, which travel in fields of their own. It is cut, because it may quote
+ * what a client has sent.
+ */
+export function rejectionMessage({ text }: CallError): string {
+  return text.slice(0, MAX_TEXT_LENGTH);
+}
+
+/** @returns undefined unless the client asks for a newer version than this release has. */
+export function versionRejection(format: Format, version: number): CallError | undefined {
+  const error = newerVersionError(format, version);
+  return error && rejection('FORMAT_TOO_NEW', error.message);
+}

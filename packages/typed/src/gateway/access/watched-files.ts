@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reloads the files with keys, certificates and revocations, which can change while a gateway runs. */
+
+import { readFileSync, statSync } from 'node:fs';
+import { AeronError, ConfigurationError, type MessageText, plainText, withFields } from '@aeron/base/internal';
+import { errorMessageOf } from '@aeron/thin-client/internal';
+import type { OnError } from './rejection.ts';
+
+const MAX_FILE_LENGTH = 4 * 1024 ** 2;
+
+/**
+ * A value that is parsed from files, and parsed again when they change. It detects a change by comparing the texts,
+ * because mounted secrets change without a usable event or modification time.
+ */
+export class WatchedFiles<Value> {
+  value: Value;
+  readonly #paths: readonly string[];
+  readonly #parse: (...texts: string[]) => Value;
+  #text: string;
+  #problem: string | undefined;
+
+  /** @throws ConfigurationError. */
+  constructor(paths: readonly string[], parse: (...texts: string[]) => Value) {
+    this.#paths = paths;
+    this.#parse = parse;
+    try {
+      const texts = paths.map(readText);
+      this.#text = texts.join();
+      this.value = parse(...texts);
+    } catch (cause) {
+      throw new ConfigurationError(this.#describe(cause), { cause });
+    }
+  }
+
+  /**
+   * Reads the files again. It reports each problem only once, when the problem appears.
+   *
+   * @returns whether the value has changed.
+   */
+  check(onError: OnError): boolean {
+    try {
+      const texts = this.#paths.map(readText);
+      const text = texts.join();
+      // The files are read twice. If the two texts differ, the files are being written, so the change is ignored for
+      // now.
+      const hasChanged = text !== this.#text && text === this.#paths.map(readText).join();
+      if (hasChanged) {
+        this.value = this.#parse(...texts);
+        this.#text = text;
+      }
+      this.#problem = undefined;
+      return hasChanged;
+    } catch (cause) {
+      const problem = this.#describe(cause);
+      if (plainText(problem) !== this.#problem) {
+        onError(new AeronError('GATEWAY_KEYS', withFields`${problem}. It goes on with what it has read before`));
+      }
+      this.#problem = plainText(problem);
+      return false;
+    }
+  }
+
+  #describe(cause: unknown): MessageText {
+    return withFields`the gateway can't use a file: file=${this.#paths.join()}: ${errorMessageOf(cause)}`;
+  }
+}
+
+function readText(path: string): string {
+  const info = statSync(path, { bigint: true });
+  if (!info.isFile() || info.size > MAX_FILE_LENGTH) {
+    throw new Error(`expected a file of at most ${MAX_FILE_LENGTH} bytes`);
+  }
+  if (info.mode & 0o002n && process.platform !== 'win32') {
+    throw new Error('all users can change it. Run chmod o-w on it');
+  }
+  return readFileSync(path, 'utf8');
+}

@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Checks the options of a gateway before anything starts, and refuses those that are unsafe. See ADR 283. */
+import { randomUUID } from 'node:crypto';
+import { BlockList, isIP } from 'node:net';
+import { ConfigurationError, type MessageText, withFields } from '@aeron/base/internal';
+import { PORT_MAX } from '@aeron/core/internal';
+import { allowsPlaintext, type Rules } from '@aeron/thin-client/internal';
+import { GATEWAY_LIMITS } from './limits.ts';
+import type { GatewayOptions, IdentityProvider } from './options.ts';
+import { describeService, type ServiceDescription } from './service-description.ts';
+
+export interface MemberInfo {
+  readonly defaultPort: number;
+  readonly securityKeyFile?: string | undefined;
+  readonly securityPeersFile?: string | undefined;
+  /** The cluster that the member's key names. Undefined for a member without a key. */
+  readonly cluster?: string | undefined;
+  readonly hasAuthenticator: boolean;
+  readonly rules: Rules;
+}
+
+/**
+ * The checked options of a gateway, with their defaults. It is plain data, so it can be passed to the gateway's thread.
+ */
+export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' | 'provider' | 'revokedFile'> {
+  /** As in a URL, so an IPv6 address has brackets. */
+  readonly host: string;
+  readonly port: number;
+  /**
+   * True if the user has not chosen the TCP port. If that port is taken, the gateway uses a free one, so that the
+   * member can still start.
+   */
+  readonly isDefaultPort: boolean;
+  /**
+   * Whether the gateway opens its session with the cluster before its first client comes. The first clients of a
+   * gateway often come from a member that stops, and their calls would wait for that session. Only the default gateway
+   * waits for a client, because many members never get one there, and the session costs memory and wake-ups.
+   */
+  readonly connectsAtStart: boolean;
+  readonly needsTokens: boolean;
+  readonly cluster: MemberInfo['cluster'];
+  readonly proxies: readonly Network[];
+  readonly origins: readonly string[];
+  readonly maxConnections: number;
+  readonly service: ServiceDescription;
+  /** The name of the channel to `serveInputChecks`. */
+  readonly checkChannel: string;
+}
+
+type Network = readonly [address: string, prefixLength: number, family: 'ipv4' | 'ipv6'];
+type Kind = readonly [expected: string, accepts: (value: unknown) => boolean];
+
+const isString = (value: unknown): boolean => typeof value === 'string' && value !== '';
+const optional = ([expected, accepts]: Kind): Kind => [expected, (value) => value === undefined || accepts(value)];
+const STRING: Kind = ['a text', isString];
+const STRINGS: Kind = ['a list of texts', (value) => Array.isArray(value) && value.every(isString)];
+const OBJECT: Kind = ['an object', (value) => typeof value === 'object' && value !== null];
+
+const OPTIONS: Record<keyof GatewayOptions, Kind> = {
+  address: optional(STRING),
+  tls: optional(OBJECT),
+  proxies: optional(STRINGS),
+  origins: optional(STRINGS),
+  peersFile: optional(STRING),
+  provider: optional(OBJECT),
+  revokedFile: optional(STRING),
+  maxConnections: optional(['a whole number from 4', (value) => Number.isSafeInteger(value) && Number(value) >= 4]),
+};
+
+export const TOKEN_ADVICE =
+  'Give the member keys, or give the gateway peersFile (--gateway-peers-file) or provider (--gateway-jwks)';
+
+/**
+ * Checks the options of a gateway, and adds the defaults.
+ *
+ * @param option `true` for the defaults, an address, or the options.
+ * @throws ConfigurationError.
+ */
+export function resolveGatewayConfig(option: true | string | GatewayOptions, info: MemberInfo): GatewayConfig {
+  const options: GatewayOptions = option === true ? {} : typeof option === 'string' ? { address: option } : option;
+  check(OBJECT[1](options), withFields`expected true, host:port or an object: gateway=${option}`);
+  checkOptions('gateway', options, OPTIONS);
+  const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = info.securityPeersFile } = options;
+  const { address = `localhost:${info.defaultPort > PORT_MAX ? 0 : info.defaultPort}` } = options;
+  const [, host = '', port] = /^(\[[\da-f:.]+\]|[\w.-]+):(\d{1,5})$/i.exec(address) ?? [];
+  check(Number(port) <= PORT_MAX, withFields`the address of a gateway must be host:port: address=${address}`);
+  if (tls !== undefined) {
+    checkOptions('gateway.tls', tls, { certFile: STRING, keyFile: STRING });
+    check(!`${tls.certFile}${tls.keyFile}`.includes('-----'), 'gateway.tls must name files, but it contains PEM text');
+  }
+  if (provider !== undefined) {
+    checkProvider(provider);
+  }
+  const hasIssuer = peersFile !== undefined || provider !== undefined;
+  const needsTokens = hasIssuer || info.hasAuthenticator || info.securityKeyFile !== undefined;
+  check(
+    hasIssuer || (allowsPlaintext(host) && proxies.length === 0),
+    withFields`a gateway beyond loopback or behind a proxy needs tokens, but nobody could issue any: address=${address}. ${TOKEN_ADVICE}`,
+  );
+  check(
+    allowsPlaintext(host) || tls !== undefined || proxies.length > 0,
+    withFields`a gateway beyond loopback needs TLS, or its tokens could be read: address=${address}. Give it tls (--gateway-cert and --gateway-key), or name the proxies that end TLS (--gateway-proxies)`,
+  );
+  check(
+    hasIssuer || revokedFile === undefined,
+    withFields`the gateway has no tokens to revoke: revokedFile=${revokedFile}`,
+  );
+  for (const origin of origins) {
+    check(origin !== '*' || needsTokens, `without tokens, every web page could use the gateway: origins=*`);
+    if (origin !== '*') {
+      checkOrigin(origin);
+    }
+  }
+  check(
+    !allowsPlaintext(host) || proxies.length === 0 || proxies.map(networkOf).some(hasLoopback),
+    withFields`no proxy can reach a gateway that listens on loopback: address=${address} proxies=${proxies}. Give it another address (--gateway)`,
+  );
+  return {
+    host,
+    port: Number(port),
+    isDefaultPort: options.address === undefined,
+    connectsAtStart: options.address !== undefined,
+    needsTokens,
+    cluster: info.cluster,
+    tls,
+    proxies: proxies.map(networkOf),
+    origins,
+    peersFile,
+    provider,
+    revokedFile,
+    maxConnections: options.maxConnections ?? GATEWAY_LIMITS.connectionCount,
+    service: describeService(info.rules),
+    checkChannel: `aeron-gateway-${randomUUID()}`,
+  };
+}
+
+export function isUrl(text: string): boolean {
+  return text.includes('://');
+}
+
+/** The gate compares origins as texts, so an origin must be spelt as a browser sends it. */
+function checkOrigin(origin: string): void {
+  check(
+    !origin.includes('*'),
+    withFields`an origin can't be a pattern: origin=${origin}. List each origin, or allow all with *`,
+  );
+  const { protocol = '', host = '' } = URL.canParse(origin) ? new URL(origin) : {};
+  check(
+    /^[\w.:[\]-]+$/.test(host) && !/^(wss?|file):/.test(protocol) && origin === `${protocol}//${host}`,
+    withFields`expected the origin of a page, in lower case and without a path or a default port, such as https://app.example.com or capacitor://localhost: origin=${origin}`,
+  );
+}
+
+function hasLoopback(network: Network): boolean {
+  const list = new BlockList();
+  list.addSubnet(...network);
+  return allowsPlaintext(network[0]) || list.check('127.0.0.1') || list.check('::1', 'ipv6');
+}
+
+function checkProvider(provider: IdentityProvider): void {
+  checkOptions('gateway.provider', provider, {
+    jwks: STRING,
+    issuer: STRING,
+    audience: STRING,
+    claim: optional(STRING),
+  });
+  const { jwks, issuer, audience, claim = 'sub' } = provider;
+  for (const [name, value] of Object.entries({ issuer, audience, claim })) {
+    check(
+      !/^\s|\s$|\*/.test(value),
+      `a token must match exactly, so a star or white space at an end matches nothing: gateway.provider.${name}=${JSON.stringify(value)}`,
+    );
+  }
+  const url = URL.canParse(jwks) ? new URL(jwks) : undefined;
+  check(
+    !isUrl(jwks) || url?.protocol === 'https:' || (url?.protocol === 'http:' && allowsPlaintext(url.hostname)),
+    withFields`the keys of an identity provider must come by https, or from a file: jwks=${jwks}`,
+  );
+}
+
+function networkOf(text: string): Network {
+  const [, address = '', length] = /^([^/]+)(?:\/(\d+))?$/.exec(text) ?? [];
+  const [family, bitCount] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const);
+  const prefixLength = Number(length ?? bitCount);
+  check(
+    isIP(address) !== 0 && prefixLength <= bitCount,
+    withFields`a proxy must be an IP address, or a network such as 10.0.0.0/8: proxy=${text}`,
+  );
+  check(
+    prefixLength < bitCount || /[^0.:]/.test(address),
+    withFields`no proxy has this address: proxy=${text}. Name the address or the network from which the proxy connects`,
+  );
+  return [address, prefixLength, family];
+}
+
+/**
+ * Checks the names and types of options. A misspelled option must be refused, or the gateway could run without its list
+ * of revoked tokens, for example.
+ */
+function checkOptions(path: string, options: object, kinds: Readonly<Record<string, Kind>>): void {
+  const unknown = Object.keys(options).find((name) => !Object.hasOwn(kinds, name));
+  check(
+    unknown === undefined,
+    withFields`${path} has no such option: option=${unknown}. It has ${Object.keys(kinds).join(', ')}`,
+  );
+  for (const [name, [expected, accepts]] of Object.entries(kinds)) {
+    const value: unknown = Reflect.get(options, name);
+    // The error never shows bytes, because a buffer that was given in place of a path may be a private key.
+    check(accepts(value), `expected ${expected}: ${path}.${name}=${ArrayBuffer.isView(value) ? 'bytes' : value}`);
+  }
+}
+
+function check(isValid: boolean, problem: MessageText): void {
+  if (!isValid) {
+    throw new ConfigurationError(problem);
+  }
+}

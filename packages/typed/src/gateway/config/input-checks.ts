@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Checks the inputs of commands that arrive over HTTP. Our own client applies a command's schema before it sends the
+ * input (docs/internals/typed-services.md#validation). For HTTP, the thread that has the schemas does so instead.
+ * Otherwise the log would get the fields that the schema strips, and each member would compute its own value for a
+ * random default. See docs/internals/typed-services.md#the-gateway.
+ */
+import { BroadcastChannel } from 'node:worker_threads';
+import { nodePlatform } from '@aeron/core/internal';
+import {
+  errorMessageOf,
+  inputSizeProblem,
+  type Rules,
+  requireBoundedValidation,
+  runWithTimeout,
+  storedInputOf,
+  versionsOf,
+} from '@aeron/thin-client/internal';
+
+export interface InputCheckRequest {
+  readonly version: number;
+  readonly name: string;
+  readonly input: unknown;
+  readonly hasKey: boolean;
+}
+
+export interface InputCheckResponse {
+  readonly stored?: unknown;
+  readonly failure?: { readonly code: 'INVALID_INPUT' | 'UNKNOWN_CALL' | 'UNAVAILABLE'; readonly text: string };
+  readonly durationMs: number;
+}
+
+/**
+ * Answers the input checks that the plan's gateway asks for, even after the gateway's thread has restarted.
+ *
+ * @returns a function that stops answering.
+ */
+export function serveInputChecks({ checkChannel }: { readonly checkChannel: string }, rules: Rules): () => void {
+  const channel = new BroadcastChannel(checkChannel);
+  channel.onmessage = (event) => {
+    const [id, request] = (event as { data: [string, InputCheckRequest] }).data;
+    const startMs = performance.now();
+    channel.postMessage([id, { ...responseOf(rules, request), durationMs: performance.now() - startMs }]);
+  };
+  channel.unref();
+  return () => channel.close();
+}
+
+function responseOf(
+  rules: Rules,
+  { version, name, input, hasKey }: InputCheckRequest,
+): Omit<InputCheckResponse, 'durationMs'> {
+  // The permission was checked for this version only, so the schema of no other version may run.
+  const running = versionsOf(rules).find((each) => each.version === version);
+  if (running === undefined) {
+    return { failure: { code: 'UNAVAILABLE', text: `this member lacks the running version: version=${version}` } };
+  }
+  const schema = running.commands.get(name)?.schema;
+  if (schema === undefined) {
+    return { failure: { code: 'UNKNOWN_CALL', text: `the running version has no such command: version=${version}` } };
+  }
+  const { maxInputValues } = running.limits;
+  const problem = inputSizeProblem(input, maxInputValues);
+  if (problem !== undefined) {
+    return { failure: { code: 'INVALID_INPUT', text: problem } };
+  }
+  const check = (): unknown => {
+    requireBoundedValidation(schema, structuredClone(input), maxInputValues);
+    return storedInputOf(schema, input, 'input', hasKey);
+  };
+  try {
+    return { stored: runWithTimeout(nodePlatform().host, input, check) };
+  } catch (error) {
+    return { failure: { code: 'INVALID_INPUT', text: errorMessageOf(error) } };
+  }
+}

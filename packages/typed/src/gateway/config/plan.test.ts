@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defineService } from '@aeron/thin-client';
+import * as v from 'valibot';
+import { type MemberInfo, resolveGatewayConfig } from './gateway-config.ts';
+
+const first = defineService({ version: 1 }).command(
+  'pay',
+  v.object({ cents: v.pipe(v.bigint(), v.minValue(1n)) }),
+  () => 1,
+);
+const config = (option: unknown, info: Partial<MemberInfo> = {}) =>
+  resolveGatewayConfig(option as true, { defaultPort: 9080, hasAuthenticator: false, rules: first.rules, ...info });
+const provider = { jwks: 'https://a/keys', issuer: 'a', audience: 'b' };
+const tls = { certFile: 'a', keyFile: 'b' };
+
+it.each([
+  ['0.0.0.0:80', 'needs tokens'],
+  ['127.0.0.1.example.com:80', 'needs tokens'],
+  [{ address: '[::]:80', tls }, 'needs tokens'],
+  [{ proxies: ['127.0.0.1'] }, 'needs tokens'],
+  [{ address: 'a:80', provider, proxies: [] }, 'needs TLS'],
+  [{ origins: ['*'] }, 'every web page'],
+  [{ origins: ['null'] }, 'origin=null'],
+  [{ origins: ['https://a/'] }, 'without a path'],
+  [{ origins: ['https://*.example.com'] }, "can't be a pattern"],
+  [{ origins: ['wss://a'] }, 'origin=wss://a'],
+  [{ origins: ['https://a:443'] }, 'origin=https://a:443'],
+  [{ origins: ['tauri://localhost/'] }, 'without a path'],
+  [{ origins: ['localhost:3000'] }, 'origin=localhost:3000'],
+  [{ provider: { ...provider, issuer: 'a\n' } }, 'matches nothing'],
+  [{ provider: { ...provider, audience: '*' } }, 'matches nothing'],
+  [{ provider, address: 'a:80', proxies: ['0.0.0.0'] }, 'no proxy has this address'],
+  [{ provider, proxies: ['10.0.0.0/8'] }, 'listens on loopback'],
+  [{ origins: 'https://a' }, 'a list'],
+  [{ provider: { ...provider, jwks: 'http://a/keys' } }, 'by https'],
+  [{ provider: { ...provider, audience: '' } }, 'provider.audience='],
+  [{ provider, proxies: ['10.0.0.0/33'] }, 'proxy=10.0.0.0/33'],
+  [{ revokedFile: 'a' }, 'no tokens to revoke'],
+  [{ revoked: 'a' }, 'option=revoked'],
+  ['9080', 'host:port'],
+])('refuses %j', (option, problem) => {
+  expect(() => config(option)).toThrow(problem);
+});
+
+it('needs no tokens only if nothing tells callers apart', () => {
+  expect(config(true)).toMatchObject({ host: 'localhost', port: 9080, needsTokens: false });
+  const keys = { securityKeyFile: 'a', securityPeersFile: 'b' };
+  for (const each of [config(true, keys), config(true, { hasAuthenticator: true }), config({ provider })]) {
+    expect(each.needsTokens).toBe(true);
+  }
+});
+
+it('describes the inputs of the service as plain data', () => {
+  expect(structuredClone(config(true)).service.commands).toMatchObject([
+    { name: 'pay', input: { required: ['cents'], properties: { cents: { required: ['$bigint'] } } } },
+  ]);
+});

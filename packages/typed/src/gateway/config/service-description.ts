@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Describes a service for the gateway's thread, which has none of the service's code. */
+import { errorMessageOf, type JsonSchema, type Rules, type Schema, versionsOf } from '@aeron/thin-client/internal';
+import { toJsonSchema } from '@valibot/to-json-schema';
+
+export interface CallDescription {
+  readonly name: string;
+  readonly input: JsonSchema;
+  /** Whether all versions have the same schema for the call, and no permission that runs before it. */
+  readonly isUnguarded: boolean;
+}
+
+export interface ServiceDescription {
+  readonly version: number;
+  /** The highest limit of all versions. */
+  readonly maxInputValues: number;
+  readonly commands: readonly CallDescription[];
+  readonly queries: readonly CallDescription[];
+  readonly errors: readonly string[];
+}
+
+/** The optional parts of Standard Schema. */
+interface Described {
+  readonly vendor?: string;
+  readonly jsonSchema?: { input(options: { target: string }): JsonSchema };
+}
+
+const TARGET = 'draft-2020-12';
+
+const tagged = (tag: string, text: object) => ({
+  type: 'object' as const,
+  properties: { [tag]: { type: 'string' as const, ...text } },
+  required: [tag],
+  additionalProperties: false,
+});
+
+/**
+ * The JSON schemas for the types that JSON lacks, keyed by the `expects` field of a Valibot schema. `http/json.ts`
+ * parses these forms.
+ */
+const TAGGED = new Map([
+  ['bigint', tagged('$bigint', { pattern: '^-?[0-9]+$' })],
+  ['Date', tagged('$date', { format: 'date-time' })],
+  ['Uint8Array', tagged('$bytes', { contentEncoding: 'base64' })],
+]);
+
+export function describeService(rules: Rules): ServiceDescription {
+  const callsOf = (kind: 'commands' | 'queries') =>
+    Array.from(rules[kind], ([name, { schema }]) => ({
+      name,
+      input: jsonSchemaOf(schema),
+      isUnguarded: [rules, ...versionsOf(rules)].every(
+        (each) => each[kind].get(name)?.schema === schema && !each.permissions.has(name) && !each.permissions.has('*'),
+      ),
+    }));
+  const errors = [...rules.errors.keys()];
+  const maxInputValues = Math.max(...[rules, ...versionsOf(rules)].map(({ limits }) => limits.maxInputValues));
+  return { version: rules.version, maxInputValues, commands: callsOf('commands'), queries: callsOf('queries'), errors };
+}
+
+/**
+ * Converts a schema to JSON Schema. The result is only documentation, so a schema that can't be converted must not keep
+ * a member from starting.
+ */
+function jsonSchemaOf(schema: Schema): JsonSchema {
+  const { vendor, jsonSchema } = schema['~standard'] as Described;
+  try {
+    const described =
+      vendor === 'valibot'
+        ? toJsonSchema(schema as Parameters<typeof toJsonSchema>[0], {
+            target: TARGET,
+            typeMode: 'input',
+            errorMode: 'ignore',
+            overrideSchema: ({ valibotSchema }) => structuredClone(TAGGED.get(valibotSchema.expects)),
+          })
+        : (jsonSchema?.input({ target: TARGET }) ?? { description: `Its schema does not describe itself: ${vendor}` });
+    const text = JSON.stringify({ ...described, $schema: undefined }, (_, value) =>
+      typeof value === 'bigint' ? { $bigint: String(value) } : value,
+    );
+    return JSON.parse(text);
+  } catch (error) {
+    return { description: `Its schema has no form in JSON Schema: ${errorMessageOf(error)}` };
+  }
+}

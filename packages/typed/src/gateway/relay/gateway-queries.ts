@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Shares the gateway's own session among the callers for which it reads. The leader gives that session one turn, and
+ * takes its queries in order. So only a few may be on their way, and the others wait here, where callers take turns.
+ */
+import type { CallInput, Outcome } from '@aeron/thin-client/internal';
+import { FairQueue } from './fair-queue.ts';
+import type { Sessions } from './sessions.ts';
+import type { Task } from './time-slices.ts';
+
+/** The most queries that the leader has not confirmed. Any answer confirms its query and all earlier ones. */
+const WINDOW_COUNT = 64;
+/** A read may wait for a long time. So a query that the leader answers at once follows after this many. */
+const CONFIRM_COUNT = 16;
+/** No reader of the gateway has this id. */
+const NO_READER = 0;
+
+export class GatewayQueries {
+  readonly #sessions: Sessions;
+  /** Each follower is here at most once, and so is the stop of each reader that was started. */
+  readonly #waiting = new FairQueue<Task>();
+  #sentCount = 0;
+  #confirmedCount = 0;
+
+  constructor(sessions: Sessions) {
+    this.#sessions = sessions;
+  }
+
+  get hasCapacity(): boolean {
+    return this.#sentCount - this.#confirmedCount < WINDOW_COUNT;
+  }
+
+  /** Runs one step of the task when there is room and its caller has the turn. */
+  wait(task: Task): void {
+    this.#waiting.add(task.caller, task);
+  }
+
+  cancel(task: Task): void {
+    this.#waiting.delete(task.caller, task);
+  }
+
+  /** Call it only while there is room. @returns a function that cancels the read. */
+  read(input: CallInput<'aeron.read'>, onOutcome: (outcome: Outcome) => void): () => void {
+    const count = this.#sentCount + 1;
+    const cancel = this.#sessions.sendQuery(this.#sessions.own, 'aeron.read', input, (outcome) => {
+      onOutcome(outcome);
+      this.#onConfirmed(count);
+    });
+    this.#onSent();
+    return cancel;
+  }
+
+  /** @param caller the one that has started the reader. Its later reads wait for this stop, so stops can't pile up. */
+  stop(caller: string, reader: number): void {
+    const step = (): boolean => {
+      this.#sessions.sendQuery(this.#sessions.own, 'aeron.stop', { reader });
+      this.#onSent();
+      return false;
+    };
+    if (this.hasCapacity) {
+      step();
+    } else {
+      this.wait({ caller, step });
+    }
+  }
+
+  /** Call it when the leader is lost, and with it all readers and queries. */
+  reset(): void {
+    this.#waiting.clear();
+    this.#confirmedCount = this.#sentCount;
+  }
+
+  #onSent(): void {
+    const count = ++this.#sentCount;
+    if (count % CONFIRM_COUNT === 0 && count - this.#confirmedCount >= CONFIRM_COUNT) {
+      this.#sessions.sendQuery(this.#sessions.own, 'aeron.stop', { reader: NO_READER }, () => this.#onConfirmed(count));
+    }
+  }
+
+  #onConfirmed(count: number): void {
+    this.#confirmedCount = Math.max(this.#confirmedCount, count);
+    while (this.hasCapacity && !this.#waiting.isEmpty) {
+      const [caller, [task]] = this.#waiting.nextTurn();
+      this.#waiting.delete(caller, task as Task);
+      task?.step();
+    }
+  }
+}

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Builds the leader's answer to a worker that waits. This code runs only on the member that answers, so it may read
+ * from that member's disk.
+ */
+
+import type { ClientSession } from '@aeron/cluster';
+import {
+  LEASED_LENGTH,
+  type Leased,
+  REDELIVERY_LENGTH,
+  type Received,
+  type Redelivery,
+} from '@aeron/thin-client/internal';
+import { hasDue } from '../store/dispatch.ts';
+import { IS_POSSIBLE_POISON, IS_REDRIVEN, NONE, ROW_LENGTH } from '../store/message-table.ts';
+import { maxDeliveriesOf } from '../store/retry-policy.ts';
+import type { Batch } from '../store/segment-format.ts';
+import { rejectDeleted, type SharedConsumer } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import type { Instance, Lease } from '../store/workers.ts';
+import type { RecordFilter } from './guard.ts';
+import { MAX_READ_LENGTH, originOf, responseLengthOf } from './read-messages.ts';
+import { isStored, sourceOf, subjectOf } from './shared-work.ts';
+
+/** The query of a worker. */
+export interface WorkerWait {
+  readonly caller: string;
+  readonly instance: number;
+  readonly received: number;
+  readonly knowsLimit: boolean;
+}
+
+/** A quick test that reads no file. It is true whenever `workerResponseOf` would return an answer. */
+export function mayHaveResponse(topics: Topics, consumer: SharedConsumer, wait: WorkerWait, nowMs: number): boolean {
+  const { deliveries } = consumer;
+  const instance = deliveries.workers.find(wait.instance, wait.caller);
+  return (
+    instance === undefined ||
+    (instance.unreceived !== undefined && instance.unreceived.number !== wait.received) ||
+    needsTake(topics, consumer, instance, wait, nowMs) ||
+    isStuck(topics, consumer, instance)
+  );
+}
+
+/**
+ * @returns undefined if there is nothing to tell.
+ * @throws Rejection MESSAGES_DELETED, and what `requireBatchAt` and the filter throw.
+ */
+export function workerResponseOf(
+  topics: Topics,
+  consumer: SharedConsumer,
+  wait: WorkerWait,
+  { nowMs, session, filter }: { nowMs: number; session: ClientSession; filter: RecordFilter | undefined },
+): Received | undefined {
+  const { workers } = consumer.deliveries;
+  const instance = workers.find(wait.instance, wait.caller);
+  const received = { leased: null, isUnknown: instance === undefined, isAtLimit: consumer.isAtLimit };
+  if (instance?.unreceived !== undefined && instance.unreceived.number !== wait.received) {
+    return { ...received, leased: withRecords(topics, consumer, instance.unreceived, session, filter) };
+  }
+  if (instance === undefined || needsTake(topics, consumer, instance, wait, nowMs)) {
+    return received;
+  }
+  if (!isStuck(topics, consumer, instance)) {
+    return undefined;
+  }
+  const { topic, messageIndex } = sourceOf(consumer);
+  if (topic === consumer.dead.root && messageIndex.offset < topic.log.firstOffset) {
+    rejectDeleted(topic, `offset=${messageIndex.offset}`, consumer.name);
+  }
+  if (!isStored(topic, messageIndex.offset)) {
+    return received;
+  }
+  // The consumer needs a leader entry about its next message. If that message is readable, wake the worker, whose next
+  // take asks for the leader entry again. If it is damaged, the worker gets an error, but only once all earlier
+  // messages are done.
+  const reader = topics.readerOf(topic);
+  return (
+    (workers.inFlightCount > 0 ? reader.batchAt(messageIndex.offset) : reader.requireBatchAt(messageIndex.offset)) &&
+    received
+  );
+}
+
+/**
+ * Whether the worker should send a take now. That is so if a take would renew its credit, tell it something new, or
+ * give out messages for which the last entry had no work budget left.
+ */
+function needsTake(
+  { ownerUsage }: Topics,
+  consumer: SharedConsumer,
+  instance: Instance,
+  { knowsLimit }: WorkerWait,
+  nowMs: number,
+): boolean {
+  const { deliveries } = consumer;
+  if (instance.takenMs === null || deliveries.scalars.unreported !== null || (consumer.isAtLimit && !knowsLimit)) {
+    return true;
+  }
+  if (!deliveries.workers.open.has(instance) || deliveries.scalars.isReset || !ownerUsage.mayLease(consumer)) {
+    return false;
+  }
+  const { topic, messageIndex } = sourceOf(consumer);
+  const hasUnseen = messageIndex.count > 0 && messageIndex.offset >= topic.log.firstOffset;
+  return hasDue(deliveries, instance, nowMs) || (hasUnseen && ownerUsage.freeLengthOf(consumer) >= ROW_LENGTH);
+}
+
+/**
+ * Whether the worker has room for messages but can't get the next one. There are two causes. Either that message has
+ * been deleted, or it is missing from the message index and no leader entry has been requested to add it.
+ */
+function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
+  const { workers, scalars } = consumer.deliveries;
+  const { topic, messageIndex, endOffset } = sourceOf(consumer);
+  const needsLeaderEntry = (): boolean =>
+    messageIndex.count === 0 && messageIndex.offset < endOffset && !leaderEntries.has(subjectOf(consumer));
+  return (
+    workers.open.has(instance) &&
+    !scalars.isReset &&
+    (messageIndex.offset < topic.log.firstOffset || needsLeaderEntry())
+  );
+}
+
+/**
+ * Adds the records to a lease that the members have agreed on. The records end before the first message that can't be
+ * read or sent.
+ */
+function withRecords(
+  topics: Topics,
+  { dead, deliveries, policy }: SharedConsumer,
+  lease: Lease,
+  session: ClientSession,
+  filter: RecordFilter | undefined,
+): Leased {
+  const [ofMessages, ofDeadLetters] = [topics.readerOf(dead.root), topics.readerOf(dead)];
+  const { table } = deliveries;
+  const { offset: storedOffset, length, next, flags, reason, deliveryCount, failureCount } = table.columns;
+  const maxDeliveries = maxDeliveriesOf(policy);
+  const ids = lease.ids.length === lease.inFlightCount ? lease.ids : deliveries.idsOf(lease);
+  const [offsets, timesMs, follows, hidden]: [number[], number[], number[], number[]] = [[], [], [], []];
+  const redeliveries: Redelivery[] = [];
+  const records = new RecordList();
+  const indexBefore = new Map<number, number>();
+  let capacity = responseLengthOf(session);
+  let batch: Batch | undefined;
+  let reader = ofMessages;
+  // After a reset, the order within each key is unknown. So no record is sent: the worker gets all messages as unread,
+  // and gives them back.
+  const count = deliveries.scalars.isReset ? 0 : ids.length;
+  for (let index = 0; index < count; index++) {
+    const row = table.find(ids[index] as number);
+    const offset = storedOffset[row];
+    const isRedriven = (flags[row] & IS_REDRIVEN) !== 0;
+    const isNear = batch !== undefined && offset >= batch.firstOffset && offset < batch.nextOffset;
+    const wasRedriven = reader === ofDeadLetters;
+    reader = isRedriven ? ofDeadLetters : ofMessages;
+    capacity -= LEASED_LENGTH + length[row] + (reason[row] === 0 ? 0 : REDELIVERY_LENGTH);
+    if (!isStored(reader.topic, offset) || (index > 0 && (capacity < 0 || reader.readLength > MAX_READ_LENGTH))) {
+      break;
+    }
+    if (!isNear || isRedriven !== wasRedriven) {
+      batch = index === 0 ? reader.requireBatchAt(offset) : reader.batchAt(offset);
+    }
+    const isShown = batch && (filter === undefined || passes(filter, batch.recordAt(offset), index === 0));
+    if (batch === undefined || isShown === undefined) {
+      break;
+    }
+    const origin = isRedriven ? originOf(batch, { offset, isRedriven }) : undefined;
+    offsets.push(isShown ? (origin?.offset ?? offset) : 0);
+    timesMs.push(isShown ? (origin ?? batch).timeMs : 0);
+    follows.push(indexBefore.size === 0 ? NONE : (indexBefore.get(row) ?? NONE));
+    if (next[row] !== NONE) {
+      indexBefore.set(next[row], index);
+    }
+    if (isShown) {
+      records.add(batch, batch.startOf(offset), length[row]);
+    } else {
+      hidden.push(index);
+    }
+    const redelivered = reason[row] === 0 ? undefined : deliveries.reasonOf(row);
+    if (redelivered !== undefined) {
+      const info = {
+        isLast: failureCount[row] + 1 >= maxDeliveries,
+        isPossiblePoison: (flags[row] & IS_POSSIBLE_POISON) !== 0,
+      };
+      redeliveries.push({ index, reason: redelivered, deliveryCount: deliveryCount[row], ...info });
+    }
+  }
+  return {
+    lease: lease.number,
+    startMs: lease.startMs,
+    maxDeliveries,
+    ids: ids.slice(0, offsets.length),
+    offsets,
+    timesMs,
+    follows,
+    records: records.bytes(),
+    redeliveries,
+    hidden,
+    unread: ids.slice(offsets.length),
+  };
+}
+
+/**
+ * Applies the filter to one record of a lease.
+ *
+ * @returns undefined if the filter throws for a record that is not the first. For the first record, the error is
+ * rethrown.
+ */
+function passes(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean | undefined {
+  try {
+    return filter(record);
+  } catch (thrown) {
+    if (isFirst) {
+      throw thrown;
+    }
+    return undefined; // the worker gives this message back, and the error is thrown when it is the first of a lease
+  }
+}
+
+/** Collects the records of an answer. Records that are adjacent in a batch are copied in one step. */
+class RecordList {
+  readonly #parts: Buffer[] = [];
+  #batch: Batch | undefined;
+  #start = 0;
+  #end = 0;
+
+  add(batch: Batch | undefined, start: number, length: number): void {
+    if (batch !== this.#batch || start !== this.#end) {
+      if (this.#batch !== undefined) {
+        this.#parts.push(this.#batch.records.subarray(this.#start, this.#end));
+      }
+      this.#batch = batch;
+      this.#start = start;
+    }
+    this.#end = start + length;
+  }
+
+  bytes(): Buffer {
+    this.add(undefined, 0, 0);
+    return (this.#parts.length === 1 ? this.#parts[0] : undefined) ?? Buffer.concat(this.#parts);
+  }
+}

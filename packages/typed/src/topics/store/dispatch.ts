@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides which worker gets which messages. This is pure logic, without I/O. See
+ * docs/internals/typed-services.md#workers.
+ *
+ * A worker that has sent a credit, which says how much it can take, gets one lease. Retries and possible poison
+ * messages fill at most half of its concurrency. So healthy keys make progress, however many retries are due.
+ */
+import { LEASED_LENGTH, MAX_TAKE_COUNT, MAX_VALUE_LENGTH, REDELIVERY_LENGTH } from '@aeron/thin-client/internal';
+import type { Deliveries } from './deliveries.ts';
+import { BEHIND, DELAYED, HELD, IS_DONE, IS_POSSIBLE_POISON, IS_REDRIVEN, NONE, RETRY } from './message-table.ts';
+import { capacityOf, type Instance, type Lease } from './workers.ts';
+
+/**
+ * No retry is given out while this many messages wait to become dead letters, because each of those keeps its error
+ * text in memory.
+ */
+const MAX_PENDING_DEAD_LETTERS = 1000;
+/**
+ * The most spans that the leader should have to read for one lease. A span is the part of a topic's file that is read
+ * as a whole.
+ */
+const MAX_SPAN_COUNT = 48;
+
+/** What a hand-out needs from the topic. */
+export interface MessageSource {
+  readonly nowMs: number;
+  /** How many new messages `loadMessages` can add now. They are in the message index, and fit into memory. */
+  readonly unseenCount: number;
+  /** Adds the next message. @returns its row, whose mark is its due time; NONE if it is no longer stored. */
+  loadMessages(): number;
+  /**
+   * Checks whether the row's message is still stored in its topic, and ends the row if it is not.
+   *
+   * @returns true if the message is still stored.
+   */
+  isRetained(row: number): boolean;
+  /**
+   * Estimates the number of the span that holds a message. A span is the part of a topic's file that is read as a
+   * whole, so the leader will probably read messages with the same number together.
+   */
+  spanOf(offset: number, isRedriven: boolean): number;
+  /** Counts the work for one step, and returns whether the work budget allows it. */
+  mayContinue(): boolean;
+  nextLease(): number;
+  onLease(lease: Lease, spanCount: number): void;
+}
+
+export function dispatch(deliveries: Deliveries, source: MessageSource): void {
+  const { table, workers } = deliveries;
+  let leftCount = workers.open.size;
+  for (const instance of workers.open) {
+    const dueMs = Math.min(table.ready.dueMs, table.retries.dueMs, table.possiblePoisons.dueMs);
+    if (source.unseenCount === 0 && dueMs > source.nowMs) {
+      return;
+    }
+    // Each worker gets at most an even share, so that a few messages are spread over all idle workers.
+    new LeaseBuilder(deliveries, source, instance).fill(
+      Math.ceil((source.unseenCount + table.ready.size) / leftCount--),
+    );
+    if (!source.mayContinue()) {
+      return;
+    }
+  }
+}
+
+/** Whether a message that has been taken in is due, and this worker could get it. */
+export function hasDue(deliveries: Deliveries, instance: Instance, nowMs: number): boolean {
+  return deliveries.table.ready.dueMs <= nowMs || nextRetryOf(deliveries, instance, nowMs) !== NONE;
+}
+
+function nextRetryOf(
+  { table: { possiblePoisons, retries }, pendingDeadLetters }: Deliveries,
+  instance: Instance,
+  nowMs: number,
+): number {
+  if (2 * instance.retryCount >= instance.credit.concurrency) {
+    return NONE;
+  }
+  if (instance.possiblePoisonCount === 0 && possiblePoisons.size > 0) {
+    return possiblePoisons.rows[0];
+  }
+  return retries.dueMs <= nowMs && pendingDeadLetters.size < MAX_PENDING_DEAD_LETTERS ? retries.rows[0] : NONE;
+}
+
+/** Makes one lease. */
+class LeaseBuilder {
+  readonly #deliveries: Deliveries;
+  readonly #source: MessageSource;
+  readonly #lease: Lease;
+  /**
+   * The ids of the retries, which go last in the lease. They are scattered over the files, and so are costly to read.
+   * If they came first, the leader could reach its read limit before it gets to the other messages.
+   */
+  readonly #retryIds: number[] = [];
+  readonly #spans = new Set<number>();
+  #lastSpan = Number.NaN;
+  #freeCount: number;
+  #freeLength: number;
+  /** How many more keys the worker may get in this lease. */
+  #keyCount = 0;
+  #isFirstStep = true;
+
+  constructor(deliveries: Deliveries, source: MessageSource, instance: Instance) {
+    const { nowMs } = source;
+    const { clockMs, leaseMs, maxBytes } = instance.credit;
+    this.#deliveries = deliveries;
+    this.#source = source;
+    this.#freeCount = Math.min(capacityOf(instance), MAX_TAKE_COUNT);
+    this.#freeLength = Math.min(maxBytes, MAX_VALUE_LENGTH);
+    this.#lease = {
+      number: source.nextLease(),
+      instance,
+      // Subtract 1 ms, because `nowMs` and `takenMs` are rounded down, so their difference can be too large.
+      startMs: clockMs + Math.max(0, nowMs - (instance.takenMs ?? nowMs) - 1),
+      untilMs: nowMs + leaseMs,
+      ids: [],
+      inFlightCount: 0,
+      extensions: undefined,
+    };
+  }
+
+  fill(keyCount: number): void {
+    const lease = this.#lease;
+    const { instance } = lease;
+    const { workers } = this.#deliveries;
+    this.#keyCount = keyCount;
+    if (!instance.prefersNew) {
+      this.#addRetries();
+    }
+    this.#addSameKeyMessages(this.#addReady());
+    this.#addUnseen();
+    if (instance.prefersNew) {
+      this.#addRetries();
+    }
+    if (lease.inFlightCount > 0) {
+      lease.ids.push(...this.#retryIds);
+      instance.prefersNew = this.#retryIds.length > 0;
+      instance.unreceived = lease;
+      workers.addLease(lease);
+      workers.refresh(instance);
+      this.#source.onLease(lease, this.#spans.size);
+    }
+  }
+
+  /**
+   * Whether the lease may grow by another step. Each worker that is served gets at least one step, however little work
+   * budget its consumer has left.
+   */
+  #mayContinue(): boolean {
+    const mayContinue = this.#source.mayContinue() || this.#isFirstStep;
+    this.#isFirstStep = false;
+    return mayContinue && this.#freeCount > 0;
+  }
+
+  #addRetries(): void {
+    const deliveries = this.#deliveries;
+    const { instance } = this.#lease;
+    const { nowMs } = this.#source;
+    const { state, flags } = deliveries.table.columns;
+    let row = nextRetryOf(deliveries, instance, nowMs);
+    for (; row !== NONE && this.#mayContinue(); row = nextRetryOf(deliveries, instance, nowMs)) {
+      if (state[row] === RETRY && flags[row] & IS_POSSIBLE_POISON) {
+        deliveries.dequeue(row); // its wait is over, so it joins the possible poison messages
+        deliveries.put(row, nowMs, nowMs);
+      } else if (this.#source.isRetained(row)) {
+        this.#addMessage(row, 1, this.#retryIds);
+      }
+    }
+  }
+
+  /**
+   * Adds the ready messages that are due to the lease.
+   *
+   * @returns the rows that it has added.
+   */
+  #addReady(): number[] {
+    const deliveries = this.#deliveries;
+    const { nowMs } = this.#source;
+    const { ready, columns } = deliveries.table;
+    const rows: number[] = [];
+    while (ready.dueMs <= nowMs && this.#keyCount > 0 && this.#mayContinue()) {
+      const row = ready.rows[0];
+      if (columns.state[row] === DELAYED) {
+        deliveries.dequeue(row);
+        deliveries.enqueue(row);
+        deliveries.put(row, columns.mark[row], nowMs);
+      } else if (this.#source.isRetained(row) && this.#addMessage(row, 1, this.#lease.ids)) {
+        rows.push(row);
+      }
+    }
+    return rows;
+  }
+
+  /**
+   * Adds further messages of the keys that the lease already has. The keys take turns, so the lease stays close to the
+   * order of the files.
+   */
+  #addSameKeyMessages(rows: number[]): void {
+    const { next, heapIndex: cursor, state, flags } = this.#deliveries.table.columns;
+    const { keyBatchLength } = this.#lease.instance.credit;
+    for (let at = 0; at < rows.length && this.#freeCount > 0; at++) {
+      const before = rows[at] as number;
+      const row = next[before];
+      const mayFollow = row !== NONE && state[row] === BEHIND && (flags[row] & (IS_DONE | IS_POSSIBLE_POISON)) === 0;
+      if (
+        mayFollow &&
+        cursor[before] < keyBatchLength &&
+        this.#mayContinue() &&
+        this.#addMessage(row, cursor[before] + 1, this.#lease.ids)
+      ) {
+        rows.push(row);
+      }
+    }
+  }
+
+  #addUnseen(): void {
+    const deliveries = this.#deliveries;
+    const source = this.#source;
+    const { number, ids, instance } = this.#lease;
+    const { nowMs } = source;
+    // Stop if a delayed message is due. It must enter the queue of its key before newer messages do.
+    while (
+      source.unseenCount > 0 &&
+      deliveries.table.ready.dueMs > nowMs &&
+      this.#keyCount > 0 &&
+      this.#mayContinue()
+    ) {
+      const row = source.loadMessages();
+      if (row === NONE) {
+        continue;
+      }
+      const { mark, state, heapIndex: cursor, flags, failureCount } = deliveries.table.columns;
+      if (mark[row] > nowMs) {
+        deliveries.delay(row, mark[row]);
+        continue;
+      }
+      const before = deliveries.enqueue(row);
+      if (before === NONE) {
+        if (!this.#addMessage(row, 1, ids)) {
+          deliveries.put(row, nowMs, nowMs);
+        }
+      } else if (state[before] === HELD && mark[before] === number && cursor[before] < instance.credit.keyBatchLength) {
+        if (failureCount[before] === 0 && (flags[before] & IS_POSSIBLE_POISON) === 0) {
+          this.#addMessage(row, cursor[before] + 1, ids);
+        }
+      }
+    }
+  }
+
+  /**
+   * Adds one message to the lease.
+   *
+   * @returns false if the lease is full. The first message of a lease always fits.
+   */
+  #addMessage(row: number, indexInKeyBatch: number, ids: number[]): boolean {
+    const { id, offset, length, mark, reason, flags, heapIndex: cursor } = this.#deliveries.table.columns;
+    const lease = this.#lease;
+    const span = this.#source.spanOf(offset[row], (flags[row] & IS_REDRIVEN) !== 0);
+    const isFar = span !== this.#lastSpan && this.#spans.add(span).size > MAX_SPAN_COUNT;
+    this.#lastSpan = span;
+    this.#freeLength -= LEASED_LENGTH + length[row] + (reason[row] !== 0 || mark[row] < 0 ? REDELIVERY_LENGTH : 0);
+    if (isFar || (this.#freeLength < 0 && lease.inFlightCount > 0)) {
+      this.#freeCount = 0;
+      return false;
+    }
+    this.#deliveries.hold(row, lease);
+    cursor[row] = indexInKeyBatch;
+    ids.push(id[row]);
+    lease.inFlightCount++;
+    this.#freeCount--;
+    this.#keyCount -= indexInKeyBatch === 1 && ids === lease.ids ? 1 : 0;
+    return true;
+  }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Judges whether each state in the log of a run begins once and ends once. */
+
+/** The records that begin and end a state. The group of each pattern tells states of one kind apart. */
+const STATES: Readonly<Record<string, readonly [begin: RegExp, end: RegExp]>> = {
+  absence: [/peerId=(\d+).*\[MEMBER_(?:STOPPED|SILENT)\]$/, /peerId=(\d+).*\[MEMBER_REACHABLE\]$/],
+  snapshot: [/logPosition=(\d+).*\[SNAPSHOT_STARTED\]$/, /logPosition=(\d+).*\[SNAPSHOT_(?:TAKEN|FAILED)\]$/s],
+  suspension: [/\[SUSPENDED\]$/, /\[RESUMED\]$/],
+  problem: [/: not ready, because .*?(?:\(problem=|\[)([A-Z_]+)[)\]]/s, /: this problem is over: .*problem=(\w+)/s],
+};
+
+/** @param trace of a run that ends with a healthy cluster. */
+export function checkStateTransitions(trace: readonly string[]): string[] {
+  const verdicts: string[] = [];
+  /** For each host, the last record of each state that has not ended. */
+  const hosts = new Map<string, Map<string, string>>();
+  for (const line of trace) {
+    const [, event = '', host = ''] = /^ *[\d.]+ ((\w+).*)/s.exec(line) ?? [];
+    const open = (/^\w+: member \d+ has started/.test(event) ? undefined : hosts.get(host)) ?? new Map();
+    hosts.set(host, open);
+    for (const [kind, [begin, end]] of Object.entries(STATES)) {
+      const [begun, ended] = [begin, end].map((pattern) => pattern.exec(event));
+      const key = `${kind} ${(begun ?? ended)?.[1]}`;
+      const text = event.replace(/Ms=\d+/g, '');
+      if (begun) {
+        verdicts.push(...(open.get(key) === text ? [`logged twice: ${line}`] : []));
+        open.set(key, text);
+      } else if (ended && !open.delete(key)) {
+        verdicts.push(`end without a beginning: ${line}`);
+      }
+    }
+  }
+  const unended = [...hosts.values()].flatMap((open) => [...open.values()]);
+  // A follower may not hear another follower again, so only a leader's warning must end.
+  return [
+    ...verdicts,
+    ...unended.filter((text) => !text.endsWith('[MEMBER_STOPPED]')).map((text) => `no end: ${text}`),
+  ];
+}
