@@ -48,22 +48,22 @@ export type ServiceEvent<Events> = {
 
 /** The members that the client of every service has. */
 export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable {
-  /** The calls of an operator, for example to grant rights on topics or to delete a caller's data. */
+  /** Administrative calls, for example to grant permissions on topics or to delete a caller's data. */
   readonly admin: AdminCalls;
   /** The events of the service, as a topic: `client.events.consume('journal')`. */
   readonly events: ConsumableTopic<ServiceEvent<S['events']>>;
   /**
-   * Begins a version that has `activation: 'manual'`, and resolves after its migration. It needs the permission
+   * Activates a version that has `activation: 'manual'`, and resolves after its migration. It needs the permission
    * `admin`.
    *
-   * @throws CallError NOT_READY unless all members run that version; HANDLER_FAILED if its migration has failed.
+   * @throws CallError NOT_READY unless all members run that version; HANDLER_FAILED if its migration failed.
    */
   activate(version: number, options?: CallOptions): Promise<void>;
   /**
    * Changes a limit on all members, without a new version. The value stays in force until it is set again, even if
    * later versions declare another. The call needs the permission `admin`.
    *
-   * @param limitBytes a number, or a text such as `'2g'`. Null restores the declared value or the default.
+   * @param limitBytes a number, or a string such as `'2g'`. Null restores the declared value or the default.
    * @throws CallError FORBIDDEN, INVALID_INPUT, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   setLimit(
@@ -78,8 +78,8 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
    */
   status(options?: CallOptions): Promise<ServiceStatus>;
   /**
-   * Ends the session, and stops the media driver if the client has started it. First the running worker handlers and
-   * the bodies of `consume` loops may finish. Then the client waits up to 5 s for the cluster to confirm their results
+   * Closes the session, and stops the media driver if the client started it. First the running worker handlers and the
+   * bodies of `consume` loops may finish. Then the client waits up to 5 s for the cluster to acknowledge their results
    * and the published messages. All other pending calls fail with CLOSED.
    *
    * @throws CallError INVALID_INPUT if `grace` is invalid.
@@ -89,11 +89,11 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
 
 /** The options of `close`. */
 export interface CloseOptions {
-  /** How long handlers that run may take to finish; default 5 s. */
+  /** How long running handlers may take to finish; default 5 s. */
   readonly grace?: Duration | undefined;
 }
 
-/** All calls of a client of a typed service, whichever transport it has. */
+/** All calls of a client of a typed service, regardless of its transport. */
 export type ServiceCalls<S extends Shape> = ClientBase<S> &
   CallFunctions<S['commands'], CommandOptions> &
   CallFunctions<S['queries'], CallOptions>;
@@ -208,21 +208,21 @@ export async function setLimit(calls: Calls, name: string, given: Size | null, o
   return status as ServiceStatus;
 }
 
-// The code below is for clients that read from a standby. A standby sends the age of its state with each answer. See
+// The code below is for clients that read from a standby. A standby sends the age of its state with each response. See
 // docs/internals/consensus.md#queries.
 
 /** The options of a query at a standby. */
 export interface StandbyOptions extends CallOptions {
-  /** The call fails with TOO_STALE if its answer has a higher `ageMs`. Default: no limit. */
+  /** The call fails with TOO_STALE if its response has a higher `ageMs`. Default: no limit. */
   readonly maxAgeMs?: Duration | undefined;
 }
 
-/** The answer of a standby. */
+/** The response of a standby. */
 export interface StandbyResult<Value> {
   readonly value: Value;
   /**
-   * An upper bound for the age of the answer. The answer reflects every command that was committed at least this long
-   * before the answer arrived.
+   * An upper bound for the age of the response. The response reflects every command that was committed at least this
+   * long before the response arrived.
    */
   readonly ageMs: number;
 }

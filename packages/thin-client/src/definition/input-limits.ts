@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounds what the input of a caller can make a schema spend. In the log, the bounds are counts, so all members refuse
- * the same inputs, also at a replay. Before the log, one member decides, so a time limit applies too.
+ * Bounds the cost of validating a caller's input. In the log, the bounds are counts, so all members reject the same
+ * inputs, also on replay. Before the log, a single member decides, so a timeout applies too.
  */
 import { AeronError, withFields } from '@aeron/base/internal';
 import { MAX_DEPTH } from '../wire/frozen-copier.ts';
@@ -9,16 +9,16 @@ import { valueCountOf } from '../wire/value-counts.ts';
 import { isSmall, type Schema, validate } from './shape.ts';
 import { isRecord } from './stored-values.ts';
 
-/** How often a schema may read an input: for each value that it has, and for each value that the limit allows. */
+/** How many reads of an input a schema is allowed, per value in the input and per value that the limit allows. */
 const READS_PER_VALUE = 1000;
 const READS_PER_ALLOWED_VALUE = 20;
 
-/** The time limit of a schema is a base, plus a time for each value and for each byte of the input. */
+/** A schema's timeout is a base, plus an allowance for each value and each byte of the input. */
 const BASE_LIMIT_MS = 100;
 const VALUES_PER_MS = 32;
 const BYTES_PER_MS = 1024;
 
-/** V8 keeps a byte array of up to this length in the heap, until its ArrayBuffer is asked for. So a copy is cheap. */
+/** V8 keeps a byte array of up to this length in the heap, until its ArrayBuffer is accessed. So a copy is cheap. */
 const MAX_INLINE_LENGTH = 64;
 
 /** The part of the platform that interrupts a schema. */
@@ -26,10 +26,10 @@ export interface Interrupter {
   runWithTimeout<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined;
 }
 
-/** Takes the place of an input that has too many values to be decoded. */
+/** A placeholder for an input that has too many values to be decoded. */
 export const UNDECODED_INPUT = Symbol('an input with too many values');
 
-/** @returns why an input is refused before any permission or schema runs. */
+/** @returns why an input is rejected before any permission or schema runs. */
 export function inputSizeProblem(input: unknown, maxInputValues: number): string | undefined {
   return input === UNDECODED_INPUT || valueCountOf(input, maxInputValues, MAX_DEPTH) > maxInputValues
     ? `invalid input: it has too many values, or is nested too deeply: maxInputValues=${maxInputValues} maxDepth=${MAX_DEPTH}`
@@ -42,12 +42,12 @@ export function hasValidationTimeout(input: unknown): boolean {
 }
 
 /**
- * Runs the schema for an input. If the input is large, the schema gets a time limit that grows with the input's size.
- * Never call it for an entry of the log, because the members would differ.
+ * Runs the schema for an input. If the input is large, the schema gets a timeout that grows with the input's size.
+ * Never call it for an entry of the log, because the members would diverge.
  *
  * @param input a value without an `inputSizeProblem`.
  * @param run may be interrupted, and may run more than once.
- * @throws AeronError INVALID_ARGUMENT at the limit.
+ * @throws AeronError INVALID_ARGUMENT on timeout.
  */
 export function runWithTimeout<Result>(host: Interrupter, input: unknown, run: () => Result): Result {
   if (!hasValidationTimeout(input)) {
@@ -71,8 +71,8 @@ export function runWithTimeout<Result>(host: Interrupter, input: unknown, run: (
  * may double its work at each level.
  *
  * @param input a value without an `inputSizeProblem`.
- * @returns whether the schema may have changed the input. It gets the memory of long byte arrays, because a new
- * ArrayBuffer costs far more than a comparison with the original.
+ * @returns whether the schema may have changed the input. The copy shares the memory of large byte arrays, because a
+ * new ArrayBuffer costs far more than a comparison with the original.
  * @throws AeronError INVALID_ARGUMENT if the schema reads too much, or finds an issue.
  */
 export function requireBoundedValidation(schema: Schema, input: unknown, maxInputValues: number): boolean {
@@ -108,7 +108,7 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
   return usedByteCounters > 0;
 }
 
-/** @param fieldReadCount how often the field that is being read has been read in all. */
+/** @param fieldReadCount how often the field that is being read has been read in total. */
 type OnReads = (count: number, fieldReadCount?: number) => void;
 
 /** Counts the reads of one array or object. */
@@ -161,9 +161,9 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
 }
 
 /**
- * Counts the reads of one byte array, because a schema for records takes each byte for a field. A proxy would be no
- * byte array to Node's functions, so only a prototype of the stand-in is one. A `for … in` loop asks that for its names
- * before the first iteration.
+ * Counts the reads of one byte array, because a record schema treats each byte as a field. Node's functions would not
+ * accept a proxy as a byte array, so only the stand-in's prototype is a proxy. A `for … in` loop requests that
+ * prototype's keys before the first iteration.
  */
 class ByteCounter implements ProxyHandler<object> {
   readonly #Bytes = class extends Uint8Array {};
@@ -192,8 +192,8 @@ class ByteCounter implements ProxyHandler<object> {
 }
 
 /**
- * The counters are used again for the next input. V8 keeps the hidden class for a new prototype in the old generation,
- * so one for each call would survive every young collection, with all that it refers to.
+ * The counters are reused for the next input. V8 keeps the hidden class for a new prototype in the old generation, so a
+ * new counter per call would survive every young collection, with everything it references.
  */
 const byteCounters: ByteCounter[] = [];
 const MAX_KEPT_BYTE_COUNTERS = 256;

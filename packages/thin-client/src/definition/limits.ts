@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides how much memory and disk a service may use. The limits are replicated, so all members refuse the same
+ * Decides how much memory and disk a service may use. The limits are replicated, so all members reject the same
  * commands. A value that an operator has set has the highest priority, and then a value that the service's code
  * declares. The default is a fraction of the first leader's heap or disk. See docs/internals/typed-services.md#state.
  */
@@ -11,10 +11,10 @@ import type { DiskLimits, MemoryLimits } from './shape.ts';
 
 /**
  * The default of each limit is at most this fraction of the heap. The rest is left for the garbage collector, for the
- * old rows that a snapshot is still writing, and for idempotency keys and answers, which may take twice their limits
+ * old rows that a snapshot is still writing, and for idempotency keys and responses, which may take twice their limits
  * across all callers.
  *
- * Keys and answers are stored outside the heap. Their defaults still depend on the heap size, because that size is an
+ * Keys and responses are stored outside the heap. Their defaults still depend on the heap size, because that size is an
  * estimate of the memory that the process was given.
  */
 const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
@@ -27,11 +27,11 @@ const SAFE_HEAP_FRACTION = 3 / 4;
 const SNAPSHOT_DISK_FRACTION = 1 / 32;
 const SNAPSHOT_RESERVE_FRACTION = 1 / 8;
 /**
- * The disk reserve never lowers a default limit below this many bytes, so that a few answers of the maximum length
+ * The disk reserve never lowers a default limit below this many bytes, so that a few responses of the maximum length
  * always fit.
  */
 const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
-/** The lowest limit that an operator can set. A lower one would leave no room even for a single client. */
+/** The lowest limit that an operator can set. A lower one would leave no capacity even for a single client. */
 const MIN_LIMIT_LENGTH = 64 * 1024;
 
 const MEMORY_LIMIT_NAMES = Object.keys(HEAP_FRACTIONS) as readonly (keyof MemoryLimits)[];
@@ -40,7 +40,7 @@ const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
 /**
  * The replicated values from which the limits are calculated. The heap, disk and reserve sizes are those that the
- * leader had when the service's first version began.
+ * leader had when the service's first version was activated.
  */
 export interface LimitInfo {
   readonly heapBytes: number;
@@ -75,9 +75,9 @@ export function withEffectiveLimits(rules: Rules, info: LimitInfo): EffectiveRul
 
 /**
  * Returns upper bounds for the default memory limits, based on the disk size. Each snapshot contains the idempotency
- * keys, answers and held messages of all callers, so these must fit even on a small disk. Answers and held messages
- * still grow while the disk is full, so they must also fit into the disk reserve. Tables get no such bound, because the
- * service's own code controls their size.
+ * keys, responses and in-flight messages of all callers, so these must fit even on a small disk. Responses and
+ * in-flight messages still grow while the disk is full, so they must also fit into the disk reserve. Tables get no such
+ * bound, because the service's own code controls their size.
  */
 export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'diskBytes' | 'reserveBytes'>) {
   const ofDisk = Math.floor(diskBytes * SNAPSHOT_DISK_FRACTION);

@@ -57,7 +57,7 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
    */
   readonly limits: ServiceLimits;
   readonly declaredLimits: ReadonlySet<string>;
-  /** The permissions of `allow`. Those of commands and queries get no input, and are asked before the schema. */
+  /** The permissions of `allow`. Those of commands and queries get no input, and are checked before the schema. */
   readonly permissions: ReadonlyMap<string, Permission>;
   /** The permissions of `allowInput`, which get the valid input of a command or a query. */
   readonly inputPermissions: ReadonlyMap<string, Permission>;
@@ -68,7 +68,7 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   readonly previous: Rules | undefined;
 }
 
-/** The rules of a cluster whose first version has not begun. */
+/** The rules of a cluster whose first version is not active yet. */
 export const NO_RULES: Rules = {
   version: 0,
   tables: new Map(),
@@ -264,8 +264,8 @@ export function versionsOf(rules: Rules): Rules[] {
 }
 
 /**
- * The parts of the schema hash. They are the declarations that decide what a log entry does, and which callers get an
- * answer.
+ * The parts of the schema hash. They are the declarations that decide what a log entry does, and which callers get a
+ * response.
  */
 const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
   commands: ({ commands, hasTopics, publishes }) => [

@@ -114,7 +114,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     return this.#with('commands', name, { schema: input, run });
   }
 
-  /** Adds or replaces a query. It sees every command that was confirmed before it was called. */
+  /** Adds or replaces a query. It sees every command that was acknowledged before it was called. */
   query<Name extends string, Input extends Schema, Result>(
     name: Name,
     input: Input,
@@ -135,15 +135,15 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
   /**
    * Adds a permission, which decides who may call a command or a query, or see an event. Unless the function returns
    * true, the call fails with FORBIDDEN, or the event is left out for that caller. The permission of an event gets the
-   * event's data. That of a call gets no input, and is asked before the schema, so a refused caller can't make the
-   * schema run. Four names are special:
+   * event's data. A call's permission gets no input, and is checked before the schema, so a rejected caller can't make
+   * the schema run. Four names are special:
    *
    * - `consumers` receives the name of a consumer of the events. Without this permission, only the caller that created
    *   a consumer may use its name.
    * - `topics` receives an action and the name of a topic, and can forbid what a grant or an ACL allows. With this
    *   permission, no grant is needed to create a topic, or to publish, read or consume if the topic has no ACL.
    * - `admin` allows `activate`, `setLimit`, `client.admin`, and the use of other callers' event consumers. Without
-   *   this permission, only members may do that, or anybody if the cluster has neither keys nor an authenticator.
+   *   this permission, only members may do that, or any caller if the cluster has neither keys nor an authenticator.
    * - `*` applies to all other names that have no permission of their own. Without `*`, those names are open to all
    *   clients. `*` never allows what would otherwise be forbidden. It receives no value.
    */
@@ -155,9 +155,9 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
   }
 
   /**
-   * Adds a permission that needs the input of a command or a query. It is asked after the schema, and gets the valid
-   * input. Like `allow`, it takes the place of `*` for this call. A call can have both permissions, and then both must
-   * return true.
+   * Adds a permission that needs the input of a command or a query. It is checked after the schema, and gets the valid
+   * input. Like `allow`, it replaces `*` for this call. A call can have both permissions, and then both must return
+   * true.
    */
   allowInput<Name extends keyof CallInputs<S> & string>(
     name: Name,
@@ -167,11 +167,11 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
   }
 
   /**
-   * Begins the next version. The version inherits all declarations that it does not replace, and takes effect when all
+   * Starts the next version. The version inherits all declarations that it does not replace, and takes effect when all
    * members run it.
    *
    * @param options the declarations of the new version. In `migrate`, `previous` has the tables as they were before the
-   * upgrade. A new cluster begins at the newest version, without a migration.
+   * upgrade. A new cluster starts at the newest version, without a migration.
    */
   upgrade<
     State extends Record<string, TableDeclaration> = None,
@@ -188,7 +188,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     return new ServiceDefinition(nextRules(this.rules, options));
   }
 
-  /** Whether a call has failed with this declared error. It gives `error.data` its type. */
+  /** Whether a call failed with this declared error. It narrows the type of `error.data`. */
   isError<Code extends keyof S['errors'] & string>(
     error: unknown,
     code: Code,
@@ -202,7 +202,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
 }
 
 /**
- * Begins the definition of a replicated service.
+ * Starts the definition of a replicated service.
  *
  *     const counter = defineService({ version: 1, state: { counts: table<number>() } })
  *       .command('add', v.string(), ({ state }, id) => state.counts.set(id, (state.counts.get(id) ?? 0) + 1))

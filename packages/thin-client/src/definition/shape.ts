@@ -30,7 +30,7 @@ export interface Bounds<Value> {
   readonly lt?: Value | undefined;
   /** Only this value and smaller ones. */
   readonly lte?: Value | undefined;
-  /** Begins at the end of the range. */
+  /** Iterates backwards, starting at the end of the range. */
   readonly reverse?: boolean | undefined;
 }
 
@@ -217,7 +217,7 @@ export type Outgoing<Topics> = {
   ];
 }[keyof Topics];
 
-/** The context of a permission. */
+/** The context of a permission function. */
 export interface CallerContext<S extends Shape> {
   readonly state: ReadonlyTables<S['state']>;
   /** The principal from the authenticator, otherwise the name of the client's key. Empty if there is neither. */
@@ -226,9 +226,9 @@ export interface CallerContext<S extends Shape> {
 
 /** The context of a query. */
 export interface QueryContext<S extends Shape> extends CallerContext<S> {
-  /** The checkpoint after the newest event. A client that passes it as `from` gets all events after this answer. */
+  /** The checkpoint after the newest event. A client that passes it as `from` gets all events after this response. */
   readonly checkpoint: string;
-  /** Ends the call with a declared error. */
+  /** Fails the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
 }
 
@@ -242,11 +242,11 @@ export interface Context<S extends Shape> {
   readonly caller: string;
   /** The cluster's time, in ms since 1970. */
   readonly nowMs: number;
-  /** Appends an event for consumers. Workers get the events of one `key` in their order, and one at a time. */
+  /** Appends an event for consumers. Workers get the events of one `key` in order, and one at a time. */
   readonly emit: (...event: Named<S['events'], [options?: { readonly key?: string | undefined }]>) => void;
   /** Appends a message to a topic that the service names in `publishes`. */
   readonly publish: (...message: Outgoing<S['topics']>) => void;
-  /** Ends the call with a declared error. */
+  /** Fails the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
   /**
    * Schedules a timer, as in `after(1000).expire(id)`, where `expire` is the timer's name. The call returns an id for
@@ -261,7 +261,7 @@ export interface Context<S extends Shape> {
 
 /**
  * Limits on the resources that callers can make a service use. The limits are part of the service's replicated rules,
- * so changing one in the code needs a new version. The memory for idempotency keys and answers is shared: each caller
+ * so changing one in the code needs a new version. The memory for idempotency keys and responses is shared: each caller
  * may use the limit, minus half of what all other callers use.
  */
 export interface ServiceLimits extends MemoryLimits, DiskLimits {
@@ -272,8 +272,8 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
    */
   readonly maxWork: number;
   /**
-   * The most values in the input of a command or a query; default 10,000. Each array, object, text, number and byte
-   * array is one value. Beyond the limit, the call fails with INVALID_INPUT before its schema runs.
+   * The maximum number of values in the input of a command or a query; default 10,000. Each array, object, string,
+   * number and byte array is one value. Beyond the limit, the call fails with INVALID_INPUT before its schema runs.
    */
   readonly maxInputValues: number;
   /** The minimum time for which the service remembers an idempotency key; default 2 minutes. */
@@ -287,15 +287,15 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
   readonly eventMaxAgeMs: number;
   /**
    * What happens when events reach `eventMaxAgeMs` or `eventDiskBytes`. With `drop`, the default, the oldest events are
-   * deleted. With `refuse`, events stay until every named consumer has handled them, and commands that emit are refused
-   * at `eventDiskBytes`.
+   * deleted. With `refuse`, events stay until every named consumer has handled them, and commands that emit are
+   * rejected at `eventDiskBytes`.
    */
   readonly whenEventsFull: 'drop' | 'reject';
 }
 
 /**
  * The memory limits, which an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are
- * lower. The defaults for idempotency keys and answers are also at most 1/32 of the disk.
+ * lower. The defaults for idempotency keys and responses are also at most 1/32 of the disk.
  */
 export interface MemoryLimits {
   /**
@@ -309,8 +309,8 @@ export interface MemoryLimits {
    */
   readonly keyMemoryBytes: number;
   /**
-   * Bytes for stored answers that clients may not have received yet; default 64 MiB. Beyond that, the service forgets
-   * the caller's client that has been silent for the longest time.
+   * Bytes for stored responses that clients may not have received yet; default 64 MiB. Beyond that, the registration of
+   * the caller's longest-idle client expires.
    */
   readonly responseMemoryBytes: number;
 }
@@ -338,12 +338,12 @@ export interface DiskLimits {
 /** Schemas by name. */
 export type Schemas = Readonly<Record<string, Schema>>;
 
-/** What the messages of each topic are: values of a schema, or bytes. */
+/** The message type of each topic: values of a schema, or bytes. */
 export type TopicSchemas = Readonly<Record<string, Schema | 'bytes'>>;
 
 /** The declarations of a version, besides its handlers. */
 export interface VersionOptions<State, Events, Errors, Topics = None> {
-  /** A whole number from 1 on. Raise it whenever a handler, or anything that a handler calls, changes its behaviour. */
+  /** A positive integer. Raise it whenever a handler, or anything that a handler calls, changes its behaviour. */
   readonly version: number;
   /** The tables. */
   readonly state?: State;
@@ -361,17 +361,17 @@ export interface VersionOptions<State, Events, Errors, Topics = None> {
   /** Whether clients can create topics and publish to them, as at a topic server. Later versions inherit it. */
   readonly topics?: boolean;
   /**
-   * The topics to which handlers may `publish`, with their schemas. The topics exist as soon as this version begins,
-   * and the cluster's members own them. This option needs `topics: true`.
+   * The topics to which handlers may `publish`, with their schemas. The topics exist as soon as this version is
+   * activated, and the cluster's members own them. This option needs `topics: true`.
    */
   readonly publishes?: Topics;
 }
 
-/** The options of `upgrade()` that `defineService()` lacks. */
+/** The options of `upgrade()` that `defineService()` does not have. */
 export interface UpgradeOptions<MigrationContext> {
   /**
-   * Runs once, when the version begins. For many rows, write a generator that yields after each: then it runs in steps,
-   * and `maxWork` applies to each step. If it throws, nothing has changed, and this version never begins.
+   * Runs once, when the version is activated. For many rows, write a generator that yields after each: then it runs in
+   * steps, and `maxWork` applies to each step. If it throws, nothing has changed, and this version is never activated.
    */
   readonly migrate?: (context: MigrationContext) => unknown;
   /** With `manual`, the version waits for `client.activate`, so the members can be rolled back until then. */
@@ -381,11 +381,11 @@ export interface UpgradeOptions<MigrationContext> {
 // The interface that Valibot, Zod, ArkType and others share: version 1 of Standard Schema.
 
 const MAX_REPORTED_ISSUES = 3;
-/** An issue can quote a text of the input, which may be long. */
+/** An issue can quote a string from the input, which may be long. */
 const MAX_ISSUE_LENGTH = 300;
 /**
- * Each level multiplies the issues of a recursive union by its options. A record can find one for each byte, and a
- * schema that parses a text can find one for each character.
+ * Each level multiplies a recursive union's issues by its number of options. A record schema can report an issue per
+ * byte, and a schema that parses a string can report one per character.
  */
 const [SMALL_VALUE_COUNT, SMALL_DEPTH, SMALL_BYTES] = [64, 2, 2048];
 
@@ -448,7 +448,7 @@ function validateUntilFirstIssue(schema: VendorSchema, value: unknown): ReturnTy
 }
 
 /**
- * @param hasFewValues give this if `value` observes its reads, because counting its values would read all of them.
+ * @param hasFewValues pass this if `value` observes its reads, because counting its values would read all of them.
  * @returns the output.
  * @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`.
  */

@@ -36,7 +36,7 @@ export function storedValueOf(schema: Schema, value: unknown, maxLength: number)
  * Otherwise it is the given input without the fields that the schema ignores, and the members then transform it and add
  * the defaults.
  *
- * @param hasKey whether the call has an idempotency key. A repeated call must then have the same input, so defaults are
+ * @param hasKey whether the call has an idempotency key. A retried call must then have the same input, so defaults are
  * not stored: a default such as the current time would differ.
  * @throws AeronError INVALID_ARGUMENT.
  */

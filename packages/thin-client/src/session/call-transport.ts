@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The interfaces on which a client is built: a transport to the cluster, and a host with a clock. Client ids, stored
- * answers, batches and loops are implemented on top of them, so they are the same for every transport. See ADR 252.
+ * responses, batches and loops are implemented on top of them, so they are the same for every transport. See ADR 252.
  */
 
 import type { Envelope, RequestLimits } from '@aeron/base/internal';
@@ -11,11 +11,11 @@ import type { Envelope, RequestLimits } from '@aeron/base/internal';
  */
 export const BATCH_LENGTH = 64 * 1024;
 
-/** Carries encoded requests to the leader of a cluster, or to a standby, and brings their answers back. */
+/** Carries encoded requests to the leader of a cluster, or to a standby, and returns their responses. */
 export interface CallTransport {
   readonly host: ClientHost;
   readonly isStandby: boolean;
-  /** How many bytes of topic messages go into one request or answer, unless the client knows that more will fit. */
+  /** How many bytes of topic messages go into one request or response, unless the client knows that more will fit. */
   readonly batchLength: number;
   /** The maximum length of a request that goes into the log, in bytes. Undefined until the cluster has reported it. */
   maxRequestBytes(): number | undefined;
@@ -24,19 +24,19 @@ export interface CallTransport {
   /** The client calls this once, before its first request. */
   useEnvelope(envelope: Envelope): void;
   /**
-   * Sends requests in the order of the calls, and sends a repeatable one again after a failover.
+   * Sends requests in call order, and resends idempotent requests after a failover.
    *
-   * @returns the answer that the envelope has unpacked for this id.
+   * @returns the response that the envelope has unpacked for this id.
    * @throws the reason of the signal, or AeronError TIMEOUT, CLOSED, CLUSTER_SESSION_LOST, CLUSTER_INCARNATION_CHANGED,
    * CLUSTER_NOT_STANDBY, AUTHENTICATION_REJECTED, or INVALID_ARGUMENT if the message is too long.
    */
   request<CallResponse>(message: Uint8Array, id: number, limits: RequestLimits): Promise<CallResponse>;
   /**
-   * Whether the request with this id is an item that still waits for its answer. An item is a request that can be
+   * Whether the request with this id is an item that still waits for its response. An item is a request that can be
    * packed into a list with others, such as a command.
    */
   hasItem(id: number): boolean;
-  /** Calls the listener whenever the session has ended. The transport opens the next one by itself. */
+  /** Calls the listener whenever the session ends. The transport opens the next session automatically. */
   onSessionLost(listener: () => void): void;
   close(): Promise<void>;
 }
@@ -55,12 +55,11 @@ export interface ClientHost {
   after(delayMs: number, run: () => void, keepsProcessAlive?: boolean): () => void;
   /** Keeps a loop of awaited calls from starving the event loop. */
   readonly turns: {
-    /**
-     * @returns a promise for the next turn of the event loop if the current turn has used up its time, or else
-     * undefined.
-     */
+    /** @returns a promise for the next event loop iteration if the current time slice is used up, or else undefined. */
     yieldIfDue(): Promise<void> | undefined;
-    /** @returns a promise that settles like `result`, but in the next turn if the current turn has used up its time. */
+    /**
+     * @returns a promise that settles like `result`, but in the next event loop iteration if the time slice is used up.
+     */
     settleFairly<Result>(result: Promise<Result>): Promise<Result>;
   };
   /** Receives the errors and warnings that belong to no pending call. */

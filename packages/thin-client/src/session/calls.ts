@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
+/** Sends requests, retries them after a failover, and classifies failures for the caller. */
 import {
   assert,
   type Bytes,
@@ -47,8 +47,8 @@ import type { CallTransport } from './call-transport.ts';
 /** The default timeout of a call. It is long enough for an election and for opening a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /**
- * A command fails when the service has forgotten its client this many times. A service that keeps forgetting new
- * clients has too little memory for answers, so registering again would not help.
+ * A command fails once its client's registration has expired this many times. A service that keeps evicting new clients
+ * has too little memory for responses, so registering again would not help.
  */
 export const MAX_REGISTRATIONS = 3;
 /**
@@ -57,7 +57,7 @@ export const MAX_REGISTRATIONS = 3;
  */
 const MIN_ITEM_LENGTH = 64;
 /**
- * Each command carries `oldestPendingId`, which tells the service which stored answers it can drop. If at most this
+ * Each command carries `oldestPendingId`, which tells the service which stored responses it can drop. If at most this
  * many earlier commands are pending when a command is created, its `oldestPendingId` is recent enough. Otherwise
  * `#pack` updates the value when the command is sent.
  */
@@ -75,8 +75,8 @@ const ENVELOPE: Omit<Envelope, 'pack'> = {
     for (const fields of isList(message) ? message : [message]) {
       const response = decodeResponse(fields);
       if (response === undefined) {
-        // This is not an answer of a typed service. Pass it to the first request (id 0), which then fails because the
-        // service is not typed.
+        // This is not a response from a typed service. Pass it to the first request (id 0), which then fails because
+        // the service is not typed.
         onResponse(0, data);
       } else {
         onResponse(response.id, response.outcome);
@@ -89,10 +89,10 @@ const ENVELOPE: Omit<Envelope, 'pack'> = {
 export interface CallOptions {
   /**
    * The timeout for the whole call. By default, a call fails only after 30 s in which neither it nor an earlier call of
-   * this client was answered. So a long series of calls does not time out while it makes progress.
+   * this client got a response. So a long series of calls does not time out while it makes progress.
    */
   readonly timeoutMs?: Duration | undefined;
-  /** Ends the wait. The call then fails with ABORTED. */
+  /** Aborts the wait. The call then fails with ABORTED. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -109,14 +109,14 @@ export interface CommandOptions extends CallOptions {
 
 export const COMMAND_NAMES = ['idempotencyKey', ...CALL_NAMES];
 
-/** The options that only this package gives to a command. */
+/** The options that only this package passes to a command. */
 interface OwnCommandOptions extends CommandOptions {
   readonly step?: SinkStep;
-  /** The contents of the empty byte array with which the input ends. They must not change until the call has ended. */
+  /** The contents of the empty byte array with which the input ends. They must not change until the call completes. */
   readonly trailingBytes?: readonly Uint8Array[];
 }
 
-/** The options of a request that does no harm if it is handled twice. */
+/** The options of an idempotent request. */
 export interface SendRequestOptions
   extends CallOptions,
     Pick<RequestLimits, 'survivesIncarnation' | 'isLongPoll' | 'timeoutOptionText'> {}
@@ -134,7 +134,7 @@ export class Calls {
   readonly #transport: CallTransport;
   readonly nowMs: () => number;
   #nextId = 0;
-  /** All commands with a lower id are no longer waiting for their answers. */
+  /** All commands with a lower id are no longer waiting for their responses. */
   #oldestPendingId = 0;
   /**
    * The id of the last command that was created while more than `PENDING_ID_REFRESH_COUNT` commands were pending before
@@ -142,7 +142,7 @@ export class Calls {
    */
   #behindUntilId = -1;
   #registration: Registration | undefined;
-  /** The incarnation that has given the client its id. */
+  /** The incarnation that assigned the client's id. */
   #registrationIncarnationId: string | undefined;
   #isRegistering = false;
   /** The calls that wait for a registration, oldest first. */
@@ -156,8 +156,8 @@ export class Calls {
 
   /**
    * The current registration, or undefined if the next command has to register first. A registration from another
-   * incarnation does not count, because a restored cluster may not know the client id and would refuse the command. If
-   * that command had been sent twice, the client could not tell whether the other copy has run.
+   * incarnation does not count, because a restored cluster may not know the client id and would reject the command. If
+   * that command had been sent twice, the client could not tell whether the other copy ran.
    */
   get registration(): Registration | undefined {
     return this.#registrationIncarnationId === this.#transport.incarnationId() ? this.#registration : undefined;
@@ -215,8 +215,7 @@ export class Calls {
    * Sends a command, and returns its result.
    *
    * @param schema the schema of the input. Undefined for a command about topics, whose input is plain data already.
-   * @param pinned if given, the command is sent only under this registration, and fails if the service has forgotten
-   * it.
+   * @param pinned if given, the command is sent only under this registration, and fails if it has expired.
    */
   async command(
     name: string,
@@ -261,7 +260,7 @@ export class Calls {
         traceparent,
         input: plain,
       });
-      // The input of a later attempt comes from the last command, so it has its tail already.
+      // The input of a later attempt comes from the last command, so it already includes the trailing bytes.
       command =
         trailingBytes === undefined || command !== undefined
           ? recyclableCopyOf(encode([fields]))
@@ -283,10 +282,10 @@ export class Calls {
         throw transportFailure(name, error, signal, sendCount > 0);
       }
       if (response.code === 'NOT_STARTED') {
-        continue; // Retry with a new id. The service has stored this refusal, so a copy with the old id can't run too.
+        continue; // Retry with a new id. The service has stored this rejection, so a copy with the old id can't run too.
       }
       if (response.code !== null && response.data === NOT_LOGGED && response.code in CALL_ERRORS) {
-        // If the command was sent more than once, this refusal may come from an earlier leader, while the new leader
+        // If the command was sent more than once, this rejection may come from an earlier leader, while the new leader
         // runs another copy. The outcome is then unknown.
         return resultOf(name, { ...response, data: undefined }, sendCount > 1 ? 'unknown' : 'not-applied');
       }
@@ -295,8 +294,8 @@ export class Calls {
         return resultOf(name, response, 'not-applied');
       }
       this.#registration = this.#registration === registration ? undefined : this.#registration;
-      // A command that was sent more than once is not retried, because an earlier copy may have been applied before the
-      // service forgot this client.
+      // A command that was sent more than once is not retried, because an earlier copy may have been applied before
+      // this client's registration expired.
       if (sendCount > 1 || pinned !== undefined || ++expiredCount === MAX_REGISTRATIONS) {
         return resultOf(name, response, sendCount > 1 ? 'unknown' : 'not-applied');
       }
@@ -311,10 +310,10 @@ export class Calls {
 
   /**
    * Packs commands into one message. If they have waited in a long queue, the first one gets the current
-   * `oldestPendingId`, which tells the service which answers have arrived meanwhile. Otherwise the service would keep
-   * the answers for the whole queue, and forget this client when they fill its memory.
+   * `oldestPendingId`, which tells the service which responses arrived in the meantime. Otherwise the service would
+   * keep the responses for the whole queue, and evict this client when they fill its memory.
    *
-   * @param lists each command as a list of one. So a long command, which is always sent alone, needs no copy.
+   * @param lists each command as a list of one. So a large command, which is always sent alone, needs no copy.
    */
   #pack(lists: readonly Uint8Array[]): Uint8Array {
     const first = lists[0] ?? fail('a message lacks a command');
@@ -353,7 +352,7 @@ export class Calls {
     );
   }
 
-  /** Sends a request that does no harm if it is handled twice. @throws CallError. */
+  /** Sends an idempotent request. @throws CallError. */
   async sendRequest(build: (id: number) => Request, what: string, options: SendRequestOptions = {}): Promise<unknown> {
     const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, survivesIncarnation = false, isLongPoll = false } = options;
     const timeoutMs = typeof given === 'string' ? durationOptionMs('timeoutMs', given) : given;
@@ -456,7 +455,9 @@ function transportFailure(what: string, cause: unknown, signal: AbortSignal | un
   return new CallError(code || 'INVALID_INPUT', `${what}: ${errorMessageOf(cause)}`, { outcome, cause });
 }
 
-/** Converts a duration option to ms. A malformed text throws a CallError, like every other mistake in a typed call. */
+/**
+ * Converts a duration option to ms. A malformed string throws a CallError, like every other mistake in a typed call.
+ */
 export function durationOptionMs(name: string, given: Duration): number {
   const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
   if (durationMs === undefined) {

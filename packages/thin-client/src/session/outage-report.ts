@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells a program once that its client has lost the cluster, and once that it is back. See
+ * Notifies the application once when its client loses the cluster, and once when it reconnects. See
  * docs/internals/typed-services.md#clients.
  */
 import { AeronError, toError, withFields } from '@aeron/base/internal';
@@ -13,18 +13,19 @@ const REPORT_AFTER_MS = 2000;
 
 /**
  * The client has lost its connection to the cluster, or has regained it. The two kinds of change alternate. `outageMs`
- * begins with the last frame of a gateway that fell silent, or with the oldest call that got no answer. A leader sends
- * nothing to an idle client, so without a gateway and without a call it begins when the client noticed the loss.
+ * is measured from the last frame of an unresponsive gateway, or from the oldest call that got no response. A leader
+ * sends nothing to an idle client, so without a gateway and without a call it starts when the client noticed the loss.
  */
 export type ConnectionChange =
   | { readonly isConnected: false; readonly cause: Error }
   | { readonly isConnected: true; readonly outageMs: number };
 
-/** How a program learns of outages. */
+/** How an application is notified of outages. */
 export interface OutageOptions {
   /**
-   * Called when the client has reached no leader for 2 s, and again when it reaches one. Without this callback, the
-   * error handler gets the warnings CLUSTER_UNREACHABLE and CLUSTER_REACHABLE, and by default prints them.
+   * Called when the client has been unable to reach a leader for 2 s, and again when it reaches one. Without this
+   * callback, the error handler gets the warnings CLUSTER_UNREACHABLE and CLUSTER_REACHABLE, and by default prints
+   * them.
    */
   readonly onConnectionChange?: ((change: ConnectionChange) => void) | undefined;
 }
@@ -47,7 +48,7 @@ export class OutageReport {
    * Records that the cluster can't be reached. The report names the latest cause, because that one still prevents a
    * connection.
    *
-   * @param stalledMs how long the server has been silent. A client needs seconds to notice that a server is silent.
+   * @param stalledMs how long the server has been unresponsive. A client needs seconds to detect that.
    */
   onLost(cause: Error, stalledMs: number): void {
     this.isLost = true;
@@ -76,7 +77,7 @@ export class OutageReport {
     }
   }
 
-  /** Forgets the present outage. */
+  /** Clears the current outage. */
   clear(): void {
     this.isLost = false;
     this.#outage?.cancel();

@@ -39,21 +39,21 @@ export interface UrlConnectOptions extends OutageOptions {
    */
   readonly token?: TokenSource | undefined;
   /**
-   * Lets the client send its token without TLS to another machine, so that anybody on the way can read and use it.
-   * Default: false.
+   * Lets the client send its token without TLS to another machine, so that anyone on the network path can read and use
+   * it. Default: false.
    */
   readonly allowInsecureToken?: boolean | undefined;
-  /** The time to keep trying while no gateway answers or the cluster elects a leader; default 30 s. */
+  /** The time to keep trying while no gateway responds or the cluster elects a leader; default 30 s. */
   readonly connectTimeoutMs?: Duration | undefined;
-  /** Ends the wait for the first connection. */
+  /** Aborts the wait for the first connection. */
   readonly signal?: AbortSignal | undefined;
   /** Receives the errors and warnings that belong to no pending call. By default they are logged. */
   readonly errorHandler?: ((error: Error) => void) | undefined;
-  /** Receives those errors and warnings as records, if there is no `errorHandler`. Default: the console. */
+  /** Receives those errors and warnings as log messages, if there is no `errorHandler`. Default: the console. */
   readonly logger?: Logger | undefined;
 }
 
-/** All calls of a client of a topic server, whichever transport it has. */
+/** All calls of a client of a topic server, regardless of its transport. */
 export type TopicServerCalls = Omit<ClientBase<Shape>, 'activate' | 'events'>;
 
 /** The type of each option, where `typeof` can check it. */
@@ -158,5 +158,5 @@ function checkOptions(options: UrlConnectOptions | undefined): void {
 function loggingTo(logger = consoleLogger()): (error: Error) => void {
   const log = async (error: Error) =>
     dispatchLogMessage(logger, errorLogMessage(error, 'cluster-client', realTime.epochMs()));
-  return (error) => void log(error).catch(() => undefined); // a logger that fails costs only the record
+  return (error) => void log(error).catch(() => undefined); // a failing logger only loses the log message
 }

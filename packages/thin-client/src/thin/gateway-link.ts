@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Keeps a connection to a gateway: it presents and renews the token, notices silence, and connects again. */
+/**
+ * Maintains a connection to a gateway: presents and renews the token, detects an unresponsive gateway, and reconnects.
+ */
 import { AeronError, realTime, toError, withFields } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 import { BYTES } from '../wire/bytes.ts';
@@ -15,32 +17,32 @@ import {
 } from '../wire/gateway-frames.ts';
 
 /**
- * The link measures a gateway's silence in ticks of this length. A blocked event loop misses ticks, so its pause does
- * not count as silence.
+ * The link measures a gateway's idle time in ticks of this length. A blocked event loop misses ticks, so its pause does
+ * not count as idle time.
  */
 export const TICK_MS = 900;
-/** The link pings even while answers arrive, because the gateway needs signs of life too. */
+/** The link pings even while responses arrive, because the gateway needs heartbeats too. */
 const PING_EVERY_TICKS = 2;
-/** The link leaves a silent gateway after 3.6 to 4.5 s. */
+/** The link disconnects from an unresponsive gateway after 3.6 to 4.5 s. */
 const IDLE_TIMEOUT_TICKS = 5;
-/** The limit for the token function, and for those attempts to connect that allow for a slow network. */
+/** The timeout for the token function, and for connection attempts that allow for a slow network. */
 const SLOW_TIMEOUT_TICKS = 17;
-/** While no attempt to connect gets an answer in time, each third pass through the URLs has the longer limit. */
+/** While connection attempts keep timing out, every third pass through the URLs uses the longer timeout. */
 const SLOW_PASS_INTERVAL = 3;
 const MIN_BACKOFF_MS = 50;
 const MAX_BACKOFF_MS = 3000;
-/** How long refusals must last before they count as final. A new key needs some time to reach all gateways. */
+/** How long rejections must last before they count as final. A new key needs some time to reach all gateways. */
 const TOKEN_RETRY_TIMEOUT_MS = 10_000;
 const RENEW_AHEAD_MS = 60_000;
 const MIN_RENEW_DELAY_MS = 250;
 
 /** A connection that carries whole frames in order. */
 interface FrameSocket {
-  /** Names the other end in errors. */
+  /** Names the peer in errors. */
   readonly url?: string;
   /** True if the socket can't call `onProgress` although its network may be slow. */
   readonly needsParts?: boolean;
-  /** The bytes that `send` has taken, and that have not left this process. */
+  /** The bytes that `send` accepted but that have not yet left this process. */
   readonly bufferedLength: number;
   /**
    * Sends a frame. The socket may keep a reference to it. This method must not call the socket's listener
@@ -57,7 +59,7 @@ interface FrameSocket {
 export type OpenFrameSocket = (listener: {
   onOpen(): void;
   onFrame(frame: Uint8Array): void;
-  /** Bytes have arrived, which need not complete a frame. */
+  /** Called when bytes arrive, even if they do not complete a frame. */
   onProgress?(): void;
   onClose(cause: Error): void;
 }) => FrameSocket;
@@ -70,7 +72,7 @@ export type TokenSource = string | (() => string | Promise<string>);
 
 export interface LinkConfig {
   readonly open: OpenFrameSocket;
-  /** How many URLs `open` takes in turn; default 1. */
+  /** How many URLs `open` cycles through; default 1. */
   readonly urlCount?: number;
   readonly host: ClientHost;
   readonly token?: TokenSource | undefined;
@@ -85,10 +87,10 @@ interface LinkListener {
   /**
    * Called when a connection, or an attempt to connect, has ended.
    *
-   * @param code the code of the gateway's refusal, or TIMEOUT if the gateway was silent.
+   * @param code the code of the gateway's rejection, or TIMEOUT if the gateway was unresponsive.
    */
   onLost(cause: Error, code: string | undefined): void;
-  /** Called when the link has closed itself for good, because it can't get a token that is accepted. */
+  /** Called when the link has closed itself permanently, because it can't get a token that is accepted. */
   onRejected(problem: string): void;
 }
 
@@ -99,7 +101,7 @@ interface Attempt {
   wasReady: boolean;
   tickCount: number;
   idleTickCount: number;
-  /** The parts of the next answer. */
+  /** The parts of the next response. */
   readonly parts: Uint8Array[];
 }
 
@@ -114,9 +116,9 @@ export class GatewayLink {
   /** Cancels the next attempt, or the renewal of the token. */
   #cancelTimer: (() => void) | undefined;
   #backoffMs = MIN_BACKOFF_MS;
-  /** How many attempts to connect have timed out since a gateway has last answered. */
+  /** The number of connection attempts that timed out since a gateway last responded. */
   #timeoutCount = 0;
-  /** The time of the first refusal that may be final, since a gateway was last ready. */
+  /** The time of the first rejection that may be final, since a gateway was last ready. */
   #rejectedSinceMs: number | undefined;
   #hasBeenReady = false;
   #caller = '';
@@ -187,7 +189,7 @@ export class GatewayLink {
     const idleCount = ++attempt.idleTickCount;
     if (idleCount >= (extendsTimeoutOnProgress ? SLOW_TIMEOUT_TICKS : IDLE_TIMEOUT_TICKS)) {
       this.#timeoutCount += attempt.wasReady || attempt.socket === undefined ? 0 : 1;
-      this.#backoffMs = MIN_BACKOFF_MS; // the silence has been pause enough
+      this.#backoffMs = MIN_BACKOFF_MS; // the idle timeout was enough of a delay
       const text = withFields`${this.awaitedName} does not answer: waitedMs=${(idleCount - 1) * TICK_MS}`;
       this.#onLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
     } else if (attempt.isOpen && attempt.tickCount % PING_EVERY_TICKS === 0) {
@@ -243,7 +245,7 @@ export class GatewayLink {
 
   #onAccepted(caller: string, expiresInMs: number | null): void {
     if (this.#caller !== '' && caller !== this.#caller) {
-      // The link must close, or the pending calls would run with the rights of another caller.
+      // The link must close, or the pending calls would run with the permissions of another caller.
       this.#reject(`the new token names another caller: caller=${caller} lastCaller=${this.#caller}`);
       return;
     }
@@ -273,11 +275,11 @@ export class GatewayLink {
     this.#cancelTimer = host.after(Math.max(leftMs - RENEW_AHEAD_MS, leftMs / 2, MIN_RENEW_DELAY_MS), renew);
   }
 
-  /** Decides whether a refused token ends the client. */
+  /** Decides whether a rejected token closes the client. */
   #isFinal(reason: TransientReason | undefined): boolean {
     const hasOtherTokens = typeof this.#config.token === 'function';
     if (hasOtherTokens && reason !== undefined) {
-      // The function may return its last token for as long as the identity provider is away.
+      // The function may return its last token for as long as the identity provider is unavailable.
       this.#rejectedSinceMs = undefined;
       return false;
     }
@@ -304,7 +306,7 @@ export class GatewayLink {
     const { host } = this.#config;
     this.close();
     // The delay is random, from half the back-off to the full back-off, so that a gateway's clients do not all
-    // reconnect at once.
+    // reconnect at the same time.
     const delayMs = Math.ceil(this.#backoffMs * (0.75 + host.randomInt32() / 2 ** 33));
     this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS);
     this.#cancelTimer = host.after(delayMs, () => this.connect());
@@ -315,8 +317,8 @@ export class GatewayLink {
 /**
  * Checks a token.
  *
- * @returns the problem, or undefined if the value can be sent as a token. The text never contains the token, which is a
- * secret.
+ * @returns the problem, or undefined if the value can be sent as a token. The message never contains the token, which
+ * is a secret.
  */
 export function tokenProblem(token: unknown): string | undefined {
   if (typeof token === 'string' && token.length > 0 && token.length <= MAX_TOKEN_LENGTH) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Carries the requests of a client through a gateway. A round is the time in which one session reaches one leader. At
- * the start of each round, the transport sends all unanswered requests again. See
- * docs/internals/typed-services.md#clients.
+ * the start of each round, the transport resends all pending requests. See docs/internals/typed-services.md#clients.
  */
 import {
   AeronError,
@@ -29,10 +28,10 @@ import { GatewayLink, type LinkConfig, type Ready, TICK_MS } from './gateway-lin
  * it is known to be unsent, so its outcome is `not-applied`.
  */
 const MAX_BUFFERED_LENGTH = 512 * 1024;
-/** How often to check whether a full socket has room again. Browsers have no event for that. */
+/** How often to check whether a full socket has capacity again. Browsers have no event for that. */
 const DRAIN_POLL_MS = 4;
 /**
- * After the event loop was blocked, timeouts are delayed by this long, so that answers that have already arrived are
+ * After the event loop was blocked, timeouts are delayed by this long, so that responses that have already arrived are
  * processed first.
  */
 const CATCH_UP_MS = 50;
@@ -47,8 +46,8 @@ interface TransportConfig extends LinkConfig {
 /**
  * Resolves when a gateway has reached the leader.
  *
- * @throws CallError UNAUTHENTICATED or FORBIDDEN; AeronError TIMEOUT with the last obstacle at each gateway; the reason
- * of the signal.
+ * @throws CallError UNAUTHENTICATED or FORBIDDEN; AeronError TIMEOUT with the last connection failure at each gateway;
+ * the reason of the signal.
  */
 export async function openGatewayTransport(config: TransportConfig): Promise<CallTransport> {
   config.signal?.throwIfAborted();
@@ -79,11 +78,11 @@ class GatewayTransport implements CallTransport {
   #hasSession = false;
   #leaderSeenNs = Number.NEGATIVE_INFINITY;
   #unavailableReason: Error | undefined;
-  /** The last obstacle at each URL, until the first connection. That of the token function has no URL. */
+  /** The last failure at each URL, until the first connection. A failure of the token function has no URL. */
   readonly #connectFailures = new Map<string | undefined, string>();
-  /** Whether the obstacle is a refused token. */
+  /** Whether the failure is a rejected token. */
   #isTokenRejected = false;
-  /** Why the transport has ended. Once this is set, all requests fail with this error. */
+  /** Why the transport closed. Once this is set, all requests fail with this error. */
   #closeReason: Error | undefined;
   #nextTickMs: number;
   #isCatchingUp = false;
@@ -255,8 +254,8 @@ class GatewayTransport implements CallTransport {
   /**
    * Ends the current round, which is the time in which one session reaches one leader.
    *
-   * @param isSilent whether the gateway has stopped answering. A query that has waited long for its answer is normally
-   * blamed for blocking the leader, and is not sent again. If the gateway was silent, no query is blamed.
+   * @param isSilent whether the gateway stopped responding. A query that has waited long for its response is normally
+   * blamed for blocking the leader, and is not sent again. If the gateway was unresponsive, no query is blamed.
    */
   #endRound(isSilent = false): void {
     if (this.#isInRound) {

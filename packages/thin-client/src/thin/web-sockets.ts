@@ -16,7 +16,9 @@ import type { OpenFrameSocket } from './gateway-link.ts';
  */
 const CLOSE_LINGER_MS = 1000;
 const NORMAL_CLOSURE = 1000;
-/** The kernel sends keep-alives even while the event loop is blocked. They tell the gateway that this machine lives. */
+/**
+ * The kernel sends keep-alives even while the event loop is blocked. They tell the gateway that this machine is alive.
+ */
 const KEEP_ALIVE_MS = 1000;
 const MAX_ERROR_BODY_LENGTH = 2048;
 
@@ -112,8 +114,8 @@ function standardSockets(): CreateSocket {
 }
 
 /**
- * Whether the platform has a WebSocket other than Node's, or lacks the sockets that `ws` needs. `process.versions`
- * can't tell, because many runtimes imitate it.
+ * Whether the platform has a WebSocket other than Node's, or does not have the sockets that `ws` needs.
+ * `process.versions` can't tell, because many runtimes imitate it.
  */
 function prefersNativeWebSocket(): boolean {
   const { WebSocket, navigator } = globalThis as { WebSocket?: unknown; navigator?: { userAgent?: string } };
@@ -168,13 +170,13 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
   };
 }
 
-/** @returns the forward proxy that HTTPS_PROXY and its relatives name. @throws ConfigurationError. */
+/** @returns the forward proxy that HTTPS_PROXY and related variables specify. @throws ConfigurationError. */
 function proxyFor(url: URL, libraries: Libraries): URL | undefined {
   const found = allowsPlaintext(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
   if (found === '') {
     return undefined;
   }
-  // The library gives a bare `host:port` the scheme of the gateway, but curl and most other programs take `http`.
+  // The library gives a bare `host:port` the scheme of the gateway, but curl and most other tools assume `http`.
   const text = Object.values(globalThis.process.env).includes(found) ? found : found.replace(/^https/, 'http');
   if (!/^https?:/i.test(text) || !URL.canParse(text)) {
     throw new ConfigurationError(
@@ -184,7 +186,7 @@ function proxyFor(url: URL, libraries: Libraries): URL | undefined {
   return new URL(text);
 }
 
-/** @param signal ends the connection to a proxy that has not answered, which the WebSocket does not know yet. */
+/** @param signal aborts a pending connection to the proxy, which the WebSocket does not know about yet. */
 function tunnelTo({ hostname }: URL, proxy: URL, libraries: Libraries, signal: AbortSignal): ClientOptions {
   const tls = nodeModule<typeof import('node:tls')>('node:tls') ?? fail('a proxy needs process.getBuiltinModule');
   // If the gateway's host is an IP address, the agent would compare the certificate with the name of the proxy.
@@ -197,14 +199,14 @@ function tunnelTo({ hostname }: URL, proxy: URL, libraries: Libraries, signal: A
   };
 }
 
-/** Says why a request for a WebSocket has got an ordinary HTTP response. */
+/** Explains why a WebSocket upgrade request got an ordinary HTTP response. */
 function explainResponse(response: IncomingMessage, via: string, onText: (text: string) => void): void {
   const { statusCode: status = 0 } = response;
   let body = '';
   const end = (): void => {
     const [, code, message] =
       /^\{"code":"(\w+)","outcome":"[\w-]+","message":"((?:[^"\\\p{Cc}]|\\.)*)/u.exec(body) ?? [];
-    // Only the gateway's HTTP routes answer with these codes, so the request has lost all headers of a WebSocket.
+    // Only the gateway's HTTP routes respond with these codes, so the request lost all its WebSocket headers.
     const isDropped = code === 'UNAUTHENTICATED' || code === 'UNKNOWN_CALL';
     const advice =
       status === 407

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The calls of an operator: for rights (docs/internals/typed-services.md#rights-and-quotas), damage
- * (docs/internals/typed-services.md#topics), and consumers that are stuck (docs/internals/typed-services.md#consumers).
+ * Administrative calls: for permissions (docs/internals/typed-services.md#rights-and-quotas), corruption
+ * (docs/internals/typed-services.md#topics), and stuck consumers (docs/internals/typed-services.md#consumers).
  */
 import { CALL_NAMES, type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
@@ -13,18 +13,18 @@ import type { TopicLink } from './topic-link.ts';
 /** The options of `removeCaller`. */
 export interface RemoveOptions extends CallOptions {
   /**
-   * The caller that inherits the removed caller's topics, consumers and dead letters. With an heir, none of them is
+   * The caller that inherits the removed caller's topics, consumers and dead letters. With a new owner, none of them is
    * deleted.
    */
   readonly newOwner?: string | undefined;
   /**
    * If true, topics are deleted even if other callers have used them, or may read them through a grant or an ACL. This
-   * option applies only if there is no heir.
+   * option applies only if there is no new owner.
    */
   readonly force?: boolean | undefined;
 }
 
-/** A damaged part of a topic's files. Its range of offsets is empty if it holds no message that is still retained. */
+/** A corrupt part of a topic's files. Its range of offsets is empty if it holds no message that is still retained. */
 export interface CorruptRange extends CorruptMessages {
   /** Its length in the file. */
   readonly bytes: number;
@@ -33,17 +33,17 @@ export interface CorruptRange extends CorruptMessages {
    * members.
    */
   readonly mayHaveCopy: boolean;
-  /** What is wrong, and what the other members have answered. */
+  /** What is wrong, and what the other members responded. */
   readonly problem: string;
 }
 
 /**
- * The calls of an operator. They need the key of a member, or the service's permission `admin`. A change takes effect
- * on all members at once, even for loops that are already running. A call that fails rejects with a `CallError`.
+ * Administrative calls. They need the key of a member, or the service's permission `admin`. A change takes effect on
+ * all members immediately, even for loops that are already running. A call that fails rejects with a `CallError`.
  */
 export interface AdminCalls {
   /**
-   * Gives a caller additional rights on topics: `grant('mailer', ['read', 'consume'], 'trips')`.
+   * Gives a caller additional permissions on topics: `grant('mailer', ['read', 'consume'], 'trips')`.
    *
    * @param caller the name of a key or a principal, or `*` for all of them.
    * @param topics a topic name, a name prefix followed by `*`, or `*` alone. The topics need not exist.
@@ -51,9 +51,9 @@ export interface AdminCalls {
    */
   grant(caller: string, permissions: readonly TopicPermission[], topics: string, options?: CallOptions): Promise<void>;
   /**
-   * Takes rights out of the grant with this caller and this pattern. Other grants, ACLs and ownership stay.
+   * Removes permissions from the grant with this caller and this pattern. Other grants, ACLs and ownership stay.
    *
-   * @throws CallError INVALID_INPUT if that grant has none of the rights.
+   * @throws CallError INVALID_INPUT if that grant has none of the permissions.
    */
   revoke(caller: string, permissions: readonly TopicPermission[], topics: string, options?: CallOptions): Promise<void>;
   /**
@@ -70,8 +70,8 @@ export interface AdminCalls {
   callers(options?: CallOptions): Promise<CallerInfo[]>;
   /**
    * Deletes everything that belongs to a caller: its topics with their messages, its consumers and dead letters, its
-   * grants, its entries in ACLs, its idempotency keys and its stored answers. Revoke the caller's security key first.
-   * It is safe to repeat this call.
+   * grants, its entries in ACLs, its idempotency keys and its stored responses. Revoke the caller's security key first.
+   * This call is idempotent.
    *
    * @throws CallError INVALID_INPUT if other callers use one of its topics, unless `newOwner` or `force` is given.
    */
@@ -80,21 +80,21 @@ export interface AdminCalls {
    * Reads all of a topic from the disk of the leader, which repairs what it can from the other members. `timeoutMs`
    * applies to each step of a few MiB.
    *
-   * @returns the parts that are still damaged.
+   * @returns the parts that are still corrupt.
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   verify(topic: string, options?: CallOptions): Promise<CorruptRange[]>;
   /**
-   * Verifies a topic, and permanently gives up the messages that are still damaged. Readers and consumers then skip
-   * those messages.
+   * Verifies a topic, and permanently accepts the loss of the messages that are still corrupt. Readers and consumers
+   * then skip those messages.
    *
-   * @returns the parts that were given up.
+   * @returns the parts that were abandoned.
    * @throws CallError NOT_READY while a member that was not reached may have a copy, unless `force` is given.
    */
   acceptLoss(topic: string, options?: CallOptions & { readonly force?: boolean | undefined }): Promise<CorruptRange[]>;
   /**
-   * Shows the instances of a consumer and its oldest messages. The right `manage` on the topic is enough for this call,
-   * and also for `retryNow`, `skip` and `evict`.
+   * Shows the instances of a consumer and its oldest messages. The permission `manage` on the topic is enough for this
+   * call, and also for `retryNow`, `skip` and `evict`.
    *
    * @throws CallError UNKNOWN_TOPIC, UNKNOWN_CONSUMER, FORBIDDEN, or a code that any call can have, such as TIMEOUT or
    * CLOSED.
@@ -125,17 +125,18 @@ export interface AdminCalls {
     options?: CallOptions & { readonly isRedriven?: boolean | undefined },
   ): Promise<void>;
   /**
-   * Gives the messages of one instance of a consumer to other instances. The evicted instance's loop fails with FENCED.
+   * Reassigns the messages of one instance of a consumer to other instances. The evicted instance's loop fails with
+   * FENCED.
    *
    * @param instance the instance's id, as `inspect` shows it.
    * @throws as `inspect`.
    */
   evict(topic: string, consumer: string, instance: number, options?: CallOptions): Promise<void>;
   /**
-   * Keeps the feature level from rising, so that the members can go back to their last release after an upgrade. With
-   * `false`, the level rises as soon as all voters can run a higher one.
+   * Keeps the feature level from rising, so that the members can roll back to their previous release after an upgrade.
+   * With `false`, the level rises as soon as all voters can run a higher one.
    *
-   * @returns the present level.
+   * @returns the current level.
    * @throws CallError FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   holdFeatureLevel(isHeld: boolean, options?: CallOptions): Promise<number>;

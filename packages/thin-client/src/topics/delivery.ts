@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One message at a worker: what the worker knows of it, and what its handler can do with it. */
+/** One message at a worker: its delivery state, and the operations available to its handler. */
 
 import type { Bytes, Duration } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
@@ -15,7 +15,9 @@ import {
 import type { MessageOptions } from './messages.ts';
 import { boundedMs, parseTimeMs } from './topic-link.ts';
 
-/** Each error message in a chain of causes is cut to this length, so that a long one leaves room for the others. */
+/**
+ * Each error message in a chain of causes is truncated to this length, so that a long one leaves space for the others.
+ */
 const MAX_CAUSE_LENGTH = 300;
 const MAX_CAUSE_COUNT = 6;
 
@@ -29,7 +31,7 @@ export type OutputOptions = Omit<MessageOptions, 'id'>;
 export interface Delivered {
   /** 1 for the first delivery. */
   readonly deliveryCount: number;
-  /** Why the message is delivered again. Undefined for its first delivery. */
+  /** Why the message is redelivered. Undefined for its first delivery. */
   readonly redeliveryReason: RedeliveryReason | undefined;
   /**
    * Fires when the deadline passes, or when the worker can no longer be sure that its lease is valid. From then on,
@@ -37,21 +39,23 @@ export interface Delivered {
    */
   readonly signal: AbortSignal;
   /**
-   * Extends the deadline until `duration` from now. The default duration is the worker's option `deadline`. A call
-   * that is still on its way when the handler ends resolves.
+   * Extends the deadline until `duration` from now. The default duration is the worker's option `deadline`. A call that
+   * is still in flight when the handler returns resolves.
    *
    * @throws CallError FENCED if the deadline has passed already.
    */
   extend(duration?: Duration): Promise<void>;
   /**
-   * Makes this delivery fail when the handler ends, and chooses when the message is delivered again:
-   * `return message.retry('30s')`. The failure counts towards `maxDeliveries`.
+   * Makes this delivery fail when the handler returns, and chooses when the message is redelivered: `return
+   * message.retry('30s')`. The failure counts towards `maxDeliveries`.
    *
    * @param when a delay or a time. `maxBackoff` does not limit it. Default: the usual back-off.
    * @param error the error to report. If the message becomes a dead letter, the error is stored with it.
    */
   retry(when?: Duration | Date, error?: unknown): void;
-  /** Makes the message a dead letter when the handler ends, without further attempts: `return message.fail(error)`. */
+  /**
+   * Makes the message a dead letter when the handler returns, without further attempts: `return message.fail(error)`.
+   */
   fail(error: unknown): void;
   /**
    * Publishes a message atomically with marking this message as done. So the new message is stored once, however often
@@ -79,7 +83,7 @@ export interface Batch {
   readonly records: Bytes;
   readonly maxDeliveries: number;
   readonly arrivedMs: number;
-  /** The lease lasts at least until then. */
+  /** The lease lasts at least until this time. */
   readonly endMs: number;
 }
 
@@ -90,7 +94,7 @@ export interface DeliveryHost {
   epochMs(): number;
 }
 
-/** A message that a worker holds. */
+/** A message that is leased to a worker. */
 export class InFlightMessage {
   readonly batch: Batch;
   readonly id: number;
@@ -98,7 +102,7 @@ export class InFlightMessage {
   readonly timeMs: number;
   /** The position of the message's record in `batch.records`. It is -1 for an event that the caller may not see. */
   readonly start: number;
-  /** The handler of an `overdue` message still runs, but the worker has given the message up. */
+  /** The handler of an `overdue` message still runs, but the worker has abandoned the message. */
   state: 'queued' | 'running' | 'overdue' | 'ended' = 'queued';
   redelivery: Redelivery | undefined;
   /** The next message with the same key. It is queued when this message is done. */

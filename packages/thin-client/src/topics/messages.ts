@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Messages as applications see them, and how their values become records and back. */
+/** Messages as applications see them, and the conversion between their values and records. */
 
 import { type Bytes, type Duration, isValidName } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
@@ -40,7 +40,7 @@ export interface MessageInfo {
 /** The contents of a message of a topic. */
 export interface Contents<Value> {
   readonly value: Value;
-  /** The id that its producer has given it. */
+  /** The id that the producer assigned. */
   readonly id: string | undefined;
   /**
    * The time at which the message is due for workers, in ms since 1970. Undefined unless the message was published with
@@ -53,7 +53,7 @@ export interface Contents<Value> {
 export type Stored<Body> = MessageInfo &
   Body & {
     /**
-     * The place after this message. Store it together with the effect of the message, so that you can continue from
+     * The position after this message. Store it together with the effect of the message, so that you can continue from
      * there.
      */
     readonly checkpoint: string;
@@ -61,7 +61,7 @@ export type Stored<Body> = MessageInfo &
 
 /** The options that can be published together with a value. */
 export interface MessageOptions {
-  /** Workers get the messages of one key in their order, and one at a time. At most 255 bytes. */
+  /** Workers get the messages of one key in order, and one at a time. At most 255 bytes. */
   readonly key?: string | undefined;
   /** A later message with the same id is dropped, at least for the topic's `duplicateWindow`. At most 255 bytes. */
   readonly id?: string | undefined;
@@ -69,7 +69,7 @@ export interface MessageOptions {
   readonly headers?: MessageHeaders | undefined;
   /**
    * Workers get the message this long after it was stored. Until then it does not block later messages with the same
-   * key. `read` and `consume` get the message at once.
+   * key. `read` and `consume` get the message immediately.
    */
   readonly delay?: Duration | undefined;
   /** Like `delay`, for a time by the clock of the cluster. */
@@ -119,8 +119,8 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
 }
 
 /**
- * The error text of a dead letter whose worker was lost. The client adds it, because the members store no texts of
- * their own: rewording a stored text would change their replicated results
+ * The error message of a dead letter whose worker was lost. The client adds it, because the members store no messages
+ * of their own: rewording a stored message would change their replicated results
  * (docs/internals/typed-services.md#feature-levels).
  */
 const LOST_ERROR = 'its worker has crashed, or was blocked or cut off, while it ran this message';
