@@ -34,11 +34,11 @@ export type BackupSnapshot = Pick<
  * @source aeron-cluster/ClusterBackupEventsListener
  */
 export interface ClusterBackupEvents {
-  /** The backup has entered a state. BACKUP_QUERY marks the start of each query. */
+  /** The backup entered a state. BACKUP_QUERY marks the start of each query. */
   state: [state: ClusterBackupState];
   /**
-   * A member has answered, and is now the source of the backup. `clusterMembers` has the same format as the setting of
-   * that name.
+   * A member responded and is now the source of the backup. `clusterMembers` has the same format as the setting of that
+   * name.
    */
   response: [
     memberId: number,
@@ -46,28 +46,28 @@ export interface ClusterBackupEvents {
     clusterMembers: string,
     snapshotsToRetrieve: readonly BackupSnapshot[],
   ];
-  /** The recording log has new terms or snapshots, and is on the disk. */
+  /** The recording log has new terms or snapshots, and is durable. */
   recordingLogUpdated: [entries: readonly RecordingLogEntry[], snapshotsRetrieved: readonly RecordingLogEntry[]];
-  /** The copy of the log has grown. The recording is in the archive of the backup. */
+  /** The copy of the log grew. The recording is in the backup's archive. */
   liveLogProgress: [logPosition: number, recordingId: number];
-  /** The backup has copied everything that its source had at the last query. */
+  /** The backup copied everything that its source had at the last query. */
   caughtUp: [logPosition: number];
   /**
-   * The backup has lost its source, or has found none. The backup tries again after the cool-down. Every election in
-   * the cluster also causes this event.
+   * The backup lost its source or found none. The backup retries after the cool-down. Every election in the cluster
+   * also causes this event.
    */
   possibleFailure: [error: Error];
 }
 
 export interface BackupDependencies extends BackupPlan {
   readonly aeron: Aeron;
-  /** Receives the answers to queries. */
+  /** Receives the responses to queries. */
   readonly subscription: Subscription;
   readonly memberFiles: MemberFiles;
   readonly recordingLog: RecordingLog;
   readonly counters: Readonly<Record<'state' | 'logPosition' | 'queryDeadline' | 'snapshots', Counter>>;
   readonly emit: EventEmitter<ClusterBackupEvents>['emit'];
-  /** Emits `recordingLogUpdated` if there are new entries, including those that a failed round has left. */
+  /** Emits `recordingLogUpdated` if there are new entries, including those left by a failed backup session. */
   readonly emitNewEntries: () => void;
   readonly enter: (state: ClusterBackupState) => void;
 }

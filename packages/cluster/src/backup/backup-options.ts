@@ -44,7 +44,7 @@ export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'env
    * By default, the response channel uses a free UDP port on the host of `catchupEndpoint`.
    */
   readonly clusterArchive?: Omit<ArchiveClientOptions, 'aeron'>;
-  /** Proves to the consensus modules who the backup is. */
+  /** Supplies the credentials that authenticate the backup to the consensus modules. */
   readonly credentialsSupplier?: CredentialsSupplier;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One round of a backup, which copies from one member until something fails. A round never changes to another member,
+ * A backup session, which copies from one member until something fails. A session never switches to another member,
  * because a recording id is valid only in one member's archive.
  *
  *     query ─▶ snapshots ─▶ start the log (once) ─▶ terms ─▶ follow the log ─▶ query …
@@ -37,10 +37,10 @@ import { withEndpoint } from './backup-options.ts';
 import { type BackupSource, connectToSource, findSource } from './find-source.ts';
 import { type RecordedLog, resumePosition } from './resume-position.ts';
 
-/** The interval at which the backup asks its source how far the log is recorded, to notice a copy that has stalled. */
+/** The interval at which the backup queries the source's recording position, to detect a stalled copy. */
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const NO_TIMESTAMP = -1;
-/** The channel and stream on which the backup replays its own snapshots, to read their lists of files. */
+/** The channel and stream on which the backup replays its own snapshots, to read their file lists. */
 const REPLAY_TARGET = { replayChannel: 'aeron:ipc', replayStreamId: 103 };
 
 export class BackupSession {
@@ -59,7 +59,7 @@ export class BackupSession {
     this.#task = this.#run(endpoints);
   }
 
-  /** @throws Error that ends the round. */
+  /** @throws Error that ends the backup session. */
   poll(): void {
     this.#sourceArchive?.poll();
     this.#log.poll();
@@ -106,7 +106,7 @@ export class BackupSession {
   *#query(endpoints: readonly string[]): Task<BackupSource> {
     const { config, counters, emit, enter, platform } = this.#dependencies;
     // A tool can request a query by setting this deadline. So the next deadline is set before the query: setting it
-    // afterwards would overwrite a request that a tool has made meanwhile.
+    // afterwards would overwrite a request that a tool made in between.
     counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
     enter('BACKUP_QUERY');
     const source = yield* findSource(this.#dependencies, endpoints);
@@ -143,8 +143,8 @@ export class BackupSession {
       progressTimeoutNs: config.replicationProgressTimeoutNs,
     };
     if (stored !== undefined) {
-      // The snapshot is already stored, but its files are checked. This replaces a file that the operator has deleted
-      // because it was damaged.
+      // The snapshot is already stored, but its files are checked. This replaces a file that the operator deleted
+      // because it was corrupt.
       const lists = yield* this.#storedLists(stored);
       yield* this.#copyFiles(from, lists, lists);
       return;
@@ -156,8 +156,8 @@ export class BackupSession {
       yield* this.#copyFiles(from, wanted, yield* this.#storedLists(latestSnapshots(recordingLog.entries) ?? []));
     }
     this.#hasCheckedFiles = true;
-    // Add the copies to the recording log at once, so that a later failure does not cause a second copy. The consensus
-    // module's entry comes last, because it marks the set as complete.
+    // Add the copies to the recording log immediately, so that a later failure does not cause a second copy. The
+    // consensus module's entry comes last, because it marks the set as complete.
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
       recordingLog.appendSnapshot({ ...copy, timestamp: Number(copy.timestamp) });
     }
@@ -166,8 +166,8 @@ export class BackupSession {
   }
 
   /**
-   * Reads the lists of files from a snapshot in the backup. A read error is only a warning, because a damaged snapshot
-   * must not keep the backup from getting newer ones.
+   * Reads the file lists from a snapshot in the backup. A read error is only a warning, because a corrupt snapshot must
+   * not keep the backup from getting newer ones.
    */
   *#storedLists(set: readonly RecordingLogEntry[]): Task<FileLists> {
     try {
@@ -180,7 +180,7 @@ export class BackupSession {
   }
 
   /**
-   * Copies the files of the services. All members have the same files, so if the source's copy is damaged, another
+   * Copies the files of the services. All members have the same files, so if the source's copy is corrupt, another
    * member's copy is used.
    */
   *#copyFiles(from: CopySource, wanted: FileLists, known: FileLists): Task<void> {
@@ -213,7 +213,7 @@ export class BackupSession {
   }
 
   /**
-   * Stores the leadership terms that a response names. These are only two: the term of the snapshots, and the last
+   * Stores the leadership terms that a response lists. These are only two: the term of the snapshots, and the last
    * term. `restore` reads all other terms from the log.
    */
   *#storeTerms(recordingId: number, response: BackupResponseFields): Task<void> {
@@ -265,7 +265,7 @@ export class BackupSession {
 // records that replay.
 
 class LiveLog {
-  /** The id of the log's recording in the local archive. Undefined until the first copy has begun. */
+  /** The id of the log's recording in the local archive. Undefined until the first copy starts. */
   recordingId: number | undefined;
   readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
@@ -309,7 +309,7 @@ class LiveLog {
     return this.recordingId;
   }
 
-  /** Reports the progress. @throws AeronError if the copy has ended. */
+  /** Reports the progress. @throws AeronError if the copy stopped. */
   poll(): void {
     const { counters, emit } = this.#dependencies;
     if (this.#failure !== undefined) {
@@ -336,8 +336,8 @@ class LiveLog {
   }
 
   /**
-   * Starts the local recording. It first opens a subscription to learn which UDP port is bound. The archive then shares
-   * that subscription's socket through a channel tag.
+   * Starts the local recording. It first opens a subscription to find out which UDP port is bound. The archive then
+   * shares that subscription's socket through a channel tag.
    *
    * @returns the channel to replay to, and the recording.
    */

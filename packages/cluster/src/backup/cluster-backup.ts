@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `ClusterBackup`, how it is assembled, and its agent. */
+/** `ClusterBackup`, its assembly and its agent. */
 import { EventEmitter } from 'node:events';
 import { ArchiveError } from '@aeron/archive';
 import { protectRecordings } from '@aeron/archive/internal';
@@ -101,7 +101,7 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
     return this.#running.closed;
   }
 
-  /** Stops copying. Idempotent. @throws the error with which the backup has failed, as `closed` does. */
+  /** Stops copying. Idempotent. @throws the error that made the backup fail, as `closed` does. */
   close(): Promise<void> {
     return this.#running.close();
   }
@@ -250,8 +250,8 @@ function writeHeader({ config }: BackupPlan, markFile: MarkFile, archiveStreamId
   });
 }
 
-// The agent of a backup. It copies from one member until that fails, which is called a round. After a cool-down, it
-// begins the next round.
+// The agent of a backup. It copies from one member until that fails, which is one backup session. After a cool-down, it
+// starts the next session.
 //
 // @source aeron-cluster/ClusterBackupAgent
 
@@ -305,8 +305,8 @@ class BackupAgent implements Agent {
   }
 
   /**
-   * The members' endpoints, in the order in which the next attempt to copy tries them. Each attempt begins with a
-   * different member, so that a member that answers but can't deliver does not block the backup.
+   * The members' endpoints, in the order in which the next attempt to copy tries them. Each attempt starts with a
+   * different member, so that a member that responds but can't deliver does not block the backup.
    */
   #nextEndpoints(): string[] {
     const endpoints = this.#dependencies.config.clusterConsensusEndpoints;

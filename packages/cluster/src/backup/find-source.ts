@@ -44,7 +44,7 @@ export interface BackupSource {
    * which does not report them.
    */
   readonly origin: BackupOriginFields | undefined;
-  /** What the member remembers about its log. It is undefined for a Java member too. */
+  /** The member's summary of its log. It is undefined for a Java member too. */
   readonly summary: BackupSummaryFields | undefined;
 }
 
@@ -66,8 +66,8 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
       problems.push(
         withFields`the member has another role: endpoint=${endpoint} role=${role} sourceType=${sourceType}`,
       );
-      // A follower names the leader, so the leader is asked too. Like a client, a backup then needs to know only one
-      // running member.
+      // A follower reports the leader, so the leader is queried too. Like a client, a backup then needs to know only
+      // one running member.
       const leader = parseClusterMembers(clusterMembers).find(({ id }) => id === leaderMemberId);
       if (role === 'FOLLOWER' && leader !== undefined && endpoints.includes(endpoint)) {
         candidates.add(leader.consensusEndpoint);
@@ -84,7 +84,7 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
 }
 
 /**
- * Sends a backup query to one member, and returns that member with its answer.
+ * Sends a backup query to one member, and returns that member with its response.
  *
  * @param logPosition see `BackupQuery`.
  */
@@ -150,7 +150,7 @@ export function* connectToSource(
   }
 }
 
-// Asks one member for its log, its last leadership term and a set of snapshots.
+// Queries one member for its log, its last leadership term and a set of snapshots.
 
 const FRAGMENT_LIMIT = 10;
 const eventCodeName = enumNames(EventCode);
@@ -160,14 +160,16 @@ export interface BackupQuery {
   /** The channel to the member's consensus endpoint. */
   readonly channel: string;
   readonly streamId: number;
-  /** The subscription on which the answer arrives. The query polls this subscription, and drops all other messages. */
+  /**
+   * The subscription on which the response arrives. The query polls this subscription, and drops all other messages.
+   */
   readonly subscription: Subscription;
   /** The channel on which the member reaches `subscription`. */
   readonly responseChannel: string;
   readonly timeoutNs: number;
-  /** The query stores here each configuration that arrives before the answer, by the member id of its sender. */
+  /** The query stores each configuration that arrives before the response here, keyed by the sender's member id. */
   readonly configurations: Map<number, MemberConfiguration>;
-  /** The query stores here the other messages that arrive before the answer. */
+  /** The query stores all other messages that arrive before the response here. */
   readonly preface: { origin: BackupSource['origin']; summary: BackupSource['summary'] };
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /**
@@ -176,7 +178,7 @@ export interface BackupQuery {
   readonly logPosition?: number | undefined;
 }
 
-/** @throws AeronError TIMEOUT if the member is down or in an election; CLUSTER if it refuses. */
+/** @throws AeronError TIMEOUT if the member is down or in an election; CLUSTER if it rejects the query. */
 function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
   const { aeron, channel, streamId, timeoutNs } = query;
   const { clock } = aeron.platform;

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The program aeron-cluster: one node, or for development a whole cluster on this machine.
+ * The aeron-cluster command: one node, or for development a whole cluster on this machine.
  *
  * @source aeron-cluster/ClusteredMediaDriver
  */
@@ -115,7 +115,7 @@ void runProgram({
     inspect: '--inspect',
     inspectAddress: '--inspect-address <host:port>',
   },
-  // The help says nothing about a mistake in the code of a service.
+  // The help text is of no use for a bug in a service.
   advise: (error) => (isAeronError(error) && 'module' in error.fields ? [] : undefined),
   examples: [
     'aeron-cluster dev --nodes 3 ./service.ts',
@@ -203,7 +203,7 @@ async function runDevCluster({
   };
   // `node --watch` sees only the modules of this process, which does not load the services.
   const watches = watch || isWatched();
-  // There is no sign that tells `tsx watch` from `tsx`.
+  // `tsx watch` can't be distinguished from `tsx`.
   if (!watches && execArgv.some((each) => /[\\/]tsx[\\/]dist[\\/]preflight/.test(each))) {
     programLogger.log('SETTINGS', '`tsx watch` does not see edits of a service; use `aeron-cluster dev --watch`');
   }

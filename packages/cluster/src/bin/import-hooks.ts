@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Module hooks of Node that report what the thread of a watched service imports. They change nothing. */
+/** Node module hooks that report what the thread of a watched service imports. They change nothing. */
 import type { LoadHook, ResolveHook } from 'node:module';
 import { watchSink } from '@oxc-node/core/watch-report';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The requests that a client sends to the leader itself, and not to a service: take a snapshot, and list or change the
- * members.
+ * membership.
  */
 import { AeronError, type Clock, type Duration, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
@@ -9,8 +9,7 @@ import type { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
 
 /**
- * The default timeout is long, because a change of the members takes one or two elections and may wait for another
- * change.
+ * The default timeout is long, because a membership change takes one or two elections and may wait for another change.
  */
 const MEMBERS_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_NS = 100_000_000;
@@ -24,7 +23,7 @@ interface AdminDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly session: () => AeronCluster | undefined;
   readonly nextCorrelationId: () => number;
-  /** Calls `probe` until it returns a value. `what` describes the wait for the text of a timeout error. */
+  /** Calls `probe` until it returns a value. `what` describes the wait in the timeout error message. */
   readonly until: <T>(what: () => string, probe: () => T | undefined, options: WaitOptions) => Promise<T>;
 }
 
@@ -69,7 +68,7 @@ export class AdminRequests {
 
   /**
    * Removes a member, or fails if `target` names no member. It first looks up the member's id and then requests the
-   * removal by id, so that the request can be repeated with the next leader.
+   * removal by id, so that the request can be retried with the next leader.
    */
   async remove(target: string, { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions): Promise<void> {
     const { clock } = this.#dependencies;
@@ -82,7 +81,7 @@ export class AdminRequests {
     await this.members({ action: 'remove', target: String(memberId), address: '' }, { signal, timeoutMs: remainingMs });
   }
 
-  /** Repeats the request, also with the next leader, until it is done or refused. */
+  /** Retries the request, also with the next leader, until it succeeds or is rejected. */
   async members(
     request: MemberRequest,
     { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A session with a cluster. It works only while it is called, and never waits, so it suits any duty cycle. The
- * application has to poll it and to send keep-alives. `ClusterClient` does both by itself, and opens a new session if
- * this one is lost.
+ * A session with a cluster. It does work only when called, and never blocks, so it suits any duty cycle. The
+ * application has to poll it and to send keep-alives. `ClusterClient` does both automatically, and opens a new session
+ * if this one is lost.
  *
  * ```text
  *   CONNECTED ── leader lost ─→ AWAIT_NEW_LEADER ── new leader ─→ AWAIT_NEW_LEADER_CONNECTION ── sent ─→ CONNECTED
@@ -63,7 +63,7 @@ import { MemberIngress } from './member-ingress.ts';
 
 const STATES = {
   CONNECTED: ['AWAIT_NEW_LEADER', 'AWAIT_NEW_LEADER_CONNECTION', 'CLOSED'],
-  /** The connection to the leader is lost, and the cluster has not named another one yet. */
+  /** The connection to the leader is lost, and the cluster has not announced a new leader yet. */
   AWAIT_NEW_LEADER: ['AWAIT_NEW_LEADER_CONNECTION', 'CLOSED'],
   /** There is a new leader, but it has not accepted a message from this session yet. */
   AWAIT_NEW_LEADER_CONNECTION: ['AWAIT_NEW_LEADER_CONNECTION', 'AWAIT_NEW_LEADER', 'CONNECTED', 'CLOSED'],
@@ -84,8 +84,8 @@ const BROADCASTER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
 /**
- * A close notice that has arrived early. A repeated notice can come on a stream of its own, and overtake the session's
- * last messages. The notice is then held until those messages have been read.
+ * A close notice that arrived early. A resent notice can arrive on a separate stream and overtake the session's last
+ * messages. The notice is then deferred until those messages have been read.
  */
 interface EarlyClose {
   readonly event: ClusterSessionEvent;
@@ -95,7 +95,7 @@ interface EarlyClose {
 }
 
 /**
- * The state shared by all sessions that one Aeron client has with the same cluster. See
+ * The state shared by all sessions between one Aeron client and one cluster. See
  * docs/internals/consensus.md#client-sessions.
  */
 interface SharedSessionState {
@@ -146,7 +146,7 @@ export class AeronCluster {
   #leaderMemberId: number;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #closeReason: AeronError | undefined;
-  /** Whether `connect` has made the Aeron client, which then ends with this session. */
+  /** Whether `connect` created the Aeron client, which then closes with this session. */
   #ownsAeron = false;
 
   /**
@@ -190,9 +190,8 @@ export class AeronCluster {
    * Opens a session with the leader of a cluster, whichever member that is.
    *
    * @param listener receives what the cluster sends, during `pollEgress`.
-   * @throws AeronError TIMEOUT that names the step that did not succeed, CLUSTER if the cluster refuses,
-   * AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the reason of the
-   * signal.
+   * @throws AeronError TIMEOUT that names the step that failed, CLUSTER if the cluster rejects the request,
+   * AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the signal's reason.
    */
   static async connect(
     listener: EgressListener,
@@ -218,17 +217,17 @@ export class AeronCluster {
     }
   }
 
-  /** Whether the session has a leader, waits for one, or has ended. */
+  /** Whether the session has a leader, waits for one, or is closed. */
   get state(): AeronClusterState {
     return this.#state.current;
   }
 
-  /** Whether the session has ended. */
+  /** Whether the session is closed. */
   get isClosed(): boolean {
     return this.#state.current === 'CLOSED';
   }
 
-  /** The reason why the session ended. Undefined while it is open, and if the application closed it. */
+  /** The reason why the session closed. Undefined while it is open, and if the application closed it. */
   get closeReason(): AeronError | undefined {
     return this.#closeReason;
   }
@@ -257,11 +256,11 @@ export class AeronCluster {
   }
 
   /**
-   * Offers a message to the cluster, without waiting. The message is committed when a quorum has stored it. Only an
-   * answer of the service confirms that.
+   * Offers a message to the cluster, without waiting. The message is committed when a quorum has stored it. Only a
+   * response from the service confirms that.
    *
    * @returns the same results as `Publication.offer`. The result is also NOT_CONNECTED while the session waits for a
-   * new leader, or for its last messages after a close notice. It is CLOSED after the session has ended.
+   * new leader, or for its last messages after a close notice. It is CLOSED after the session has closed.
    */
   offer(message: MessageBytes | MessageParts): number;
   /** Offers `length` bytes of `message`, from `offset` on. */
@@ -275,9 +274,9 @@ export class AeronCluster {
   }
 
   /**
-   * Like `offer`, for a message that only reads. The leader passes the message to `onQuery` of the service, and does
-   * not append it to the log. A cluster that can't do that, such as a Java cluster, treats it as an ordinary message.
-   * The query is linearizable either way.
+   * Like `offer`, for a read-only message. The leader passes the message to `onQuery` of the service, and does not
+   * append it to the log. A cluster that can't do that, such as a Java cluster, treats it as an ordinary message. The
+   * query is linearizable either way.
    */
   offerQuery(message: MessageBytes | MessageParts): number;
   /** Offers `length` bytes of `message` as a query, from `offset` on. */
@@ -322,11 +321,11 @@ export class AeronCluster {
   }
 
   /**
-   * Asks the cluster for a snapshot. The answer goes to `onAdminResponse` of the listener. That answer says that the
-   * cluster will take a snapshot, not that the snapshot is complete.
+   * Asks the cluster for a snapshot. The response goes to `onAdminResponse` of the listener. That response means that
+   * the cluster will take a snapshot, not that the snapshot is complete.
    *
    * @returns whether the request was sent.
-   * @throws AeronError CLOSED after the session has ended.
+   * @throws AeronError CLOSED after the session has closed.
    */
   sendAdminRequestToTakeASnapshot(correlationId: number | bigint): boolean {
     if (this.isClosed) {
@@ -343,7 +342,7 @@ export class AeronCluster {
   }
 
   /**
-   * @internal Sends a request to list or change the members. The answer goes to `onAdminResponse`.
+   * @internal Sends a request to list or change the members. The response goes to `onAdminResponse`.
    * @returns whether the request was sent.
    */
   sendMemberRequest(request: MemberRequest, correlationId: number): boolean {
@@ -381,7 +380,8 @@ export class AeronCluster {
    * Passes messages from the cluster to the listener, and follows the leader. The listener's results are ignored.
    *
    * @returns the work count.
-   * @throws what the listener throws. If you have supplied the Aeron client, its subscriber error handler decides.
+   * @throws what the listener throws. If you supplied the Aeron client, its subscriber error handler decides what
+   * happens.
    */
   pollEgress(): number {
     return this.#poll(false);
@@ -408,7 +408,7 @@ export class AeronCluster {
   }
 
   /**
-   * Advances the switch to a new leader, and ends the session if the switch takes too long. Call it only if you read
+   * Advances the switch to a new leader, and closes the session if the switch takes too long. Call it only if you read
    * `egressSubscription` yourself.
    */
   pollStateChanges(): number {
@@ -424,8 +424,8 @@ export class AeronCluster {
       }
     } else if (from === 'AWAIT_NEW_LEADER') {
       // A new leader contacts its clients one after the other. So the deadline is extended whenever the leader reaches
-      // another session of this Aeron client. If this session gave up before its turn and connected again, the leader
-      // would have to open its streams twice.
+      // another session of this Aeron client. If this session gave up before it was contacted and reconnected, the
+      // leader would have to open its streams twice.
       this.#deadlineNs = Math.max(this.#deadlineNs, this.#shared.contactedNs + this.#newLeaderTimeoutNs);
       this.#broadcastKeepAlive();
     }
@@ -455,7 +455,7 @@ export class AeronCluster {
   }
 
   /**
-   * Ends the session and tells the cluster. Also ends the Aeron client if the application has not supplied it.
+   * Closes the session and notifies the cluster. Also closes the Aeron client unless the application supplied it.
    * Idempotent. It never rejects.
    */
   async close(): Promise<void> {
@@ -477,7 +477,7 @@ export class AeronCluster {
 
   #offer(offer: (publication: Publication) => number): number {
     const publication = this.ingressPublication;
-    // Nothing is sent after a close notice. The leader would drop the message, and open yet another stream to repeat
+    // Nothing is sent after a close notice. The leader would drop the message, and open yet another stream to resend
     // the notice.
     if (publication === undefined || this.state === 'AWAIT_NEW_LEADER' || this.#earlyClose !== undefined) {
       return this.isClosed ? CLOSED : NOT_CONNECTED;
@@ -501,8 +501,8 @@ export class AeronCluster {
   }
 
   /**
-   * Handles a held close notice once the session's last messages have been read, or their stream has stalled. The wait
-   * needs a timeout, because another client that shares the stream and reads nothing could block it for ever.
+   * Handles a deferred close notice once the session's last messages have been read, or their stream has stalled. The
+   * wait needs a timeout, because another client that shares the stream and reads nothing could block it indefinitely.
    */
   #pollEarlyClose(early: EarlyClose): void {
     const nowNs = this.config.platform.clock.nanoTime();
@@ -579,9 +579,9 @@ export class AeronCluster {
   }
 
   /**
-   * Sends a keep-alive to all members while the session has no leader. The leader may be alive, and only cut off from
-   * its clients. Such a leader transfers leadership when it learns that clients reach its followers. The keep-alive
-   * names no term, so it has no other effect.
+   * Sends a keep-alive to all members while the session has no leader. The leader may be alive, and only partitioned
+   * from its clients. Such a leader transfers leadership when it detects that clients reach its followers. The
+   * keep-alive carries no term, so it has no other effect.
    */
   #broadcastKeepAlive(): void {
     const nowNs = this.config.platform.clock.nanoTime();

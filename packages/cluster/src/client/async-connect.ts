@@ -3,13 +3,13 @@
  * Opens a session with a cluster step by step: each `poll` does what can be done without waiting.
  *
  * ```text
- *   subscription for egress → a member takes messages → connect request ─┬──────────────────────────→ session
+ *   subscription for egress → a member is connected   → connect request ─┬──────────────────────────→ session
  *                                     ↑                                  ├→ challenge ⇄ its response ─┘
  *                                     └── another member leads ──────────┘
  * ```
  *
- * The timeout counts from the last progress. A member that does not answer may only be slow, so its answer still counts
- * after another member was asked. See docs/internals/consensus.md#client-sessions.
+ * The timeout counts from the last progress. A member that does not respond may only be slow, so its response still
+ * counts after another member was tried. See docs/internals/consensus.md#client-sessions.
  */
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
@@ -41,23 +41,23 @@ import { offerChallengeResponse, offerConnectRequest } from './session-request.t
 
 const FRAGMENT_LIMIT = 10;
 /**
- * After this time without an answer, the client asks the next member. A member that starts an election drops requests
+ * After this time without a response, the client tries the next member. A member that starts an election drops requests
  * silently.
  */
 const RESPONSE_TIMEOUT_NS = 3e9;
 /**
- * The pause after a redirect from a member of another incarnation. Such a member may be the only one that answers for a
- * long time, and the client should not keep asking it at full speed.
+ * The retry delay after a redirect from a member of another incarnation. Such a member may be the only one that
+ * responds for a long time, and the client should not retry in a tight loop.
  */
 const FOREIGN_RETRY_DELAY_NS = 250e6;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
-/** A session as the cluster has opened it, for the constructor of `AeronCluster`. */
+/** A session that the cluster opened, for the constructor of `AeronCluster`. */
 export interface OpenedSession {
   readonly clusterSessionId: number;
   /** Correlation id of the request that opened the session. */
   readonly correlationId: number | bigint;
-  /** The text of the leader's answer. */
+  /** The detail string of the leader's response. */
   readonly detail: string;
   readonly leadershipTermId: number;
   readonly leaderMemberId: number;
@@ -74,7 +74,7 @@ export interface OpenedSession {
   readonly leaderHeartbeatTimeoutNs: number;
 }
 
-/** The cluster's answer to a connect request, or to the response to a challenge. */
+/** The cluster's response to a connect request or to a challenge response. */
 type Response = { readonly member: ConnectedMember } & (
   | { readonly challenge: { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array } }
   | {
@@ -92,7 +92,7 @@ export class AsyncConnect {
    * attempt continues.
    */
   onTimeout: ((error: AeronError) => void) | undefined;
-  /** @internal Whether the session is to outlive a blocked event loop. Set it before the first `poll`. */
+  /** @internal Whether the session must survive a blocked event loop. Set it before the first `poll`. */
   mayBlock = false;
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
@@ -105,23 +105,23 @@ export class AsyncConnect {
   #deadlineNs = 0;
   /**
    * The milestones that this attempt has reached. Each milestone restarts the timeout only once, so that members can't
-   * keep a client busy for ever.
+   * keep a client busy indefinitely.
    */
   readonly #milestones = new Set<string>();
-  /** The time at which the client stops waiting for the member that it asked. */
+  /** The time at which the client stops waiting for the current member's response. */
   #overdueNs = Number.POSITIVE_INFINITY;
   #session: OpenedSession | undefined;
 
   /**
-   * @param replaced the previous session of this client, which the cluster may close at once.
-   * @param likelyLeader the ingress endpoint to ask before all others.
+   * @param replaced the previous session of this client, which the cluster may close immediately.
+   * @param likelyLeader the ingress endpoint to try before all others.
    */
   constructor(
     aeron: Aeron,
     config: ClusterClientConfig,
     replaced?: Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>,
     likelyLeader?: string,
-    /** @internal What earlier sessions of this client have learnt. */
+    /** @internal The cluster metadata from this client's earlier sessions. */
     known?: ClusterMetadata,
   ) {
     checkArgument('aeron', aeron, ExpectObject.aeron);
@@ -147,8 +147,8 @@ export class AsyncConnect {
   }
 
   /**
-   * @internal The time at which `poll` must be called even if no wake-up arrives. New connections and answers cause
-   * wake-ups by themselves.
+   * @internal The time at which `poll` must be called even if no wake-up arrives. New connections and responses cause
+   * wake-ups automatically.
    */
   get nextPollNs(): number {
     if (!this.#step.startsWith('AWAIT_')) {
@@ -162,8 +162,9 @@ export class AsyncConnect {
    * Advances the attempt by one step.
    *
    * @returns the session once it is open; undefined until then.
-   * @throws AeronError CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED, TIMEOUT if nothing has advanced for the
-   * message timeout; CLOSED; RegistrationError. After an error, all resources of the attempt are closed.
+   * @throws AeronError CLUSTER if the cluster rejects the request, AUTHENTICATION_REJECTED, TIMEOUT if nothing has
+   * advanced for the message timeout; CLOSED; RegistrationError. After an error, all resources of the attempt are
+   * closed.
    */
   poll(): OpenedSession | undefined {
     if (this.#session !== undefined) {
@@ -211,21 +212,22 @@ export class AsyncConnect {
         ? yield* this.#respondToChallenge(response.member, response.challenge, responses)
         : yield* this.#requestSession(responseChannelOf(egress), responses);
       if (response === undefined || response.challenge !== undefined || response.event.code === 'CLOSED') {
-        continue; // CLOSED comes from a member that takes part in an election, or whose first answer was lost
+        continue; // CLOSED comes from a member that takes part in an election, or whose first response was lost
       }
       const { event, image, leaderHeartbeatTimeoutNs, member } = response;
       const known = this.#known;
       if (event.code === 'REDIRECT') {
         const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
-        // A client that wants a standby takes a redirect as proof that the member is a voter (see `isFromVoter`). But
+        // A client that wants a standby treats a redirect as proof that the member is a voter (see `isFromVoter`). But
         // even a standby redirects a request that names another incarnation. Such a redirect proves nothing, so the
-        // client asks again.
+        // client retries.
         if (!mayFollow || (reportedIncarnation && known.isForeign(event.detail))) {
           yield* this.#pause(mayFollow ? 0 : FOREIGN_RETRY_DELAY_NS);
           continue;
         }
       } else if (reportedIncarnation) {
-        // The member belongs to the client's incarnation, because any other member would have answered with a redirect.
+        // The member belongs to the client's incarnation, because any other member would have responded with a
+        // redirect.
         known.onMemberContact(member.ingress.endpoint);
       }
       // Only a voter redirects, or opens an ordinary session. A Java leader opens one even for a client that asks for a
@@ -272,14 +274,14 @@ export class AsyncConnect {
   /**
    * Sends a connect request to the next member.
    *
-   * @returns the first answer of any member; undefined if the member just asked has disconnected or is overdue.
+   * @returns the first response from any member; undefined if the member just tried disconnected or is overdue.
    */
   *#requestSession(responseChannel: string, responses: ResponseReader): Task<Response | undefined, ConnectStep> {
     const member = yield* until('AWAIT_INGRESS_CONNECTED', () => responses.poll() ?? this.#members.next());
     if ('member' in member) {
       return member;
     }
-    // A repeated request keeps its correlation id, so that the member recognises a request that it is still working on.
+    // A retried request keeps its correlation id, so that the member recognises a request that it is still working on.
     const correlationId = responses.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
     const incarnationId = this.#known.requiredIncarnationId;
     const request = { correlationId, responseChannel, replaced: this.#replaced, incarnationId };
@@ -355,11 +357,11 @@ export class AsyncConnect {
   }
 }
 
-/** Reads the egress, and stops at the next message that answers a request of this connect attempt. */
+/** Reads the egress, and stops at the next response to a request of this connect attempt. */
 class ResponseReader {
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;
-  /** The members that owe an answer, by correlation id. */
+  /** The members with a pending response, by correlation id. */
   readonly #pending = new Map<number | bigint, ConnectedMember>();
   #response: Response | undefined;
 
@@ -398,12 +400,12 @@ class ResponseReader {
     this.#pending.set(correlationId, member);
   }
 
-  /** The id of the message that this member has not answered yet, if any. */
+  /** The correlation id of the pending request to this member, if any. */
   pendingIdOf({ ingress }: ConnectedMember): number | bigint | undefined {
     return [...this.#pending].find(([, member]) => member.ingress === ingress)?.[0];
   }
 
-  /** Reads the subscription. @returns the next answer, if there is one. No answer is returned twice. */
+  /** Reads the subscription. @returns the next response, if there is one. No response is returned twice. */
   poll(): Response | undefined {
     this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
     const response = this.#response;
@@ -413,7 +415,7 @@ class ResponseReader {
 
   /**
    * Removes a pending request and returns its member. It returns undefined if the publication to that member has been
-   * closed, because a session is bound to the publication that asked for it.
+   * closed, because a session is bound to the publication that requested it.
    */
   #take(correlationId: number | bigint): ConnectedMember | undefined {
     const member = this.#pending.get(correlationId);
@@ -422,7 +424,7 @@ class ResponseReader {
   }
 }
 
-// The steps of connecting to a cluster. The text says what is wrong if the step takes too long, and what to check.
+// The steps of connecting to a cluster. Each message says what is wrong if the step takes too long, and what to check.
 
 /** The steps of connecting, with the advice for a timeout in each. @source aeron-cluster/AeronCluster.AsyncConnect */
 export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({

@@ -12,7 +12,7 @@ export class ClientHooks {
   /**
    * Like `ClusterClient.request`, but without defaults, and it does not yield to the event loop. If the limits have an
    * `itemLength`, the message is an item that shares an envelope with other requests (see `useEnvelope`). The promise
-   * then resolves with the answer that the envelope unpacks for this item.
+   * then resolves with the response that the envelope unpacks for this item.
    */
   readonly addRequest: ClientPoller['addRequest'];
   readonly #poller: ClientPoller;
@@ -22,12 +22,12 @@ export class ClientHooks {
     this.#poller = poller;
   }
 
-  /** The low-level client of the present session. It is undefined while there is no session. */
+  /** The low-level client of the current session. It is undefined while there is no session. */
   get session(): AeronCluster | undefined {
     return this.#poller.link.session;
   }
 
-  /** The longest message that the cluster takes from this client. It is undefined while that is unknown. */
+  /** The maximum length of a message from this client to the cluster. It is undefined while unknown. */
   get maxMessageLength(): number | undefined {
     return this.#poller.link.maxMessageLength;
   }
@@ -37,12 +37,12 @@ export class ClientHooks {
     this.#poller.requests.envelope = envelope;
   }
 
-  /** Whether the item with this key still waits for its answer. */
+  /** Whether the item with this key still waits for its response. */
   hasItem(key: RequestKey): boolean {
     return this.#poller.requests.hasItem(key);
   }
 
-  /** Tells the listener of each outage from now on. A client has at most one such listener. */
+  /** Notifies the listener of each outage from now on. A client has at most one such listener. */
   reportOutagesTo(listener: OutageListener | undefined): void {
     this.#poller.status.outageListener = listener;
   }

@@ -48,8 +48,8 @@ import { MessageQueues } from './message-queue.ts';
 type ClientEvents = Pick<EventEmitter<ClusterClientEvents>, 'emit' | 'listenerCount'>;
 
 /**
- * Supplies a client's permissions to connect: `permit` is for the first attempt, and `acquirePermit` gets one for each
- * later attempt.
+ * Supplies a client's connect permits: `permit` is for the first attempt, and `acquirePermit` gets one for each later
+ * attempt.
  */
 export type ConnectPermitSource = { readonly permit: ConnectPermit } & Pick<ClusterLinkListener, 'acquirePermit'>;
 
@@ -66,12 +66,12 @@ export class ClientPoller {
     this.#runner.wake();
     return this.link.aeron.waitSchedule.yielder.settleFairly(result);
   });
-  /** Whether a request has already asked for the next poll. */
+  /** Whether a request has already scheduled the next poll. */
   #isPollDue = false;
   #hadSession = false;
   /** The number of calls of `offerAsync` that have not settled. */
   #offerCount = 0;
-  /** Whether a message was sent that expects no answer. Then `close` waits for its delivery. */
+  /** Whether a message was sent that expects no response. Then `close` waits for its delivery. */
   #hasOffered = false;
   #isClosed = false;
 
@@ -151,14 +151,14 @@ export class ClientPoller {
     return session && sessionInfo(session);
   }
 
-  /** Schedules a poll soon. Call it when the application begins to wait for something new. */
+  /** Schedules a poll soon. Call it when the application starts to wait for something new. */
   wake(): void {
     this.#runner.wake();
   }
 
   /**
    * Waits for the first session. Timeouts of attempts are ignored until `isOverdue` returns true. Any other error is
-   * thrown at once.
+   * thrown immediately.
    */
   untilConnected(isOverdue: () => boolean, signal: AbortSignal | undefined): Promise<ClusterSessionInfo> {
     return this.#until(
@@ -303,7 +303,7 @@ export class ClientPoller {
 
   #onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
     if (this.#isThrottled()) {
-      return ControlledAction.ABORT; // the message is delivered again when the loop has made room
+      return ControlledAction.ABORT; // the message is delivered again when the loop has freed capacity
     }
     if (this.#queues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);
@@ -356,13 +356,13 @@ export class ClientPoller {
 
   /**
    * Whether a loop over `messages()` has so many unread messages that the client must stop reading. While a request is
-   * pending the limit is higher, because the loop may be waiting for an answer that comes after those messages.
+   * pending the limit is higher, because the loop may be waiting for a response that comes after those messages.
    */
   #isThrottled(): boolean {
     return this.#queues.isFull(this.requests.size > 0 || this.adminRequests.size > 0);
   }
 
-  /** @returns why answers don't arrive, as the end of an error text. It is empty if the cause is unknown. */
+  /** @returns why responses don't arrive, as the end of an error message. It is empty if the cause is unknown. */
   #unavailableReason(): MessageText {
     if (this.#isThrottled()) {
       return '; unread messages of a loop over messages() are in the way: read them, or do not await requests in the loop';
@@ -370,7 +370,7 @@ export class ClientPoller {
     return this.status.unavailableReason();
   }
 
-  /** Calls `probe` after each poll until it returns something. `what` describes the wait in the error of a timeout. */
+  /** Calls `probe` after each poll until it returns something. `what` describes the wait in the timeout error. */
   async #until<T>(
     what: () => string,
     probe: () => T | undefined,

@@ -60,7 +60,7 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
   // A client that uses reply endpoints can't assume that its address is unique. It listens on all interfaces, and may
   // receive what a member sends to the same private address in another network.
   const isAlone = hasOwnPort && replyEndpoints.size === 0;
-  // On a shared stream, a client that stops reading would hold up the answers to all others. So a client that may share
+  // On a shared stream, a client that stops reading would block the responses to all others. So a client that may share
   // its address picks a random stream id. The id is high, because applications use low ids.
   const { egressStreamId = isAlone ? EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } = settings;
   return { ingress: ingressChannel, egress, egressStreamId, endpoints, replyEndpoints };
@@ -96,9 +96,9 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
 }
 
 /**
- * Returns advice for the error text of a client that gets no answer. One possible cause is a loopback egress address
- * together with remote members. That combination is not rejected at the start, because a member's host name may resolve
- * to this machine.
+ * Returns advice for the error message of a client that gets no response. One possible cause is a loopback egress
+ * address together with remote members. That combination is not rejected at startup, because a member's host name may
+ * resolve to this machine.
  */
 export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: ClusterChannels): MessageText {
   if (ChannelUri.parse(ingress).isIpc) {
@@ -120,7 +120,7 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
     : '; egressChannel is a loopback address, which members on other machines cannot reach';
 }
 
-/** The egress channel as the members need it. The lengths of the client's own socket must not apply to theirs. */
+/** The egress channel as the members need it. The client's socket buffer lengths must not apply to their sockets. */
 export function responseChannelOf(egress: string): string {
   const uri = ChannelUri.parse(egress);
   uri.remove('so-rcvbuf');

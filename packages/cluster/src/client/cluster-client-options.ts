@@ -19,14 +19,17 @@ export type ClusterClientOptions = SettingsOptions<typeof clusterClientSettings>
 
 /** The options of `ClusterClient.connect`. */
 export type ClusterConnectOptions = ClusterClientOptions & {
-  /** Ends the wait for the first session. */
+  /** Aborts the wait for the first session. */
   readonly signal?: AbortSignal | undefined;
   /**
    * How long to keep trying while the cluster starts, elects a leader or is slow. After that, the first step that takes
-   * longer than the message timeout ends the wait. Default 0.
+   * longer than the message timeout fails the call. Default 0.
    */
   readonly connectTimeoutMs?: Duration | undefined;
-  /** Reads the key from an answer, for requests by key. It returns undefined for any other message. */
+  /**
+   * Reads the correlation id from a response, for requests that are matched by key. It returns undefined for any other
+   * message.
+   */
   readonly correlationIdOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
 };
 
@@ -38,13 +41,13 @@ export interface ClusterClientConfig extends ConnectConfig<ClusterClientSettings
 /**
  * Resolves and checks the options.
  *
- * @throws ConfigurationError with everything that is wrong.
+ * @throws ConfigurationError that lists all problems.
  */
 export function resolveClusterClientOptions(options: ClusterClientOptions): ClusterClientConfig {
   return resolveClusterConnect(options, {});
 }
 
-/** As `resolveClusterClientOptions`. @param ownKinds the further options of a `connect`. */
+/** As `resolveClusterClientOptions`. @param ownKinds the additional options of a `connect`. */
 export function resolveClusterConnect(
   options: ClusterClientOptions,
   ownKinds: Readonly<Record<string, ArgumentKind>>,
@@ -57,9 +60,9 @@ export function resolveClusterConnect(
 }
 
 /**
- * Gives the egress the same receiver window as a node gives its ingress. With a driver's shorter default, a busy client
- * would send faster than it receives, and its answers would pile up until the leader closed its session. A channel with
- * a fixed port stays as it is, because other subscriptions may share its socket.
+ * Gives the egress the same receiver window as a node gives its ingress. With a driver's smaller default, a busy client
+ * would send faster than it receives, and its responses would pile up until the leader closed its session. A channel
+ * with a fixed port stays as it is, because other subscriptions may share its socket.
  */
 export async function withEgressWindow(
   config: ClusterClientConfig,
@@ -81,11 +84,11 @@ export async function withEgressWindow(
 
 /** The timeout and the abort signal of a call that waits for the cluster. */
 export interface ClusterWaitOptions {
-  /** Ends the wait. The promise rejects with the reason of the signal. */
+  /** Aborts the wait. The promise rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /**
    * How long the call may wait. The default is the message timeout. For a request, this default timeout restarts
-   * whenever an earlier request of this client is answered.
+   * whenever an earlier request of this client gets a response.
    */
   readonly timeoutMs?: Duration | undefined;
 }
@@ -93,9 +96,9 @@ export interface ClusterWaitOptions {
 /** The options of a request. */
 export interface ClusterRequestOptions extends ClusterWaitOptions {
   /**
-   * Whether the service may handle the message twice without harm. If so, the client sends the message again when the
-   * leader or the session changes before the answer arrives. The default is false, and a message that was lost with the
-   * old leader then ends in a TIMEOUT.
+   * Whether the service may handle the message twice without harm. If so, the client resends the message when the
+   * leader or the session changes before the response arrives. The default is false, and a message that was lost with
+   * the old leader then fails with TIMEOUT.
    */
   readonly idempotent?: boolean | undefined;
   /**

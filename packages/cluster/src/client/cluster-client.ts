@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A client of a cluster for applications that run in the event loop. It follows the leader and keeps its session alive
- * by itself. If the session is lost, for example because the whole cluster was restarted or the network was cut, it
- * opens another one. Events say which of these has happened.
+ * automatically. If the session is lost, for example because the whole cluster was restarted or the network was
+ * partitioned, it opens another one. Events report which of these happened.
  *
  * This file has the public API. `client-poller.ts` does the work, and `client-hooks.ts` has what higher layers need.
  */
@@ -47,7 +47,7 @@ const ID_OR_ADDRESS = Expect.either(Expect.integer(0, INT32_MAX), Expect.name);
  * if the current one is lost.
  */
 export class ClusterClient extends EventEmitter<ClusterClientEvents> {
-  /** The options in force. */
+  /** The options in effect. */
   readonly config: ClusterClientConfig;
   /** The hooks that higher layers use beyond the public API. @internal */
   readonly hooks: ClientHooks;
@@ -75,9 +75,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *
    *     await using client = await ClusterClient.connect({ ingressEndpoints: '0=a:9002,1=b:9102,2=c:9202' });
    *
-   * @throws AeronError TIMEOUT that names the step that did not succeed, CLUSTER if the cluster refuses,
-   * AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the reason of the
-   * signal.
+   * @throws AeronError TIMEOUT that names the step that failed, CLUSTER if the cluster rejects the request,
+   * AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the signal's reason.
    */
   static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
     const config = await withEgressWindow(resolveClusterConnect(options, CONNECT_OPTIONS), options);
@@ -121,7 +120,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#poller.link.known.incarnationId;
   }
 
-  /** Whether the leader takes messages. */
+  /** Whether the leader accepts messages. */
   get isConnected(): boolean {
     return this.#poller.status.isConnected;
   }
@@ -132,8 +131,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * The client of the media driver. Unless the application has supplied it, a restart of the media driver replaces it
-   * with a new one.
+   * The client of the media driver. Unless the application supplied it, a restart of the media driver replaces it with
+   * a new one.
    */
   get aeron(): Aeron {
     return this.#poller.aeron;
@@ -149,18 +148,18 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#poller.offer(message, false);
   }
 
-  /** Like `offer`, for a message that only reads: see `query`. */
+  /** Like `offer`, for a read-only message: see `query`. */
   offerQuery(message: MessageBytes | MessageParts): number {
     checkMessage(message);
     return this.#poller.offer(message, true);
   }
 
   /**
-   * Sends a message. Waits while the cluster does not take it: while it is busy, elects a leader, or there is no
+   * Sends a message. Waits while the cluster can't accept it: while it is busy, elects a leader, or there is no
    * session. Messages are sent in the order of the calls. Do not change the bytes until the promise settles.
    *
-   * The promise resolves when the message is sent. Only an answer of the service confirms that the cluster has handled
-   * it: see `request`.
+   * The promise resolves when the message is sent. Only a response from the service confirms that the cluster has
+   * handled it: see `request`.
    *
    * @throws AeronError CLOSED, TIMEOUT after `timeoutMs`; the signal's reason.
    */
@@ -172,15 +171,15 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Sends a message and waits for its answer. Requests are sent in the order of the calls. One answer settles one
+   * Sends a message and waits for its response. Requests are sent in the order of the calls. One response settles one
    * request. Do not change the bytes until the promise settles.
    *
-   *     const client = await ClusterClient.connect({ ingressEndpoints, keyOf: ({ data }) => orderIdOf(data) });
-   *     const answer = await client.request(order, orderId);
+   *     const client = await ClusterClient.connect({ ingressEndpoints, correlationIdOf: ({ data }) => orderIdOf(data) });
+   *     const response = await client.request(order, orderId);
    *
-   * @param match the key that `correlationIdOf` reads from the answer, or a function that recognises the answer. Each
-   * message is tried against the functions of all pending requests, oldest first. So keys are faster, unless the
-   * answers come in order.
+   * @param match the key that `correlationIdOf` reads from the response, or a function that recognises the response.
+   * Each message is tried against the functions of all pending requests, oldest first. So keys are faster, unless the
+   * responses arrive in order.
    * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_INCARNATION_CHANGED, CLOSED; the signal's reason. Then it
    * is unknown whether the cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without
    * `correlationIdOf`.
@@ -194,10 +193,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Like a repeatable `request`, for a message that only reads. The query sees the effect of every message that the
-   * cluster has answered, and of every message that this session has sent. The leader passes the query to the service's
+   * Like an idempotent `request`, for a read-only message. The query sees the effect of every message that the cluster
+   * has acknowledged, and of every message that this session has sent. The leader passes the query to the service's
    * `onQuery`, and the log does not grow. A cluster that can't do that, such as a Java cluster, treats the query as an
-   * ordinary message. The answer to a query can arrive after the answers to later requests.
+   * ordinary message. The response to a query can arrive after the responses to later requests.
    *
    * @throws as `request`.
    */
@@ -235,12 +234,12 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *
    *     for await (const message of client.messages()) …
    *
-   * While the loop does not take messages, the cluster holds them back. While a request waits for its answer, up to
-   * 8,192 messages or 16 MiB are read ahead. Messages that arrive while there is neither a loop nor a listener for
+   * While the loop does not consume messages, the cluster is back pressured. While a request waits for its response, up
+   * to 8,192 messages or 16 MiB are read ahead. Messages that arrive while there is neither a loop nor a listener for
    * `message` are dropped.
    *
    * @param options may have a signal. Without one, the loop ends when the client is closed.
-   * @throws AeronError CLUSTER_SESSION_LOST when the media driver has gone; the signal's reason.
+   * @throws AeronError CLUSTER_SESSION_LOST when the media driver is lost; the signal's reason.
    */
   messages(options: Pick<ClusterWaitOptions, 'signal'> = {}): AsyncIterableIterator<ClusterMessage, undefined> {
     checkOptions('options', options, { signal: Expect.signal });
@@ -256,8 +255,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Asks the cluster for a snapshot. The promise resolves when the cluster accepts the request, before the snapshot is
    * complete.
    *
-   * @throws AeronError CLUSTER if the cluster refuses: by default clients may not ask for it; TIMEOUT, CLOSED; the
-   * signal's reason.
+   * @throws AeronError CLUSTER if the cluster rejects the request (by default, clients lack the permission); TIMEOUT,
+   * CLOSED; the signal's reason.
    */
   async requestSnapshot(options: ClusterWaitOptions = {}): Promise<void> {
     checkOptions('options', options, WAIT_OPTIONS);
@@ -278,11 +277,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Adds a member to the cluster. Afterwards, start that member with `join`. It votes as soon as it has caught up,
    * unless it is a `standby`.
    *
-   * Like every change of the members, this call needs authorisation, may be repeated, and resolves when a quorum has
+   * Like every membership change, this call needs authorisation, is safe to retry, and resolves when a quorum has
    * stored the change. After an abort, the change may still happen.
    *
    * @param address `host:port` as given to `serve`, or all endpoints as in `aeron.cluster.member.endpoints`.
-   * @throws AeronError CLUSTER with the reason if the cluster refuses; otherwise as `members`.
+   * @throws AeronError CLUSTER with the reason if the cluster rejects the change; otherwise as `members`.
    */
   async addMember(
     address: string,
@@ -296,14 +295,14 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     );
   }
 
-  /** Lets a standby vote. It must have caught up. @throws as `addMember`. */
+  /** Promotes a standby to a voter. The standby must have caught up. @throws as `addMember`. */
   async promoteMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<ClusterMemberInfo> {
     checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
     checkOptions('options', options, WAIT_OPTIONS);
     return await this.#change({ action: 'promote', target: String(idOrAddress), address: '' }, options);
   }
 
-  /** Gives a member another address. If it still runs at the old one, it stops. @throws as `addMember`. */
+  /** Changes a member's address. If the member still runs at the old one, it stops. @throws as `addMember`. */
   async moveMember(
     idOrAddress: number | string,
     address: string,
@@ -328,10 +327,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Waits until all messages offered so far have reached the leader's machine. Only an answer confirms that the cluster
-   * has handled a message.
+   * Waits until all messages offered so far have reached the leader's machine. Only a response confirms that the
+   * cluster has handled a message.
    *
-   * @throws AeronError TIMEOUT while the cluster does not take the messages; otherwise as `Publication.flush`.
+   * @throws AeronError TIMEOUT while the cluster does not accept the messages; otherwise as `Publication.flush`.
    */
   async flush(options: ClusterWaitOptions = {}): Promise<void> {
     checkOptions('options', options, WAIT_OPTIONS);
@@ -339,11 +338,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Ends the session. Also closes the Aeron client, unless the application has supplied that client. Pending requests
+   * Closes the session. Also closes the Aeron client, unless the application supplied that client. Pending requests
    * fail. Idempotent.
    *
-   * The call first waits until all unanswered messages have reached the leader's machine. If that takes longer than
-   * `closeTimeoutNs` of the Aeron client, the error handler gets NOT_DELIVERED. It never rejects.
+   * The call first waits until all messages without a response have reached the leader's machine. If that takes longer
+   * than `closeTimeoutNs` of the Aeron client, the error handler gets NOT_DELIVERED. It never rejects.
    */
   close(): Promise<void> {
     this.#closing ??= this.#poller.close();

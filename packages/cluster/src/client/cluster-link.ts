@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a session with a cluster open: sends keep-alives, and opens a new session when it is lost. It works only while
- * `poll` is called.
+ * Keeps a session with a cluster open: sends keep-alives, and opens a new session when it is lost. It does work only
+ * when `poll` is called.
  */
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
@@ -17,8 +17,8 @@ import type { ConnectPermit } from './connect-limiter.ts';
 import type { ClusterMessage, EgressListener } from './egress-stream.ts';
 
 /**
- * The first pause before reconnecting after a service has closed the session. The pause doubles after each further
- * session that lasts less than `MAX_BACKOFF_NS`.
+ * The initial backoff before reconnecting after a service has closed the session. The backoff doubles after each
+ * further session that lasts less than `MAX_BACKOFF_NS`.
  */
 const INITIAL_BACKOFF_NS = 200_000_000;
 const MAX_BACKOFF_NS = 10e9;
@@ -42,59 +42,61 @@ export function sessionInfo({
 /** The events of a {@link ClusterClient}, with the arguments of their listeners. */
 export interface ClusterClientEvents {
   message: [message: ClusterMessage];
-  /** Another member leads, and the session goes on. Messages that were on their way to the old leader may be lost. */
+  /** The leader changed, and the session continues. Messages that were in flight to the old leader may be lost. */
   leaderChanged: [session: ClusterSessionInfo];
   /**
-   * The session has ended, and the client tries to open a new one. It is unknown whether the cluster has handled the
-   * last messages.
+   * The session closed, and the client tries to open a new one. It is unknown whether the cluster has handled the last
+   * messages.
    */
   sessionLost: [reason: Error];
   /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
   sessionRestored: [session: ClusterSessionInfo, cause: SessionLossCause];
   /**
-   * The new session is with a cluster that was restored or bootstrapped again, so confirmed messages may be missing.
-   * All waiting calls fail with this error. Without a listener, the error handler gets it.
+   * The new session is with a cluster that was restored or bootstrapped again, so acknowledged messages may be missing.
+   * All pending calls fail with this error. Without a listener, the error handler gets it.
    */
   incarnationChanged: [error: Error];
-  /** An attempt to open another session has failed, or is overdue. The client keeps trying. */
+  /** An attempt to open another session failed or is overdue. The client keeps trying. */
   connectError: [error: Error];
 }
 
 export interface ClusterLinkListener extends EgressListener {
-  /** A session has opened. @param cause why the previous session was lost; undefined for the first session. */
+  /** A session opened. @param cause why the previous session was lost; undefined for the first session. */
   onConnected(cause: SessionLossCause | undefined): void;
-  /** An attempt to connect has failed, or is overdue. The link keeps trying. */
+  /** An attempt to connect failed or is overdue. The link keeps trying. */
   onConnectError(error: Error): void;
   /** The new session is with another incarnation. Nothing has been sent to it yet. */
   onIncarnationChanged(error: AeronError): void;
   onSessionLost(reason: Error, isClosedByService: boolean): void;
-  /** Asks for a turn to connect again. If the link has to wait, the listener triggers a poll when the turn comes. */
+  /**
+   * Requests a permit to reconnect. If the link has to wait, the listener triggers a poll when the permit is granted.
+   */
   acquirePermit(signal: AbortSignal): ConnectPermit | Promise<ConnectPermit>;
 }
 
 export class ClusterLink extends ReconnectingLink<OpenedSession> {
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs = 0;
-  /** Whether the last poll has left the session without a leader. Then nothing can be sent until a message arrives. */
+  /** Whether the last poll left the session without a leader. Then nothing can be sent until a message arrives. */
   awaitsLeader = false;
   readonly known: ClusterMetadata;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
   readonly #closed = new AbortController();
-  /** This link's turn to connect. It ends when the attempt succeeds or fails, or earlier at a timeout. */
+  /** This link's connect permit. It is released when the attempt succeeds or fails, or earlier on a timeout. */
   #permit: ConnectPermit | undefined;
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
   #lastTermId = -1;
   #lastIncarnationId: string | undefined;
-  /** Why the last session was lost. It is set only if the cause was already known when that session ended. */
+  /** Why the last session was lost. It is set only if the cause was already known when that session closed. */
   #knownCause: SessionLossCause | undefined;
   #lastSentNs = 0;
   #hasSent = false;
   #openedNs = 0;
   #backoffNs = 0;
 
-  /** @param permit the permission for the first attempt to connect. */
+  /** @param permit the permit for the first attempt to connect. */
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, permit: ConnectPermit) {
     super(aeron, config);
     this.known = new ClusterMetadata(config);
@@ -117,7 +119,9 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     return this.#session?.isClosed ? undefined : this.#session;
   }
 
-  /** The longest message that fits both the log and this client's ingress. It is undefined while that is unknown. */
+  /**
+   * The maximum message length that fits both the log and this client's ingress. It is undefined while that is unknown.
+   */
   get maxMessageLength(): number | undefined {
     const { known, session } = this;
     const publicationLimit = session?.ingressPublication?.maxMessageLength;
@@ -201,8 +205,8 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       this.#hasSent = false;
       this.#lastSentNs = nowNs;
     }
-    // Only an accepted message proves that a new leader serves this client, so a keep-alive is due at once until the
-    // session is connected.
+    // Only an accepted message proves that a new leader serves this client, so a keep-alive is due immediately until
+    // the session is connected.
     const { state } = session;
     const isDue = nowNs - this.#lastSentNs >= this.#config.settings.keepAliveIntervalNs || state !== 'CONNECTED';
     this.awaitsLeader = state === 'AWAIT_NEW_LEADER';
@@ -211,7 +215,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     }
   }
 
-  /** Returns whether the link has a turn to connect, and asks for one if not. Each attempt needs its own turn. */
+  /** Returns whether the link has a connect permit, and requests one if not. Each attempt needs its own permit. */
   protected override mayStartAttempt(): boolean {
     const permit = this.#permit ?? this.#listener.acquirePermit(this.#closed.signal);
     if (!(permit instanceof Promise)) {
@@ -269,18 +273,18 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   }
 }
 
-// The cause of a lost session. While the cluster is silent, all causes look the same. So the client can tell the cause
-// only when the next session has opened.
+// The cause of a lost session. While the cluster is unreachable, all causes look the same. So the client can determine
+// the cause only when the next session has opened.
 
 /**
  * The reason why the last session was lost.
  *
- * - `CLUSTER_RESTARTED`: the leader has been restarted since that session. A Java leader does not report this, so the
- *   cause is then `LEADER_CHANGED`.
+ * - `CLUSTER_RESTARTED`: the leader was restarted since that session. A Java leader does not report this, so the cause
+ *   is then `LEADER_CHANGED`.
  * - `LEADER_CHANGED`: there was an election, and the new leader did not reach the client in time.
- * - `CONNECTION_LOST`: the leader is the same. The network has failed, or this process was silent for too long.
- * - `CLOSED_BY_SERVICE`: a service has closed the session.
- * - `DRIVER_LOST`: the client has lost its own media driver.
+ * - `CONNECTION_LOST`: the leader is the same. The network failed, or this process sent nothing for too long.
+ * - `CLOSED_BY_SERVICE`: a service closed the session.
+ * - `DRIVER_LOST`: the client lost its own media driver.
  */
 export type SessionLossCause =
   | 'CLUSTER_RESTARTED'

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a client has learnt about its cluster: the members and the incarnation. This object outlives the client's
- * sessions. It also decides when the client changes to another incarnation. See
- * docs/internals/consensus.md#client-sessions.
+ * A client's metadata about its cluster: the members and the incarnation. This object outlives the client's sessions.
+ * It also decides when the client switches to another incarnation. See docs/internals/consensus.md#client-sessions.
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import { incarnationIdOf, maxMessageLengthOf } from '../state/session-owner.ts';
@@ -10,8 +9,8 @@ import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 
 /**
- * The client changes to another incarnation when only members of other incarnations have answered for this long. If its
- * own incarnation still exists, it answers again within this time. That holds even after a power failure, when the
+ * The client switches to another incarnation when only members of other incarnations have responded for this long. If
+ * its own incarnation still exists, it responds again within this time. That holds even after a power failure, when the
  * members wait 10 s for their mark files.
  */
 const INCARNATION_SWITCH_DELAY_NS = 20e9;
@@ -27,17 +26,19 @@ export class ClusterMetadata {
    * members.
    */
   incarnationId: string | undefined;
-  /** The longest message that the log takes, with its session header. It is the same for the whole incarnation. */
+  /**
+   * The maximum length of a message in the log, including its session header. It is the same for the whole incarnation.
+   */
   maxMessageLength: number | undefined;
   readonly #config: ClusterClientConfig;
-  /** The ingress endpoints that the cluster has named last. */
+  /** The ingress endpoints that the cluster last reported. */
   #discovered: readonly string[] = [];
   /**
-   * The members that have answered with a foreign incarnation since the last session. It maps the ingress endpoint of
+   * The members that have responded with a foreign incarnation since the last session. It maps the ingress endpoint of
    * each to its incarnation id.
    */
   readonly #foreignMembers = new Map<string | undefined, string>();
-  /** The time since which only members of other incarnations have answered. */
+  /** The time since which only members of other incarnations have responded. */
   #foreignOnlySinceNs = Number.POSITIVE_INFINITY;
 
   constructor(config: ClusterClientConfig) {
@@ -45,8 +46,8 @@ export class ClusterMetadata {
   }
 
   /**
-   * The client's options, extended by the endpoints of all members that it has learnt of. The configured endpoints stay
-   * in the list, because the cluster may be restored at them, and because a host name can stand for any member.
+   * The client's options, extended by the endpoints of all discovered members. The configured endpoints stay in the
+   * list, because the cluster may be restored at them, and because a host name can stand for any member.
    */
   get config(): ClusterClientConfig {
     const { channels, settings } = this.#config;
@@ -73,8 +74,8 @@ export class ClusterMetadata {
    * be unreachable from this client's network. But the leader's stream comes from its reply endpoint as this client
    * sees it, so the source of that stream is used where possible.
    *
-   * @param source the source address of the leader's stream. If the leader has sent directly to the egress endpoint,
-   * its port matches no reply endpoint.
+   * @param source the source address of the leader's stream. If the leader sent directly to the egress endpoint, its
+   * port matches no reply endpoint.
    */
   ingressOf(announced: string | undefined, source: string): string | undefined {
     const members = [...this.replyEndpoints].filter(([, reply]) => portOf(reply) === portOf(source));
@@ -96,7 +97,7 @@ export class ClusterMetadata {
     return isGone ? undefined : this.incarnationId;
   }
 
-  /** The end of an error text that names the members of another incarnation. Empty if there are none. */
+  /** The end of an error message that names the members of another incarnation. Empty if there are none. */
   get foreignMembersText(): MessageText {
     const foreignMembers = Array.from(
       this.#foreignMembers,
@@ -108,14 +109,14 @@ export class ClusterMetadata {
       : withFields`; members of another incarnation answer: ownIncarnationId=${this.incarnationId} others=${foreignMembers}. ${rule}`;
   }
 
-  /** Whether a member's introduction text names an incarnation other than the one of the last session. */
+  /** Whether a member's cluster info string names an incarnation other than the one of the last session. */
   isForeign(clusterInfo: string): boolean {
     return (
       this.incarnationId !== undefined && (incarnationIdOf(clusterInfo) ?? this.incarnationId) !== this.incarnationId
     );
   }
 
-  /** Notes that a member has answered with a redirect. @returns whether the client may follow the redirect. */
+  /** Records that a member responded with a redirect. @returns whether the client may follow the redirect. */
   onRedirect(endpoint: string | undefined, clusterInfo: string): boolean {
     if (!this.isForeign(clusterInfo)) {
       this.onMemberContact(endpoint);
@@ -127,15 +128,15 @@ export class ClusterMetadata {
     return this.requiredIncarnationId === undefined;
   }
 
-  /** Notes that a member of the client's own incarnation has answered. Any answer counts, even a refusal. */
+  /** Records that a member of the client's own incarnation responded. Any response counts, even a rejection. */
   onMemberContact(endpoint: string | undefined): void {
     this.#foreignMembers.delete(endpoint);
     this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;
   }
 
   /**
-   * Notes that a leader has opened a session.
-   * @param endpoint the endpoint at which the client has reached the leader.
+   * Records that a leader opened a session.
+   * @param endpoint the endpoint at which the client reached the leader.
    */
   onOpened(clusterInfo: string, endpoint = ''): void {
     this.incarnationId = incarnationIdOf(clusterInfo) ?? this.incarnationId;
@@ -151,7 +152,7 @@ export class ClusterMetadata {
   }
 
   /**
-   * Remembers the members that an introduction lists. A Java leader lists none when it opens a session, and then the
+   * Stores the members listed in the cluster info. A Java leader lists none when it opens a session, and then the
    * previous list is kept.
    */
   updateMembers(clusterInfo: string): void {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets the clients of one thread connect to a cluster a few at a time. If hundreds connected at once, they would all
- * wait for the same media drivers, and none would finish in time. Later clients ask only the leader that an earlier
- * client has found. See docs/internals/consensus.md#client-sessions.
+ * Lets the clients of one thread connect to a cluster a few at a time. If hundreds connected concurrently, they would
+ * all wait for the same media drivers, and none would finish in time. Later clients contact only the leader that an
+ * earlier client found. See docs/internals/consensus.md#client-sessions.
  */
 
 /**
- * How many clients may connect at once in the beginning. The number is small, because the first clients ask all
- * members, which costs several times as much as asking the leader. Each success raises the limit by one.
+ * The initial limit on concurrent connects. The number is small, because the first clients contact all members, which
+ * costs several times as much as contacting the leader. Each success raises the limit by one.
  */
 const INITIAL_CONCURRENT_CONNECTS = 2;
 const MAX_CONCURRENT_CONNECTS = 16;
@@ -17,43 +17,43 @@ interface Waiter {
   readonly begin: (leaderEndpoint: string | undefined) => void;
 }
 
-/** The clients that connect to one cluster at present. */
+/** The clients that are currently connecting to one cluster. */
 interface ConnectQueue {
   activeCount: number;
   successCount: number;
   readonly waiters: Set<Waiter>;
 }
 
-/** The permission to connect. */
+/** A permit to connect. */
 export interface ConnectPermit {
   /** The ingress endpoint of the leader, if the previous client has just found it. */
   readonly leaderEndpoint: string | undefined;
   /**
-   * Ends the turn. Call it when the attempt has opened a session or has failed. Idempotent.
+   * Releases the permit. Call it when the attempt opens a session or fails. Idempotent.
    *
    * @param leaderEndpoint the ingress endpoint of the leader. It is undefined after an error, and empty if the ingress
    * channel alone reaches the cluster.
    */
   end(leaderEndpoint?: string): void;
   /**
-   * Call it at each timeout of an attempt that goes on. If another client has connected since the last timeout, the
-   * turn is kept: the machines may be overloaded, and more attempts would slow them further. Otherwise the turn ends,
-   * so that clients that can't connect do not hold up the others.
+   * Call it at each timeout of an attempt that continues. If another client has connected since the last timeout, the
+   * permit is kept: the machines may be overloaded, and more attempts would slow them further. Otherwise it is
+   * released, so that clients that can't connect do not block the others.
    */
   onTimeout(): void;
 }
 
-/** The clients of one thread that wait for a turn to connect, in one queue for each cluster. */
+/** The clients of one thread that wait for a connect permit, in one queue for each cluster. */
 export class ConnectLimiter {
   readonly #queues = new Map<string, ConnectQueue>();
 
   /**
-   * Returns a turn to connect, or a promise of a turn if the client has to wait.
+   * Returns a connect permit, or a promise of one if the client has to wait.
    *
    * @param cluster a key that identifies the cluster.
-   * @param isOverdue tells whether the client has used up its time. An overdue client stops waiting if the attempts
+   * @param isOverdue returns whether the client's timeout has expired. An overdue client stops waiting if the attempts
    * ahead of it all fail.
-   * @throws the reason of the signal.
+   * @throws the signal's reason.
    */
   acquire(cluster: string, isOverdue: () => boolean, signal?: AbortSignal): ConnectPermit | Promise<ConnectPermit> {
     signal?.throwIfAborted();
@@ -125,10 +125,10 @@ const threadLimiter = new ConnectLimiter();
 const platformLimiters = new WeakMap<object, ConnectLimiter>();
 
 /**
- * Returns the connect turns of this thread, or of a simulated process.
+ * Returns the connect limiter of this thread, or of a simulated process.
  *
  * @param platform the platform in the client's options, if any. Each simulated process has its own platform, and so its
- * own turns.
+ * own limiter.
  */
 export function connectLimiterOf(platform: object | undefined): ConnectLimiter {
   if (platform === undefined) {

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Knows why a client has no usable session. Error texts and reports of outages come from here. */
+/** Tracks why a client has no usable session. It supplies error messages and outage reports. */
 import { AeronError, isAeronError, type MessageText, NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import type { ClusterLink } from './cluster-link.ts';
 
-/** Follows the outages of a client. An outage lasts from the loss of the session or the leader until both are back. */
+/** Observes the outages of a client. An outage lasts from the loss of the session or the leader until both are back. */
 export interface OutageListener {
   /** Whether `onLost` was called, and the outage has not ended since. */
   readonly isLost: boolean;
-  /** An outage has begun, or has a new cause. @param stalledMs how long requests have had no answer. */
+  /** An outage started or has a new cause. @param stalledMs how long requests have had no response. */
   onLost(cause: Error, stalledMs: number): void;
-  /** The leader takes messages again. */
+  /** The leader accepts messages again. */
   onRecovered(): void;
-  /** The client is being closed, so the present outage needs no report. */
+  /** The client is being closed, so the current outage needs no report. */
   clear(): void;
 }
 
 export class ConnectionStatus {
   outageListener: OutageListener | undefined;
-  /** Why the last attempt to connect has failed. It is undefined after an attempt has succeeded. */
+  /** Why the last attempt to connect failed. It is undefined after an attempt succeeds. */
   connectError: Error | undefined;
   /** Whether the session had no leader at the last poll. */
   awaitsLeader = false;
@@ -34,7 +34,7 @@ export class ConnectionStatus {
     this.#link = link;
   }
 
-  /** Whether the leader takes messages. */
+  /** Whether the leader accepts messages. */
   get isConnected(): boolean {
     return this.#link.session?.state === 'CONNECTED';
   }
@@ -44,7 +44,7 @@ export class ConnectionStatus {
     this.outageListener?.onLost(reason, this.#stalledMs());
   }
 
-  /** Notices after each poll whether the leader has fallen silent, or is back. */
+  /** Detects after each poll whether the leader became unreachable or recovered. */
   afterPoll(): void {
     const link = this.#link;
     if (link.awaitsLeader && !this.awaitsLeader) {
@@ -60,8 +60,8 @@ export class ConnectionStatus {
   }
 
   /**
-   * @returns an error if no session is possible: the Aeron client that the application has supplied is closed, or the
-   * media driver has been gone for longer than its timeout.
+   * @returns an error if no session is possible: the Aeron client that the application supplied is closed, or the media
+   * driver has been unavailable for longer than its timeout.
    */
   driverFailure(): Error | undefined {
     const { isClosed, closeReason: cause, settings } = this.#link.aeron;
@@ -82,7 +82,9 @@ export class ConnectionStatus {
     );
   }
 
-  /** @returns why the cluster can't answer, as the end of an error text. It is empty while the client is connected. */
+  /**
+   * @returns why the cluster can't respond, as the end of an error message. It is empty while the client is connected.
+   */
   unavailableReason(): MessageText {
     if (this.#link.session === undefined) {
       const reason = this.connectError ?? this.#lossReason;

@@ -33,7 +33,7 @@ export class EgressPaths {
     this.#known = known;
   }
 
-  /** Opens and closes paths to match the known members. Call it when the client may have learnt of other members. */
+  /** Opens and closes paths to match the known members. Call it when the client may have discovered other members. */
   update(): void {
     const before = this.#targets;
     this.#targets = new Set(this.#known.replyEndpoints.values());
@@ -48,7 +48,7 @@ export class EgressPaths {
   }
 
   /**
-   * Reports a failure to open or close a path. A Java or C media driver refuses path destinations, and that error is
+   * Reports a failure to open or close a path. A Java or C media driver rejects path destinations, and that error is
    * ignored: the members then send directly to the egress endpoint.
    */
   readonly #onError = (error: unknown): void => {

@@ -33,7 +33,7 @@ const FRAGMENT_LIMIT = 10;
 const eventCodeName = enumNames(EventCode);
 const adminResponseCodeName = enumNames(AdminResponseCode);
 
-/** Receives the events of the session itself. The image belongs to the member that sent the event. */
+/** Receives the session's lifecycle events. The image belongs to the member that sent the event. */
 export interface SessionObserver {
   onSessionEvent(event: ClusterSessionEvent, image: Image): void;
   onNewLeader(leader: NewLeader, image: Image): void;
@@ -131,7 +131,7 @@ export class EgressStream {
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     if (header.context !== this.#admitted) {
       // Messages from a peer with the role `replica` are ignored. A replica knows all sessions from the log, but must
-      // not answer in place of the leader.
+      // not respond in place of the leader.
       if (!this.#readFromStandby && (header.context as Image).identity.startsWith('replica:')) {
         return ControlledAction.CONTINUE;
       }
@@ -177,7 +177,7 @@ export class EgressStream {
   }
 }
 
-/** @throws AeronError INVALID_ARGUMENT if a callback is no function, or if one that borrows a buffer is async. */
+/** @throws AeronError INVALID_ARGUMENT if a callback is not a function, or if one that borrows a buffer is async. */
 export function checkEgressListener(listener: EgressListener): void {
   checkArgument('listener', listener, Expect.object('a listener with the method onMessage', 'onMessage'));
   checkListener(listener, {
@@ -211,7 +211,7 @@ function adminResponseOf(message: AdminResponseFlyweight): ClusterAdminResponse 
 /** A message from the cluster. Its data is a copy, which the application may keep. */
 export class ClusterMessage {
   readonly data: Buffer;
-  /** Cluster time at which the service has sent it, in the time unit of the cluster. */
+  /** Cluster time at which the service sent the message, in the time unit of the cluster. */
   readonly timestamp: number;
   readonly #timestamp: number | bigint;
 
@@ -237,7 +237,7 @@ export class ClusterMessage {
     return `ClusterMessage{length=${this.data.length} timestamp=${this.#timestamp}}`;
   }
 
-  /** The text for `console.log`. */
+  /** The string for `console.log`. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }
@@ -255,7 +255,7 @@ export interface ClusterSessionEvent {
   readonly detail: string;
 }
 
-/** Another member leads the cluster. */
+/** The cluster has a new leader. */
 export interface NewLeader {
   readonly leadershipTermId: number;
   readonly leaderMemberId: number;
@@ -263,28 +263,28 @@ export interface NewLeader {
   readonly ingressEndpoints: string;
 }
 
-/** The cluster answers an administrative request. */
+/** The cluster's response to an administrative request. */
 export interface ClusterAdminResponse {
   readonly correlationId: number | bigint;
   readonly code: keyof typeof AdminResponseCode;
-  /** The reason why the request was refused. */
+  /** The reason why the request was rejected. */
   readonly message: string;
   readonly payload: Uint8Array;
 }
 
 /**
  * Receives what the cluster sends to a session. Buffers are valid only during the call. So `onMessage` and
- * `onForeignMessage` must not be async. `pollEgress` ignores what they return. `controlledPollEgress` takes it for a
- * `ControlledAction`: with ABORT the same message comes again.
+ * `onForeignMessage` must not be async. `pollEgress` ignores what they return. `controlledPollEgress` treats it as a
+ * `ControlledAction`: with ABORT the same message is redelivered.
  *
  * @source aeron-cluster/EgressListener, aeron-cluster/ControlledEgressListener, aeron-cluster/EgressListenerExtension
  */
 export interface EgressListener {
   /**
-   * A message of a service.
+   * A message from a service.
    *
-   * @param timestamp cluster time at which the service has sent it, in the time unit of the cluster. In nanoseconds it
-   * is the nearest number, and `buffer.getBigInt64(offset - 8)` has all 64 bits.
+   * @param timestamp cluster time at which the service sent the message, in the time unit of the cluster. In
+   * nanoseconds it is the nearest number, and `buffer.getBigInt64(offset - 8)` has all 64 bits.
    */
   onMessage(
     clusterSessionId: number,
@@ -294,11 +294,11 @@ export interface EgressListener {
     length: number,
     header: Header,
   ): unknown;
-  /** The cluster has closed the session, or reports an error. */
+  /** The cluster closed the session, or reports an error. */
   onSessionEvent?(event: ClusterSessionEvent): void;
-  /** The session goes on with another leader. */
+  /** The session continues with a new leader. */
   onNewLeader?(leader: NewLeader): void;
-  /** The answer to a request for a snapshot. */
+  /** The response to a snapshot request. */
   onAdminResponse?(response: ClusterAdminResponse): void;
   /**
    * Receives a message of another SBE schema, which an extension of the consensus module has sent. The bytes start with

@@ -9,7 +9,7 @@ export type IngressEndpoints = ReadonlyMap<number, string>;
 
 const ENTRY = /^(\d+)=([^,=]+:\d+)$/;
 
-/** @returns a description of the list's fault, or undefined if it is valid. */
+/** @returns a description of what is wrong with the list, or undefined if it is valid. */
 export function endpointsProblem(list: string): string | undefined {
   const malformed = list.split(',').find((entry) => !ENTRY.test(entry.trim()));
   return malformed === undefined ? undefined : `expected a list such as 0=host:port,1=host:port, found "${malformed}"`;

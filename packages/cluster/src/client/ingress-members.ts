@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The members that a connecting client asks in turn. The publications to all members stay open for the whole attempt.
- * On a slow machine or network, a new publication would take longer to connect than the client waits for one member.
+ * The members that a connecting client tries round-robin. The publications to all members stay open for the whole
+ * attempt. On a slow machine or network, a new publication would take longer to connect than the client waits for one
+ * member.
  */
 import type { Aeron, Publication } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
@@ -10,7 +11,7 @@ import { parseEndpoints } from './ingress-endpoints.ts';
 import { MemberIngress } from './member-ingress.ts';
 
 /**
- * How long the client asks only the leader that a redirect has named. The limit is needed, because followers keep
+ * How long the client tries only the leader named in a redirect. The limit is needed, because followers keep
  * redirecting to a dead leader until its heartbeat times out.
  */
 const REDIRECT_TIMEOUT_NS = 2e9;
@@ -20,8 +21,8 @@ const REDIRECT_TIMEOUT_NS = 2e9;
  */
 const CONFIGURED_GRACE_NS = 250e6;
 /**
- * A publication that does not connect within this time is replaced, because a member may refuse a stream for good once
- * the stream has timed out.
+ * A publication that does not connect within this time is replaced, because a member may reject a stream permanently
+ * once the stream has timed out.
  */
 const RENEWAL_NS = 20e9;
 /** The renewal time of a publication that has been connected: it is replaced as soon as it loses its connection. */
@@ -32,7 +33,7 @@ interface Candidate {
   renewAtNs: number;
 }
 
-/** A member that takes messages. */
+/** A member that accepts messages. */
 export interface ConnectedMember {
   readonly ingress: MemberIngress;
   readonly publication: Publication;
@@ -41,18 +42,18 @@ export interface ConnectedMember {
 export class IngressMembers {
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
-  /** The members to ask, in the order in which they will be asked. */
+  /** The members to try, in order. */
   #candidates: Candidate[];
-  /** The member that a follower has named as the leader. No other member is asked until `#redirectEndNs`. */
+  /** The member that a follower named as the leader. No other member is tried until `#redirectEndNs`. */
   #leader: Candidate | undefined;
   #redirectEndNs = Number.POSITIVE_INFINITY;
   /**
    * The leader's address from a redirect, if it is not among the configured addresses. If the cluster runs behind port
-   * forwarding, as in containers, this address leads nowhere or to another cluster. So the client first asks the
+   * forwarding, as in containers, this address leads nowhere or to another cluster. So the client first tries the
    * configured members, one of which may be the leader under another address.
    */
   #announced: { readonly endpoint: string; readonly untilNs: number } | undefined;
-  /** The members that were asked since the client last followed a redirect. */
+  /** The members that were tried since the client last followed a redirect. */
   readonly #attempted = new Set<Candidate>();
   /** The members that get a publication only if the likely leader fails. */
   #spareEndpoints: string[] = [];
@@ -79,8 +80,8 @@ export class IngressMembers {
   }
 
   /**
-   * Returns the member to ask now, if any member takes messages. That member moves to the end of the queue, so that a
-   * member that never answers does not block the others.
+   * Returns the member to try now, if any member accepts messages. That member moves to the end of the queue, so that a
+   * member that never responds does not block the others.
    */
   next(): ConnectedMember | undefined {
     const nowNs = this.#config.platform.clock.nanoTime();
@@ -104,7 +105,7 @@ export class IngressMembers {
     return { ingress: chosen.ingress, publication };
   }
 
-  /** Offers a message to each member that takes one now. */
+  /** Offers a message to each member that accepts one now. */
   offerToAll(buffer: AtomicBuffer, length: number): void {
     for (const { ingress } of this.#candidates) {
       ingress.poll()?.offer(buffer, 0, length);
@@ -112,9 +113,9 @@ export class IngressMembers {
   }
 
   /**
-   * Follows a redirect: the leader is asked next.
+   * Follows a redirect: the leader is tried next.
    *
-   * @param list the endpoints of all members. If the leader's endpoint is missing, all listed members are asked in
+   * @param list the endpoints of all members. If the leader's endpoint is missing, all listed members are tried in
    * turn.
    */
   redirect(list: string, leaderMemberId: number): void {
@@ -165,7 +166,7 @@ export class IngressMembers {
     return connected.find((candidate) => candidate === (this.#leader ?? candidate));
   }
 
-  /** @returns whether the member takes messages. */
+  /** @returns whether the member accepts messages. */
   #poll(candidate: Candidate, nowNs: number): boolean {
     if (candidate.ingress.poll()?.isConnected) {
       candidate.renewAtNs = IMMEDIATELY;

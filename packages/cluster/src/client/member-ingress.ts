@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A client's publication to one member, or to a whole cluster if a single channel reaches it. The media driver may
- * refuse the publication, for example because a host name does not resolve yet. The client then asks the driver again
- * after a pause.
+ * reject the publication, for example because a host name does not resolve yet. The client then retries after a delay.
  */
 
 import type { Aeron, Publication } from '@aeron/client';
@@ -48,7 +47,7 @@ export class MemberIngress {
 
   /**
    * The time at which `poll` must be called even if no wake-up arrives. While the driver is adding the publication,
-   * this time is in the past, so `poll` is due at once.
+   * this time is in the past, so `poll` is due immediately.
    */
   get nextPollNs(): number {
     return this.#publication === undefined ? this.#retryAtNs : Number.POSITIVE_INFINITY;
@@ -73,12 +72,12 @@ export class MemberIngress {
     return this.#unauthenticated === undefined ? this.#publication : this.#sendSecret(this.#unauthenticated);
   }
 
-  /** Whether the media driver has not yet answered the first request for the publication. */
+  /** Whether the media driver has not yet responded to the first request for the publication. */
   get isQueued(): boolean {
     return this.#pending !== undefined && this.#publication === undefined && this.error === undefined;
   }
 
-  /** Why the member has rejected the publication, or else why the client's own media driver has. */
+  /** Why the member rejected the publication, or else why the client's own media driver did. */
   get problem(): string | undefined {
     const rejection = this.#publication?.rejection;
     return rejection === undefined ? this.error?.message : `the member rejects this client: ${rejection}`;

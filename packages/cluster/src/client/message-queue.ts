@@ -51,7 +51,9 @@ export class MessageQueues {
     return queue;
   }
 
-  /** Whether any queue is full. A higher limit applies while the client reads ahead to find the answer to a request. */
+  /**
+   * Whether any queue is full. A higher limit applies while the client reads ahead to find the response to a request.
+   */
   isFull(readsAhead: boolean): boolean {
     for (const queue of this.#queues) {
       if (readsAhead ? queue.isAtLimit : queue.isFull) {
@@ -87,8 +89,8 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
 
   /**
    * @param onEnd is called when the `for await` loop ends.
-   * @param onTaken is called when the loop asks for a message, because the queue may then have room again. The callback
-   * gets the promise of that message, and returns the promise that the loop awaits.
+   * @param onTaken is called when the loop asks for a message, because the queue may then have capacity again. The
+   * callback gets the promise of that message, and returns the promise that the loop awaits.
    */
   constructor(onEnd: (queue: MessageQueue) => void, onTaken: OnTaken) {
     this.#onEnd = onEnd;
@@ -101,7 +103,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
 
   /**
    * Whether the queue has reached its higher limit. That limit applies while a request is pending, when the client
-   * reads ahead to find the answer.
+   * reads ahead to find the response.
    */
   get isAtLimit(): boolean {
     return this.#messages.length >= READ_AHEAD_COUNT || (this.isFull && this.#length >= READ_AHEAD_LENGTH);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The messages by which a client asks for a session. */
+/** The messages by which a client requests a session. */
 import type { Publication } from '@aeron/client';
 import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
@@ -10,7 +10,7 @@ import type { ClusterClientConfig } from './cluster-client-options.ts';
 export interface ConnectInfo {
   readonly correlationId: number | bigint;
   readonly responseChannel: string;
-  /** The last session of this client, which the cluster may end at once. */
+  /** The last session of this client, which the cluster may close immediately. */
   readonly replaced: SessionName | undefined;
   /** The incarnation that the session must have. */
   readonly incarnationId?: string | undefined;
