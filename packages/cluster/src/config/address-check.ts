@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Looks up the names of a cluster, and logs what is wrong with their addresses. It never delays a start. */
+/** Resolves the host names of a cluster, and logs problems with their addresses. It never delays startup. */
 import {
   type ComponentLogger,
   isLoopback,
@@ -29,7 +29,7 @@ const MAX_POLL_MS = 10_000;
 
 type AddressDependencies = Pick<Platform, 'datagrams' | 'dns' | 'scheduler'>;
 
-/** The endpoints in the settings of a member. One that joins knows only some addresses of the others. */
+/** The endpoints in a member's settings. A joining member knows only some addresses of the other members. */
 export function memberEndpoints({ members, clusterMemberId, join }: ConsensusModuleConfig): Endpoint[] {
   return [...endpointsOf(members, clusterMemberId), ...join.map((each) => endpointAt(each, 'consensus', false))];
 }
@@ -40,7 +40,7 @@ export function backupEndpoints(catchupEndpoint: string, consensusEndpoints: rea
 }
 
 export class AddressCheck {
-  /** The first mistake that was logged. It explains why the member can't reach others. */
+  /** The first error that was logged. It explains why the member can't reach others. */
   firstError: MessageText | undefined;
   readonly #endpoints: readonly Endpoint[];
   readonly #platform: AddressDependencies;
@@ -48,7 +48,7 @@ export class AddressCheck {
   readonly #logged = new Set<string>();
   #timer: unknown;
 
-  /** Begins to look the names up. */
+  /** Starts to resolve the host names. */
   constructor(endpoints: readonly Endpoint[], platform: AddressDependencies) {
     this.#endpoints = endpoints;
     this.#platform = platform;
@@ -61,7 +61,7 @@ export class AddressCheck {
     return [...this.#lookups.values()].some(({ state }) => state === 'pending');
   }
 
-  /** What is known so far. */
+  /** The current lookup results. */
   view(): AddressView {
     const resolved = this.#endpoints.flatMap((endpoint) => {
       const address = preferredAddress(this.#lookups.get(endpoint.host)?.addresses ?? []);
@@ -73,9 +73,9 @@ export class AddressCheck {
   }
 
   /**
-   * Logs mistakes as the names resolve, until `close`. It leaves out two findings that a healthy start can have. A name
-   * may be known only to the driver's own resolver, and the driver reports those that it can't resolve. And a member
-   * may list an outside address, while its channel binds another.
+   * Logs errors as the names resolve, until `close`. It omits two findings that can occur in a healthy startup. A name
+   * may be known only to the driver's own resolver, and the driver reports the names that it can't resolve. And a
+   * member may list an external address, while its channel binds another.
    */
   watch(logger: ComponentLogger, pollMs = FIRST_POLL_MS): void {
     this.#timer = undefined;
@@ -84,7 +84,7 @@ export class AddressCheck {
     const wildcards = resolved.filter(({ address }) => isWildcard(address));
     const loopback = checkLoopback(known);
     this.#logErrors(logger, [...checkNames({ ...known, endpoints: wildcards }), loopback, ...portFindings(known)]);
-    // Whether loopback is a mistake depends on where the others are, and their names may appear only later.
+    // Whether loopback is an error depends on where the other members are, and their names may resolve only later.
     const isOpen = loopback.level === 'warning' && resolved.length < endpoints.length;
     if (this.isPending || isOpen) {
       const poll = (): void => this.watch(logger, Math.min(2 * pollMs, MAX_POLL_MS));
@@ -96,12 +96,12 @@ export class AddressCheck {
       loopback.level === 'warning' &&
       resolved.some((each) => isLoopback(each.address) !== isLoopback(each.host))
     ) {
-      // Who writes `localhost` means it. Another name may be loopback by accident.
+      // An explicit `localhost` is intentional. Another name may resolve to loopback by accident.
       logger.log('SETTINGS', loopback.text);
     }
   }
 
-  /** Logs every mistake that is known by now, because it may be why the start has failed. */
+  /** Logs every error known so far, because it may explain why startup failed. */
   explainFailure(logger: ComponentLogger): void {
     this.close();
     const { endpoints, resolved, isLocal } = this.view();
@@ -125,7 +125,8 @@ export class AddressCheck {
     try {
       return this.#platform.datagrams.interfaces().map(({ address }) => address);
     } catch {
-      // A sandbox may forbid the list, as systemd does without AF_NETLINK. Then no address is known to be foreign.
+      // A sandbox may forbid listing the network interfaces, as systemd does without AF_NETLINK. Then no address is
+      // known to be foreign.
       return undefined;
     }
   }
@@ -141,12 +142,12 @@ export class AddressCheck {
   }
 }
 
-/** Only a list of members says which port has which purpose. */
+/** Only a member list specifies the purpose of each port. */
 export function portFindings({ resolved }: AddressView): AddressFinding[] {
   return checkPortNumbers(resolved.filter(({ memberId }) => memberId !== undefined));
 }
 
-/** Starts a server, and lets the check watch until that server closes. @throws what `start` throws. */
+/** Starts a server, and keeps the check running until that server closes. @throws what `start` throws. */
 export async function startChecked<Started extends Pick<Server, 'close'>>(
   check: AddressCheck,
   logger: ComponentLogger,

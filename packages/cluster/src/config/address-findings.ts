@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rules for the addresses of a cluster, which `config doctor` and each start apply. Pure. */
+/** The rules for a cluster's addresses, applied by `config doctor` and at each startup. The functions are pure. */
 import { isLoopback, type MessageText, PORT_MAX, type SocketAddress, withFields } from '@aeron/core/internal';
 import type { ClusterMember } from './cluster-members.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings rows of a member: where clients, other members and services reach it. */
+/** Member settings: where clients, other members and services reach it. */
 import { boolean, choice, integer, list, settingsTable, text } from '@aeron/core/internal';
 
 export const channelSettings = settingsTable(

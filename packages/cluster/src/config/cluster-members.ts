@@ -19,7 +19,7 @@ export interface ClusterMember {
   readonly consensusEndpoint: string;
   /** The endpoint to which the leader sends the log. */
   readonly logEndpoint: string;
-  /** The endpoint to which the leader replays what this member has missed. Port 0 selects a free port. */
+  /** The endpoint to which the leader replays the entries that this member missed. Port 0 selects a free port. */
   readonly catchupEndpoint: string;
   /** The endpoint at which the archive accepts clients. */
   readonly archiveEndpoint: string;
@@ -33,7 +33,7 @@ const FORMAT = 'id,ingress,consensus,log,catchup,archive[,archiveResponse[,egres
 const MIN_PARTS = 6;
 const MAX_PARTS = 8;
 const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
-/** A member that is given by one `host:port` address uses this many UDP ports above the port of that address. */
+/** A member that is specified as one `host:port` address uses this many UDP ports above the port of that address. */
 export const PORT_COUNT = 5;
 const MAX_PORT = 65_535;
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All settings of the consensus module. This file joins the groups of settings, checks the constraints between
+ * All settings of the consensus module. This file combines the groups of settings, checks the constraints between
  * settings, and computes the values that are derived from other settings.
  *
  * @source aeron-cluster/ConsensusModule.Context
@@ -60,8 +60,8 @@ export interface DerivedModuleSettings {
   /** 10 s unless it is set. */
   readonly leaderHeartbeatTimeoutNs: number;
   /**
-   * The shortest time after which members of this implementation give up on a silent leader. It equals the heartbeat
-   * timeout if the user has set that timeout.
+   * The minimum timeout after which members of this implementation give up on an unreachable leader. It equals the
+   * heartbeat timeout if the user set that timeout.
    */
   readonly minLeaderTimeoutNs: number;
   /** 60 s unless it is set. */
@@ -71,7 +71,7 @@ export interface DerivedModuleSettings {
    * only if the user has set neither the startup canvass timeout nor the heartbeat timeout.
    */
   readonly restartCanvassTimeoutNs: number;
-  /** The members that the settings name. A cluster that already has data uses its stored list instead. */
+  /** The members listed in the settings. A cluster that already has data uses its stored list instead. */
   readonly members: readonly ClusterMember[];
   /** This member. */
   readonly member: ClusterMember;
@@ -109,7 +109,7 @@ const RULES: readonly SettingsRule<Settings>[] = [
  * Resolves the settings of a member. If shared memory is small, the default log channel gets the same reduced term
  * length as the media driver uses.
  *
- * @throws ConfigurationError with everything that is wrong.
+ * @throws ConfigurationError that lists all problems.
  */
 export function resolveConsensusModuleConfig(
   sources: SettingsSources<typeof consensusModuleSettings>,
@@ -216,7 +216,7 @@ function logChannelProblem({ logChannel }: Settings): string | undefined {
 
 /**
  * Checks that the startup canvass timeout is at least twice the heartbeat timeout. A member that has just started must
- * not campaign before the others have had time to replace a silent leader.
+ * not campaign before the others have had time to replace an unreachable leader.
  */
 function canvassProblem(settings: Settings): string | undefined {
   const { startupCanvassTimeoutNs, leaderHeartbeatTimeoutNs } = electionTimeouts(settings);
@@ -240,10 +240,10 @@ function ipcProblem(name: string, channel: string): string | undefined {
     : `expected a channel that begins with aeron:ipc: ${name}=${channel}`;
 }
 
-/** Timeouts that may be this late share their wake-ups. */
+/** Timeouts may fire this late, so that they can share wake-ups. */
 const MAX_PARK_NS = 100_000_000;
 
-/** The longest time for which an idle member may sleep, and so the most by which its timers may be late. */
+/** The maximum time for which an idle member may sleep, and therefore the maximum delay of its timers. */
 export function maxParkNs({ leaderHeartbeatIntervalNs }: ConsensusModuleConfig): number {
   return Math.min(MAX_PARK_NS, leaderHeartbeatIntervalNs / 2);
 }

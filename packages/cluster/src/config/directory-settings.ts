@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings rows of a member: its identity, its directories and its error log. */
+/** Member settings: its identity, its directories and its error log. */
 import {
   boolean,
   durationInMs,

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Feature levels are the versions of our own replicated rules: those of typed services and topics. The log says which
- * level applies, so members of two builds compute the same results. See
- * docs/internals/typed-services.md#feature-levels, which also says how to change a rule.
+ * Feature levels are the versions of this implementation's replicated logic for typed services and topics. The log
+ * records which level applies, so members of two builds compute the same results. See
+ * docs/internals/typed-services.md#feature-levels, which also explains how to change a rule.
  */
 import { AgentTerminationError, COMMIT, VERSION, withFields } from '@aeron/core/internal';
 
-/** The feature levels that the build of a member can run. */
+/** The feature levels that a member's build can run. */
 export interface SupportedLevels {
   /** The release and its commit. */
   readonly build: string;

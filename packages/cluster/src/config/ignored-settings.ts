@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings of Java's consensus module that have no effect here. A member that is given one says so at its start. */
+/** Settings of Java's consensus module that have no effect here. A member logs at startup if any of them is set. */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
 const NO_DYNAMIC_JOIN = 'Aeron has removed dynamic join; aeron.cluster.join adds a member';

@@ -17,7 +17,7 @@ interface PolicySetting {
 
 /**
  * The settings that members compare. Messages between members carry each row as an int32, in this order. Custom code
- * can't be compared, so a row says only whether there is such code.
+ * can't be compared, so a row indicates only whether there is such code.
  */
 export const POLICY_SETTINGS = {
   authenticator: { what: 'authenticator', property: 'aeron.cluster.authenticator.supplier', names: AUTHENTICATORS },
@@ -62,8 +62,8 @@ export function policyDifference(own: MemberPolicy, found: MemberPolicy): Messag
 }
 
 /**
- * Tells whether the policy has an authenticator, and whether it has an authorisation service that restricts clients. A
- * member stores both answers, so that it can't be restarted without one of these guards by accident.
+ * Returns whether the policy has an authenticator, and whether it has an authorisation service that restricts clients.
+ * A member stores both results, so that it can't be restarted without one of these guards by accident.
  */
 export function accessChecksOf({
   authenticator,

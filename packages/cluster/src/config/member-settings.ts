@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings rows of a member: elections, operation, and standby snapshots. */
+/** Member settings: elections, operation, and standby snapshots. */
 import { boolean, duration, integer, settingsTable, size } from '@aeron/core/internal';
 
-// Settings rows of a member: how it finds a leader, and when it gives up on a silent leader.
+// Member settings: how a member finds a leader, and when it gives up on an unreachable leader.
 
 export const electionSettings = settingsTable(
   {
@@ -69,7 +69,7 @@ export const electionSettings = settingsTable(
   'Elections',
 );
 
-// Settings rows of a member: leadership transfer, retention and disk replacement. Java Aeron has none of them.
+// Member settings: leadership transfer, retention and disk replacement. Java Aeron has none of them.
 
 export const operatingSettings = settingsTable(
   {
@@ -123,7 +123,7 @@ export const operatingSettings = settingsTable(
   'Leadership transfer, retention and disk replacement',
 );
 
-// Settings rows of a member: snapshots that standby nodes take for it.
+// Member settings: snapshots that standby nodes take on a member's behalf.
 
 export const standbySettings = settingsTable(
   {

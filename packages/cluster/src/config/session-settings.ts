@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings rows of a member: sessions of clients, timers, and the duty cycle. */
+/** Member settings: client sessions, timers, and the duty cycle. */
 import {
   choice,
   debugTimeoutSetting,

@@ -15,7 +15,7 @@ import {
 import { directorySettings } from './directory-settings.ts';
 
 /**
- * Reads a version that the user's code has given, as `1.0.1` or as Java Aeron's number.
+ * Parses a version from the user's code, as `1.0.1` or as Java Aeron's number.
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
@@ -54,9 +54,9 @@ export interface SnapshotReader {
 }
 
 /**
- * Returns the versions for a snapshot of the owner's present state.
+ * Returns the versions for a snapshot of the owner's current state.
  *
- * @throws AeronError INVALID_ARGUMENT if the declaration is no version, or is newer than `appVersion`.
+ * @throws AeronError INVALID_ARGUMENT if the declaration is not a version, or is newer than `appVersion`.
  */
 export function declaredVersions(appVersion: number, owner: SnapshotOwner | undefined): SnapshotVersions {
   const declared = owner?.minReaderVersion;
@@ -79,7 +79,7 @@ export function declaredVersions(appVersion: number, owner: SnapshotOwner | unde
 
 /**
  * Rejects a snapshot that is too new. Older code may skip what it does not know, and would then run without that state.
- * A validator has no say in this. It must accept newer peers for a rolling restart, which does not mean that the code
+ * A validator can't override this. It must accept newer peers for a rolling restart, which does not mean that the code
  * understands their snapshots.
  *
  * @throws AeronError CLUSTER_APP_VERSION.

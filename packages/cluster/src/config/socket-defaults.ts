@@ -5,9 +5,9 @@ import { type Platform, settableLimits } from '@aeron/core/internal';
 type Properties = Readonly<Record<string, string | undefined>>;
 type Sockets = Pick<Platform, 'datagrams' | 'host'>;
 
-/** The longest receiver window. A longer one would not reduce how often a member syncs, reports and wakes up. */
+/** The maximum receiver window. A larger window would not reduce how often a member syncs, reports and wakes up. */
 const MAX_WINDOW_LENGTH = 1024 ** 2;
-/** The receive buffer holds several windows, because several peers can each send a whole window at once. */
+/** The receive buffer holds several windows, because several peers can each send a whole window concurrently. */
 const MAX_RECEIVE_BUFFER_LENGTH = 4 * MAX_WINDOW_LENGTH;
 const DRIVER_WINDOW_LENGTH = 128 * 1024;
 /** Matches the settings and channel parameters with which a user sets the receive buffer or the window. */

@@ -26,7 +26,7 @@ export function acceptsAppVersion(
   return requireSyncResult('appVersionValidator', appVersionValidator(appVersion, foundVersion)) === true;
 }
 
-/** Completes "… has": both versions and what to do, for a version that `acceptsAppVersion` rejects. */
+/** The end of a "… has" message, with both versions and the fix, for a version that `acceptsAppVersion` rejects. */
 export function incompatibleVersionText(
   { appVersion, appVersionValidator }: AppVersionRule,
   foundVersion: number,
@@ -40,8 +40,9 @@ export function incompatibleVersionText(
 }
 
 /**
- * Whether `foundVersion` may give other results than this member's version for the same log entries. Only versions that
- * differ just in their patch number promise the same results. An application's own validator overrides this rule.
+ * Whether `foundVersion` may produce different results from this member's version for the same log entries. Only
+ * versions that differ just in their patch number guarantee the same results. An application's own validator overrides
+ * this rule.
  */
 export function mayGiveOtherResults(
   { appVersion, appVersionValidator, isAppVersionStrict }: AppVersionRule,
@@ -79,7 +80,7 @@ export const CLUSTER_PROTOCOL_VERSION = (0 << 16) | (3 << 8) | 0;
 
 /**
  * Version of the messages between members: canvass, votes and log positions (1.0.1). The messages are the same as in
- * Java Aeron, whose version is 1.0.0. The patch level 1 says that the sender stores a term before it reports positions
- * in that term.
+ * Java Aeron, whose version is 1.0.0. The patch level 1 indicates that the sender stores a term before it reports
+ * positions in that term.
  */
 export const MEMBER_PROTOCOL_VERSION = (1 << 16) | (0 << 8) | 1;

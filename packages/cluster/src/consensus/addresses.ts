@@ -45,10 +45,10 @@ export function findByEndpoint(members: readonly ListedMember[], { consensusEndp
  * tie-break makes all members choose the same address.
  *
  * A member moves either by starting at a new address, or because an operator asks the leader to move it. The second
- * kind is part of a change of the members, and must vanish if that change is undone. So if the two configurations come
- * from different changes, only the address of `ownerId` is taken from `other`.
+ * kind is part of a membership change, and must be dropped if that change is rolled back. So if the two configurations
+ * come from different changes, only the address of `ownerId` is taken from `other`.
  *
- * @param ownerId the member that has stored `other`.
+ * @param ownerId the member that stored `other`.
  */
 export function mergeAddresses(
   base: MemberConfiguration,

@@ -4,17 +4,20 @@ import type { ConsensusSettings } from './member-setup.ts';
 
 export const MAX_BALLOT_DOUBLINGS = 3;
 const MAX_PAUSE_DOUBLINGS = 16;
-/** After a leader has failed, it stays the last choice for leadership for this many heartbeat timeouts. */
+/** After a leader fails, it stays the last choice for leadership for this many heartbeat timeouts. */
 const DEGRADED_TIMEOUTS = 6;
 /**
  * Leadership may be transferred back to a member that has just failed as leader. That member then keeps leading for
  * this many heartbeat timeouts, even if its disk is slow.
  */
 const LAST_RESORT_TIMEOUTS = 60;
-/** The most syncs in a row for which one step of an election waits, such as closing the log. */
+/** The maximum number of consecutive syncs in one election step, such as closing the log. */
 const SYNCS_PER_STEP = 4;
 
-/** No ballot lasts this long. A member that has lost its disk, and so its last vote, relies on that. */
+/**
+ * An upper bound on the duration of a ballot. A member that lost its disk, and with it its last vote, relies on this
+ * bound.
+ */
 export function ballotLimitMs(
   settings: Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs'>,
 ): number {
@@ -34,18 +37,18 @@ export class Backoff {
     this.#settings = settings;
   }
 
-  /** The time of one sync. The member takes its own disk as the measure of the others. */
+  /** The latency of one sync. The member uses its own disk as an estimate for the other members' disks. */
   get syncMs(): number {
     return this.#syncMs;
   }
 
-  /** How long one step of an election may wait for a disk. Its limit is that of a commit. */
+  /** How long one step of an election may wait for a disk. The upper limit is the same as for a commit. */
   get diskWaitMs(): number {
     return Math.min(SYNCS_PER_STEP * this.#syncMs, this.#settings.leaderHeartbeatTimeoutMs);
   }
 
   /**
-   * The election timeout. It doubles when ballots keep expiring, because the network or the disks of the others may be
+   * The election timeout. It doubles when ballots keep expiring, because the network or the other members' disks may be
    * slow. The first expired ballot does not count, because it is usually a split vote.
    */
   get electionTimeoutMs(): number {
@@ -53,13 +56,13 @@ export class Backoff {
     return this.#settings.electionTimeoutMs * 2 ** doublings;
   }
 
-  /** The time that a ballot may take. */
+  /** The ballot timeout. */
   get ballotTimeoutMs(): number {
     const maxMs = ballotLimitMs(this.#settings) - this.#settings.electionTimeoutMs;
     return Math.min(this.electionTimeoutMs + this.diskWaitMs, maxMs);
   }
 
-  /** A disk that is slower than the heartbeat timeout can't commit, so nobody waits that long for it. */
+  /** A disk that is slower than the heartbeat timeout can't commit, so no member waits that long for it. */
   onSyncTimed(syncMs: number): void {
     this.#syncMs = Math.min(syncMs, this.#settings.leaderHeartbeatTimeoutMs);
   }
@@ -92,8 +95,8 @@ export class Backoff {
   }
 
   /**
-   * Pauses the member after a failure. The first retry follows at once. Each further retry waits twice as long as the
-   * one before, because the cause may last.
+   * Pauses the member after a failure. The first retry is immediate. Each further retry waits twice as long as the one
+   * before, because the cause may persist.
    */
   onFailure(nowMs: number): void {
     const { electionStatusIntervalMs, leaderHeartbeatTimeoutMs } = this.#settings;

@@ -9,7 +9,7 @@ import { replaces, votersOf } from './configuration.ts';
 export interface LocalConfiguration {
   readonly memberId: number;
   readonly configuration: MemberConfiguration;
-  /** The latest term that has an entry which this member has committed, or -1. */
+  /** The latest term in which this member has committed an entry, or -1. */
   readonly committedTermId: number;
   /** Whether the member runs at these endpoints. */
   isAt(endpoints: string): boolean;
@@ -30,9 +30,10 @@ export interface ConfigurationDecision {
   /**
    * What the member does:
    *
-   * - `keep`: it keeps its own configuration, and stores the addresses that it has learnt.
-   * - `adopt`: it takes the sender's configuration.
-   * - `fork`: it takes the sender's configuration, and needs a repair, because its disk has reverted to an older state.
+   * - `keep`: it keeps its own configuration, and stores the newly discovered addresses.
+   * - `adopt`: it adopts the sender's configuration.
+   * - `fork`: it adopts the sender's configuration, and needs a repair, because its disk has reverted to an older
+   *   state.
    * - `removed`, `moved`: it shuts down.
    */
   readonly action: 'keep' | 'adopt' | 'fork' | 'removed' | 'moved';
@@ -53,9 +54,9 @@ export function chooseConfiguration(own: LocalConfiguration, received: ReceivedC
   if (entry !== undefined && own.isAt(entry.endpoints)) {
     return { action, configuration };
   }
-  // The configuration removes or moves this member. If that comes with a new change of the members that is not
-  // committed yet, the member ignores it, because the next leader may undo the change. A move without a new change
-  // can't be undone, and so takes effect at once.
+  // The configuration removes or moves this member. If that comes with a new membership change that is not committed
+  // yet, the member ignores it, because the next leader may roll back the change. A move without a new change can't be
+  // rolled back, and so takes effect immediately.
   if (action === 'adopt' && !received.isCommitted) {
     return { action: 'keep', configuration: own.configuration };
   }
@@ -69,13 +70,13 @@ function compareChanges(
   const { committedTermId, configuration, memberId } = own;
   const isLater = received.changeTermId > configuration.changeTermId;
   const isFinal = configuration.changeTermId < committedTermId;
-  // Member ids are never reused, so a sender with a lower next id has forgotten a committed change.
+  // Member ids are never reused, so a sender with a lower next id has lost a committed change.
   if (isFinal && received.nextMemberId < configuration.nextMemberId) {
     return 'keep';
   }
-  // A sole voter makes every change of the members itself. So if it hears of a later change, it must have forgotten
-  // that change: its disk has reverted to an older state. Its own term ids prove nothing here, however high they are,
-  // because it has won its elections alone since the disk reverted.
+  // A sole voter makes every membership change itself. So if it is notified of a later change, it must have lost that
+  // change: its disk has reverted to an older state. Its own term ids prove nothing here, however high they are,
+  // because it won its elections alone since the disk reverted.
   if (isFinal && isLater && votersOf(configuration, memberId).otherIds.length === 0) {
     return 'fork';
   }

@@ -5,7 +5,7 @@
  * The leader names one term of its log, the term that follows it, and the position at which that next term begins:
  *
  *     leader   1───────────2──────4─────▶      "in my log term 2 is followed by term 4, at position 900"
- *     member   1───────────2────────3──▶       cut at 900, and then take over term 4
+ *     member   1───────────2────────3──▶       truncate at 900, and then adopt term 4
  *
  * If two logs contain the same term, they are equal up to the first position at which that term ends in either log.
  */
@@ -30,7 +30,7 @@ export type LogDifference =
    * it is the leader's current term.
    */
   | { readonly type: 'missingTerm'; readonly term: LogTerm; readonly stopPosition: number }
-  /** The leader's message does not show the difference, because it was meant for a member with another log. */
+  /** The leader's message does not show the difference, because it was meant for a member with a different log. */
   | { readonly type: 'unknown' };
 
 const NO_DIFFERENCE: LogDifference = { type: 'none' };
@@ -90,8 +90,8 @@ function conflictingSuffix(position: number, leadershipTermId: number): LogDiffe
 }
 
 /**
- * Returns the last term to keep when the log is cut at `position`. A Java leader also names terms that it does not
- * have, as empty terms. If such a term begins after the cut in this member's log, it is removed too.
+ * Returns the last term to keep when the log is truncated at `position`. A Java leader also names terms that it does
+ * not have, as empty terms. If such a term begins after the truncation point in this member's log, it is removed too.
  */
 function lastTermBefore(terms: ReadonlyLogTerms, leadershipTermId: number, position: number): number {
   let last = leadershipTermId;

@@ -2,7 +2,7 @@
 /**
  * The members of a cluster, and which of them vote. See docs/internals/consensus.md#membership-changes.
  *
- * Each member keeps one configuration, and replaces it by any newer one that it hears of. Members take part in each
+ * Each member keeps one configuration, and replaces it with any newer one that it receives. Members take part in each
  * other's elections and logs only while their configurations come from the same change.
  */
 import { NULL_VALUE } from './messages.ts';
@@ -47,8 +47,8 @@ export function initialConfiguration<Entry extends ConfiguredMember>(members: re
 }
 
 /**
- * Whether a member must replace its configuration `own` with `other`. The later term wins, so a change is undone if a
- * later leader has kept the old members.
+ * Whether a member must replace its configuration `own` with `other`. The later term wins, so a change is rolled back
+ * if a later leader kept the old members.
  */
 export function replaces(other: Configuration, own: Configuration): boolean {
   return (
@@ -56,7 +56,7 @@ export function replaces(other: Configuration, own: Configuration): boolean {
   );
 }
 
-/** The members that count for a quorum, as one member sees them. All code that needs a majority takes it from here. */
+/** The members that count for a quorum, as one member sees them. All code that needs a majority gets it from here. */
 export interface Voters {
   readonly ids: readonly number[];
   readonly otherIds: readonly number[];

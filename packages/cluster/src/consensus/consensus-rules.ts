@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The rules by which one member takes part in the cluster, without clock, files or network:
+ * The rules by which one member participates in the cluster, without clock, files or network:
  *
  *     messages, time, progress ──▶ step ──▶ effects, in order
  */
@@ -55,11 +55,11 @@ export interface ConsensusView {
   readonly problem: Problem | undefined;
   readonly voters: Voters;
   /**
-   * Whether this member knows that a quorum has stored its configuration. If so, no election can undo the
+   * Whether this member knows that a quorum has stored its configuration. If so, no election can roll back the
    * configuration.
    */
   readonly isConfigurationCommitted: boolean;
-  /** On a leader: the followers that it has heard lately, and that have caught up. */
+  /** On a leader: the followers that are in recent contact and have caught up. */
   readonly inSyncFollowerIds: readonly number[];
   /**
    * On a leader: the recorded position of the slowest voter that reads the live log. It is Infinity if there is no such
@@ -67,13 +67,13 @@ export interface ConsensusView {
    */
   readonly slowestVoterPosition: number;
   /**
-   * On a leader: the disk levels of the voters in `inSyncFollowerIds`, and of active voters that are behind and low on
+   * On a leader: the disk levels of the voters in `inSyncFollowerIds`, and of active voters that are lagging and low on
    * disk space.
    */
   readonly followerDisks: readonly MemberDisk[];
-  /** For how long this member has led or followed; 0 during an election. */
+  /** How long this member has been leader or follower; 0 during an election. */
   readonly settledMs: number;
-  /** When another member was last heard, on the clock of `step`. */
+  /** The time of the last contact with another member, on the clock of `step`. */
   lastContactMs(memberId: number): number;
   /** Applies one input. @returns the effects, which are valid until the next step. */
   step(nowMs: number, input: Input): readonly Effect[];
@@ -183,7 +183,7 @@ export class ConsensusRules implements ConsensusView {
   get isConfigurationCommitted(): boolean {
     const { configuration, electionState, log } = this.#member;
     const { lastBasePosition, lastTermId } = log.terms;
-    // A change of the members ends a term, and carries that term's id. The change is committed only when an entry of a
+    // A membership change ends a term, and carries that term's id. The change is committed only when an entry of a
     // later term is committed.
     const hasTerm = configuration.termId === lastTermId && configuration.changeTermId < lastTermId;
     return electionState === 'CLOSED' && hasTerm && log.quorumPosition > lastBasePosition;
@@ -258,7 +258,7 @@ function handle(rules: Handlers, member: Member, input: Input): void {
   handler?.(member, input);
 }
 
-/** Records what matters in every state: which members are alive, and which terms exist. */
+/** Records the facts that matter in every state: which members are alive, and which terms exist. */
 function observe(member: Member, input: Input): void {
   const { nowMs, peers, votes } = member;
   identifyPeer(member, input);
@@ -297,7 +297,7 @@ function observe(member: Member, input: Input): void {
 // safety of the cluster from them.
 
 /**
- * Checks the invariants. It runs before the effects of the step are carried out, so a member that breaks an invariant
+ * Checks the invariants. It runs before the effects of the step are executed, so a member that breaks an invariant
  * stops before it does harm.
  */
 function checkInvariants(member: Member): void {

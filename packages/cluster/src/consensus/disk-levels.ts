@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How full the disk of a member is, and what follows for the cluster. See docs/internals/recovery.md#low-disks. */
+/** How full the disk of a member is, and what that means for the cluster. See docs/internals/recovery.md#low-disks. */
 
 export const DISK_OK = 0;
 /** The free space is less than the disk reserve. No data may grow. */
@@ -41,8 +41,8 @@ export function diskLevelOf(usableBytes: number, reserveBytes: number, previous:
  * The disk level of the cluster. Of the voters with the most free space, it takes just enough for a majority, and
  * returns the worst level among them.
  *
- * @param disks the disks of the voters that record the log now. A voter that is down or far behind is left out, because
- * its free space does not help to commit anything.
+ * @param disks the disk levels of the voters that record the log now. A voter that is down or lagging far behind is
+ * left out, because its free space does not help to commit anything.
  * @returns undefined if these voters are not a majority.
  */
 export function majorityDiskLevel(disks: readonly MemberDisk[], quorum: number): DiskLevel | undefined {

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The effects: all actions that the consensus rules can request. The adapter carries out the effects of a step in
- * order.
+ * The effects: all actions that the consensus rules can request. The adapter executes the effects of a step in order.
  *
- * An effect marked "synced to disk" is on disk before the adapter begins the next effect, because later messages make
- * promises that rely on it. If a synced effect fails, the adapter must stop the member, because its disk may no longer
- * match its promises.
+ * An effect marked "synced to disk" is on disk before the adapter starts the next effect, because later messages give
+ * guarantees that rely on it. If a synced effect fails, the adapter must stop the member, because its disk may no
+ * longer match those guarantees.
  *
- * The adapter only starts an effect marked "log operation" (see inputs.ts), and reports its end as an input. Log
- * operations have no time limit of their own: the rules watch the time, and cancel an operation with `closeLog`.
+ * The adapter only starts an effect marked "log operation" (see inputs.ts), and reports its completion as an input. Log
+ * operations have no built-in timeout: the rules track the timeout, and cancel an operation with `closeLog`.
  */
 import type { MessageText } from '@aeron/core/internal';
 import type { Configuration } from './configuration.ts';
@@ -17,7 +16,7 @@ import type { MemberMessage } from './messages.ts';
 import type { ElectionState, ModuleState, Role } from './states.ts';
 
 /**
- * Sends a message without waiting. A message that can't be sent is dropped, and the rules repeat the important
+ * Sends a message without waiting. A message that can't be sent is dropped, and the rules resend the important
  * messages.
  */
 export interface Send {
@@ -38,7 +37,7 @@ export interface StoreCandidateTerm {
 
 /**
  * Synced to disk. Adds an open term to recording.log, and closes the previous term at `termBaseLogPosition`. Terms that
- * the log has skipped are filled in as empty terms, for the sake of other tools.
+ * the log skipped are filled in as empty terms, for the sake of other tools.
  *
  * If the log has no recording yet, the adapter may delay storing the first term until the recording exists. It must
  * store the term before it reports `logJoined` or any progress. The delay is safe, because the log is empty until then.
@@ -67,8 +66,8 @@ export interface StoreConfiguration {
  * closes ingress, and stops the recording. It rolls back what was appended after `commitPosition` (sessions, timers,
  * service messages).
  *
- * Then, if `truncatePosition` is not -1, it cuts the recording there and removes the terms after `truncateTermId` from
- * recording.log. This part is synced. Ends with `logClosed`.
+ * Then, if `truncatePosition` is not -1, it truncates the recording there and removes the terms after `truncateTermId`
+ * from recording.log. This part is synced. Completes with `logClosed`.
  */
 export interface CloseLog {
   readonly type: 'closeLog';
@@ -78,7 +77,7 @@ export interface CloseLog {
 }
 
 /**
- * Log operation. Adds the log publication at `position` with a destination per member. Ends with
+ * Log operation. Adds the log publication at `position` with a destination per member. Completes with
  * `logPublicationOpened`.
  */
 export interface OpenLogPublication {
@@ -87,7 +86,7 @@ export interface OpenLogPublication {
 }
 
 /**
- * Log operation. Extends the local recording from the leader's archive, from its end to `stopPosition`. Ends with
+ * Log operation. Extends the local recording from the leader's archive, from its end to `stopPosition`. Completes with
  * `replicationEnded`.
  */
 export interface ReplicateLog {
@@ -98,7 +97,7 @@ export interface ReplicateLog {
 }
 
 /**
- * Log operation. Lets module and services apply the local recording from `position` to `stopPosition`. Ends with
+ * Log operation. Lets module and services apply the local recording from `position` to `stopPosition`. Completes with
  * `replayEnded`.
  */
 export interface ReplayLog {
@@ -109,7 +108,7 @@ export interface ReplayLog {
 
 /**
  * Log operation. Starts recording this member's log publication, and lets the services read the log from `position`.
- * Ends with `logJoined`.
+ * Completes with `logJoined`.
  */
 export interface JoinLogAsLeader {
   readonly type: 'joinLogAsLeader';
@@ -123,7 +122,7 @@ export interface JoinLogAsLeader {
  * read from `position`. The image must begin exactly at that position.
  *
  * Without `isCatchup`, the subscription's destination is the live log. With `isCatchup`, it is the catch-up endpoint,
- * which the adapter first reports with `catchupEndpointReady`; `addLiveLog` adds the live log later. Ends with
+ * which the adapter first reports with `catchupEndpointReady`; `addLiveLog` adds the live log later. Completes with
  * `logJoined` or `liveLogMissed`.
  */
 export interface JoinLogAsFollower {
@@ -132,13 +131,16 @@ export interface JoinLogAsFollower {
   readonly logSessionId: number;
   readonly position: number;
   readonly isCatchup: boolean;
-  /** Whether the follower must wait for the end of an earlier replay. Our leaders wait for that themselves. */
+  /**
+   * Whether the follower must wait for the end of an earlier replay. Leaders of this implementation wait for it
+   * themselves.
+   */
   readonly awaitsEarlierReplay?: boolean;
   readonly isStartup: boolean;
 }
 
 /**
- * Log operation. Appends the NewLeadershipTermEvent, and tries again until there is room for it. Ends with
+ * Log operation. Appends the NewLeadershipTermEvent, and retries while the log is back pressured. Completes with
  * `termEventAppended`.
  */
 export interface AppendTermEvent {
@@ -152,7 +154,7 @@ export interface AddLiveLog {
   readonly type: 'addLiveLog';
 }
 
-/** Removes the catch-up destination; the live log has taken over. */
+/** Removes the catch-up destination; the live log replaces it. */
 export interface RemoveCatchup {
   readonly type: 'removeCatchup';
 }
@@ -197,7 +199,7 @@ export interface ElectionStateChanged {
 /** The member gives up its leader, or its own leadership. The effect is reported in the error log and the event log. */
 export interface ElectionStarted {
   readonly type: 'electionStarted';
-  /** Whether the election is part of a leadership transfer, and so is no cause for a warning. */
+  /** Whether the election is part of a leadership transfer, and so needs no a warning. */
   readonly isPlanned?: boolean;
   readonly reason: MessageText;
 }
@@ -212,7 +214,7 @@ export interface ModuleStateChanged {
 
 /**
  * Appends a ClusterActionRequest. Once the entry is in the log, the adapter reports `clusterActionLogged`. If the log
- * has no room, the adapter reports nothing.
+ * is back pressured, the adapter reports nothing.
  */
 export interface AppendClusterAction {
   readonly type: 'appendClusterAction';
@@ -222,8 +224,8 @@ export interface AppendClusterAction {
 }
 
 /**
- * All services have written their snapshots: write the module's own, verify the set and add it to recording.log. Ends
- * with `snapshotEnded`.
+ * All services have written their snapshots: write the module's own, verify the set and add it to recording.log.
+ * Completes with `snapshotEnded`.
  */
 export interface TakeSnapshot {
   readonly type: 'takeSnapshot';
@@ -234,7 +236,7 @@ export interface TakeSnapshot {
   readonly snapshotRecordingIds: readonly number[];
 }
 
-/** A service has failed to take its snapshot, so the member takes none. The service has reported the cause. */
+/** A service failed to take its snapshot, so the member takes none. The service reported the cause. */
 export interface SnapshotFailed {
   readonly type: 'snapshotFailed';
   /** Whether it was the snapshot of a shutdown. */
@@ -246,7 +248,7 @@ export interface ResetControl {
   readonly type: 'resetControl';
 }
 
-/** Asks the services to end at a position, and to acknowledge it (`servicesAcknowledged`). */
+/** Asks the services to stop at a position, and to acknowledge it (`servicesAcknowledged`). */
 export interface TerminateServices {
   readonly type: 'terminateServices';
   readonly logPosition: number;
@@ -262,28 +264,26 @@ export interface Terminate {
   readonly logPosition: number;
 }
 
-/**
- * A requested leadership transfer or change of the members will not happen. If the member leads, it resumes appending.
- */
+/** A requested leadership transfer or membership change will not happen. If the member leads, it resumes appending. */
 export interface LeadershipTransferFailed {
   readonly type: 'leadershipTransferFailed';
   readonly reason: MessageText;
 }
 
 /**
- * An alarm: the leader lacks entries that this member knows to be committed. The member keeps the entries, and does not
- * follow that leader.
+ * An alarm: the leader is missing entries that this member knows to be committed. The member keeps the entries, and
+ * does not follow that leader.
  */
 export interface TruncationRejected {
   readonly type: 'truncationRefused';
-  /** The leader's log has other entries from here on. */
+  /** The leader's log diverges from this position on. */
   readonly commonPosition: number;
   readonly reason: MessageText;
 }
 
 /**
- * The quorum of members that the leader still hears has confirmed less than the commit position. Further commits must
- * wait until a lagging member has caught up.
+ * The quorum of members that are still in contact with the leader has acknowledged less than the commit position.
+ * Further commits must wait until a lagging member has caught up.
  */
 export interface QuorumLagging {
   readonly type: 'quorumLagging';

@@ -90,8 +90,8 @@ export const CANDIDATE_BALLOT: StateRules = {
 
 export const FOLLOWER_BALLOT: StateRules = {
   ...canvassRules,
-  // A member that pauses after failures does not follow any leader. Voting ends that pause, because the next leader
-  // needs its voters to follow, and the failures may have been the last leader's fault.
+  // A member that is backing off after failures does not follow any leader. Voting ends that backoff, because the next
+  // leader needs its voters to follow, and the failures may have been the last leader's fault.
   enter: (member) => member.backoff.endPause(),
   tick: (member) => {
     if (member.hasBeenInStateFor(member.backoff.ballotTimeoutMs)) {
@@ -104,8 +104,9 @@ export const FOLLOWER_BALLOT: StateRules = {
 /**
  * How long a member waits before it campaigns. All followers lose their leader at the same moment, and a split vote
  * costs a whole ballot. So the member with the newest log campaigns first, and the lowest id breaks a tie. That member
- * waits only until it has heard from the others. Nobody hears of a candidate before it has synced its vote, so each
- * further member waits for two more syncs. Java members keep no such order, and it may have failed if a ballot expires.
+ * waits only until it has received the other members' positions. A candidate sends nothing before it has synced its
+ * vote, so each further member waits for two more syncs. Java members don't follow this order, and the order may have
+ * failed if a ballot expires.
  */
 function nominationDelayMs({ asElector, backoff, log, memberId, peers, settings }: Member): number {
   const competitors = peers.voters.filter(
@@ -148,9 +149,9 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
 }
 
 /**
- * Whether the member may campaign now. It campaigns at once if all members would vote for it. Otherwise it waits for
- * the silent members, because they may have a leader or a newer log. The wait lasts `firstCanvassMs` after a start, and
- * the leader timeout in later elections.
+ * Whether the member may campaign now. It campaigns immediately if all members would vote for it. Otherwise it waits
+ * for the unreachable members, because they may have a leader or a newer log. The wait lasts `firstCanvassMs` after a
+ * start, and the leader timeout in later elections.
  */
 function canCampaign(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers } = member;
@@ -182,8 +183,8 @@ function hasPreVotes(member: Member): boolean {
 }
 
 /**
- * Whether a peer would vote for this member. The support expires if the peer falls silent, because a peer stops
- * canvassing when it has found a leader.
+ * Whether a peer would vote for this member. The support expires if the peer stops sending, because a peer stops
+ * canvassing when it finds a leader.
  */
 function wouldVote({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
   const isRecent = nowMs - peer.lastContactMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
@@ -191,9 +192,9 @@ function wouldVote({ backoff, log, nowMs, settings }: Member, peer: Peer): boole
 }
 
 /**
- * Whether the member may vote for a log that ends at `end`. A member that has lost data can't judge by its own log, so
- * it votes only for a log that is at least as new as the logs of all other voters. A log that ends before a committed
- * position is damaged, and gets no vote whatever its term.
+ * Whether the member may vote for a log that ends at `end`. A member that has lost data can't compare against its own
+ * log, so it votes only for a log that is at least as new as the logs of all other voters. A log that ends before a
+ * committed position is corrupt, and gets no vote whatever its term.
  */
 function canVoteFor({ isRejoining, log, peers }: Member, end: LogEnd): boolean {
   const isUpToDate = (other: LogEnd | undefined): boolean => other !== undefined && compareLogs(other, end) <= 0;
@@ -228,7 +229,7 @@ function onVote(member: Member, message: Vote): void {
   if (!isForThisElection) {
     return;
   }
-  // A granted vote is kept, because Java members refuse a repeated request even if they have granted the first.
+  // A granted vote is kept, because Java members reject a duplicate request even if they granted the first.
   peer.vote = peer.vote === true || message.vote;
   const { logLeadershipTermId, logPosition } = message;
   peer.log = { logLeadershipTermId, logPosition };
@@ -239,7 +240,10 @@ function onVote(member: Member, message: Vote): void {
   }
 }
 
-/** Grants one vote per term. A candidate whose log is behind this one gets none: it may lack committed entries. */
+/**
+ * Grants one vote per term. A candidate whose log is behind this one gets no vote, because it may be missing committed
+ * entries.
+ */
 function onRequestVote(member: Member, request: RequestVote): void {
   const { candidateMemberId, candidateTermId } = request;
   const isDuplicate = candidateTermId === member.votes.termId && candidateMemberId === member.votes.memberId;
@@ -318,9 +322,10 @@ function earliestTerm({ electionState, log, votes }: Member): number {
 }
 
 /**
- * Rejects a leader that the member has promised not to follow. The member can follow again only in a later term, so it
- * must cause an election. If the leader runs this implementation, the member sends a refused vote with its own term,
- * which makes the leader step down. A Java leader reacts only to a candidate, so in that case the member campaigns.
+ * Rejects a leader that a binding vote forbids the member to follow. The member can follow again only in a later term,
+ * so it must cause an election. If the leader runs this implementation, the member sends a negative vote with its own
+ * term, which makes the leader step down. A Java leader reacts only to a candidate, so in that case the member
+ * campaigns.
  */
 function rejectLeader(member: Member, leaderMemberId: number): void {
   const { log, memberId, peers, settings } = member;
@@ -333,8 +338,8 @@ function rejectLeader(member: Member, leaderMemberId: number): void {
 }
 
 /**
- * Cuts off the entries that the leader does not have, unless they are committed. A leader lacks committed entries only
- * if disks have lost data unnoticed. This member may then have the last copy, so it keeps them and raises an alarm.
+ * Truncates the entries that the leader does not have, unless they are committed. A leader is missing committed entries
+ * only if disks silently lost data. This member may then have the last copy, so it keeps them and raises an alarm.
  */
 function truncate(member: Member, message: NewLeadershipTerm, suffix: ConflictingSuffix): void {
   const { leaderMemberId, leadershipTermId } = message;

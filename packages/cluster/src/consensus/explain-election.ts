@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Says what a member waits for while it neither leads nor follows. The cause comes from conditions that last, such as
- * the silence of a member, because each retry of an election resets the election state. See
+ * Explains what a member waits for while it neither leads nor follows. The cause comes from persistent conditions, such
+ * as an unreachable member, because each retry of an election resets the election state. See
  * docs/internals/recovery.md#one-incident-one-cause.
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
@@ -15,15 +15,15 @@ export interface ElectionInfo {
   /** The leader that this member is joining, or -1. */
   readonly leaderId: number;
   readonly appointedLeaderId: number;
-  /** Whether any leader was heard lately. */
+  /** Whether there was recent contact with any leader. */
   readonly hasLeaderContact: boolean;
-  /** The voters from which no message of any kind has arrived lately. */
+  /** The voters from which no message of any kind has arrived recently. */
   readonly unreachableIds: readonly number[];
   /** The reachable voters that are starting or have lost their data. They may include this member. */
   readonly rejoiningIds: readonly number[];
-  /** Why this member rejects the messages of a peer, if one has arrived lately. */
+  /** Why this member rejects the messages of a peer, if any arrived recently. */
   readonly rejection: MessageText | undefined;
-  /** A mistake that this member has found in its addresses. */
+  /** An error that this member found in its addresses. */
   readonly addressError: MessageText | undefined;
   /** Whether this member has led or followed since its start. If so, its own settings and addresses work. */
   readonly hasServed: boolean;
@@ -64,7 +64,7 @@ const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined
   FOLLOWER_READY: 'the end of the election',
 };
 
-/** The text contains no value that changes while the cause lasts. */
+/** The message contains no value that changes while the cause persists. */
 export function explainElection(info: ElectionInfo): ElectionWait {
   const { addressError, electionState, hasServed, hasLeaderContact, leaderId, rejection, unreachableIds } = info;
   const awaited = AWAITED[electionState];
@@ -85,7 +85,7 @@ export function explainElection(info: ElectionInfo): ElectionWait {
   if (rejection === undefined || wait.code === 'NO_LEADER') {
     return wait;
   }
-  // The rejected peer may be no member at all, so the text also names the members whose votes are missing.
+  // The rejected peer may not be a member at all, so the message also names the members whose votes are missing.
   const text = withFields`it lacks votes (memberIds=${unreachableIds}), and ${rejection}`;
   return { code: 'CLUSTER_PEER_REJECTED', text };
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Says why a starting member still waits. Lost data is stated only if the answers of the other members prove it. A
- * member that is silent, or is still starting itself, proves nothing. See docs/internals/testing.md#testing-advice.
+ * Explains why a starting member is still waiting. Data loss is reported only if the other members' replies prove it. A
+ * member that is unreachable, or is still starting itself, proves nothing. See
+ * docs/internals/testing.md#testing-advice.
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import type { Voters } from './configuration.ts';
@@ -13,18 +14,18 @@ import type { StartRule } from './plan-start.ts';
 export interface WaitInfo {
   readonly memberId: number;
   readonly voters: Voters;
-  /** The answers to the last recovery probe. */
+  /** The replies to the last recovery probe. */
   readonly probeReplies: readonly LogStateReport[];
   /** The row of `planStart` that made the last decision. */
   readonly row: StartRule | undefined;
   readonly repairCause: RepairCause | undefined;
-  /** Identifies the backup, if the member was restored and has not begun its incarnation yet. */
+  /** Identifies the backup, if the member was restored and has not started its incarnation yet. */
   readonly sourceId: number | undefined;
-  /** Whether a leader was heard during the last probes. A leader has all committed entries. */
+  /** Whether there was contact with a leader during the last probes. A leader has all committed entries. */
   readonly hasLeader: boolean;
-  /** Why this member has rejected the messages of a peer during the last probe, if it has. */
+  /** Why this member rejected a peer's messages during the last probe, if it did. */
   readonly rejection?: MessageText | undefined;
-  /** A mistake that this member has found in its addresses. */
+  /** An error that this member found in its addresses. */
   readonly addressError?: MessageText | undefined;
 }
 
@@ -76,7 +77,7 @@ export function explainWait(info: WaitInfo): Wait {
       text: withFields`${subject} and waits for ${row === 'OTHERS_RESTORED' ? restored : awaited}`,
     };
   }
-  // A member that has its data offers it only after its start.
+  // A member that has its data offers it only once it has started.
   const mayOfferLater = probeReplies.some(
     (disk) => disk.isBootstrapping || (disk.isRejoining && !disk.hasLostData && disk.incarnationId !== NO_INCARNATION),
   );
@@ -86,8 +87,9 @@ export function explainWait(info: WaitInfo): Wait {
 }
 
 /**
- * Whether a majority has lost its disks, whatever the silent members would say. A majority of empty disks is no proof,
- * because that is also how a new cluster begins. But once a term has begun, a majority had stored the incarnation id.
+ * Whether a majority has lost its disks, whatever the unreachable members would report. A majority of empty disks is no
+ * proof, because that is also how a new cluster starts. But once a term has started, a majority must have stored the
+ * incarnation id.
  */
 function isLossProven({ probeReplies, voters }: WaitInfo): boolean {
   const emptyCount = 1 + idsOf(probeReplies, (disk) => disk.incarnationId === NO_INCARNATION).length;
@@ -110,7 +112,7 @@ function explainRestore({ probeReplies, sourceId, voters }: WaitInfo, unreachabl
   };
 }
 
-/** The ids are sorted, so that a text does not depend on the order of the answers. */
+/** The ids are sorted, so that a message does not depend on the order of the replies. */
 function idsOf(probeReplies: readonly LogStateReport[], condition: (disk: LogStateReport) => boolean): number[] {
   return probeReplies
     .filter(condition)

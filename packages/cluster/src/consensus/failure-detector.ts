@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides how long a leader may be silent. The timeout is short, and grows while machines or network are slow. See
- * docs/internals/consensus.md#elections.
+ * Decides how long a follower waits for a leader's heartbeat. The timeout is short, and grows while machines or network
+ * are slow. See docs/internals/consensus.md#elections.
  */
 import type { ConsensusSettings } from './member-setup.ts';
 import type { Peers } from './peers.ts';
 
 const TIMEOUT_PER_DELAY = 3;
 const DELAY_WINDOW_MS = 20_000;
-/** A delay that lasts longer than this many timeouts was an outage. It says nothing about load, so it is ignored. */
+/**
+ * A delay that lasts longer than this many timeouts was an outage. It indicates nothing about load, so it is ignored.
+ */
 const OUTAGE_TIMEOUTS = 2;
 
 export class FailureDetector {

@@ -2,7 +2,7 @@
 /**
  * The states between the first message of a leader and following it:
  *
- *     FOLLOWER_LOG_REPLICATION   copies a missing term from the leader's archive ─▶ CANVASS, to ask for the next
+ *     FOLLOWER_LOG_REPLICATION   copies a missing term from the leader's archive ─▶ CANVASS, to request the next
  *     FOLLOWER_REPLAY            has the log up to the leader's term; applies it as far as it is committed
  *     FOLLOWER_CATCHUP_…         the leader replays what it has written since then, until the live log takes over
  *     FOLLOWER_LOG_…             or nothing was written, and the live log is enough
@@ -97,7 +97,7 @@ export const FOLLOWER_CATCHUP: StateRules = {
     addLiveLog(member);
   },
   // Normally the leader ends the catch-up with StopCatchup, once the follower reports the leader's position. Under
-  // load, the follower's reports always lag behind that position. So the follower also ends the catch-up by itself.
+  // load, the follower's reports always lag behind that position. So the follower also ends the catch-up independently.
   localStatus: (member, { receivesLiveLog }) => {
     if (receivesLiveLog && isNearLeader(member)) {
       finishCatchup(member);
@@ -128,7 +128,7 @@ export const FOLLOWER_LOG_INIT: StateRules = {
 export const FOLLOWER_LOG_AWAIT: StateRules = {
   ...following,
   logJoined: (member) => member.enter('FOLLOWER_READY', 'reads the live log'),
-  // The leader does not wait for a follower that the quorum does not need. So the log may have grown while this
+  // The leader does not wait for a follower that is not needed for the quorum. So the log may have grown while this
   // follower was subscribing, and the follower must then catch up.
   liveLogMissed: (member) => member.enter('FOLLOWER_CATCHUP_INIT', 'the live log has gone on'),
   logFailed: (member, { reason }) => {

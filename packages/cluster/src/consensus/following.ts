@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rules for all follower states: the member reports its log position, and watches the leader's heartbeats. */
+/** The rules for all follower states: the member reports its log position, and monitors the leader's heartbeats. */
 
 import { joinMixedBallot, termToReport } from './java-peers.ts';
 import { isFinishingTerm } from './leadership-transfer.ts';
@@ -69,8 +69,8 @@ export function checkLeader(member: Member): boolean {
 }
 
 /**
- * Notes how far the log is recorded. If the log has grown, the member tells the leader at once, because a commit may be
- * waiting for this report.
+ * Updates the recorded position. If the log has grown, the member notifies the leader immediately, because a commit may
+ * be waiting for this report.
  */
 export function onRecorded(member: Member, position: number, flags: number): void {
   if (member.log.recordTo(position)) {
@@ -81,7 +81,7 @@ export function onRecorded(member: Member, position: number, flags: number): voi
 }
 
 /**
- * Tells the leader how far the log is recorded. The report names the last term that the member has stored, because the
+ * Reports the recorded position to the leader. The report names the last term that the member has stored, because the
  * leader counts a position only if the member has stored the leader's term.
  */
 export function reportPosition(

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Everything that the consensus rules learn from outside. The adapter passes one input at a time to
- * `ConsensusRules.step` and then carries out the effects. The rules keep no reference to an input, so the adapter may
- * reuse the object.
+ * All external inputs of the consensus rules. The adapter passes one input at a time to `ConsensusRules.step` and then
+ * executes the effects. The rules keep no reference to an input, so the adapter may reuse the object.
  *
  * All positions are positions in the log, in bytes. "Log operation" means one of the long-running effects `closeLog`,
  * `openLogPublication`, `replicateLog`, `replayLog`, `joinLogAsLeader`, `joinLogAsFollower` and `appendTermEvent`. At
@@ -37,15 +36,15 @@ export interface LogAppended {
   readonly publishedPosition: number;
 }
 
-/** The health of the member's own parts. The adapter sends it every few milliseconds. */
+/** The health of the member's own components. The adapter sends it every few milliseconds. */
 export interface LocalStatus {
   readonly type: 'localStatus';
-  /** Real time since the last status. It is long if the member has waited for a processor or a disk. */
+  /** Real time since the last status. It is long if the member waited for a CPU or a disk. */
   readonly intervalMs: number;
-  /** The measured time of one sync of the member's disk. */
+  /** The measured latency of one sync of the member's disk. */
   readonly syncMs: number;
   readonly diskLevel: DiskLevel;
-  /** A client has sent this member a message since the last status. */
+  /** A client sent this member a message since the last status. */
   readonly hasClientContact: boolean;
   /** More of a snapshot was recorded or read back since the last status. */
   readonly hasSnapshotAdvanced: boolean;
@@ -68,8 +67,8 @@ export interface LogPublicationOpened {
 }
 
 /**
- * `replicateLog` has copied the log up to `position`, and is still copying. The rules use this input to keep the leader
- * informed.
+ * `replicateLog` has copied the log up to `position`, and is still copying. The rules use this input to report progress
+ * to the leader.
  */
 export interface ReplicationProgress {
   readonly type: 'replicationProgress';
@@ -103,8 +102,7 @@ export interface LogJoined {
 }
 
 /**
- * `joinLogAsFollower` has found that the live log starts after the end of the local log, and has closed its
- * subscription again.
+ * `joinLogAsFollower` found that the live log starts after the end of the local log, and closed its subscription again.
  */
 export interface LiveLogMissed {
   readonly type: 'liveLogMissed';
@@ -117,9 +115,9 @@ export interface TermEventAppended {
 }
 
 /**
- * A log operation has failed, or something that it set up has broken later. For example, the log's recording stopped,
- * its image or publication closed, or a UDP port could not be bound. The rules close the log and look for a leader
- * again, after a pause that grows with the number of failures in a row.
+ * A log operation failed, or a resource that it set up failed later. For example, the log's recording stopped, its
+ * image or publication closed, or a UDP port could not be bound. The rules close the log and look for a leader again,
+ * after a backoff that grows with the number of consecutive failures.
  */
 export interface LogFailed {
   readonly type: 'logFailed';
@@ -128,19 +126,19 @@ export interface LogFailed {
   readonly isEndOfStream: boolean;
 }
 
-/** A replay that `startCatchupReplay` began has ended with an error from the archive. */
+/** A replay that `startCatchupReplay` started failed with an error from the archive. */
 export interface CatchupReplayFailed {
   readonly type: 'catchupReplayFailed';
   readonly memberId: number;
 }
 
-/** Names of the actions that a ClusterActionRequest in the log can ask for. */
+/** Names of the actions that a ClusterActionRequest in the log can request. */
 export type ClusterActionName = 'SUSPEND' | 'RESUME' | 'SNAPSHOT';
 
 /**
- * A ClusterActionRequest is in the log. Either this member has appended it for `appendClusterAction`, or it has read
- * the entry as a follower or in a replay. `logPosition` is the end of the entry. The adapter reads no further entry
- * before it has carried out the effects.
+ * A ClusterActionRequest is in the log. Either this member appended it for `appendClusterAction`, or it read the entry
+ * as a follower or in a replay. `logPosition` is the end of the entry. The adapter reads no further entry before it has
+ * executed the effects.
  */
 export interface ClusterActionLogged {
   readonly type: 'clusterActionLogged';
@@ -152,8 +150,8 @@ export interface ClusterActionLogged {
 }
 
 /**
- * All services acknowledged the position that was asked for with a snapshot or a termination. `snapshotRecordingIds`
- * has one recording per service, by service id; -1 for a service that failed to take its snapshot.
+ * All services acknowledged the position requested for a snapshot or a termination. `snapshotRecordingIds` has one
+ * recording per service, by service id; -1 for a service that failed to take its snapshot.
  */
 export interface ServicesAcknowledged {
   readonly type: 'servicesAcknowledged';
@@ -161,16 +159,17 @@ export interface ServicesAcknowledged {
   readonly snapshotRecordingIds: readonly number[];
 }
 
-/** `takeSnapshot` has succeeded or failed. The adapter has reported any error. */
+/** `takeSnapshot` succeeded or failed. The adapter has reported any error. */
 export interface SnapshotEnded {
   readonly type: 'snapshotEnded';
 }
 
-/** Values of the cluster control toggle that ask for something. */
+/** Values of the cluster control toggle that request an action. */
 export type ControlAction = 'SUSPEND' | 'RESUME' | 'SNAPSHOT' | 'SHUTDOWN' | 'ABORT' | 'STANDBY_SNAPSHOT';
 
 /**
- * An operator set the control toggle. The adapter repeats the input until the toggle is reset or the action has begun.
+ * An operator set the control toggle. The adapter repeats the input until the toggle is reset or the action has
+ * started.
  */
 export interface Control {
   readonly type: 'control';
@@ -180,13 +179,13 @@ export interface Control {
 /** An operator asks the leader to transfer leadership. Either an election or `leadershipTransferFailed` follows. */
 export interface TransferLeadership {
   readonly type: 'transferLeadership';
-  /** The member that is to lead next, or -1 to let the leader choose. */
+  /** The member that should lead next, or -1 to let the leader choose. */
   readonly transfereeId: number;
   /** End of what the leader has appended. Its archive may not have all of it yet. */
   readonly logPosition: number;
 }
 
-/** The leader is asked to change the members. Either an election or `leadershipTransferFailed` follows. */
+/** A membership change is requested from the leader. Either an election or `leadershipTransferFailed` follows. */
 export interface ChangeMembers {
   readonly type: 'changeMembers';
   /** The term in which the change was planned. */
@@ -231,7 +230,7 @@ export type LocalInput =
   | Control;
 
 /**
- * Any input of the rules. The adapter passes a message on unchanged, but only if its sender is a member and has the
- * same configuration.
+ * Any input of the rules. The adapter forwards a message unchanged, but only if its sender is a member and has the same
+ * configuration.
  */
 export type Input = LocalInput | MemberMessage;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The special rules for peers that run Java Aeron. A Java member stores a term only after it has joined that term's
- * log. It also can't tell an empty term from a filler, which is a placeholder for a term that the member never had.
+ * log. It also can't tell an empty term from a placeholder term, which stands for a term that the member never had.
  * docs/interop.md says which guarantees these differences weaken.
  */
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
@@ -35,8 +35,8 @@ export function joinMixedBallot(member: Member, { candidateMemberId, candidateTe
 }
 
 /**
- * Tells a Java member that the term which it has won is over. It waits for a quorum without a timeout, and ignores a
- * later leader meanwhile. Only a canvass with a later log makes it give up.
+ * Notifies a Java member that the term it won is over. Such a member waits for a quorum without a timeout, and ignores
+ * a later leader in the meantime. Only a canvass with a later log makes it give up.
  */
 export function deposeJavaLeader(member: Member, { leaderMemberId, leadershipTermId }: NewLeadershipTerm): void {
   if (leadershipTermId < member.leadershipTermId && member.peers.get(leaderMemberId).isJava) {
@@ -87,9 +87,9 @@ export function termToReport({ asFollower, log, peers }: Member, hasJoined: bool
 }
 
 /**
- * Skips an empty term that a Java leader has named. The term may be a filler, which is a placeholder for a term that
- * the leader never had. A stored filler could be mistaken for the real term with that id. So the member does not store
- * the term, and only asks which term follows it.
+ * Skips an empty term that a Java leader named. The term may be a placeholder for a term that the leader never had. A
+ * stored placeholder could be mistaken for the real term with that id. So the member does not store the term, and only
+ * asks which term follows it.
  *
  * @returns whether the term that the message names as `nextLeadershipTermId` was skipped.
  */
@@ -106,7 +106,7 @@ export function skipEmptyTerm(member: Member, message: NewLeadershipTerm): boole
   return true;
 }
 
-/** Treats an answer about a skipped term as an answer about the member's last term. */
+/** Treats a response about a skipped term as a response about the member's last term. */
 export function withoutSkipped({ asElector: { skipped }, log }: Member, message: NewLeadershipTerm): NewLeadershipTerm {
   return skipped?.leadershipTermId === message.leadershipTermId && skipped.termId === message.logLeadershipTermId
     ? { ...message, logLeadershipTermId: log.terms.lastTermId }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A leader that can't make progress is replaced, if the others can do without it. See
+ * A leader that can't make progress is replaced, if the others can work without it. See
  * docs/internals/consensus.md#leadership-transfer.
  *
  *     low disk space                                  ─▶ leadership transfer to a follower that has space
  *     its disk is much slower than the others'        ─▶ leadership transfer
  *     clients reach only the others                   ─▶ leadership transfer
  *     no commit: stalled disk, log does not arrive    ─▶ it steps down, and campaigns last in the election
- *     its snapshot stands still, the others' are done ─▶ the same
+ *     its snapshot stalls, the others' are done       ─▶ the same
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import { DISK_OK } from './disk-levels.ts';
@@ -30,8 +30,7 @@ export function watchLeadership(member: Member, { hasClientContact, publishedPos
   if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
     member.onProgress();
   }
-  // Only an active leader reads the messages of clients. In any other state, it means nothing that the leader hears no
-  // client.
+  // Only an active leader reads client messages. In any other state, the absence of client messages means nothing.
   if (hasClientContact || module.state !== 'ACTIVE') {
     leader.clientIsolation.reset();
   }
@@ -79,8 +78,8 @@ export function compareDiskLatency({ asLeader: { diskLatency, voters }, log, now
 }
 
 /**
- * Watches a leader's progress while it replays its log. A replay may take any time, so it counts as progress. The
- * exception is a snapshot entry in the log, where a stalled disk can hold up the leader.
+ * Monitors a leader's progress while it replays its log. A replay may take any time, so it counts as progress. The
+ * exception is a snapshot entry in the log, where a stalled disk can block the leader.
  */
 export function watchReplay(member: Member): void {
   if (!lagsInSnapshot(member)) {
@@ -96,8 +95,8 @@ export function stepDownIfStalled(member: Member): void {
 }
 
 /**
- * Notes a follower's report. A follower that the quorum needs may be far behind, which is not the leader's failure. So
- * while that follower advances or is busy, the leader does not count as stalled.
+ * Records a follower's report. A follower that is needed for the quorum may lag far behind, which is not the leader's
+ * failure. So while that follower advances or is busy, the leader does not count as stalled.
  */
 export function onFollowerPosition(
   member: Member,
@@ -133,7 +132,7 @@ export interface Problem {
   readonly text: MessageText;
 }
 
-/** See `ConsensusView.problem`. The text stays the same while the problem lasts. */
+/** See `ConsensusView.problem`. The message stays the same while the problem persists. */
 export function findLeaderProblem(member: Member): Problem | undefined {
   const { electionState, role, settings } = member;
   if (role.name === 'ELECTOR' && role.rejection !== undefined) {

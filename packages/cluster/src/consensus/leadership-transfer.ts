@@ -4,11 +4,11 @@
  *
  *     stop appending ─▶ the log is committed, and a follower has all of it ─▶ LeadershipTransfer ─▶ it campaigns
  *
- * These rules only decide who campaigns when. Votes are given as always, so a lost or late message costs time but
+ * These rules only decide who campaigns when. Votes are granted as usual, so a lost or late message costs time but
  * never an entry.
  *
- * A change of the members ends a term in the same way. The leader stores the new configuration, and is its own
- * transferee. The next election already counts the new voters. See docs/internals/consensus.md#membership-changes.
+ * A membership change ends a term in the same way. The leader stores the new configuration, and is its own transferee.
+ * The next election already counts the new voters. See docs/internals/consensus.md#membership-changes.
  */
 
 import { assert, type MessageText, withFields } from '@aeron/core/internal';
@@ -22,13 +22,13 @@ import { startElection } from './start-election.ts';
 import type { Handlers } from './state-rules.ts';
 
 /**
- * Election messages are repeated at this short interval during a transfer. The first messages are often lost, because
+ * Election messages are resent at this short interval during a transfer. The first messages are often lost, because
  * members ignore each other while they close their logs.
  */
 const STATUS_INTERVAL_MS = 5;
 /**
- * A follower counts as active only if it has missed at most this many heartbeats. Its position is no proof of life,
- * because in an idle cluster a dead follower has the whole log too.
+ * A follower counts as active only if it has missed at most this many heartbeats. Its position does not prove that it
+ * is alive, because in an idle cluster a dead follower has the whole log too.
  */
 export const MISSED_HEARTBEATS_MAX = 3;
 
@@ -50,7 +50,7 @@ export const leadershipTransferRules: Handlers = {
   },
 };
 
-/** The member that may campaign at once while all others wait, or -1. */
+/** The member that may campaign immediately while all others wait, or -1. */
 export function transfereeId({ backoff, nowMs, announcedTransfer }: Member): number {
   return announcedTransfer !== undefined && nowMs < announcedTransfer.deadlineMs + backoff.diskWaitMs
     ? announcedTransfer.message.transfereeMemberId
@@ -60,7 +60,7 @@ export function transfereeId({ backoff, nowMs, announcedTransfer }: Member): num
 /**
  * Whether the member must wait for the transferee before it campaigns itself. The former leader waits one leader
  * timeout longer than the other members, so that it does not win again. The extra time is needed because the other
- * members may wait that long for a silent member before they campaign.
+ * members may wait that long for an unreachable member before they campaign.
  */
 export function defersToTransferee(member: Member): boolean {
   const { backoff, detector, memberId, nowMs, announcedTransfer } = member;
@@ -74,7 +74,7 @@ export function defersToTransferee(member: Member): boolean {
   return id !== NULL_VALUE && id !== memberId;
 }
 
-/** The interval at which a member repeats its messages in an election. */
+/** The interval at which a member resends its messages in an election. */
 export function statusIntervalMs(member: Member): number {
   const { electionStatusIntervalMs } = member.settings;
   return transfereeId(member) === NULL_VALUE
@@ -153,7 +153,7 @@ function changeMembers(member: Member, { configuration, leadershipTermId, logPos
 }
 
 /**
- * Adopts a newer configuration from another member. The member then leaves its role, because votes and confirmations
+ * Adopts a newer configuration from another member. The member then leaves its role, because votes and acknowledgements
  * count only in the configuration in which they were given.
  */
 function configurationReceived(member: Member, { configuration }: ConfigurationReceived): void {
@@ -169,7 +169,7 @@ function configurationReceived(member: Member, { configuration }: ConfigurationR
     }
     return;
   }
-  // If the leader has told this follower about the change, the follower does not start an election yet. It first reads
+  // If the leader notified this follower about the change, the follower does not start an election yet. It first reads
   // the log of the term to its end. The log keeps arriving, because a leader never makes a change that removes the
   // leader itself.
   const { leadershipTermId } = announcedTransfer?.message ?? {};
@@ -182,7 +182,7 @@ function configurationReceived(member: Member, { configuration }: ConfigurationR
   }
 }
 
-/** The followers that read the live log, are near its end, and were heard lately. */
+/** The followers that read the live log, are near its end, and are in recent contact. */
 export function inSyncFollowers(member: Member): FollowerProgress[] {
   const { asLeader, log, settings } = member;
   return asLeader.followers.filter(

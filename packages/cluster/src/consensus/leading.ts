@@ -58,8 +58,9 @@ export const LEADING: StateRules = {
   ...leading,
   tick: (member) => {
     const { leaderHeartbeatIntervalMs, leaderHeartbeatTimeoutMs } = member.settings;
-    // The leader waits longer for silent followers than they wait for a silent leader. Followers that don't hear it
-    // replace it anyway. Stepping down matters only if they still hear the leader, but the leader does not hear them.
+    // The leader's timeout for followers is longer than their timeout for the leader. Followers that can't hear from
+    // the leader replace it anyway. Stepping down matters only if they still receive its messages, but it does not
+    // receive theirs.
     const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
     if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
       sendCommitPosition(member);
@@ -85,8 +86,8 @@ export const LEADING: StateRules = {
 };
 
 /**
- * Tells each peer the new term, and how the peer's log must continue to reach that term. It does nothing until the log
- * publication is open.
+ * Announces the new term to each peer, and how the peer's log must continue to reach that term. It does nothing until
+ * the log publication is open.
  */
 export function announceTerm(member: Member): void {
   for (const peer of member.peers.all) {
@@ -94,7 +95,7 @@ export function announceTerm(member: Member): void {
   }
 }
 
-/** @returns whether a quorum was heard in time. If not, the member steps down. */
+/** @returns whether there was contact with a quorum within the timeout. If not, the member steps down. */
 export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
   const { nowMs, peers, termStartMs, voters } = member;
   const timeoutMs = usualTimeoutMs + termStartMs;
@@ -106,7 +107,7 @@ export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
 }
 
 /**
- * The position that a quorum has confirmed in this term, but at most the position that the leader's own archive has
+ * The position that a quorum has acknowledged in this term, but at most the position that the leader's own archive has
  * recorded. It is -1 if there is none.
  */
 export function ackedByQuorum({ asLeader, log }: Member): number {
@@ -118,8 +119,8 @@ export function ackedByQuorum({ asLeader, log }: Member): number {
 }
 
 /**
- * Reports when the quorum position has fallen below the commit position, counting only the voters that the leader still
- * hears. This is reported once for each commit position. The commit position itself never falls.
+ * Reports when the quorum position has fallen below the commit position, counting only the voters that are still in
+ * contact with the leader. This is reported once for each commit position. The commit position itself never falls.
  */
 function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
   const { commitPosition } = log;
@@ -165,7 +166,8 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
   const peerTermId = peer.log?.logLeadershipTermId ?? log.terms.lastUpTo(leadershipTermId - 1);
   const [logLeadershipTermId, next] = termsToAnnounce(log.terms, peer, peerTermId);
   const afterNext = next && log.terms.next(next.leadershipTermId);
-  // A rejoining member catches up to here. It may have confirmed entries that the leader has not recorded yet.
+  // A rejoining member catches up to this position. It may have acknowledged entries that the leader has not recorded
+  // yet.
   const logPosition = Math.max(log.appendPosition, publishedPosition);
   const follower = member.asLeader.follower(peer.memberId);
   if (follower !== undefined) {
@@ -214,8 +216,8 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
 }
 
 /**
- * Sets a follower's confirmed position to the log position that it has reported in the election. Its earlier
- * confirmations no longer count, because it may have lost them with its disk.
+ * Sets a follower's acknowledged position to the log position that it reported in the election. Its earlier
+ * acknowledgements no longer count, because it may have lost them with its disk.
  */
 export function recordFollowerLog(member: Member, follower: FollowerProgress): void {
   const peer = member.peers.get(follower.memberId);
@@ -238,7 +240,7 @@ function onAppendPosition(member: Member, message: AppendPosition): void {
   onFollowerStatus(member, follower, message);
 }
 
-/** Notes the flags of a report in this term, and ends a catch-up that is no longer needed. */
+/** Records the flags of a report in this term, and ends a catch-up that is no longer needed. */
 function onFollowerStatus(member: Member, follower: FollowerProgress, message: AppendPosition): void {
   const { flags, followerMemberId, leadershipTermId, logPosition } = message;
   follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
@@ -264,7 +266,7 @@ function onCatchupPosition(member: Member, message: CatchupPosition): void {
   if (follower === undefined || leadershipTermId !== member.leadershipTermId) {
     return;
   }
-  // A follower repeats its request until it receives data, so an identical request must not restart the replay.
+  // A follower resends its request until it receives data, so a duplicate must not restart the replay.
   if (follower.catchup?.endpoint !== catchupEndpoint || follower.catchup.position !== position) {
     follower.catchup = { endpoint: catchupEndpoint, position };
     member.effects.push({ type: 'startCatchupReplay', memberId, position, catchupEndpoint });

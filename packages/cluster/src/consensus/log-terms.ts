@@ -12,8 +12,8 @@ export interface LogTerm {
 export type ReadonlyLogTerms = Readonly<Omit<LogTerms, 'add' | 'removeAfter'>>;
 
 /**
- * Removes the fillers from the terms of recording.log. A filler is a placeholder for a term that the member never had.
- * Both this implementation and Java Aeron write fillers together with the next real term, so a filler has the same
+ * Removes the placeholder terms of recording.log. A placeholder stands for a term that the member never had. Both this
+ * implementation and Java Aeron write placeholders together with the next real term, so a placeholder has the same
  * position and timestamp as that term.
  *
  * @param terms the terms, in order.
@@ -29,7 +29,7 @@ export function withoutEmptyTerms(terms: readonly (LogTerm & { readonly timestam
 
 /**
  * The timestamp for a new term. It always differs from the last term's timestamp. Otherwise the last term would look
- * like a filler (see `withoutEmptyTerms`).
+ * like a placeholder term (see `withoutEmptyTerms`).
  */
 export function termTimestamp(time: number, lastTimestamp: number | undefined): number {
   // The increment grows with the time, because a time in nanoseconds exceeds 2^53, and adding 1 would not change such a

@@ -17,15 +17,15 @@ export interface ConsensusSettings {
   readonly electionStatusIntervalMs: number;
   readonly leaderHeartbeatTimeoutMs: number;
   /**
-   * The timeout for a silent leader while nothing is slow and no peer runs Java Aeron. If it is unset,
+   * The timeout for an unreachable leader while nothing is slow and no peer runs Java Aeron. If it is unset,
    * `leaderHeartbeatTimeoutMs` always applies.
    */
   readonly minLeaderTimeoutMs?: number;
   readonly leaderHeartbeatIntervalMs: number;
   readonly terminationTimeoutMs: number;
-  /** How long the copy of a missed term may take to begin, and how long it may then go without progress. */
+  /** How long the copy of a missed term may take to start, and how long it may then go without progress. */
   readonly logCopyTimeoutMs: number;
-  /** The time that the services may take to join a log. */
+  /** The timeout for the services to join a log. */
   readonly serviceJoinTimeoutMs: number;
   /** A follower that catches up joins the live log when it is at most this many bytes behind. */
   readonly liveLogWindow: number;
@@ -33,7 +33,7 @@ export interface ConsensusSettings {
   readonly random: () => number;
 }
 
-/** The state that a member finds on its disk at its start; see `planRecovery`. */
+/** The state that a member finds on its disk at startup; see `planRecovery`. */
 export interface RecoveredState {
   /** Highest term in which the member has voted or campaigned. */
   readonly candidateTermId: number;
@@ -43,16 +43,16 @@ export interface RecoveredState {
   readonly appendPosition: number;
   /** Position of the snapshot that the services have loaded, or 0. */
   readonly commitPosition: number;
-  /** The position up to which the member knew its log to be committed before it ended. */
+  /** The position up to which the member knew its log to be committed before it stopped. */
   readonly quorumPosition?: number;
   /**
-   * The member has lost its disk, and has not completed an election since. Its log may lack entries that it once
-   * confirmed.
+   * The member lost its disk, and has not completed an election since. Its log may be missing entries that it once
+   * acknowledged.
    */
   readonly isRejoining?: boolean;
   /**
-   * Whether the member has already waited for silent members during its start. If so, its first canvass does not wait
-   * longer for them.
+   * Whether the member has already waited for unreachable members during startup. If so, its first canvass does not
+   * wait longer for them.
    */
   readonly hasAwaitedMembers?: boolean;
 }
