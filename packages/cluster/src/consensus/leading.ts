@@ -58,9 +58,8 @@ export const LEADING: StateRules = {
   ...leading,
   tick: (member) => {
     const { leaderHeartbeatIntervalMs, leaderHeartbeatTimeoutMs } = member.settings;
-    // The leader's timeout for followers is longer than their timeout for the leader. Followers that can't hear from
-    // the leader replace it anyway. Stepping down matters only if they still receive its messages, but it does not
-    // receive theirs.
+    // The leader's timeout for followers is longer than their timeout for the leader. Followers that get no heartbeats
+    // replace it anyway. Stepping down matters only if they still receive its messages, but it does not receive theirs.
     const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
     if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
       sendCommitPosition(member);
