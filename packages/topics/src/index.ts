@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A replicated event log: many programs publish, several consume, and nothing that was confirmed is lost. See the guide
- * `topics/getting-started.md`.
+ * A replicated event log: many applications publish, several consume, and no acknowledged message is lost. See the
+ * guide `topics/getting-started.md`.
  *
  * @packageDocumentation
  */

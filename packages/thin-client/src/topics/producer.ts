@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends the messages of one client to one topic, in batches and in the order of the calls. Each batch is a command, so
- * it is applied once, whatever happens to the leader.
+ * Sends the messages of one client to one topic, in batches and in call order. Each batch is a command, so it is
+ * applied once, whatever happens to the leader.
  */
 
 import { type Bytes, fail, realTime } from '@aeron/base/internal';
@@ -20,7 +20,7 @@ import type { PublishResult } from '../wire/topic-values.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /**
- * While this many batches are unanswered, further messages collect in one batch. Large batches are cheaper than small
+ * While this many batches are pending, further messages collect in one batch. Large batches are cheaper than small
  * ones, because the fixed cost of a log entry exceeds the cost of 100 messages.
  */
 const MAX_SHORT_BATCHES = 2;
@@ -28,7 +28,7 @@ const MAX_FULL_BATCHES = 16;
 const MAX_BATCH_COUNT = 1000;
 const NO_RECORDS = new Uint8Array(0);
 
-/** What the cluster has confirmed. */
+/** The cluster's acknowledgement of a published message. */
 export interface Published {
   /** The offset of the message. For a duplicate, that of the first message with its id. */
   readonly offset: number;
@@ -47,7 +47,7 @@ interface Batch {
   length: number;
   readonly maxLength: number;
   /**
-   * The encoding that all messages of this batch share. A topic refuses a batch as a whole, so a message with the wrong
+   * The encoding that all messages of this batch share. A topic rejects a batch as a whole, so a message with the wrong
    * encoding must not be in the same batch as valid messages.
    */
   readonly isPacked: boolean;
@@ -61,12 +61,12 @@ export class Producer {
   readonly #topic: string;
   /** The batches that have not been sent, oldest first. */
   #queue: Batch[] = [];
-  /** The batches that the service has refused, and that must be sent again under a new client id. */
+  /** The batches that the service rejected, which must be resent under a new client id. */
   #rejected: Batch[] = [];
   #sentCount = 0;
   /**
-   * The registration under which all unanswered batches were sent. They must share one client id. Otherwise the service
-   * could refuse a batch with a forgotten id, and accept a later batch with a new id, which would reorder the messages.
+   * The registration under which all pending batches were sent. They must share one client id. Otherwise the service
+   * could reject a batch with an expired id, and accept a later batch with a new id, which would reorder the messages.
    */
   #registration: Registration | undefined;
   /** Whether sending is already scheduled, for a microtask or for the end of a registration. */
@@ -83,8 +83,8 @@ export class Producer {
   }
 
   /**
-   * @param record a result of `entryRecord`. It is recycled when the cluster has confirmed it.
-   * @throws CallError ABORTED at once if the signal is aborted already.
+   * @param record a result of `entryRecord`. It is recycled when the cluster acknowledges it.
+   * @throws CallError ABORTED immediately if the signal is aborted already.
    */
   publish(record: Bytes, options: CallOptions): Promise<Published> {
     if (options.signal?.aborted) {
@@ -192,9 +192,9 @@ export class Producer {
   }
 
   /**
-   * Settles the calls of an answered batch. If the current turn of the event loop has used up its time, this batch and
-   * all later ones wait for the next turn. This is decided per batch and not per call, or else a later message could be
-   * confirmed before an earlier one.
+   * Settles the calls of a batch that got its response. If the current time slice is used up, this batch and all later
+   * ones wait for the next event loop iteration. This is decided per batch and not per call, or else a later message
+   * could be acknowledged before an earlier one.
    */
   #onCompleted(settle: () => void): void {
     const proceed = (): void => {
@@ -219,7 +219,7 @@ export class Producer {
       reject(error);
     }
     // The queued batches fail too. After a timeout, each would take just as long to fail. After a change of
-    // incarnation, they were meant for the incarnation that has ended.
+    // incarnation, they were meant for the previous incarnation.
     if (hasCode(error, 'TIMEOUT') || hasCode(error, 'INCARNATION_CHANGED')) {
       this.#failQueue(error);
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The loops that read a topic, either anonymously or as a named consumer. Each read request says up to which place the
- * loop has all messages, so a failover causes neither gaps nor repeats.
+ * The loops that read a topic, either anonymously or as a named consumer. Each read request carries the loop's cursor,
+ * so a failover causes neither gaps nor duplicates.
  */
 import { fail, isAeronError, withFields } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
@@ -28,7 +28,7 @@ const READS_AHEAD = 3;
 const COMMIT_INTERVAL_MS = 100;
 /**
  * How long an instance may assume that it still holds its consumer's name after the cluster confirmed that. This is
- * safe because a session outlives its last message by several seconds. After a longer pause, the instance asks again
+ * safe because a session outlives its last message by several seconds. After a longer pause, the instance checks again
  * before it yields a message.
  */
 const CONFIRMED_FOR_MS = 1000;
@@ -53,14 +53,14 @@ export interface ConsumeParams extends Omit<ReadParams, 'end'> {
   readonly checkpoint: ((acquired: { readonly epoch: number }) => unknown) | undefined;
 }
 
-/** The messages that one read has returned after filtering, and the offset at which the next read begins. */
+/** The messages that one read returned after filtering, and the offset at which the next read starts. */
 interface Fetched {
   readonly messages: MessageInfo[];
   readonly nextOffset: number;
 }
 
 /**
- * Splits the messages of one answer into the items that a loop yields: one item per message, or one item with all of
+ * Splits the messages of one response into the items that a loop yields: one item per message, or one item with all of
  * them.
  */
 export type ItemSplitter<Item> = (messages: MessageInfo[]) => readonly Item[];
@@ -71,7 +71,7 @@ export class Fetcher {
   readonly #params: Omit<ReadParams, 'end'>;
   readonly #holder: { readonly consumer: string | null; readonly epoch: number };
   #endOffset = NO_TIMEOUT;
-  /** The place after the messages read so far. Undefined until the first answer. */
+  /** The cursor after the messages read so far. Undefined until the first response. */
   #cursor: TopicCursor | undefined;
   #reader: number | undefined;
   #abort = new AbortController();
@@ -106,7 +106,7 @@ export class Fetcher {
       return undefined;
     }
     // The first read never waits for new messages. If it waited during a failover, it would be sent again to the next
-    // leader. The start `now` would then mean a later place, and the loop would miss messages.
+    // leader. The start `now` would then mean a later position, and the loop would miss messages.
     const result = await (this.#cursor === undefined ? this.#firstResult() : this.#nextResult(this.#cursor));
     const messages: MessageInfo[] = [];
     try {
@@ -140,9 +140,8 @@ export class Fetcher {
   }
 
   /**
-   * Returns the result that continues at `cursor`. A read that was sent ahead names the place that the loop had at that
-   * time, which may be out of date. If a new leader has answered from that old place, the loop discards its reads and
-   * asks again.
+   * Returns the result that continues at `cursor`. A read that was sent ahead carries the loop's cursor at that time,
+   * which may be out of date. If a new leader responded from that old cursor, the loop discards its reads and retries.
    */
   async #nextResult(cursor: TopicCursor): Promise<ReadResult> {
     const { link } = this.#source;
@@ -156,15 +155,15 @@ export class Fetcher {
       const oldest = this.#ahead.shift() ?? fail('no read of the loop is on its way');
       try {
         const result = await oldest.result;
-        // Use the result only if it starts exactly where the loop has read up to. A new leader starts at the place that
-        // the oldest pending read names, which may be earlier. After a restore, the same offset may also have a
-        // different fingerprint.
+        // Use the result only if it starts exactly where the loop has read up to. A new leader starts at the cursor of
+        // the oldest pending read, which may be earlier. After a restore, the same offset may also have a different
+        // fingerprint.
         if (result.start.offset === cursor.offset && result.start.fingerprint === cursor.fingerprint) {
           return result;
         }
       } catch (error) {
-        // A loop without a consumer asks again after a restore. The service can tell from the fingerprint whether it
-        // still has all messages that this loop has seen.
+        // A loop without a consumer retries after a restore. The service can tell from the fingerprint whether it still
+        // has all messages that this loop has seen.
         const isRestored =
           this.#holder.consumer === null && isAeronError((error as Error).cause, 'CLUSTER_INCARNATION_CHANGED');
         if (!(isRestored || (hasCode(error, 'MESSAGES_DELETED') && oldest.offset < cursor.offset))) {
@@ -213,7 +212,7 @@ export function decodeBatches(
 ): void {
   for (const { offset: batchOffset, timeMs, fingerprint, records: bytes } of batches) {
     const records = bufferOf(bytes);
-    const suffix = `-${fingerprint.toString(16)}`; // as in `formatCheckpoint`, but once for each run
+    const suffix = `-${fingerprint.toString(16)}`; // as in `formatCheckpoint`, but once for each batch
     for (let start = 0, offset = batchOffset; start < records.length && offset < endOffset; offset++) {
       if (skipped.length === 0 || !isWithin(skipped, offset)) {
         messages.push(decode(decodeRecord(records, start), offset, timeMs, `${offset + 1}${suffix}`));
@@ -276,9 +275,7 @@ export async function* read<Item>(
  */
 class ConsumerOwnership {
   readonly epoch: number;
-  /**
-   * An earlier instance has handled the messages before this offset, but reported that only after it had lost the name.
-   */
+  /** An earlier instance handled the messages before this offset, but reported that only after it had lost the name. */
   lateOffset = 0;
   /** Whether the body of the loop is handling a message right now. */
   isHandling = false;
@@ -288,7 +285,7 @@ class ConsumerOwnership {
   /** All messages before this offset are done. */
   #offset: number;
   #storedOffset: number;
-  /** When the last commit that has succeeded was sent. */
+  /** When the last commit that succeeded was sent. */
   #confirmedMs: number;
   #committing: Promise<void> | undefined;
   #cancelTimer: (() => void) | undefined;
@@ -436,7 +433,7 @@ async function acquire(
     checkIncarnation();
     const sentMs = link.nowMs();
     // The signal does not cancel this command, because the command may still acquire the name after an abort. This
-    // instance then needs the answer in order to release the name.
+    // instance then needs the response in order to release the name.
     const acquiring = link
       .withStart(topic, from, signal, (start) =>
         link.command(
@@ -543,8 +540,8 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
           if (link.isClosing) {
             return;
           }
-          // Skip the messages that an earlier instance has handled, but reported only after it had lost the name. If
-          // the application stores its own checkpoint, only that checkpoint counts, so nothing is skipped.
+          // Skip the messages that an earlier instance handled, but reported only after it had lost the name. If the
+          // application stores its own checkpoint, only that checkpoint counts, so nothing is skipped.
           if (offset >= ownership.lateOffset || params.checkpoint !== undefined) {
             ownership.isHandling = true;
             yield item;
@@ -570,7 +567,7 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       const text = withFields`this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;
       link.warn('CONSUMER_TAKEN_OVER', text, error);
     } finally {
-      // JavaScript does not tell an iterator what the body of its loop has thrown.
+      // JavaScript does not tell an iterator what the body of its loop threw.
       if (ownership?.isHandling) {
         ownership.error ??= 'the program has left its loop at this message, by an error or a break';
       }

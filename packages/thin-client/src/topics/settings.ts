@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks the topic settings that a program passes, and applies them when the program opens a topic. See
+ * Checks the topic settings that an application passes, and applies them when the application opens a topic. See
  * docs/internals/typed-services.md#topics.
  */
 import { AeronError, isValidName, withFields } from '@aeron/base/internal';
@@ -66,7 +66,8 @@ function parseAccess(access: TopicAccess): TopicAccess {
 }
 
 /**
- * Returns the wanted settings whose values differ from the topic's, by name. Each has a text that shows both values.
+ * Returns the requested settings whose values differ from the topic's, by name. Each has a message that shows both
+ * values.
  */
 export function differencesOf(info: TopicInfo, wanted: Partial<TopicSettings>): Map<string, string> {
   const found = new Map(settingEntriesOf(info));
@@ -81,8 +82,8 @@ export function differencesOf(info: TopicInfo, wanted: Partial<TopicSettings>): 
 }
 
 /**
- * Sends this program's topic settings to the cluster, unless doing so would have no effect. If the topic's settings
- * still differ from the program's afterwards, the client reports a warning.
+ * Sends this application's topic settings to the cluster, unless doing so would have no effect. If the topic's settings
+ * still differ from the application's afterwards, the client reports a warning.
  */
 export async function declare(
   link: TopicLink,
@@ -102,7 +103,7 @@ export async function declare(
   }
   const differences = differencesOf(info, settings);
   if (info.encoding === null || info.encoding === 'any') {
-    differences.delete('encoding'); // no conflict: the topic accepts this program's messages
+    differences.delete('encoding'); // no conflict: the topic accepts this application's messages
   }
   if (differences.size > 0) {
     const details = withFields`topic=${topic} ${[...differences.values()].join(' ')}`;

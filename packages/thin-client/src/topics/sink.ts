@@ -27,9 +27,9 @@ const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
 const MAX_WINDOW_COUNT = 512;
 const MIN_WAIT_MS = 100;
 const MAX_WAIT_MS = 10_000;
-/** These errors are part of normal operation, so the sink tries again without a warning. */
+/** These errors are part of normal operation, so the sink retries without a warning. */
 const TRANSIENT_CODES = ['FENCED', 'OUT_OF_ORDER'];
-/** These errors are not caused by the message, so the sink warns and tries again. */
+/** These errors are not caused by the message, so the sink warns and retries. */
 const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_EXPIRED'];
 /**
  * Errors that need no report when the sink releases the consumer's name. Either the sink no longer holds the name, or
@@ -47,17 +47,17 @@ const RELEASED_CODES = [
 
 /** The options of `sink`. */
 export interface SinkOptions<Value> {
-  /** Where a new consumer begins; default `start`. An existing consumer continues from its stored position. */
+  /** Where a new consumer starts; default `start`. An existing consumer continues from its stored position. */
   readonly from?: Exclude<TopicPosition, string> | 'start' | 'now' | undefined;
   /**
-   * Called when the command has ended with `fail`, or with NOT_UNIQUE. The message already counts as done, so if the
+   * Called when the command fails through `fail`, or with NOT_UNIQUE. The message already counts as done, so if the
    * process crashes before this callback runs, the callback is never called for it. By default, the client's
    * `errorHandler` gets a warning.
    */
   readonly onRejected?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
   /**
-   * Stops the sink. The promise of `sink` resolves when the commands in flight have ended. Another instance can then
-   * take over.
+   * Stops the sink. The promise of `sink` resolves when the commands in flight have completed. Another instance can
+   * then take over.
    */
   readonly signal?: AbortSignal | undefined;
 }
@@ -181,7 +181,7 @@ class Sink {
           checkIncarnation();
           offset = await this.#send(messages.splice(0, count) as Message[], epoch, offset);
         }
-        // The read has skipped damaged messages that an operator has given up. Move the consumer past them.
+        // The read skipped corrupt messages whose loss an operator accepted. Move the consumer past them.
         if (nextOffset > offset) {
           checkIncarnation();
           offset = nextOffset;
@@ -223,7 +223,7 @@ class Sink {
   }
 
   /**
-   * Handles the failure of a message's command. If the service has refused the command, the message counts as done.
+   * Handles the failure of a message's command. If the service rejected the command, the message counts as done.
    *
    * @throws for every other error, because the message is then not done.
    */
@@ -260,7 +260,7 @@ class Sink {
     }
   }
 
-  /** @throws the error, unless the sink can go on. */
+  /** @throws the error, unless the sink can continue. */
   async #recoverFrom(error: CallError): Promise<void> {
     const { link, topic } = this.#source;
     const { consumer, signal } = this.#params;

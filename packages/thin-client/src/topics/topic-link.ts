@@ -39,7 +39,7 @@ import {
 import { type InstanceOrigin, MAX_HOST_LENGTH } from '../wire/work-values.ts';
 
 /**
- * When a client, a loop or a worker ends, it waits this long for the cluster to confirm its published messages,
+ * When a client, a loop or a worker stops, it waits this long for the cluster to acknowledge its published messages,
  * positions and results.
  */
 const LINGER_MS = 5000;
@@ -56,7 +56,7 @@ const BATCHES_PER_PUBLISH = 4;
 /** The bytes that a publish command needs besides its records, for its fields and the name of the topic. */
 const PUBLISH_OVERHEAD_LENGTH = 1024;
 /**
- * How long to wait before asking again for messages that are being repaired. A member usually fetches a damaged batch
+ * How long to wait before retrying a read of messages that are being repaired. A member usually fetches a corrupt batch
  * from another member within a few such waits, and gives up after some seconds.
  */
 const REPAIR_WAIT_MS = 100;
@@ -64,8 +64,8 @@ const REPAIR_WAIT_MS = 100;
 const FUTURE_SLACK_MS = 1000;
 
 /**
- * A place in a topic. It can be the oldest message (`start`), the end (`now`), the first message at or after a time, an
- * age by the cluster's clock, an offset, or the `checkpoint` of the previous message. An offset is valid only in the
+ * A position in a topic. It can be the oldest message (`start`), the end (`now`), the first message at or after a time,
+ * an age by the cluster's clock, an offset, or the `checkpoint` of the previous message. An offset is valid only in the
  * current incarnation of the cluster, so store checkpoints instead.
  */
 export type TopicPosition =
@@ -80,7 +80,7 @@ export class TopicLink {
   readonly host: ClientHost;
   readonly isStandby: boolean;
   readonly calls: Calls;
-  /** The bytes of messages that fit one request or answer. */
+  /** The bytes of messages that fit one request or response. */
   readonly batchLength: number;
   readonly origin: InstanceOrigin;
   /**
@@ -144,9 +144,7 @@ export class TopicLink {
     return ++this.#lastReader;
   }
 
-  /**
-   * Returns a promise for the next turn of the event loop if the current turn has used up its time, or else undefined.
-   */
+  /** Returns a promise for the next event loop iteration if the current time slice is used up, or else undefined. */
   turn(): Promise<void> | undefined {
     return this.host.turns.yieldIfDue();
   }
@@ -165,19 +163,19 @@ export class TopicLink {
   }
 
   /**
-   * Runs the handler for a possible poison message, after all earlier such trials have ended. The workers of a client
-   * share a process, so only one trial may run at a time. Otherwise a crash could not be blamed on one message. See
-   * docs/internals/typed-services.md#workers.
+   * Runs the handler for a possible poison message, after all earlier isolated runs have finished. The workers of a
+   * client share a process, so only one isolated run is allowed at a time. Otherwise a crash could not be blamed on one
+   * message. See docs/internals/typed-services.md#workers.
    */
   runIsolated(run: () => Promise<void>): Promise<void> {
     const ended = this.#lastIsolatedRun.then(run);
-    this.#lastIsolatedRun = ended.catch(() => undefined); // the caller gets the error, and the next trial still runs
+    this.#lastIsolatedRun = ended.catch(() => undefined); // the caller gets the error, and the next isolated run still starts
     return ended;
   }
 
   /**
-   * Sends a command that reports finished work. While the cluster's disk is full, the command is repeated for as long
-   * as `isWanted` returns true.
+   * Sends a command that reports finished work. While the cluster's disk is full, the command is retried for as long as
+   * `isWanted` returns true.
    */
   async sendResult<Name extends BuiltInCommand>(
     name: Name,
@@ -224,8 +222,8 @@ export class TopicLink {
   }
 
   /**
-   * Sends a built-in query. If the member is repairing messages that the query needs, this waits and asks again. The
-   * client reports nothing, because the member reports the damage itself.
+   * Sends a built-in query. If the member is repairing messages that the query needs, this waits and retries. The
+   * client reports nothing, because the member reports the corruption itself.
    */
   async query<Name extends BuiltInQuery>(
     name: Name,
@@ -291,8 +289,8 @@ export class TopicLink {
   }
 
   /**
-   * Tells the leader to forget a loop. A failure is ignored: either the leader is gone, or it forgets the loop when the
-   * session ends.
+   * Tells the leader to discard a loop. A failure is ignored: either the leader is gone, or it discards the loop when
+   * the session ends.
    */
   stop(reader: number): void {
     if (!this.isStandby && !this.isClosing) {
@@ -300,7 +298,7 @@ export class TopicLink {
     }
   }
 
-  /** All rows of a list that comes in pages. */
+  /** All rows of a paginated list. */
   async pages<Row>(
     page: (cursor: CallInput<'aeron.topics'>) => Promise<readonly Row[]>,
     keyOf: (row: Row) => string,
@@ -339,7 +337,7 @@ export class TopicLink {
 
   /**
    * Waits for `pending`, but for at most `limitMs`. Use it for calls that only report finished work, so that the
-   * program can end even while the cluster has no leader.
+   * process can exit even while the cluster has no leader.
    */
   async linger(pending: Promise<unknown>, limitMs = LINGER_MS): Promise<void> {
     let cancel = (): void => undefined;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The types by which an application uses topics. */
+/** The public types for topics. */
 import type { Bytes, Duration, Size } from '@aeron/base/internal';
 import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
@@ -31,13 +31,13 @@ export interface TopicSettingsOptions {
   /** The minimum time for which the topic remembers a message's `id`, to drop duplicates; default 2 minutes. */
   readonly duplicateWindow?: Duration | undefined;
   /**
-   * The kind of messages that the topic accepts. It refuses others, because its readers could not decode them. Default:
+   * The kind of messages that the topic accepts. It rejects others, because its readers could not decode them. Default:
    * the encoding of the first message.
    */
   readonly encoding?: TopicEncoding | undefined;
   /**
-   * The topic's ACLs, which list the callers that have each right. An ACL that is left out stays as it is, and null
-   * removes it.
+   * The topic's ACLs, which list the callers that have each permission. An ACL that is left out stays as it is, and
+   * null removes it.
    */
   readonly access?: TopicAccess | undefined;
 }
@@ -61,8 +61,8 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
   /**
    * The caller that must own the topic. This matters because an owner can read all messages and change the ACLs.
    *
-   * Without this option, a topic that another client owns is refused in two cases. The first is that you pass `access`.
-   * The second is that this call could have created the topic, but the other client used the name first.
+   * Without this option, a topic that another client owns is rejected in two cases. The first is that you pass
+   * `access`. The second is that this call could have created the topic, but the other client used the name first.
    */
   readonly owner?: string | undefined;
 }
@@ -82,13 +82,13 @@ export interface LoopOptions<Name = never> {
 export interface ReadOptions<Name = never> extends LoopOptions<Name> {
   /** Default: `start`. */
   readonly from?: TopicPosition | undefined;
-  /** The loop ends before this place. Default: it goes on with new messages. */
+  /** The loop ends before this position. Default: it continues with new messages. */
   readonly end?: TopicPosition | undefined;
 }
 
 /** The options of `consume`. */
 export interface ConsumeOptions<Name = never> extends LoopOptions<Name> {
-  /** Where a new consumer begins; default `start`. An existing consumer continues from its stored position. */
+  /** Where a new consumer starts; default `start`. An existing consumer continues from its stored position. */
   readonly from?: Exclude<TopicPosition, string> | 'start' | 'now' | undefined;
   /**
    * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. The
@@ -105,30 +105,32 @@ export interface ConsumeOptions<Name = never> extends LoopOptions<Name> {
 
 /** The options of `work`. */
 export interface WorkOptions {
-  /** Where a new consumer begins; default `start`. */
+  /** Where a new consumer starts; default `start`. */
   readonly from?: ConsumeOptions['from'];
-  /** The handlers that this instance runs at the same time; default 10. */
+  /** The number of handlers that this instance runs at the same time; default 10. */
   readonly concurrency?: number | undefined;
   /**
-   * A handler that has not ended after this time counts as failed, and no longer counts towards `concurrency`; default
-   * 30 s.
+   * A handler that has not finished after this time counts as failed, and no longer counts towards `concurrency`;
+   * default 30 s.
    */
   readonly deadline?: Duration | undefined;
   /**
    * A message that has failed this often becomes a dead letter; default 5. This option, `backoff` and `maxBackoff`
-   * apply to all workers of the consumer. The last worker that has given a value decides.
+   * apply to all workers of the consumer. The last worker that set a value wins.
    */
   readonly maxDeliveries?: number | undefined;
-  /** The wait after the first failure; default 1 s. It doubles with each further failure, and has jitter. */
+  /** The retry delay after the first failure; default 1 s. It doubles with each further failure, and has jitter. */
   readonly backoff?: Duration | undefined;
-  /** The longest wait; default 5 minutes, or 16 times `backoff` if that is more. */
+  /** The maximum retry delay; default 5 minutes, or 16 times `backoff` if that is more. */
   readonly maxBackoff?: Duration | undefined;
   /**
-   * Called for each failed delivery, and so for each repeat of a message. By default, the client's `errorHandler` gets
-   * the error.
+   * Called for each failed delivery, and so for each redelivery of a message. By default, the client's `errorHandler`
+   * gets the error.
    */
   readonly onError?: ((error: unknown, delivery: FailedDelivery) => void) | undefined;
-  /** Stops the worker. The worker takes no more messages, and `work` resolves when the running handlers have ended. */
+  /**
+   * Stops the worker. The worker takes no more messages, and `work` resolves when the running handlers have finished.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -155,7 +157,7 @@ export type WorkHandler<Body> = (message: MessageInfo & Body & Delivered) => unk
 export interface ReadableTopic<Body> {
   readonly name: string;
   /**
-   * The messages in their order, without a gap. The cluster stores nothing about this loop.
+   * The messages in order, without a gap. The cluster stores nothing about this loop.
    *
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, MESSAGES_DELETED, MESSAGES_CORRUPT, INVALID_VALUE, INCARNATION_CHANGED.
    */
@@ -173,13 +175,13 @@ export interface ReadableTopic<Body> {
    */
   last(options?: CallOptions): Promise<Stored<Body> | undefined>;
   /**
-   * Its settings, its offsets and its size.
+   * The topic's settings, offsets and size.
    *
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   info(options?: CallOptions): Promise<TopicInfo>;
   /**
-   * Its named consumers, with their lag.
+   * The topic's named consumers, with their lag.
    *
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
@@ -189,9 +191,9 @@ export interface ReadableTopic<Body> {
 /** The calls for named consumers. */
 export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   /**
-   * Yields the messages in their order, to the one instance that holds the consumer's name. Other instances wait, and
-   * one of them takes over when the active instance ends. A message is done when the loop asks for the next one. After
-   * a crash, the last messages can be delivered again.
+   * Yields the messages in order, to the one instance that holds the consumer's name. Other instances wait, and one of
+   * them takes over when the active instance stops. A message is done when the loop asks for the next one. After a
+   * crash, the last messages can be redelivered.
    *
    * @throws CallError FENCED, UNKNOWN_CONSUMER; otherwise as `read`.
    */
@@ -210,7 +212,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   ): AsyncGenerator<Stored<Only<Body, Name>>[], void>;
   /**
    * Shares the messages among all instances that use this consumer name. Messages with the same key are handled in
-   * their order, and one at a time. The promise resolves when the signal has fired or the client is closed.
+   * order, and one at a time. The promise resolves when the signal has fired or the client is closed.
    *
    * @throws CallError UNKNOWN_TOPIC, UNKNOWN_CONSUMER, FORBIDDEN, FENCED. An error of the handler fails only its
    * message.
@@ -223,10 +225,10 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    */
   work(consumer: string, options: WorkOptions, handle: WorkHandler<Body>): Promise<void>;
   /**
-   * Moves a consumer to another place in the topic. Its running instances continue from there.
+   * Moves a consumer to another position in the topic. Its running instances continue from there.
    *
-   * @throws CallError INVALID_INPUT if its program stores its own checkpoint, which would override the move. Stop that
-   * program, delete the checkpoint, and then pass `force`.
+   * @throws CallError INVALID_INPUT if its application stores its own checkpoint, which would override the move. Stop
+   * that application, delete the checkpoint, and then pass `force`.
    */
   resetConsumer(
     consumer: string,
@@ -234,9 +236,9 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
     options?: CallOptions & { readonly force?: boolean | undefined },
   ): Promise<ConsumerProgress>;
   /**
-   * Forgets a consumer, but keeps its dead letters. Its loops fail.
+   * Deletes a consumer, but keeps its dead letters. Its loops fail.
    *
-   * @returns whether there was one.
+   * @returns whether the consumer existed.
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   dropConsumer(consumer: string, options?: CallOptions): Promise<boolean>;
@@ -246,19 +248,19 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    */
   deadLetters(consumer: string): DeadLetterTopic<Body extends Contents<Bytes> ? Body : DeadLetter<Body>>;
   /**
-   * Sends the dead letters of a shared consumer back to that consumer. No other consumer gets them.
+   * Redelivers a shared consumer's dead letters to that consumer. No other consumer gets them.
    *
-   * @returns the number of dead letters sent back.
+   * @returns the number of redriven dead letters.
    * @throws CallError UNKNOWN_TOPIC, UNKNOWN_CONSUMER, FORBIDDEN, or a code that any call can have, such as TIMEOUT or
    * CLOSED.
    */
   redrive(consumer: string, options?: CallOptions): Promise<number>;
 }
 
-/** The calls that need the right to manage a topic. */
+/** The calls that need the permission to manage a topic. */
 export interface ManagedTopic {
   /**
-   * Changes the settings that are given. A lower limit deletes messages at once.
+   * Changes the given settings. A lower limit deletes messages immediately.
    *
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, INVALID_INPUT, or a code that any call can have, such as TIMEOUT or
    * CLOSED.
@@ -283,20 +285,20 @@ export type DeadLetter<Body> =
 /** The dead letters of one consumer. */
 export type DeadLetterTopic<Body> = Omit<ConsumableTopic<Body>, 'work' | 'deadLetters' | 'redrive'> & ManagedTopic;
 
-/** A named log of messages, which many programs write and many read. */
+/** A named log of messages, which many applications can write and read. */
 export interface Topic<Output = Bytes, Input = Uint8Array | string>
   extends ConsumableTopic<Contents<Output>>,
     ManagedTopic {
   /**
-   * Appends a message. When the call resolves, the message is on the disks of a majority. It is stored exactly once,
-   * and after the earlier messages of this client. Calls that are made together share a batch.
+   * Appends a message. When the call resolves, the message is durable on a majority of members. It is stored exactly
+   * once, and after the earlier messages of this client. Calls that are made together share a batch.
    *
    * @throws CallError. If its `outcome` is `unknown`, publish the message again with the same `id`.
    */
   publish(value: Input, options?: PublishOptions): Promise<Published>;
   /**
-   * Calls a command of this client's service with the value of each message, in their order, and exactly once:
-   * `orders.sink('intake', client.place)`. One instance is active, and the others wait. It goes on through failovers
+   * Calls a command of this client's service with the value of each message, in order, and exactly once:
+   * `orders.sink('intake', client.place)`. One instance is active, and the others wait. It continues through failovers
    * and restores, and resolves when the signal has fired or the client is closed.
    *
    * @throws CallError if the command can't run for a message, whose offset is then in `data`. That message is not done.
@@ -314,7 +316,7 @@ export type WorkMessage<Value = Bytes> = MessageInfo & Contents<Value> & Deliver
 export interface TopicCalls {
   /**
    * Opens a topic, and creates it if it does not exist. Each setting in the options is applied, unless an operator has
-   * configured that setting, or another program has asked to retain more. If a setting is not applied, the client's
+   * configured that setting, or another application has asked to retain more. If a setting is not applied, the client's
    * `errorHandler` gets a warning.
    *
    * @throws CallError UNKNOWN_TOPIC; FORBIDDEN.
@@ -324,7 +326,7 @@ export interface TopicCalls {
     options?: TopicOptions<S>,
   ): Promise<S extends Schema ? Topic<OutputOf<S>, InputOf<S>> : Topic>;
   /**
-   * The topics that this client may use, in the order of their names.
+   * The topics that this client may use, sorted by name.
    *
    * @throws CallError with a code that any call can have, such as TIMEOUT or CLOSED.
    */

@@ -58,7 +58,7 @@ const together = (messages: MessageInfo[]): MessageInfo[][] => (messages.length 
 
 /**
  * Implements all calls for every kind of topic. The public types expose only the calls that fit a topic, and the
- * service refuses the others.
+ * service rejects the others.
  */
 class TopicHandle {
   readonly name: string;
@@ -270,8 +270,8 @@ class TopicHandle {
 }
 
 /**
- * Parses the option `from` of a consumer. A checkpoint is refused, because one that was read at the start of the
- * program is out of date by the time that this instance takes over.
+ * Parses the option `from` of a consumer. A checkpoint is rejected, because one that was read at application startup is
+ * out of date by the time that this instance takes over.
  */
 function newConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
   const start = parseStart(link, 'from', from);
@@ -283,8 +283,8 @@ function newConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
 }
 
 /**
- * Throws FORBIDDEN if the topic has an unexpected owner. Otherwise a program could send its messages to a stranger who
- * was merely the first to use the topic's name.
+ * Throws FORBIDDEN if the topic has an unexpected owner. Otherwise an application could send its messages to an unknown
+ * caller that was merely the first to use the topic's name.
  */
 export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
   const expectsOwn = access !== undefined || (create && ownership === 'contested');

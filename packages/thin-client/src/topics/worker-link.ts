@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The calls of one worker to the cluster. A take is a command that reports results, renews the worker's leases, and
- * gives a credit, which says how many more messages the worker can accept. The messages themselves arrive through a
+ * grants a credit, which states how many more messages the worker can accept. The messages themselves arrive through a
  * query.
  *
- * A take is sent without waiting for the answer to the previous one. Handlers that block the event loop delay that
- * answer, and the leases must still be renewed between them. See docs/internals/typed-services.md#workers.
+ * A take is sent without waiting for the response to the previous one. Handlers that block the event loop delay that
+ * response, and the leases must still be renewed between them. See docs/internals/typed-services.md#workers.
  */
 
 import { withFields } from '@aeron/base/internal';
@@ -29,7 +29,7 @@ const NO_TIMEOUT = Number.POSITIVE_INFINITY;
  * expires.
  */
 export const LEASE_SLACK_MS = 1000;
-/** Upper bounds for encoded lengths in a report: of a message id, and of any other entry without its error text. */
+/** Upper bounds for encoded lengths in a report: of a message id, and of any other entry without its error message. */
 const ID_LENGTH = 9;
 const ENTRY_LENGTH = 72;
 const MIN_LEASE_LENGTH = 2048;
@@ -46,9 +46,9 @@ export interface WorkerListener {
   /** Called when a take is being sent. @returns the credit that the take gives. */
   onTake(): Pick<Credit, 'concurrency' | 'prefetchCount' | 'keyBatchLength'>;
   onLeased(leased: Leased): void;
-  /** Called when a take was answered. All leases that had not yet expired now last until `endMs`. */
+  /** Called when a take gets its response. All leases that had not yet expired now last until `endMs`. */
   onRenewed(endMs: number): void;
-  /** A call was answered. */
+  /** Called when a call gets its response. */
   onProgress(): void;
   onFailure(error: unknown): void;
 }
@@ -61,7 +61,7 @@ interface Extension extends ExtendedMessage {
 type IdList = { readonly lease: number; readonly ids: number[] }[];
 
 export class WorkerLink {
-  /** The number of commands that wait for their answers. */
+  /** The number of commands that await a response. */
   pendingCount = 0;
   /** Whether a take must be sent even if there are no results to report. */
   needsTake = false;
@@ -86,7 +86,7 @@ export class WorkerLink {
   #reader: number | undefined;
   /**
    * The maximum length of a lease that this worker asks for. It is lowered if a whole lease did not fit into the
-   * leader's answer.
+   * leader's response.
    */
   #maxBytes = NO_TIMEOUT;
   #warnedMs = Number.NEGATIVE_INFINITY;
@@ -156,7 +156,7 @@ export class WorkerLink {
     }
   }
 
-  /** Stops receiving leases. If a lease is still in flight to this worker, the next take gives it back. */
+  /** Stops receiving leases. If a lease is still in flight to this worker, the next take releases it. */
   stop(): void {
     if (!this.#stopping.signal.aborted) {
       this.#stopping.abort();
@@ -167,7 +167,7 @@ export class WorkerLink {
     }
   }
 
-  /** Sends nothing any more. */
+  /** Stops sending. */
   close(): void {
     this.#isOpen = false;
     for (const { resolve } of this.#extended.splice(0)) {
@@ -187,7 +187,7 @@ export class WorkerLink {
     this.#failed.push({ lease: batch.lease, id, ...info });
   }
 
-  /** @returns the time from which the duration counts; undefined if the worker must not go on with the message. */
+  /** @returns the time from which the duration counts; undefined if the worker must not continue with the message. */
   extend({ batch, id }: InFlightMessage, durationMs: number, isIsolated: boolean): Promise<number | undefined> {
     return new Promise((resolve) => {
       this.#extended.push({ lease: batch.lease, id, durationMs: withSlack(durationMs), isIsolated, resolve });
@@ -199,7 +199,7 @@ export class WorkerLink {
 
   /**
    * Marks a message as done, and stores what its handler has published, in one command. The command is separate from
-   * the takes, so that a refusal affects no other message.
+   * the takes, so that a rejection affects no other message.
    */
   finish({ batch, id, outputs, followsSimpleAck }: InFlightMessage, onRejected: (error: CallError) => void): void {
     while (followsSimpleAck && this.#isOpen && this.#done.length > 0) {

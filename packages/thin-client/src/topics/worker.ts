@@ -23,11 +23,11 @@ const NO_TIMEOUT = Number.POSITIVE_INFINITY;
  */
 const MAX_PREFETCH_MS = 20;
 /**
- * A message whose handler has not started is given back after this time, or after a quarter of the deadline if that is
+ * A message whose handler has not started is released after this time, or after a quarter of the deadline if that is
  * shorter.
  */
 const MAX_QUEUED_MS = 1000;
-/** A busy worker collects its results for at most this long, whether or not its earlier takes were answered. */
+/** A busy worker collects its results for at most this long, whether or not its earlier takes got responses. */
 const REPORT_MS = 20;
 const MAX_PENDING_COUNT = 2;
 /** A timer that is this late shows that the event loop was blocked, perhaps by the handler of another message. */
@@ -36,7 +36,7 @@ const BLOCKED_MS = 250;
 const SMOOTHING = 0.1;
 const MIN_HANDLER_MS = 0.001;
 /**
- * The error texts for messages that are delivered again for a reason that no earlier worker could report. The worker
+ * The error messages for messages that are redelivered for a reason that no earlier worker could report. The worker
  * that gets such a message reports the reason instead.
  */
 const UNREPORTED: Partial<Record<RedeliveryReason, string>> = {
@@ -83,7 +83,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   /** The conditions that `#until` waits for, each with the function that resolves its promise. */
   readonly #waits = new Map<() => boolean, () => void>();
   #handlerMs = NO_TIMEOUT;
-  /** When the worker's leases end. Each answered take renews all leases, and so moves this time forward. */
+  /** When the worker's leases end. Each acknowledged take renews all leases, and so moves this time forward. */
   #leaseEndMs = 0;
   /** When the worker began to collect the results that it has not yet sent. */
   #collectingMs = 0;
@@ -113,7 +113,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#stop();
       return this.#running.size > 0 || this.#isStarting ? handled : undefined;
     };
-    // The message of a handler that still runs is not given back. It keeps its lease, so no other worker gets it before
+    // The message of a handler that still runs is not released. It keeps its lease, so no other worker gets it before
     // the deadline.
     const finish = (): Promise<void> => {
       this.#stop();
@@ -244,7 +244,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     const { state } = inFlight;
     const sentMs = state === 'running' ? await this.#extend(inFlight, durationMs, false) : undefined;
     if (state === 'running' && inFlight.state === 'ended') {
-      return; // the handler has ended meanwhile, so it needs no more time, and nobody may be left to catch an error
+      return; // the handler already finished, so it needs no more time, and an error might go unhandled
     }
     if (sentMs === undefined || inFlight.state === 'overdue') {
       this.#loseLease(inFlight);
@@ -260,7 +260,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#possiblePoisons.forEach((inFlight) => void this.#calls.release(inFlight));
       this.#possiblePoisons.clear();
     } else if (this.#startMore()) {
-      this.onProgress(); // schedules another step, by which time an `async` handler that awaits nothing has ended
+      this.onProgress(); // schedules another step, by which time an `async` handler that awaits nothing has finished
       return;
     }
     const { link } = this.#source;
@@ -294,7 +294,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     } while (this.#calls.hasReport);
   }
 
-  /** Starts the handlers of queued messages while there is room. @returns whether it has done something. */
+  /** Starts the handlers of queued messages while there is capacity. @returns whether it did any work. */
   #startMore(): boolean {
     const { link } = this.#source;
     const { concurrency, deadlineMs } = this.#params;
@@ -324,7 +324,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         break;
       }
       const inFlight = this.#queue[this.#next++] as InFlightMessage;
-      // Give the message back if it was queued for too long, or if little of its lease is left. That can happen after a
+      // Release the message if it was queued for too long, or if little of its lease is left. That can happen after a
       // failover or a pause of this process.
       if (nowMs >= inFlight.batch.arrivedMs + this.#maxQueuedMs || inFlight.coveredMs - nowMs < deadlineMs / 2) {
         this.#release(inFlight);
@@ -424,7 +424,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       throw error;
     }
     // INVALID_INPUT and SESSION_LOST would recur at each attempt, so they count as failures of the message. Other
-    // errors don't count, because they stop once somebody frees space or corrects the rights.
+    // errors don't count, because they stop once an operator frees space or corrects the permissions.
     const isOwn = hasCode(error, 'INVALID_INPUT') || hasCode(error, 'SESSION_LOST');
     this.#fail(inFlight, isOwn ? 'failed' : 'rejected', error, null);
   }
@@ -437,7 +437,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     const { link } = this.#source;
     const { concurrency, deadlineMs } = this.#params;
     const isQueued = (): boolean => this.#possiblePoisons.has(inFlight);
-    // The last attempt runs alone, so that a crash caused by another message can't make this one a dead letter.
+    // The last attempt runs in isolation, so that a crash caused by another message can't make this one a dead letter.
     this.#reservedCount = inFlight.isLast ? NO_TIMEOUT : 1;
     await this.#until(() => !isQueued() || this.#running.size < (inFlight.isLast ? 1 : concurrency));
     const sentMs = isQueued() ? await this.#extend(inFlight, deadlineMs, true) : undefined;
@@ -507,7 +507,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /**
-   * Gives back the messages that arrived at or before `limitMs` and whose handlers have not started.
+   * Releases the messages that arrived at or before `limitMs` and whose handlers have not started.
    *
    * @returns the arrival time of the oldest waiting message that remains.
    */
@@ -531,7 +531,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     return oldestMs;
   }
 
-  /** Gives back a message whose handler has not started, together with the later messages of its key. */
+  /** Releases a message whose handler has not started, together with the later messages of its key. */
   #release(first: InFlightMessage | undefined): void {
     for (let inFlight = first; inFlight !== undefined; inFlight = inFlight.follower) {
       this.#queuedCount--;
@@ -547,8 +547,8 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /**
-   * Gives up a running message whose lease is lost. No error is reported here, because the message is not at fault. The
-   * worker that gets it next reports the repeat.
+   * Abandons a running message whose lease is lost. No error is reported here, because the message is not at fault. The
+   * worker that gets it next reports the redelivery.
    */
   #loseLease(inFlight: InFlightMessage): void {
     if (this.#running.has(inFlight)) {
@@ -557,7 +557,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     }
   }
 
-  /** Gives up a message whose handler still runs. This frees the handler's concurrency slot, and fires its signal. */
+  /** Abandons a message whose handler still runs. This frees the handler's concurrency slot, and fires its signal. */
   #giveUp(inFlight: InFlightMessage, reason: string): CallError {
     const error = this.#lostError(inFlight, reason);
     this.#running.delete(inFlight);
@@ -582,10 +582,10 @@ export class Worker implements WorkerListener, DeliveryHost {
       const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';
       const details = withFields`topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
       // The limit is shown only if it applies. Some deliveries do not count towards it, such as those whose result was
-      // refused.
+      // rejected.
       const limit = reason === 'rejected' || deliveryCount > batch.maxDeliveries ? '' : `/${batch.maxDeliveries}`;
-      // Control characters are escaped. An error often quotes the answer of an untrusted server, which must not be able
-      // to add lines to a log.
+      // Control characters are escaped. An error often quotes the response of an untrusted server, which must not be
+      // able to add lines to a log.
       const cause = printable(formatHandlerError(error));
       const text =
         reason in UNREPORTED
@@ -613,7 +613,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /**
-   * Begins to stop the worker. The queued messages are given back only in the next `#step`, because a handler may call
+   * Starts stopping the worker. The queued messages are released only in the next `#step`, because a handler may call
    * this method while the worker is still looping over the queue.
    */
   #stop(): void {

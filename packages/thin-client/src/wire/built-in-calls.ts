@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A table with one row for each call that every typed service has. The rows decide how a call's fields and rights are
- * checked, how it is validated, and what it does on a full disk. The client's types and `docs/reference/CALLS.md` are
- * derived from them too. See docs/internals/typed-services.md#rights-and-quotas.
+ * A table with one row for each call that every typed service has. The rows decide how a call's fields and permissions
+ * are checked, how it is validated, and what it does on a full disk. The client's types and `docs/reference/CALLS.md`
+ * are derived from them too. See docs/internals/typed-services.md#rights-and-quotas.
  */
 
 import { LOSS, type Verified } from './corruption.ts';
@@ -64,7 +64,7 @@ import {
 } from './work-values.ts';
 
 /**
- * The rights that a built-in call can require, each with a description of the callers that have it. The cluster's
+ * The permissions that a built-in call can require, each with a description of the callers that have it. The cluster's
  * `Guard` has a rule for each.
  */
 export const REQUIRED_PERMISSIONS = {
@@ -83,7 +83,7 @@ export const REQUIRED_PERMISSIONS = {
 
 export type RequiredPermission = keyof typeof REQUIRED_PERMISSIONS;
 
-/** Ties a right to the fields that name its topic or consumer. A row that lacks those fields does not compile. */
+/** Ties a permission to the fields that name its topic or consumer. A row without those fields does not compile. */
 type Subject =
   | { readonly permission: 'none' | 'member' | 'admin' }
   | { readonly permission: 'consume'; readonly fields: typeof OF_CONSUMER }
@@ -93,7 +93,7 @@ export type CallRow = Subject & {
   /**
    * How the call is sent. A command or query has a reserved name, and its input is a map of the fields. So it is
    * deduplicated, scheduled and traced like a service's own commands and queries. A request is a separate message type
-   * of the envelope, with the fields in their order.
+   * of the envelope, with the fields in order.
    */
   readonly kind: 'command' | 'query' | 'request';
   readonly doc: string;
@@ -101,18 +101,18 @@ export type CallRow = Subject & {
   readonly fields: Fields;
   readonly result: ResultCodec<unknown>;
   /**
-   * The resources whose use the call can increase, at once or through a later timer. In addition, every command stores
-   * its answer.
+   * The resources whose use the call can increase, immediately or through a later timer. In addition, every command
+   * stores its response.
    */
   readonly grows: readonly Resource[];
   /**
    * The fixed cost of the call in the units of `maxWork`, to which the cost of its bytes is added. It limits how many
-   * commands one log entry runs. Admission also charges each call for the time that it has taken.
+   * commands one log entry runs. Admission also charges each call for the time that it took.
    */
   readonly work: number;
 };
 
-/** The price of a command that may look at all topics, or at all messages that a consumer holds. */
+/** The estimated cost of a command that may scan all topics, or all of a consumer's in-flight messages. */
 const SCAN_WORK = 200_000;
 const MAX_VOTER_COUNT = 64;
 const MAX_PAGE_KEY_LENGTH = 512;
@@ -147,7 +147,7 @@ const FAILURE = {
   next: orNull(either(WAIT, oneOf('never'))),
 };
 /**
- * The fields of a query whose list may be too long for one answer. Each page continues after the name in `after`, and
+ * The fields of a query whose list may be too long for one response. Each page continues after the name in `after`, and
  * an empty page ends the list.
  */
 const PAGED = { after: stringUpTo(MAX_PAGE_KEY_LENGTH), maxBytes: COUNT };
@@ -622,7 +622,7 @@ export function resultCodecOf<Name extends BuiltInName>(name: Name): ResultCodec
   return BUILT_IN_CALLS[name].result as ResultCodec<CallResult<Name>>;
 }
 
-/** Whether a full disk refuses the call. */
+/** Whether the call is rejected when the disk is full. */
 export function needsFreeDisk({ grows }: CallRow): boolean {
   return grows.some((resource) => RESOURCES[resource].needsFreeDisk);
 }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reuses the memory of long messages. V8 counts each new ArrayBuffer towards its next full collection, even one that
+ * Reuses the memory of large messages. V8 counts each new ArrayBuffer towards its next full collection, even one that
  * dies young. Without reuse, those collections take more than half of the time of a client that publishes.
  */
 import type { Bytes } from '@aeron/base/internal';
 import { BYTES } from './bytes.ts';
 
-/** Shorter byte arrays share their ArrayBuffers already, through the pool of Node. */
+/** Smaller byte arrays share their ArrayBuffers already, through Node's pool. */
 const MIN_POOLED_LENGTH = 4096;
-/** The most memory that waits for reuse, for all clients of a thread together. */
+/** The maximum size of the free pool, for all clients of a thread together. */
 const MAX_FREE_LENGTH = 4 * 1024 ** 2;
 
-/** The memory that waits for reuse, by its capacity. */
+/** The free buffers, by capacity. */
 const free = new Map<number, ArrayBufferLike[]>();
 let freeLength = 0;
 
@@ -31,7 +31,7 @@ export function allocateBytes(length: number): Bytes {
   if (memory !== undefined) {
     freeLength -= capacity;
   } else if (freeLength + capacity > MAX_FREE_LENGTH) {
-    // The pool is full of lengths that are no longer asked for.
+    // The pool is full of lengths that are no longer requested.
     free.clear();
     freeLength = 0;
   }

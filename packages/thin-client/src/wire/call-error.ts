@@ -48,21 +48,18 @@ export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
 export type CallErrorCode = keyof typeof CALL_ERRORS;
 
 /**
- * Whether the code means that the service's own logic has refused a valid command. A sink then counts its message as
- * done.
+ * Whether the code means that the service's own logic rejected a valid command. A sink then counts its message as done.
  */
 export function isRejectionByService(code: string): boolean {
   return code === 'NOT_UNIQUE' || !Object.hasOwn(CALL_ERRORS, code);
 }
 
-/** A call has failed. */
+/** The error of a failed call. */
 export class CallError<Code extends string = string, Data = unknown> extends Error {
   override readonly name = 'CallError';
   /** One of {@link CALL_ERRORS}, or an error that the service has declared. */
   readonly code: Code;
-  /**
-   * `not-applied`: this call has changed nothing, and never will. `unknown`: it may have been applied, or may still be.
-   */
+  /** `not-applied`: this call changed nothing, and never will. `unknown`: it may have been applied, or may still be. */
   readonly outcome: 'not-applied' | 'unknown';
   /** The data that the handler passed to `fail`. For an input that the client's schema rejects, the schema's issues. */
   readonly data: Data;
@@ -80,16 +77,17 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
 }
 
 /**
- * Creates the answer for a built-in error. No logic may depend on the text, which differs between versions of Node and
- * of libraries.
+ * Creates the response for a built-in error. No logic may depend on the message, which differs between versions of Node
+ * and of libraries.
  */
 export function failure(code: CallErrorCode, message: string): Failure {
   return { code, message: message.slice(0, MAX_ERROR_MESSAGE_LENGTH).replace(/[\p{Cs}\ufeff]/gu, '?') };
 }
 
 /**
- * Returns the message of a failure, or a standard text for its code. Stored failures have no message, because rewording
- * a stored text would change the service's replicated results (docs/internals/typed-services.md#feature-levels).
+ * Returns the message of a failure, or a standard message for its code. Stored failures have no message, because
+ * rewording a stored message would change the service's replicated results
+ * (docs/internals/typed-services.md#feature-levels).
  */
 export function failureMessage({ code, message }: Failure): string {
   const known = Object.hasOwn(CALL_ERRORS, code) ? CALL_ERRORS[code as CallErrorCode] : undefined;

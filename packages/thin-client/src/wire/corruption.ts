@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The types and texts for damaged messages, which no member can read, and for the losses that an operator accepts. See
- * docs/internals/typed-services.md#topics.
+ * The types and error strings for corrupt messages, which no member can read, and for the losses that an operator
+ * accepts. See docs/internals/typed-services.md#topics.
  */
 import { COUNT, type Field, mapOf } from './fields.ts';
 
 /**
- * A range of damaged messages, from `firstOffset` up to but excluding `nextOffset`. It is the `data` of the error
+ * A range of corrupt messages, from `firstOffset` up to but excluding `nextOffset`. It is the `data` of the error
  * MESSAGES_CORRUPT.
  */
 export interface CorruptMessages {
@@ -16,13 +16,13 @@ export interface CorruptMessages {
 }
 
 /**
- * A damaged part of one of a topic's files, and the range of messages in it. The range is empty if the part is an
+ * A corrupt part of one of a topic's files, and the range of messages in it. The range is empty if the part is an
  * index.
  */
 export interface Loss {
   /**
-   * The offset of the file's first message, and the fingerprint of the place before it. The fingerprint tells topics of
-   * the same name apart.
+   * The offset of the file's first message, and the fingerprint of the cursor before it. The fingerprint tells topics
+   * of the same name apart.
    */
   readonly segmentOffset: number;
   readonly segmentFingerprint: number;
@@ -31,7 +31,7 @@ export interface Loss {
   readonly end: number;
   readonly firstOffset: number;
   readonly nextOffset: number;
-  /** The fingerprint of the place at `nextOffset`. */
+  /** The fingerprint of the cursor at `nextOffset`. */
   readonly fingerprint: number;
 }
 
@@ -48,7 +48,7 @@ export interface CorruptionReport extends Loss {
 /** One step of the verification of a topic. */
 export interface Verified {
   readonly corruption: readonly CorruptionReport[];
-  /** Where the next step begins. */
+  /** Where the next step starts. */
   readonly nextOffset: number;
   /** The range of messages that the topic has now. */
   readonly firstOffset: number;
@@ -84,7 +84,7 @@ export function formatOffsets({ firstOffset, nextOffset }: Omit<CorruptMessages,
 }
 
 /**
- * Returns the advice for a damaged topic. A name such as `$events` is quoted, so that a shell does not read it as a
+ * Returns the advice for a corrupt topic. A name such as `$events` is quoted, so that a shell does not read it as a
  * variable.
  */
 export function corruptionAdvice(topic: string): string {

@@ -21,9 +21,9 @@ const [BYTES_8, BYTES_16, BYTES_32] = [0xc4, 0xc5, 0xc6];
 const FIXED_ARRAY = 0x90;
 const ARRAY_16 = 0xdc;
 const [UINT_8, UINT_16, UINT_32, UINT_64] = [0xcc, 0xcd, 0xce, 0xcf];
-/** The longest header of a list that `PackedWriter` writes. */
+/** The maximum length of a list header that `PackedWriter` writes. */
 const LIST_HEADER_LENGTH = 3;
-/** The maximum length of the start of an answer, which is the array marker and the id. */
+/** The maximum length of the start of a response, which is the array marker and the id. */
 export const RESPONSE_HEADER_LENGTH = 10;
 const WRITER_LENGTH = 64 * 1024;
 
@@ -77,7 +77,7 @@ export function encodeWithTrailingBytes(value: unknown, trailingBytes: readonly 
   return bytes;
 }
 
-/** Writes a whole number into `count` bytes. */
+/** Writes an integer into `count` bytes. */
 function putBigEndian(bytes: Uint8Array, offset: number, count: number, value: number): void {
   for (let i = count - 1, rest = value; i >= 0; i--, rest = Math.floor(rest / 256)) {
     bytes[offset + i] = rest;
@@ -132,7 +132,7 @@ export class PackedWriter {
   }
 
   /**
-   * Leaves room for the header of a list. At least one item must be added afterwards.
+   * Reserves space for the header of a list. At least one item must be added afterwards.
    *
    * @returns the position at which the list's items begin.
    */
@@ -168,7 +168,7 @@ export class PackedWriter {
   /**
    * Returns the bytes from `start` to `end` as a message, with a list header in front if they are a list.
    *
-   * @param count the number of items in the list that `beginList` has begun at `start`. Undefined for a single value.
+   * @param count the number of items in the list that `beginList` started at `start`. Undefined for a single value.
    */
   message(start: number, end: number, count?: number): Uint8Array {
     const bytes = this.#bytes;

@@ -15,17 +15,20 @@ import { PLAIN_NAME, TOPIC_NAME } from './topic-values.ts';
 import { isTraceparent } from './tracing.ts';
 
 export const PROTOCOL_VERSION = 1;
-/** The longest input, result or event. It fits the 512 KiB messages of a development cluster. */
+/** The maximum length of an input, result or event. It fits the 512 KiB messages of a development cluster. */
 export const MAX_VALUE_LENGTH = 500_000;
-/** The longest list of commands or answers. It fits one message at the shortest term length. */
+/** The maximum length of a list of commands or responses. It fits one message at the minimum term length. */
 export const MAX_LIST_LENGTH = 8000;
-/** A longer message is not decoded. The 4096 bytes beyond the longest value are for the other fields of a command. */
+/**
+ * A longer message is not decoded. The 4096 bytes beyond the maximum value length are for the other fields of a
+ * command.
+ */
 export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
 /** An upper bound for the number of commands in a list of `MAX_LIST_LENGTH` bytes. */
 export const MAX_LIST_COUNT = 1000;
 /**
- * The `data` of a refusal that was decided before the command reached the log. The service does not remember such a
- * refusal, so another copy of the command may still run.
+ * The `data` of a rejection that was decided before the command reached the log. The service does not remember such a
+ * rejection, so another copy of the command may still run.
  */
 export const NOT_LOGGED = 'not-logged';
 
@@ -110,12 +113,12 @@ export interface Announcement {
   readonly featureLevel: number;
 }
 
-/** The request that carries an announcement. It gets no answer. */
+/** The request that carries an announcement. It gets no response. */
 export interface Announce {
   readonly type: typeof ANNOUNCE;
   readonly announcement: Announcement;
   /**
-   * Proves that the sender is a member. Only members know the secret, because it is in the log but never in an answer.
+   * Proves that the sender is a member. Only members know the secret, because it is in the log but never in a response.
    */
   readonly secret: string;
 }
@@ -130,7 +133,7 @@ export interface FirstVersion {
   readonly version: number;
   readonly schemaHash: string;
   readonly secret: string;
-  /** The heap, the disk and the storage reserve of the leader. The default limits follow from them. */
+  /** The heap, the disk and the storage reserve of the leader. The default limits are derived from them. */
   readonly heapBytes: number;
   readonly diskBytes: number;
   readonly reserveBytes: number;
@@ -143,7 +146,7 @@ export interface Failure {
   readonly data?: unknown;
 }
 
-/** An answer without its id. */
+/** A response without its id. */
 export type Outcome<Result = unknown> = { readonly code: null; readonly result: Result } | Failure;
 
 export interface CallResponse {
@@ -151,7 +154,7 @@ export interface CallResponse {
   readonly outcome: Outcome;
 }
 
-/** The result in each answer of a standby. */
+/** The result in each response of a standby. */
 export interface StandbyOutcome {
   readonly ageMs: number;
   readonly outcome: Outcome;
@@ -161,9 +164,9 @@ export interface StandbyOutcome {
 export interface ServiceStatus {
   /** The version whose rules apply. */
   readonly version: number;
-  /** The members that run the code of the next version. That version can begin once all voters run its code. */
+  /** The members that run the code of the next version. That version can be activated once all voters run its code. */
   readonly readyMembers: readonly { readonly memberId: number; readonly version: number }[];
-  /** The last version whose migration has failed; 0 if there is none. */
+  /** The last version whose migration failed; 0 if there is none. */
   readonly failedVersion: number;
   /** The level of the built-in rules. It rises when all voters run a release that has a higher one. */
   readonly featureLevel: number;
@@ -173,7 +176,7 @@ export interface ServiceStatus {
   readonly checkpoint: string;
   /** The bytes that rows and timers use. They count towards `tableMemoryBytes`. */
   readonly tableMemoryUsedBytes: number;
-  /** The limits that are in force, in bytes. */
+  /** The effective limits, in bytes. */
   readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'response'}MemoryBytes`, number>>;
   readonly diskLimits: Readonly<Record<`${'event' | 'topic' | 'deadLetter'}DiskBytes`, number>>;
 }
@@ -198,7 +201,7 @@ const KEY_OR_STEP = field(
 const INPUT = field('any value, or none', () => true);
 
 /**
- * For each request type, the fields that follow the type. A request with an extra field is refused, because that field
+ * For each request type, the fields that follow the type. A request with an extra field is rejected, because that field
  * could carry arbitrary bytes into the log.
  */
 const FIELDS = new Map<unknown, readonly Field[]>([
@@ -329,7 +332,7 @@ function callNameOf({ name, traceparent }: HandlerCall): CallName {
   return traceparent === undefined ? name : [name, traceparent];
 }
 
-/** The id for the answer to any message, even to one that does not follow the envelope. */
+/** The id for the response to any message, even to one that does not follow the envelope. */
 export function responseIdOf(message: unknown): number | null {
   return Array.isArray(message) && COUNT.accepts(message[1]) ? message[1] : null;
 }
@@ -388,7 +391,7 @@ export function decodeOutcome(fields: readonly unknown[], start = 0): Outcome {
   return code === null ? { code, result: value } : { code, message: value as string, data: fields[start + 2] };
 }
 
-/** Returns the fields that follow the id in an answer. The replicated state stores an outcome in this form. */
+/** Returns the fields that follow the id in a response. The replicated state stores an outcome in this form. */
 export function outcomeFields(outcome: Outcome): unknown[] {
   if (outcome.code !== null) {
     return endingWith([outcome.code, outcome.message], outcome.data);
@@ -405,7 +408,7 @@ export function standbyOutcomeFields({ ageMs, outcome }: StandbyOutcome): unknow
   return [ageMs, ...outcomeFields(outcome)];
 }
 
-/** Whether a message is a list of commands or of answers. Commands that arrive as a list are answered with a list. */
+/** Whether a message is a list of commands or of responses. Commands that arrive as a list get a list in response. */
 export function isList(message: unknown): message is readonly unknown[] {
   return Array.isArray(message) && Array.isArray(message[0]);
 }

@@ -12,7 +12,7 @@ export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 export interface Field<Value = unknown> {
-  /** Says what is expected, for errors and for the reference page. */
+  /** Describes what is expected, for errors and for the reference page. */
   readonly doc: string;
   readonly accepts: (value: unknown) => value is Value;
   /** For the OpenAPI document of a gateway. */
@@ -32,7 +32,7 @@ function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 /**
- * Says why a call must refuse its options, or returns undefined if it knows them all. If a misspelled option were
+ * Returns why a call must reject its options, or returns undefined if all are known. If a misspelled option were
  * ignored, a command could run twice, an index could accept duplicates, or a topic could lack its limit.
  */
 export function optionsProblem(call: string, options: unknown, known: readonly string[]): string | undefined {
@@ -158,7 +158,8 @@ export function fieldProblemOf(fields: Fields, input: unknown): string | undefin
 }
 
 /**
- * Returns a short text for a value in an error message. A client chooses the value, so it may be long or deeply nested.
+ * Returns a short string for a value in an error message. A client chooses the value, so it may be long or deeply
+ * nested.
  */
 function formatValue(value: unknown): string {
   return typeof value === 'object' && value !== null

@@ -6,7 +6,7 @@
 import { AeronError, fnv1a, type MessageText, mixHashString, mixHashWord, withFields } from '@aeron/base/internal';
 
 export const MAX_DEPTH = 64;
-/** The longest header of a value in MessagePack. */
+/** The maximum length of a value's header in MessagePack. */
 const HEADER_LENGTH = 9;
 export const MAX_BIGINT_DIGITS = 1000;
 /**
@@ -22,7 +22,7 @@ const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
  */
 const MAX_LOOP_LENGTH = 64;
 const FIRST_SURROGATE = 0xd800;
-/** Added to the hash, so that 0, an empty text and an empty object differ. */
+/** Added to the hash, so that 0, an empty string and an empty object differ. */
 const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9, date: 10 };
 const float = new DataView(new ArrayBuffer(8));
 /**
@@ -97,7 +97,7 @@ function detached(text: string): string {
  */
 type Purpose = 'state' | 'handler' | 'result' | 'request';
 
-/** Continues a CRC-32. Only members compute hashes, so they supply this function, which browsers lack. */
+/** Continues a CRC-32. Only members compute hashes, so they supply this function, which browsers do not have. */
 type ContinueCrc32 = (checksum: number, data: Uint8Array | string) => number;
 
 /** Copies values for one purpose. The public fields describe the value that was copied last. */
@@ -107,7 +107,7 @@ export class FrozenCopier {
   /** An estimate of what the copy takes in the heap. It is the same on all members. */
   heapBytes = 0;
   /**
-   * The hash of the value. It does not depend on the order of properties. It covers long texts and bytes only for the
+   * The hash of the value. It does not depend on the order of properties. It covers long strings and bytes only for the
    * purposes `state` and `result`.
    */
   hash = 0;
@@ -192,7 +192,7 @@ export class FrozenCopier {
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
-      // `slice` drops the room for 16 more items that `push` has reserved, so a stored array wastes no memory.
+      // `slice` drops the capacity for 16 more items that `push` has reserved, so a stored array wastes no memory.
       return this.#finished(this.#isStored ? copy.slice() : copy, depth);
     }
     if (value instanceof Uint8Array) {
@@ -266,7 +266,7 @@ export class FrozenCopier {
       return value | 0;
     }
     this.heapBytes += HEAP.number;
-    const canonical = Number.isNaN(value) ? Number.NaN : value; // processors differ in the bits of a NaN
+    const canonical = Number.isNaN(value) ? Number.NaN : value; // CPUs differ in the bits of a NaN
     float.setFloat64(0, canonical);
     this.hash = mixHashWord(mixHashWord(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
     return canonical;

@@ -5,9 +5,9 @@
  *
  *     client ── OPEN ──▶ ◀── READY ── BEGIN ──▶ MESSAGE, QUERY ──▶ ◀── ANSWER … ◀── AWAY … ◀── READY ── BEGIN ──▶ …
  *
- * A round is the time in which one session reaches one leader. Requests of an earlier round may be lost. So the
- * gateway drops requests from the end of a round until the client has begun the next one. Otherwise a late request
- * could pass a lost one.
+ * A round is the time in which one session reaches one leader. Requests of an earlier round may be lost. So the gateway
+ * drops requests from the end of a round until the client starts the next one. Otherwise a late request could overtake
+ * a lost one.
  */
 
 import { decode, encode } from './encoding.ts';
@@ -21,11 +21,11 @@ export const MAX_TOKEN_LENGTH = 8192;
 export const DROPPED_UPGRADE =
   'a proxy in front of the gateway does not pass WebSockets on. It must use HTTP/1.1, and forward the headers Upgrade and Connection';
 
-/** The values of a frame's first byte, for the frames that carry a request or an answer (see `envelope.ts`). */
+/** The values of a frame's first byte, for the frames that carry a request or a response (see `envelope.ts`). */
 export const MESSAGE_FRAME = 1;
 export const QUERY_FRAME = 2;
 export const RESPONSE_FRAME = 3;
-/** Carries leading bytes of the next answer. Only a client that has sent `split` gets such frames. */
+/** Carries leading bytes of the next response. Only a client that has sent `split` gets such frames. */
 export const PART_FRAME = 4;
 
 const STRING = stringUpTo(4096);
@@ -46,8 +46,8 @@ const CONTROL_FRAMES = {
    */
   accepted: { kind: 17, fields: { caller: STRING, expiresInMs: orNull(COUNT) } },
   /**
-   * A round has begun, which means that the gateway has reached a leader. The client answers with `begin`, and then
-   * sends all unanswered requests again.
+   * A round started, which means that the gateway reached a leader. The client responds with `begin`, and then resends
+   * all pending requests.
    */
   ready: {
     kind: 18,
@@ -56,25 +56,25 @@ const CONTROL_FRAMES = {
   begin: { kind: 19, fields: { round: COUNT } },
   /** The gateway can't reach a leader. It keeps trying, and then sends `ready`. */
   unavailable: { kind: 20, fields: { cause: STRING } },
-  /** The client asks for a sign of life. Browsers have no access to the pings of WebSocket. */
+  /** The client requests a heartbeat. Browsers have no access to WebSocket pings. */
   ping: { kind: 21, fields: {} },
   /**
-   * The answer to `ping`. The gateway also sends it once a second while pings can't reach it, because it is not reading
-   * from the client, or is still receiving a long frame.
+   * The response to `ping`. The gateway also sends it once a second while pings can't reach it, because it is not
+   * reading from the client, or is still receiving a large frame.
    */
   pong: { kind: 22, fields: {} },
-  /** The gateway refuses the client, and sends nothing after this frame. `code` is the code of a `CallError`. */
+  /** The gateway rejects the client, and sends nothing after this frame. `code` is the code of a `CallError`. */
   rejected: { kind: 23, fields: { code: STRING, message: STRING } },
   /**
-   * The client asks for long answers in parts. A standard WebSocket reports only complete frames, so on a slow network
-   * one long frame would look like silence.
+   * The client requests large responses in parts. A standard WebSocket reports only complete frames, so on a slow
+   * network one large frame would look like a dead connection.
    */
   split: { kind: 24, fields: {} },
 } as const satisfies Record<string, { kind: number; fields: Fields }>;
 
 type Rows = typeof CONTROL_FRAMES;
 
-/** The reasons to refuse a token that an outage of its issuer, or the rotation of a key, can cause. */
+/** The reasons for rejecting a token that an issuer outage or a key rotation can cause. */
 export type TransientReason = 'expired' | 'unknown-key';
 
 export type ControlFrame = {

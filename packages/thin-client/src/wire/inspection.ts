@@ -6,7 +6,7 @@
 
 export const MAX_INSPECTED_MESSAGES = 20;
 export const MAX_INSPECTED_INSTANCES = 100;
-/** The longest text that says why an instance of a single consumer has ended. */
+/** The maximum length of the message that explains why an instance of a single consumer stopped. */
 export const MAX_ERROR_SUFFIX_LENGTH = 300;
 
 /** A loop or a worker that runs under the name of a consumer. */
@@ -16,7 +16,7 @@ export interface InstanceInfo {
   /** The host on which the instance runs, as the instance itself reports it. */
   readonly host: string;
   readonly pid: number;
-  /** The messages that a worker holds. Null for the instance of a single consumer. */
+  /** The number of a worker's in-flight messages. Null for the instance of a single consumer. */
   readonly inFlightCount: number | null;
   /** False for a worker whose session has ended. It keeps its messages until their deadline, because it may return. */
   readonly isConnected: boolean;
@@ -25,10 +25,10 @@ export interface InstanceInfo {
 /** A message that a consumer has not finished. */
 export interface WaitingMessage {
   readonly offset: number;
-  /** Whether it is a dead letter that was sent back. Then the offset is that of the dead letter. */
+  /** Whether it is a redriven dead letter. Then the offset is that of the dead letter. */
   readonly isRedriven: boolean;
   /**
-   * The time of the message. Both the time and the key are null if the message is deleted or damaged, or if long
+   * The time of the message. Both the time and the key are null if the message is deleted or corrupt, or if large
    * messages before it have used up the bytes that one inspection may read.
    */
   readonly timeMs: number | null;
@@ -43,7 +43,7 @@ export interface WaitingMessage {
    * - `stopped`: the last instance of a single consumer has ended at it. `lastError` says why.
    */
   readonly state: 'ready' | 'held' | 'retry' | 'delayed' | 'behind' | 'dead-lettering' | 'stopped';
-  /** The number of deliveries that have begun. The cluster does not count the deliveries of a single consumer. */
+  /** The number of deliveries that have started. The cluster does not count the deliveries of a single consumer. */
   readonly deliveryCount: number;
   readonly lastError: string | null;
   /** When the message is due. Null unless it waits for a retry or for its scheduled time. */
@@ -54,13 +54,13 @@ export interface WaitingMessage {
 
 /** The result of `inspect`. */
 export interface Inspection {
-  /** The time of the answer by the cluster's clock, which has also set the other times. */
+  /** The time of the response by the cluster's clock, which the other times use too. */
   readonly nowMs: number;
   /** At most 100. Those that hold the listed messages come first. */
   readonly instances: readonly InstanceInfo[];
   /**
    * The oldest unfinished messages, at most 20. Messages that are delayed or wait for an earlier one are listed only if
-   * there is room left.
+   * the limit allows.
    */
   readonly messages: readonly WaitingMessage[];
 }

@@ -7,7 +7,7 @@
  * record:  u32 length of wait and value, + 2^31 for MessagePack, + 2^30 for a delay, + 2^29 for a time |
  *          u16 length of the headers | u8 length of the key | u8 length of the id | key | id | headers | wait | value
  * wait:    u48 delay in ms, or u48 time in ms since 1970, or nothing
- * header:  u8 length of the name | u16 length of the text | name | text
+ * header:  u8 length of the name | u16 length of the value | name | value
  * ```
  */
 import { type Bytes, hashOfKey } from '@aeron/base/internal';
@@ -17,7 +17,7 @@ import { BYTES } from './bytes.ts';
 const PREFIX_LENGTH = 8;
 /**
  * The maximum length of a record. Even with the additional headers of a dead letter, such a record fits into the
- * longest answer.
+ * largest response.
  */
 export const MAX_RECORD_LENGTH = 480 * 1024;
 export const MAX_KEY_LENGTH = 255;
@@ -35,7 +35,7 @@ const HAS_WAIT = HAS_DELAY | HAS_TIME;
 const WAIT_LENGTH = 6;
 const FIELD_HEADER_LENGTH = 3;
 
-/** The headers of a message: texts by name. */
+/** The headers of a message: strings by name. */
 export type MessageHeaders = Readonly<Record<string, string>>;
 
 export interface RecordFields {
@@ -70,7 +70,9 @@ function recordLengthOf({ key, id, headers, value, delayMs, atMs }: RecordFields
   return PREFIX_LENGTH + textLength + headersLengthOf(headers) + waitLength + value.length;
 }
 
-/** The parts must be within their limits, and the target must have room. @returns the position behind the record. */
+/**
+ * The parts must be within their limits, and the target must have enough space. @returns the position after the record.
+ */
 function writeRecord(target: Bytes, start: number, parts: RecordFields): number {
   const { key, id, headers, value, isPacked, delayMs, atMs } = parts;
   const wait = delayMs ?? atMs;
@@ -110,7 +112,7 @@ const headersStartOf = (records: Uint8Array, start: number): number =>
 const valueStartOf = (records: Uint8Array, start: number): number =>
   headersStartOf(records, start) + uint16At(records, start + 4);
 
-/** The position behind the record that begins at `start`. */
+/** The position after the record that begins at `start`. */
 export function recordEndOf(records: Uint8Array, start: number): number {
   // This function runs for every message, on members and readers, so it reads the bytes without calling helpers.
   const valueLength =
@@ -241,7 +243,7 @@ export function isPackedAt(records: Uint8Array, start: number): boolean {
 
 /**
  * Returns a view of the bytes of the record's id. Ids are compared as bytes, because different bytes can decode to the
- * same text.
+ * same string.
  */
 export function rawIdOf(records: Uint8Array, start: number): Uint8Array | undefined {
   const length = records[start + 7] as number;

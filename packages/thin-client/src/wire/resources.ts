@@ -9,13 +9,13 @@ export interface ResourceRow {
   readonly what: string;
   /** Whose quota the resource counts towards. */
   readonly owner: string;
-  /** A number for a fixed limit. For a limit that can be set, a text that describes its default. */
+  /** A number for a fixed limit. For a limit that can be set, a string that describes its default. */
   readonly limit: number | string;
   /** The end of a sentence that begins with "At the limit,". */
   readonly atLimit: string;
   /**
-   * Whether calls that use more of this resource are refused while the disk is full. The other resources are in memory,
-   * or fit into the disk reserve.
+   * Whether calls that use more of this resource are rejected while the disk is full. The other resources are in
+   * memory, or fit into the disk reserve.
    */
   readonly needsFreeDisk: boolean;
 }

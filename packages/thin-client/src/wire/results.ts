@@ -16,7 +16,7 @@ type PublishFields = readonly [offset: number, ...duplicates: (readonly [index: 
 type RecordBatchFields = readonly [offset: number, timeMs: number, fingerprint: number, records: Uint8Array];
 type ReadFields = Omit<ReadResult, 'batches'> & { readonly batches: readonly RecordBatchFields[] };
 
-/** An upper bound for the encoded length of a `Run` in bytes, not counting its records. */
+/** An upper bound for the encoded length of a `RecordBatch` in bytes, not counting its records. */
 export const BATCH_OVERHEAD_LENGTH = 32;
 
 /** Returns the codec of a result that is sent unchanged. */

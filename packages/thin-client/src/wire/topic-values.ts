@@ -12,7 +12,7 @@ export const TOPIC_NAME_RULE =
   '1 to 100 letters, digits, dots, hyphens and underscores, beginning with a letter or digit';
 export const MIN_TOPIC_LENGTH = 1024 ** 2;
 export const MIN_AGE_MS = 1000;
-/** The longest duration, which is 100 years. With this limit, a deadline still fits into 64 bits of nanoseconds. */
+/** The maximum duration, which is 100 years. With this limit, a deadline still fits into 64 bits of nanoseconds. */
 export const MAX_DURATION_MS = 100 * 365 * 86_400_000;
 export const MAX_ACCESS_COUNT = 32;
 export const MAX_FILTER_COUNT = 64;
@@ -38,7 +38,7 @@ export type TopicPermission = TopicAction | 'create';
  */
 export type TopicAccess = { readonly [Action in TopicAction]?: readonly string[] | null | undefined };
 
-/** Rights that an operator has given. */
+/** Permissions that an operator granted. */
 export interface Grant {
   /** The name of a key or a principal, or `*` for all of them. */
   readonly caller: string;
@@ -69,23 +69,23 @@ export interface CallerInfo {
   readonly inFlightBytes: number;
 }
 
-/** What `removeCaller` has deleted, or has passed on to the heir. */
+/** What `removeCaller` deleted, or transferred to the new owner. */
 export interface Removed {
   /** The number of topics, not counting those for dead letters. */
   readonly topicCount: number;
   readonly consumerCount: number;
-  /** The number of deleted grants. Grants are always deleted, even if there is an heir. */
+  /** The number of deleted grants. Grants are always deleted, even if there is a new owner. */
   readonly grantCount: number;
 }
 
 export const TOPIC_ENCODINGS = ['values', 'bytes', 'any'] as const;
 
-/** What a topic takes: the values of programs that have a schema, the bytes of those that have none, or both. */
+/** What a topic accepts: values from clients with a schema, bytes from clients without one, or both. */
 export type TopicEncoding = (typeof TOPIC_ENCODINGS)[number];
 
-/** The settings of a topic, as the cluster has them. */
+/** The settings of a topic, as stored in the cluster. */
 export interface TopicSettings {
-  /** Messages are deleted at this age, or up to a sixteenth later. Null: they never get too old. */
+  /** Messages are deleted at this age, or up to a sixteenth later. Null: they never expire. */
   readonly maxAgeMs: number | null;
   /** Beyond this many bytes, the oldest eighth of the topic is deleted. Null: there is no limit. */
   readonly maxBytes: number | null;
@@ -99,13 +99,13 @@ export interface TopicSettings {
 }
 
 /**
- * Records who has chosen each setting: a program when it opened the topic, or an operator with `configure`. The keys
+ * Records who chose each setting: an application when it opened the topic, or an operator with `configure`. The keys
  * are the names from `settingEntriesOf`. A setting that is not listed has its default.
  */
 export type SettingOrigins = Readonly<Partial<Record<string, 'application' | 'operator'>>>;
 
 /**
- * Lists the settings as pairs of name and value. Each ACL counts as a setting of its own, with a name such as
+ * Lists the settings as pairs of name and value. Each ACL counts as a separate setting, with a name such as
  * `access.read`.
  */
 export function settingEntriesOf({ access = {}, ...others }: Partial<TopicSettings>): [name: string, value: unknown][] {
@@ -113,10 +113,10 @@ export function settingEntriesOf({ access = {}, ...others }: Partial<TopicSettin
   return [...Object.entries(others), ...lists];
 }
 
-/** A topic as it is now. */
+/** The current state of a topic. */
 export interface TopicInfo extends TopicSettings {
   readonly name: string;
-  /** The caller that has created it, or has inherited it. */
+  /** The caller that created or inherited the topic. */
   readonly owner: string;
   /** The offset of the oldest message that is retained. */
   readonly firstOffset: number;
@@ -125,10 +125,11 @@ export interface TopicInfo extends TopicSettings {
   /** The size of the topic's files on each member. */
   readonly bytes: number;
   /**
-   * The number of messages between `firstOffset` and `nextOffset` that were damaged, and that an operator has given up.
+   * The number of messages between `firstOffset` and `nextOffset` that were corrupt, and whose loss an operator
+   * accepted.
    */
   readonly lostCount: number;
-  /** Only for dead letters: those before this offset have been sent back to their consumer. */
+  /** Only for dead letters: those before this offset have been redriven to their consumer. */
   readonly redriveOffset?: number;
 }
 
@@ -137,28 +138,26 @@ export interface OpenedTopic {
   readonly info: TopicInfo;
   /**
    * - `trusted`: the caller or a member owns the topic.
-   * - `contested`: the caller has the right to create this name, but another client has created it first. The caller
-   *   has access only through that client's ACLs.
+   * - `contested`: the caller has permission to create this name, but another client created it first. The caller has
+   *   access only through that client's ACLs.
    * - `foreign`: any other topic of another client.
    */
   readonly ownership: 'trusted' | 'contested' | 'foreign';
-  /**
-   * Who has chosen each setting. It is present only if the caller may manage the topic, and has not just created it.
-   */
+  /** Who chose each setting. It is present only if the caller may manage the topic, and has not just created it. */
   readonly setBy?: SettingOrigins;
 }
 
-/** A named consumer as it is now. */
+/** The current state of a named consumer. */
 export interface ConsumerInfo {
   readonly topic: string;
   readonly name: string;
-  /** The caller that has first used this name. */
+  /** The caller that first used this name. */
   readonly owner: string;
   /** `consume` makes a consumer with one active instance, and `work` a shared one. */
   readonly kind: 'single' | 'shared';
   /** All messages before this offset are done. */
   readonly offset: number;
-  /** The messages that are not done. */
+  /** The number of messages that are not done. */
   readonly lagMessages: number;
   /** The age of the oldest message that is not done. */
   readonly lagMs: number;
@@ -167,7 +166,7 @@ export interface ConsumerInfo {
    * does not count.
    */
   readonly overdueMs: number;
-  /** The messages that wait for a retry. */
+  /** The number of messages that wait for a retry. */
   readonly retryingCount: number;
   /**
    * The number of messages that wait for their scheduled time. It covers only the part of the topic that the workers
@@ -183,9 +182,9 @@ export interface ConsumerInfo {
   readonly isActive: boolean;
   /** Whether retention has deleted messages that the consumer has not handled. The consumer must then be reset. */
   readonly hasLostMessages: boolean;
-  /** Its dead letters that have not been sent back. */
+  /** The number of the consumer's dead letters that have not been redriven. */
   readonly deadLetterCount: number;
-  /** The messages that retention has deleted while they waited for a retry, for their time or for their key. */
+  /** The number of messages that retention deleted while they waited for a retry, for their time or for their key. */
   readonly expiredCount: number;
   /**
    * Whether the consumer has stopped taking newer messages, because its waiting messages use up `inFlightMemoryBytes`.
@@ -197,9 +196,9 @@ export interface ConsumerInfo {
 export type ConsumerProgress = Omit<ConsumerInfo, 'lagMs' | 'overdueMs' | 'retryingCount' | 'delayedCount'>;
 
 /**
- * A place between two messages. The fingerprint identifies all messages before the place. A restored cluster uses the
- * same offsets for other messages, so its fingerprints differ. A place without a fingerprint is accepted without that
- * check.
+ * A position between two messages. The fingerprint identifies all messages before the position. A restored cluster uses
+ * the same offsets for other messages, so its fingerprints differ. A cursor without a fingerprint is accepted without
+ * that check.
  */
 export interface TopicCursor {
   readonly offset: number;
@@ -221,7 +220,7 @@ export type KnownStart = 'start' | 'now' | { readonly offset: number };
 export interface RecordBatch {
   readonly offset: number;
   readonly timeMs: number;
-  /** The fingerprint for the checkpoint that follows a record. All records of the run share this fingerprint. */
+  /** The fingerprint for the checkpoint that follows a record. All records of the batch share this fingerprint. */
   readonly fingerprint: number;
   readonly records: Uint8Array;
 }
@@ -245,11 +244,11 @@ export interface Acquired {
    * done. Otherwise null.
    */
   readonly lost: InstanceOrigin | null;
-  /** The latest offsets that an operator has skipped. A checkpoint that the program stores may lie before them. */
+  /** The latest offsets that an operator has skipped. A checkpoint that the application stores may lie before them. */
   readonly skipped: readonly (readonly [firstOffset: number, nextOffset: number])[];
 }
 
-/** The messages between two places that pass the reader's filter. */
+/** The messages between two cursors that pass the reader's filter. */
 export interface ReadResult {
   readonly batches: readonly RecordBatch[];
   readonly start: TopicCursor;
@@ -280,7 +279,7 @@ export function parseTopicName(text: string): TopicName {
   return { rootName: rootName ?? fail(`the name of a topic was not checked: name=${text}`), deadLettersOf };
 }
 
-/** Returns the text by which the list of grants is sorted. */
+/** Returns the string by which the list of grants is sorted. */
 export function grantKeyOf({ caller, topics }: Grant): string {
   return `${caller} ${topics}`;
 }
@@ -290,7 +289,7 @@ export function deadLetterTopicOf(topic: string, consumer: string): string {
   return `${topic}/${consumer}/dead`;
 }
 
-/** Formats a place as a checkpoint, which is the text that applications store. */
+/** Formats a cursor as a checkpoint, which is the string that applications store. */
 export function formatCheckpoint({ offset, fingerprint = 0 }: TopicCursor): string {
   return `${offset}-${fingerprint.toString(16)}`;
 }

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Counts the values of an input. Its length says little about its cost: one byte can be an object, for which a schema
- * then reports every missing field. Each count ends at its limit, so a refusal costs little.
+ * then reports every missing field. Each count stops at its limit, so a rejection costs little.
  */
 import { skipPackedValues } from '@aeron/base/internal';
 import { decode } from './encoding.ts';
 import { indexCapacityAfter } from './frozen-copier.ts';
 
-/** The deepest nesting that is decoded. It is deeper than any stored value, and far less than the stack allows. */
+/**
+ * The maximum nesting depth that is decoded. It is deeper than any stored value, and far less than the stack allows.
+ */
 export const MAX_DECODED_DEPTH = 80;
-/** The most values and property names that are decoded at once. A stored value has fewer than half as many. */
+/**
+ * The maximum number of values and property names that are decoded in one call. A stored value has fewer than half as
+ * many.
+ */
 const MAX_DECODED_COUNT = 131_072;
 /**
  * V8 reserves array slots for properties with integer names, so `{ "1000": 0 }` takes 12 KB. Before decoding, this many
@@ -22,7 +27,7 @@ const [LETTER_A, LETTER_Z] = [0x41, 0x7a];
 /**
  * Counts a value, and all values in its arrays and objects.
  *
- * @param countPerByte what each byte of a byte array adds, and each character of a text or of the name of a property.
+ * @param countPerByte what each byte of a byte array adds, and each character of a string or of the name of a property.
  * @returns a number above `maxCount` if there are more, or if arrays and objects are nested deeper than `maxDepth`.
  */
 export function valueCountOf(value: unknown, maxCount: number, maxDepth: number, countPerByte = 0): number {
@@ -95,7 +100,7 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
   return count > maxCount;
 }
 
-/** Whether a short text that begins with a letter is at this position. Such a name is no integer. */
+/** Whether a short string that begins with a letter is at this position. Such a name is not an integer. */
 function isWord(bytes: Uint8Array, position: number): boolean {
   const first = bytes[position + 1] ?? 0;
   return (bytes[position] ?? 0) >> 5 === FIXED_STRING >> 5 && first >= LETTER_A && first <= LETTER_Z;

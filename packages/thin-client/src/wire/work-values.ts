@@ -10,14 +10,14 @@
  */
 export const MAX_TAKE_COUNT = 2048;
 export const MAX_CONCURRENCY = 10_000;
-/** The maximum length of an error's text, including its causes. */
+/** The maximum length of an error's message, including its causes. */
 export const MAX_ERROR_LENGTH = 1000;
 export const MAX_HOST_LENGTH = 64;
 /** The maximum number of topics to which one handler may publish. */
 export const MAX_OUTPUT_COUNT = 16;
-/** The most bytes that a lease adds for each of its messages, beside the message itself. */
+/** The maximum number of bytes that a lease adds for each of its messages, besides the message itself. */
 export const LEASED_LENGTH = 32;
-/** The most bytes that it adds on top of that for a message that is delivered again. */
+/** The maximum number of additional bytes that a lease adds for a redelivered message. */
 export const REDELIVERY_LENGTH = 96;
 
 /** The replicated state stores a reason as its index in this list, so add new reasons at the end. */
@@ -58,7 +58,7 @@ export type RedeliveryReason =
 /** The retry options of a shared consumer. An option is null if no worker has set it. */
 export interface RetryPolicy {
   readonly maxDeliveries: number | null;
-  /** The wait before the second delivery. It doubles for each further one. */
+  /** The delay before the second delivery. It doubles for each further one. */
   readonly backoffMs: number | null;
   readonly maxBackoffMs: number | null;
 }
@@ -83,7 +83,8 @@ export interface FailedMessage extends LeasedMessage {
   readonly reason: (typeof FAILURE_REASONS)[number];
   readonly error: string;
   /**
-   * The handler's choice for the next delivery: a wait in ms, or never. With null, the consumer's retry policy decides.
+   * The handler's choice for the next delivery: a delay in ms, or never. With null, the consumer's retry policy
+   * decides.
    */
   readonly next: number | 'never' | null;
 }
@@ -97,11 +98,11 @@ export interface ExtendedMessage extends LeasedMessage {
   readonly isIsolated: boolean;
 }
 
-/** A worker's report on its messages. The messages of one key must be reported as done in their order. */
+/** A worker's report on its messages. The messages of one key must be reported as done in order. */
 export interface WorkReport {
   readonly done: readonly LeasedMessages[];
   readonly failed: readonly FailedMessage[];
-  /** The messages that the worker gives back. No handler has seen them, so they do not count as deliveries. */
+  /** The messages that the worker releases. No handler has seen them, so they do not count as deliveries. */
   readonly released: readonly LeasedMessages[];
   readonly extended: readonly ExtendedMessage[];
 }
@@ -118,7 +119,7 @@ export interface Credit {
   readonly keyBatchLength: number;
   /** The maximum length of one lease, in bytes. */
   readonly maxBytes: number;
-  /** How long the worker keeps its messages if the cluster hears nothing more from it. */
+  /** How long the worker keeps its messages if the cluster receives nothing more from it. */
   readonly leaseMs: number;
   /**
    * The current time on the worker's clock. A lease gives its start time on that clock, so the clocks of worker and
@@ -130,7 +131,7 @@ export interface Credit {
 export interface TakeResult {
   /** The ids from the report's `extended` list that the worker no longer holds, and must stop handling. */
   readonly lost: readonly number[];
-  /** The messages that retention has deleted while they waited, and that no worker has been told about yet. */
+  /** The messages that retention deleted while they waited, and that no worker has been told about yet. */
   readonly expired: { readonly count: number; readonly firstOffset: number } | null;
 }
 
@@ -141,7 +142,7 @@ export interface Redelivery {
   readonly deliveryCount: number;
   /** Whether one more failure makes it a dead letter. */
   readonly isLast: boolean;
-  /** Whether it may have ended the process of a worker. */
+  /** Whether it may have crashed a worker's process. */
   readonly isPossiblePoison: boolean;
 }
 
@@ -152,7 +153,7 @@ export interface Leased {
   readonly startMs: number;
   readonly maxDeliveries: number;
   readonly ids: readonly number[];
-  /** For a dead letter that was sent back, the offset and the time are those of the original message. */
+  /** For a redriven dead letter, the offset and the time are those of the original message. */
   readonly offsets: readonly number[];
   readonly timesMs: readonly number[];
   /** For each message, the index of the message that must be done before it, or -1 if there is none. */
@@ -161,11 +162,11 @@ export interface Leased {
   readonly redeliveries: readonly Redelivery[];
   /** The indexes of events that the caller may not see. They have no record, and the worker reports them as done. */
   readonly hidden: readonly number[];
-  /** The ids of further messages in the lease whose records the leader has not read. The worker gives them back. */
+  /** The ids of further messages in the lease whose records the leader has not read. The worker releases them. */
   readonly unread: readonly number[];
 }
 
-/** The answer to `aeron.receive`. If it has no lease, the worker must send a take before it asks again. */
+/** The response to `aeron.receive`. If it has no lease, the worker must send a take before it polls again. */
 export interface Received {
   readonly leased: Leased | null;
   /** True if the cluster does not know the worker, which must then join again before its next take. */

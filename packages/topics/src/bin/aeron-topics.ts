@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The program aeron-topics, which runs a member of a topic server or acts as its client. The client commands are in
+ * The aeron-topics command, which runs a member of a topic server or acts as its client. The client commands are in
  * tool/commands.ts.
  */
 import { once } from 'node:events';
@@ -22,8 +22,8 @@ import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '
 const PROGRESS_INTERVAL_MS = 2000;
 const CONNECTION_OPTIONS: readonly OptionName[] = ['members', 'standby', 'securityKeyFile', 'securityPeersFile'];
 /**
- * Programs of other packages that aeron-topics also offers as commands. The user may have no other way to run them,
- * because a global installation or pnpm puts only this package's programs on the path. Each is loaded when it is
+ * Executables of other packages that aeron-topics also offers as commands. The user may have no other way to run them,
+ * because a global installation or pnpm puts only this package's executables on the path. Each is loaded when it is
  * called, so that a member does not hold its code.
  */
 const OTHER_COMMANDS: readonly { readonly name: string; load(): Promise<Program> }[] = [

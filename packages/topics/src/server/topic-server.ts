@@ -20,7 +20,7 @@ import {
   type UrlConnectOptions,
 } from '@aeron/typed';
 
-/** Where `serve` keeps its data, unless it is told otherwise. */
+/** The default data directory of `serve`. */
 export const DEFAULT_DIRECTORY = 'aeron-topics-data';
 
 /** The definition of the topic server. Pass it to `simulateService` of `@aeron/typed/testing` to test with topics. */
@@ -35,7 +35,7 @@ export type Connection = SessionHolder & Pick<ClientBase<Shape>, 'close' | typeo
 /** A client of a topic server. */
 export type TopicClient = TopicServerCalls & SessionHolder;
 
-/** A client that reads at a standby. */
+/** A client that reads from a standby. */
 export type StandbyTopicClient = StandbyTopicCalls & Connection;
 
 /** A member of a topic server that this process runs. */

@@ -17,7 +17,7 @@ interface BackupCall extends Pick<ClusterToolOptions, 'isJson' | 'properties' | 
 }
 
 interface BackupCommand extends Command {
-  /** @returns the exit status. */
+  /** @returns the exit code. */
   run(call: BackupCall, backupDirectory: string): Promise<number>;
 }
 

@@ -31,7 +31,7 @@ import {
 import type { OptionName, ToolSettings } from './tool-settings.ts';
 
 const TAIL_COUNT = 10;
-/** The maximum number of input lines that are published but not yet confirmed. */
+/** The maximum number of input lines that are published but not yet acknowledged. */
 const PUBLISH_WINDOW = 1000;
 /**
  * A schema that accepts every value. A value that was published with a schema arrives decoded, and any other value
@@ -376,7 +376,7 @@ async function create(call: ToolCall, name: string): Promise<void> {
     );
   }
   // `configure` marks the settings as chosen by an operator. FORBIDDEN is ignored, because the topic already has the
-  // wanted settings.
+  // requested settings.
   if (Object.keys(wanted).length > 0) {
     await topic.configure(settings, { signal }).catch((error) => error.code === 'FORBIDDEN' || Promise.reject(error));
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Copies the messages of a topic to another server, with their keys, headers and bytes. The last message of each batch
- * gets an id that contains the message's checkpoint in the source topic. So the target topic itself records how far the
- * copy has come, even if others publish to it too.
+ * gets an id that contains the message's checkpoint in the source topic. So the target topic itself records the
+ * progress of the copy, even if others publish to it too.
  */
 
 import { type DecodedRecord, encodeRecord, MAX_RECORD_LENGTH, VERBATIM } from '@aeron/thin-client/internal';

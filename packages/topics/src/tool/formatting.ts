@@ -23,7 +23,7 @@ export const POSITIONS =
   'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';
 export const PERMISSIONS = `the word "all", or a list such as read,consume. The rights are ${TOPIC_PERMISSIONS.join(', ')}`;
 
-/** The prefix that marks the offset of a dead letter that was sent back. */
+/** The prefix that marks the offset of a redriven dead letter. */
 const REDRIVEN = 'dead:';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

@@ -49,7 +49,8 @@ async function connectAsMember(
   onError: ErrorHandler,
   signal: AbortSignal,
 ) {
-  // These modules take several MiB. They are imported only here, so that a gateway that never connects saves them.
+  // These modules take several MiB. They are imported only here, so that a gateway that never connects does not load
+  // them.
   const { DriverShutdownError } = await import('@aeron/client/internal');
   const { ClusterClient } = await import('@aeron/cluster/client');
   const { formatIngressEndpoints, memberFromAddress, parseMemberAddresses, storedMembers } = await import(
@@ -69,7 +70,7 @@ async function connectAsMember(
     egressChannel: `aeron:udp?endpoint=${memberFromAddress(0, self).ingressEndpoint.replace(/(?<=:)\d+$/, '0')}`,
     credentialsSupplier: encodedCredentials && { encodedCredentials: () => encodedCredentials, onChallenge },
     errorHandler: (error) => {
-      // A driver shutdown is not reported here, because the member itself reports why its driver has ended.
+      // A driver shutdown is not reported here, because the member itself reports why its driver stopped.
       if (!(error instanceof DriverShutdownError)) {
         onError(error);
       }

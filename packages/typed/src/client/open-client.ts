@@ -17,14 +17,14 @@ import {
 
 /** The extra field of a client that is connected through an Aeron session. */
 export interface SessionHolder {
-  /** The connection, for its events such as `leaderChanged`, and for changes of the members. */
+  /** The connection, for its events such as `leaderChanged`, and for membership changes. */
   readonly cluster: ClusterClient;
 }
 
 /** A client of a typed service. */
 export type ServiceClient<S extends Shape> = ServiceCalls<S> & SessionHolder;
 
-/** A client that reads at a standby. */
+/** A client that reads from a standby. */
 export type StandbyClient<S extends Shape> = StandbyCalls<S> & SessionHolder;
 
 /** The client of a service: `ClientOf<typeof ledger>`. */
@@ -35,7 +35,7 @@ export interface ClientParams {
   readonly nowMs: () => number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
-  /** The most bytes of messages in one request or answer. This length must fit the channels. */
+  /** The maximum bytes of messages in one request or response. This length must fit the channels. */
   readonly batchLength: number;
   /** How the client reports outages. If this is absent, it reports none. */
   readonly outages?: OutageOptions;

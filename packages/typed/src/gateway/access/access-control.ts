@@ -20,7 +20,10 @@ import { type Bearer, familyOf, Tokens, type VerifiedToken } from './tokens.ts';
 import { headBytesOf, Unauthenticated } from './unauthenticated.ts';
 
 const WARNING_INTERVAL_MS = 60_000;
-/** A usual head does not count against the caller's memory, because the number of connections bounds its sum. */
+/**
+ * A typical request head does not count against the caller's memory, because the number of connections bounds the
+ * total.
+ */
 const FREE_HEAD_BYTES = 4096;
 const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'];
 
@@ -34,7 +37,7 @@ export class AccessControl {
   readonly connections: GatewayQuotas;
   readonly buffers = new GatewayQuotas('bufferLength', GATEWAY_LIMITS.bufferLength);
   readonly opens: OpenRateLimiter;
-  /** Shares the time for making and writing JSON. */
+  /** Shares the time for encoding and writing JSON among callers. */
   readonly slices: TimeSlices;
   readonly conversions = new SerialQueues();
   readonly accesses = new Set<ClientAccess>();
@@ -76,7 +79,7 @@ export class AccessControl {
     }
   }
 
-  /** @returns why a request must not be served, whatever token it has. */
+  /** @returns why a request must not be served, regardless of its token. */
   rejectionOf({ headers, socket }: IncomingMessage): CallError | undefined {
     const { needsTokens, origins, proxies, tls } = this.config;
     const { host = '', origin, 'sec-fetch-site': site } = headers;
@@ -105,7 +108,7 @@ export class AccessControl {
 
   /**
    * Returns the client's network. Behind a known proxy, it uses the last address in `X-Forwarded-For`, which the proxy
-   * has added. The network is only used for fair scheduling, and never for rights.
+   * has added. The network is only used for fair scheduling, and never for permissions.
    */
   networkOf({ headers, socket }: IncomingMessage, line: SocketState): string {
     const addresses = String(headers['x-forwarded-for'] ?? '');
@@ -113,7 +116,7 @@ export class AccessControl {
     return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : line.network;
   }
 
-  /** Whether a request is known to come through a proxy. Anybody can claim that, so it must grant nothing. */
+  /** Whether a request is known to come through a proxy. Any client can claim that, so it must grant nothing. */
   isProxied({ headers }: IncomingMessage): boolean {
     return PROXY_HEADERS.some((name) => name in headers);
   }
@@ -135,7 +138,7 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
   caller: string | undefined;
   protected readonly accessControl: AccessControl;
   readonly #line: SocketState;
-  /** A body in chunks can end with trailers, which may be as long as a head. */
+  /** A chunked body can end with trailers, which may be as long as a head. */
   readonly #trailerBytes: number;
 
   constructor(accessControl: AccessControl, line: SocketState, request: IncomingMessage) {
@@ -151,7 +154,7 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
     accessControl.unauthenticated.addRequest(this, request);
   }
 
-  /** Ends the visit, and tells the client why. */
+  /** Closes the WebSocket or request, and tells the client why. */
   abstract end(reason: CallError): void;
 
   /** @throws CallError. */
@@ -189,11 +192,11 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
 
   evict(reason: CallError): void {
     this.end(reason);
-    // Only the end of the socket frees what waits in it. The reason leaves first, unless the client reads nothing.
+    // Only closing the socket frees its buffered data. The reason is sent first, unless the client reads nothing.
     setImmediate(() => this.#line.socket.destroy());
   }
 
-  /** Releases all resources that this visit holds. Idempotent. */
+  /** Releases all resources that this access holds. Idempotent. */
   onClose(): void {
     this.hasEnded = true;
     this.accessControl.tokens.release(this);

@@ -18,20 +18,20 @@ import { WatchedFiles } from './watched-files.ts';
 
 const REFRESH_MS = 60_000;
 /**
- * The shortest time between two fetches of the keys. Anybody can cause a fetch with a token that names an unknown key,
- * and must not be able to flood the provider that way.
+ * The minimum time between two fetches of the keys. Any client can cause a fetch with a token that names an unknown
+ * key, and must not be able to flood the provider that way.
  */
 const COOLDOWN_MS = 2000;
-/** A token waits at most this long for a fetch, because a thin client soon leaves a gateway that is silent. */
+/** A token waits at most this long for a fetch, because a thin client soon disconnects from an unresponsive gateway. */
 const MAX_WAIT_MS = 3000;
 
 export interface ProviderKeys {
-  /** Looks among the known keys, and never waits for the provider. */
+  /** Searches the known keys, and never waits for the provider. */
   readonly find: JWTVerifyGetKey;
   /**
-   * Waits for a fetch that begins after this call. A file has no such method, because each `check` reads it.
+   * Waits for a fetch that starts after this call. A file has no such method, because each `check` reads it.
    *
-   * @returns false if the provider has not answered in time.
+   * @returns false if the provider did not respond in time.
    */
   refresh?(): Promise<boolean>;
   /** @returns whether the keys have changed since the last call. */
@@ -55,7 +55,7 @@ export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
 /**
  * Verifies a token with each key that fits its header. Several keys fit if the token has no `kid`.
  *
- * @throws TransientRejection if none of them has signed it; the errors of the library.
+ * @throws TransientRejection if none of them signed it; the errors of the library.
  */
 export async function verifyWithAny(
   token: string,
@@ -91,7 +91,7 @@ class FetchedKeys implements ProviderKeys {
   readonly #keys: ReturnType<typeof createRemoteJWKSet>;
   #fetchedMs = Number.NEGATIVE_INFINITY;
   #fetching: Promise<boolean> | undefined;
-  /** The result of the fetch that has not begun yet. All tokens that wait share it. */
+  /** The result of the fetch that has not started yet. All tokens that wait share it. */
   #next: Promise<boolean> | undefined;
   #isDown = false;
   #checkedText: string | undefined;
@@ -108,7 +108,8 @@ class FetchedKeys implements ProviderKeys {
 
   refresh(): Promise<boolean> {
     const timeout = () => sleep(MAX_WAIT_MS, false, { ref: false });
-    // At the start, all clients come at once. The first fetch serves them all, so that none waits for the cool-down.
+    // At startup, all clients connect at the same time. The first fetch serves them all, so that none waits for the
+    // cool-down.
     if (!this.#keys.fresh && this.#fetching !== undefined) {
       return Promise.race([this.#fetching, timeout()]);
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sums up the refused tokens for the log. Anybody can send a token, so none gets a record of its own, and the summary
- * is no error for the application's `errorHandler`.
+ * Summarises rejected tokens for the log. Any client can send a token, so rejections are not logged individually, and
+ * the summary is not passed to the application's `errorHandler`.
  */
 import { type ComponentLogger, joinMessages, printable, withFields } from '@aeron/core/internal';
 
@@ -12,7 +12,7 @@ const MAX_REASON_LENGTH = 200;
 
 export class RejectedTokens {
   readonly #logger: Pick<ComponentLogger, 'log'> | undefined;
-  /** For each network, the number of its refusals since the last record, and the reason for the last one. */
+  /** For each network, the number of its rejections since the last log message, and the reason for the last one. */
   readonly #byNetwork = new Map<string, { readonly count: number; readonly reason: string }>();
   #count = 0;
   #nextReportMs = Number.NEGATIVE_INFINITY;
@@ -29,7 +29,7 @@ export class RejectedTokens {
     }
   }
 
-  /** Logs the refusals since the last record, unless that is less than a minute old. */
+  /** Logs the rejections since the last log message, unless that is less than a minute old. */
   report(nowMs: number): void {
     if (this.#count === 0 || nowMs < this.#nextReportMs) {
       return;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The errors that the gateway itself answers with. */
+/** The errors that the gateway itself returns. */
 import { type Format, newerVersionError } from '@aeron/core/internal';
 import { CallError, type CallErrorCode, type TransientReason } from '@aeron/thin-client/internal';
 
@@ -11,7 +11,7 @@ export function rejection(code: CallErrorCode, text: string): CallError {
   return new CallError(code, text, { outcome: 'not-applied' });
 }
 
-/** Refuses a token for a reason that says nothing against its caller. A thin client keeps trying. */
+/** Rejects a token for a reason that is not the caller's fault. A thin client retries. */
 export class TransientRejection extends CallError {
   readonly reason: TransientReason;
 
@@ -23,7 +23,7 @@ export class TransientRejection extends CallError {
 
 /**
  * Returns a `CallError` unchanged. Any other error is a fault of the gateway: it is reported to the operator, and the
- * client gets an error without its text.
+ * client gets an error without its message.
  */
 export function asCallError(thrown: unknown, onError: OnError): CallError {
   if (thrown instanceof CallError) {
@@ -34,14 +34,14 @@ export function asCallError(thrown: unknown, onError: OnError): CallError {
 }
 
 /**
- * The message without the code and the outcome, which travel in fields of their own. It is cut, because it may quote
+ * The message without the code and the outcome, which travel in separate fields. It is truncated, because it may quote
  * what a client has sent.
  */
 export function rejectionMessage({ text }: CallError): string {
   return text.slice(0, MAX_TEXT_LENGTH);
 }
 
-/** @returns undefined unless the client asks for a newer version than this release has. */
+/** @returns undefined unless the client requests a newer version than this release has. */
 export function versionRejection(format: Format, version: number): CallError | undefined {
   const error = newerVersionError(format, version);
   return error && rejection('FORMAT_TOO_NEW', error.message);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Limits the number of TCP connections. A connection that no caller uses is called spare. A spare connection has a
- * deadline, and a full gateway closes one to make room for a new connection. If the gateway refused the new connection
- * instead, silent connections could keep everybody out. See docs/internals/typed-services.md#the-gateway.
+ * Limits the number of TCP connections. A connection that no caller uses is called unused. An unused connection has a
+ * deadline, and a full gateway closes one to accept a new connection. If the gateway rejected the new connection
+ * instead, idle connections could lock out all clients. See docs/internals/typed-services.md#the-gateway.
  */
 import type { Socket } from 'node:net';
 import { parseIpAddress } from '@aeron/codecs/internal';
@@ -10,7 +10,7 @@ import { GATEWAY_LIMITS } from '../config/limits.ts';
 
 /**
  * Added to the idle time. The HTTP server announces the idle time to the client and closes the connection soon after
- * that time, so our own deadline comes a little later.
+ * that time, so this deadline comes a little later.
  */
 const IDLE_SLACK_MS = 5000;
 
@@ -18,7 +18,7 @@ export interface SocketState {
   readonly key: string;
   readonly socket: Socket;
   readonly network: string;
-  /** The requests on this connection that have no answer yet, whether or not their caller is known. */
+  /** The requests on this connection that have no response yet, whether or not their caller is known. */
   readonly requests: Set<{ readonly caller: string | undefined; readonly headBytes: number; onClose(): void }>;
   useCount: number;
   deadlineMs: number;
@@ -41,7 +41,7 @@ export function networkOf(address: string): string {
 export class Sockets {
   readonly #maxCount: number;
   readonly #lines = new Map<string, SocketState>();
-  /** The spare connections of each network, oldest first. */
+  /** The unused connections of each network, oldest first. */
   readonly #unused = new Map<string, Set<SocketState>>();
 
   constructor(maxCount: number) {
@@ -51,7 +51,7 @@ export class Sockets {
   /**
    * Registers a new connection.
    *
-   * @returns false if the limit was reached, and a spare connection was closed to make room.
+   * @returns false if the limit was reached, and an unused connection was closed to free a slot.
    */
   add(socket: Socket): boolean {
     if (socket.remoteAddress === undefined) {
@@ -77,7 +77,7 @@ export class Sockets {
     return false;
   }
 
-  /** @returns undefined if the connection has ended. */
+  /** @returns undefined if the connection is closed. */
   find(socket: Socket): SocketState | undefined {
     return this.#lines.get(socketKeyOf(socket));
   }
@@ -93,7 +93,7 @@ export class Sockets {
     }
   }
 
-  /** Ends the spare connections whose deadlines are not after this time. */
+  /** Closes the unused connections whose deadlines are not after this time. */
   expire(nowMs: number): void {
     for (const lines of this.#unused.values()) {
       for (const socketState of lines) {

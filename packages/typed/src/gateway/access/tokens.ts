@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the caller that a token names. When a token expires or is revoked, this module ends the connections and
+ * Finds the caller that a token names. When a token expires or is revoked, this module closes the connections and
  * requests that use the token. See ADR 283.
  */
 
@@ -38,16 +38,16 @@ const ALGORITHMS = ['EdDSA', 'Ed25519', ...['RS', 'PS', 'ES'].flatMap((kind) => 
 /** How far the clock of an issuer may be ahead. This applies only to the claim `nbf`. The expiry is checked exactly. */
 const CLOCK_TOLERANCE_S = 60;
 /**
- * How many signatures are checked concurrently for one network. A check takes several turns of the event loop, so one
- * at a time would be too slow for many clients behind one address.
+ * How many signatures are checked concurrently for one network. A check takes several event loop iterations, so one at
+ * a time would be too slow for many clients behind one address.
  */
 const CHECKS_PER_NETWORK = 8;
-/** The header is parsed before anybody has signed for it, and each value takes far more memory than its text. */
+/** The header is parsed before its signature is verified, and each value takes far more memory than its text. */
 const MAX_HEADER_VALUES = 32;
 const MAX_CACHED_COUNT = 1024;
-/** The most tokens that wait for new keys. Anybody can send such a token, and leave. */
+/** The maximum number of tokens that wait for new keys. Any client can send such a token and disconnect. */
 const MAX_WAITING_COUNT = 256;
-/** The first of these claims that a token has names its audience. The access tokens of some providers lack `aud`. */
+/** The first of these claims that a token has names its audience. The access tokens of some providers have no `aud`. */
 const AUDIENCE_CLAIMS = ['aud', 'client_id', 'azp'];
 
 /** A token whose signature is valid. */
@@ -57,9 +57,7 @@ export interface VerifiedToken {
   /** In ms since 1970. */
   readonly expiresMs: number;
   readonly id?: string | undefined;
-  /**
-   * The public key in the peers file whose holder has signed the token. Undefined for a token of the identity provider.
-   */
+  /** The public key in the peers file whose holder signed the token. Undefined for a token of the identity provider. */
   readonly key?: string | undefined;
 }
 
@@ -172,7 +170,8 @@ export class Tokens {
   }
 
   /**
-   * Looks for changed keys and revocations, and ends each bearer whose token is no longer valid. Call it every second.
+   * Checks for changed keys and revocations, and closes each bearer whose token is no longer valid. Call it every
+   * second.
    */
   check(): void {
     this.#revoked?.check(this.#onError);
@@ -222,7 +221,7 @@ export class Tokens {
   }
 
   /**
-   * Verifies a token. If its key is unknown, the key may be new, so the token is refused only after the keys were read
+   * Verifies a token. If its key is unknown, the key may be new, so the token is rejected only after the keys were read
    * again. It waits for that outside the queues, where it would delay the valid tokens of its network.
    */
   async #withCurrentKeys(bearer: Bearer, token: string): Promise<VerifiedToken> {
@@ -231,7 +230,7 @@ export class Tokens {
       return await this.#enqueueVerification(bearer, token);
     } catch (error) {
       if (error instanceof TransientRejection && error.reason === 'unknown-key') {
-        // The fetch begins even if this token may not wait, or a stranger's tokens could keep a new key unknown.
+        // The fetch starts even if this token may not wait, or an attacker's tokens could keep a new key unknown.
         refresh = this.#providerKeys?.refresh?.();
       } else if (!(error instanceof UnknownPeerRejection)) {
         throw error;
@@ -355,7 +354,7 @@ function rejectNamedCluster(token: string | undefined): void {
     const isOwnCluster = token && token.length <= MAX_TOKEN_LENGTH && headerOf(token).typ === KEY_TOKEN_TYPE;
     audience = isOwnCluster ? decodeJwt(token).aud : undefined;
   } catch {
-    return; // a text that is no token names no cluster
+    return; // a string that is not a token names no cluster
   }
   if (typeof audience === 'string' && audience !== audienceOf('')) {
     throw unauthenticated(`the token is for another cluster, since this one has no keys: aud=${audience.slice(0, 64)}`);
@@ -377,7 +376,7 @@ function parseRevocations(text: string): Set<string> {
  * Returns a token without its signature. Revocations compare only this part. Otherwise the holder of a revoked token
  * could keep using it, by writing the same signature in another form.
  *
- * @returns '' unless the text has three parts.
+ * @returns '' unless the string has three parts.
  */
 function signedPartOf(token: string): string {
   return /^[^.]+\.[^.]+\.(?=[^.]+$)/.exec(token)?.[0] ?? '';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounds the memory and the time for connections and requests that have no caller yet. Node does not tell what its
- * parsers hold, so each counts as much as it can come to hold. See docs/internals/typed-services.md#the-gateway.
+ * Bounds the memory and the time for connections and requests that have no caller yet. Node does not report its
+ * parsers' memory use, so each is charged its maximum. See docs/internals/typed-services.md#the-gateway.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
@@ -15,21 +15,23 @@ const ACCEPTED_BYTES = 2048;
 const TLS_BYTES = 32 * 1024;
 /** OpenSSL keeps an incomplete ClientHello of up to 128 KiB, which is this much more than the two above. */
 const HANDSHAKE_BYTES = 64 * 1024;
-/** Node reads this much from a socket at once. */
+/** Node reads this much from a socket in one read. */
 const READ_BYTES = 64 * 1024;
 const STRING_OVERHEAD_BYTES = 32;
-/** So many new connections may bring their requests in one turn of the event loop, before the others are paused. */
+/** This many new connections may deliver their requests in one event loop iteration before the others are paused. */
 const ARRIVALS_PER_ITERATION = 2;
 /**
- * One read can hold 10,000 chunks or frames, and no parser can be stopped in it. If a new connection has sent more than
- * a head, and that has made a turn long, then the new connections of its network wait for a multiple of that time.
+ * One read can hold 10,000 chunks or frames, and no parser can be interrupted during it. If a new connection has sent
+ * more than a head, and that made an event loop iteration long, then the new connections of its network wait for a
+ * multiple of that time.
  */
 const LONG_ITERATION_MS = 4;
 const PAUSE_PER_WORK = 3;
 const MAX_PAUSE_MS = 200;
 /**
- * Node accepts one connection per turn, and the kernel's queue is not fair. So while connections arrive, a network with
- * this many holders gets only one of `ACCEPT_ITERATION_COUNT` turns. The other turns are short, and empty that queue.
+ * Node accepts one connection per event loop iteration, and the kernel's queue is not fair. So while connections
+ * arrive, a network with this many holders gets only one of `ACCEPT_ITERATION_COUNT` iterations. The others are short,
+ * and empty that queue.
  */
 const CONGESTED_COUNT = 32;
 const ACCEPT_ITERATION_COUNT = 16;
@@ -59,14 +61,14 @@ export class Unauthenticated {
   #bytes = 0;
   /** The connections without a request that have not been paused yet. */
   readonly #reading = new Map<PendingConnection, Socket>();
-  /** The paused connections of each network. The first network has the next turn. */
+  /** The paused connections of each network. The first network is resumed next. */
   readonly #paused = new Map<string, Map<PendingConnection, Socket>>();
-  /** The functions that begin the TLS handshakes of crowded networks. */
+  /** The functions that start the TLS handshakes of congested networks. */
   readonly #handshakes = new FairQueue<() => void>();
   #hasAccepted = false;
   #iterationCount = 0;
   readonly #throttledNetworks = new Set<string>();
-  /** The first connection of this turn that has sent more than a head. */
+  /** The first connection of this event loop iteration that has sent more than a head. */
   #longArrival: { readonly network: string; readonly startMs: number } | undefined;
   #arrivalCount = 0;
   #turn: NodeJS.Immediate | undefined;
@@ -77,7 +79,7 @@ export class Unauthenticated {
     this.#onFull = onFull;
   }
 
-  /** @param beginHandshake only with TLS. It is called when the connection has its turn. */
+  /** @param beginHandshake only with TLS. It is called when the connection is scheduled. */
   addConnection(connection: PendingConnection, socket: Socket, beginHandshake?: () => void): void {
     const { network } = connection;
     const begin = (): void => {
@@ -117,8 +119,8 @@ export class Unauthenticated {
   }
 
   /**
-   * Notes that a connection has sent a request, valid or not. If many new connections do that at once, they go on one
-   * per turn of the event loop. Otherwise the callers would wait until all those requests are parsed.
+   * Records that a connection has sent a request, valid or not. If many new connections do that together, only one
+   * proceeds per event loop iteration. Otherwise the callers would wait until all those requests are parsed.
    */
   onArrival(connection: PendingConnection & { readonly socket: Socket }): void {
     if (!this.remove(connection)) {
@@ -152,7 +154,7 @@ export class Unauthenticated {
     return true;
   }
 
-  /** Makes room by closing the oldest connections of the network that holds most. */
+  /** Frees capacity by closing the oldest connections of the network that holds most. */
   #add(holder: PendingConnection, socket: Socket, bytes: number): void {
     const network = this.#networks.get(holder.network) ?? { bytes: 0, holders: new Map() };
     this.#networks.set(holder.network, network);

@@ -9,7 +9,7 @@ import type { OnError } from './rejection.ts';
 const MAX_FILE_LENGTH = 4 * 1024 ** 2;
 
 /**
- * A value that is parsed from files, and parsed again when they change. It detects a change by comparing the texts,
+ * A value that is parsed from files, and parsed again when they change. It detects a change by comparing the contents,
  * because mounted secrets change without a usable event or modification time.
  */
 export class WatchedFiles<Value> {
@@ -41,7 +41,7 @@ export class WatchedFiles<Value> {
     try {
       const texts = this.#paths.map(readText);
       const text = texts.join();
-      // The files are read twice. If the two texts differ, the files are being written, so the change is ignored for
+      // The files are read twice. If the two contents differ, the files are being written, so the change is ignored for
       // now.
       const hasChanged = text !== this.#text && text === this.#paths.map(readText).join();
       if (hasChanged) {

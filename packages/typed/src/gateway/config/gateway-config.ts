@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks the options of a gateway before anything starts, and refuses those that are unsafe. See ADR 283. */
+/** Checks the options of a gateway before anything starts, and rejects those that are unsafe. See ADR 283. */
 import { randomUUID } from 'node:crypto';
 import { BlockList, isIP } from 'node:net';
 import { ConfigurationError, type MessageText, withFields } from '@aeron/base/internal';
@@ -138,7 +138,7 @@ export function isUrl(text: string): boolean {
   return text.includes('://');
 }
 
-/** The gate compares origins as texts, so an origin must be spelt as a browser sends it. */
+/** The access control compares origins as strings, so an origin must be spelt as a browser sends it. */
 function checkOrigin(origin: string): void {
   check(
     !origin.includes('*'),
@@ -194,8 +194,8 @@ function networkOf(text: string): Network {
 }
 
 /**
- * Checks the names and types of options. A misspelled option must be refused, or the gateway could run without its list
- * of revoked tokens, for example.
+ * Checks the names and types of options. A misspelled option must be rejected, or the gateway could run without its
+ * list of revoked tokens, for example.
  */
 function checkOptions(path: string, options: object, kinds: Readonly<Record<string, Kind>>): void {
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(kinds, name));

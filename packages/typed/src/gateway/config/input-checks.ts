@@ -31,9 +31,9 @@ export interface InputCheckResponse {
 }
 
 /**
- * Answers the input checks that the plan's gateway asks for, even after the gateway's thread has restarted.
+ * Serves the input checks that the configured gateway requests, even after the gateway's thread has restarted.
  *
- * @returns a function that stops answering.
+ * @returns a function that stops serving them.
  */
 export function serveInputChecks({ checkChannel }: { readonly checkChannel: string }, rules: Rules): () => void {
   const channel = new BroadcastChannel(checkChannel);

@@ -7,32 +7,34 @@
 export const GATEWAY_LIMITS = {
   /** The default of `maxConnections`. */
   connectionCount: 10_000,
-  /** The time within which a new connection must show a token, and within which the head of a request must arrive. */
+  /**
+   * The time within which a new connection must present a token, and within which the head of a request must arrive.
+   */
   arrivalMs: 10_000,
   /**
    * How long a connection may be idle between two requests. Load balancers keep an idle connection for 60 s, and must
    * close it before the gateway does.
    */
   idleMs: 75_000,
-  /** The time that a client has to send a body, or to read an answer or a part of an event stream. */
+  /** The time that a client has to send a body, or to read a response or a part of an event stream. */
   drainMs: 30_000,
-  /** The longest head of a request. The pipelined requests of a connection that have no caller yet share it. */
+  /** The maximum size of a request head. The pipelined requests of a connection that have no caller yet share it. */
   headBytes: 16 * 1024,
   headerCount: 100,
-  /** The most segments of a path, and the most parameters of a query. No route has half as many. */
+  /** The maximum number of path segments, and of query parameters. No route has half as many. */
   urlPartCount: 32,
   /** The total memory for connections and requests that have no caller yet. */
   unauthenticatedBytes: 64 * 1024 ** 2,
-  /** The longest body of a request. The longest value fits into it, even in base64. */
+  /** The maximum size of a request body. The largest value fits into it, even in base64. */
   bodyLength: 1024 ** 2,
-  /** The total memory for incomplete frames, the bodies of open requests, and unsent HTTP answers. */
+  /** The total memory for incomplete frames, the bodies of open requests, and unsent HTTP responses. */
   bufferLength: 128 * 1024 ** 2,
   /**
    * How many sessions a caller may open each second, after a first burst of `maxConnections`. The rate is limited
    * because each session writes to the log.
    */
   opensPerSecond: 200,
-  /** The most requests of one connection that may wait for their answers. */
+  /** The maximum number of pending requests on one connection. */
   pipelinedCount: 16,
 } as const;
 

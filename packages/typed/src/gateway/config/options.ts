@@ -30,7 +30,7 @@ export interface GatewayOptions {
   /** Accepts the tokens of an identity provider too. */
   readonly provider?: IdentityProvider | undefined;
   /**
-   * A file of the callers and tokens that the gateway refuses. Each line is the name of a caller, or the `jti` of a
+   * A file of the callers and tokens that the gateway rejects. Each line is the name of a caller, or the `jti` of a
    * token.
    */
   readonly revokedFile?: string | undefined;

@@ -35,8 +35,8 @@ const tagged = (tag: string, text: object) => ({
 });
 
 /**
- * The JSON schemas for the types that JSON lacks, keyed by the `expects` field of a Valibot schema. `http/json.ts`
- * parses these forms.
+ * The JSON schemas for the types that JSON does not have, keyed by the `expects` field of a Valibot schema.
+ * `http/json.ts` parses these forms.
  */
 const TAGGED = new Map([
   ['bigint', tagged('$bigint', { pattern: '^-?[0-9]+$' })],

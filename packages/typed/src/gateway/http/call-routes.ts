@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The routes that follow from the table of built-in calls, and from the commands and queries of the service. */
+/** The routes that are derived from the table of built-in calls, and from the commands and queries of the service. */
 import {
   ACTIVATE,
   BATCH_LENGTH,
@@ -23,7 +23,7 @@ import { idempotencyKey, type Parameter, type Route, type RouteCall, route } fro
 import { ANY_VALUE } from './topic-routes.ts';
 
 /**
- * The built-in calls that get no route of their own, because they carry records or belong to a session. A call that
+ * The built-in calls that get no dedicated route, because they carry records or belong to a session. A call that
  * belongs to a session does not suit HTTP: all requests of a caller share one session, which no other gateway knows.
  * Calls with a field `reader` also belong to a session, so they get no route either.
  *
@@ -135,7 +135,7 @@ function infoOf(kind: 'commands' | 'queries', { name, input }: CallDescription) 
 }
 
 /**
- * Encodes one segment of a path. Each text has exactly one encoding, which has no characters that are special to the
+ * Encodes one segment of a path. Each string has exactly one encoding, which has no characters that are special to the
  * router.
  */
 export function encodeSegment(text: string): string {
@@ -147,7 +147,7 @@ function inputOf({ body }: RouteCall): unknown {
 }
 
 /**
- * Asks the leader for the caller's permission, before the body is parsed and a schema runs. The response is never
+ * Checks the caller's permission at the leader, before the body is parsed and a schema runs. The response is never
  * cached, because the permission may be revoked at any time.
  *
  * @returns the version whose schema applies.
@@ -165,8 +165,8 @@ async function precheck({ link, signal, exchange }: RouteCall, name: string, key
 }
 
 /**
- * Like {@link precheck}. Before the first version has begun, there are no permissions to ask, so it waits for that. It
- * saves the round trip for a command that has no permission in any version.
+ * Like {@link precheck}. Before the first version is active, there are no permissions to check, so it waits for that.
+ * It saves the round trip for a command that has no permission in any version.
  */
 async function precheckCommand(call: RouteCall, command: CallDescription, key: string | undefined): Promise<number> {
   const { link } = call;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Keeps one ordinary client for each caller that uses HTTP. Such a client reaches the relay through an in-process pipe,
- * which takes the place of a WebSocket.
+ * which replaces a WebSocket.
  */
 import { AeronError, isAeronError } from '@aeron/base/internal';
 import {
@@ -46,7 +46,7 @@ export class Clients {
   constructor(acceptor: RelayAcceptor, onError: OnError) {
     this.#acceptor = acceptor;
     // A restore of the cluster is not reported here, because each of thousands of clients would report it. The requests
-    // that the restore ends get their own errors.
+    // that the restore aborts get their own errors.
     this.#host = portableHost((error) => isAeronError(error, 'CLUSTER_INCARNATION_CHANGED') || onError(error));
   }
 
@@ -58,8 +58,8 @@ export class Clients {
     try {
       return await run(await entry.opened);
     } catch (error) {
-      // After the cluster has refused the caller, this transport never connects again. Forget it, so that the next
-      // request opens a new one.
+      // After the cluster rejects the caller, this transport never connects again. Discard it, so that the next request
+      // opens a new one.
       if (isAeronError((error as Error).cause, 'AUTHENTICATION_REJECTED') && this.#entries.get(caller) === entry) {
         this.#remove(caller);
       }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Encodes messages as server-sent events, once for all streams. A stream finds only the events of records that the
- * cluster has given to that stream, so this cache decides nothing about rights.
+ * cluster has given to that stream, so this cache decides nothing about permissions.
  */
 import { type RecordBatch, recordEndOf } from '@aeron/thin-client/internal';
 import { batchToJson } from './messages.ts';
@@ -14,28 +14,28 @@ const ENTRY_OVERHEAD_LENGTH = 2048;
 const MESSAGE_OVERHEAD_LENGTH = 512;
 
 export interface EventUser {
-  /** The cache has dropped an entry that this stream has yet to send. The stream now pays for that memory. */
+  /** The cache has dropped an entry that this stream has yet to send. The stream now is charged for that memory. */
   onDropped(length: number): void;
 }
 
-/** The events for one run of records. */
+/** The events for one record batch. */
 export interface Events {
   readonly key: string;
   readonly records: Uint8Array;
   readonly users: Set<EventUser>;
-  /** The encoded events, or else the work that is left to encode them. Any user can go on with it. */
+  /** The encoded events, or else the work that is left to encode them. Any user can continue that work. */
   value: Uint8Array | Steps<Uint8Array>;
   length: number;
 }
 
 export class EventCache {
-  /** Both are in the order of their age. */
+  /** Both are ordered by age. */
   readonly #entries = new Map<string, Events>();
   readonly #unused = new Set<Events>();
   #length = 0;
   #unusedLength = 0;
 
-  /** Call `trim` once the user has noted the entry. */
+  /** Call `trim` once the user has recorded the entry. */
   acquire(topic: string, batch: RecordBatch, user: EventUser): Events {
     const key = `${batch.offset} ${batch.timeMs} ${batch.fingerprint} ${batch.records.length} ${topic}`;
     let entry = this.#entries.get(key);
@@ -102,7 +102,7 @@ export class EventCache {
   }
 }
 
-/** The most memory that an entry takes while it is being encoded. */
+/** The peak memory that an entry takes while it is being encoded. */
 function encodingLengthOf(records: Uint8Array): number {
   let length = ENTRY_OVERHEAD_LENGTH + (1 + JSON_GROWTH) * records.length;
   for (let start = 0; start < records.length; start = recordEndOf(records, start)) {

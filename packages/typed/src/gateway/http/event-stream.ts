@@ -33,15 +33,15 @@ import type { EventCache, Events, EventUser } from './event-cache.ts';
 import type { Exchange } from './exchange.ts';
 import type { ReadSelection } from './route.ts';
 
-/**
- * The most bytes of one read. This is small, because short messages grow many times longer as JSON.
- */
+/** The maximum size of one read. This is small, because small messages grow many times larger as JSON. */
 const READ_LENGTH = 32 * 1024;
-/** The most bytes of one write. Only these count for the stream's caller, while the cache has the whole events. */
+/**
+ * The maximum size of one write. Only these bytes count for the stream's caller, while the cache has the whole events.
+ */
 const WRITE_LENGTH = 64 * 1024;
-/** A stream begins at once to send messages of up to this length. Longer ones wait for their turn. */
+/** A stream immediately sends messages of up to this length. Larger ones wait for a time slice. */
 const INLINE_LENGTH = 1024;
-/** The interval of heartbeats. They are needed because proxies end a response that is silent for a minute. */
+/** The interval of heartbeats. They are needed because proxies close a response that is idle for a minute. */
 const HEARTBEAT_MS = 15_000;
 const RECONNECT_MS = 1000;
 const REPAIR_WAIT_MS = 100;
@@ -63,7 +63,7 @@ export class EventStream implements Peer, Task, EventUser {
   readonly #connection: Connection;
   readonly #wanted: ReadSelection;
   readonly #heartbeat: NodeJS.Timeout;
-  /** Where the next read begins. Undefined until the first answer. */
+  /** Where the next read starts. Undefined until the first response. */
   #cursor: TopicCursor | undefined;
   #readId = 0;
   /** Whether the next read waits for the socket, or for a repair. */
@@ -74,7 +74,7 @@ export class EventStream implements Peer, Task, EventUser {
   #encodedCount = 0;
   /** The encoded parts of the last read that are not written yet. */
   #unsent: Uint8Array[] = [];
-  /** The memory of the events that the cache has dropped, for which the caller pays. */
+  /** The memory of the events that the cache has dropped, for which the caller is charged. */
   #droppedLength = 0;
 
   constructor(exchange: Exchange, dependencies: StreamDependencies, caller: string, wanted: ReadSelection) {
@@ -211,7 +211,7 @@ export class EventStream implements Peer, Task, EventUser {
   readonly #read = (): void => {
     const { topic, from, only } = this.#wanted;
     const cursor = this.#cursor;
-    // The first read never waits for messages, so a refusal can still be sent as an HTTP status. That read is kept
+    // The first read never waits for messages, so a rejection can still be sent as an HTTP status. That read is kept
     // short, because the gateway does not share it with other readers.
     const [reader, maxBytes] = cursor === undefined ? [null, 0] : [1, READ_LENGTH];
     const input = { topic, from: cursor ?? from, maxBytes, only, reader, consumer: null, epoch: 0 };
@@ -245,7 +245,7 @@ export class EventStream implements Peer, Task, EventUser {
     const head = this.#cursor === undefined ? `retry: ${RECONNECT_MS}\n` : '';
     this.#cursor = result.next;
     // If there are no messages, send only an id. Otherwise a stream from "now" that breaks before its first message
-    // would reconnect at a later place.
+    // would reconnect at a later position.
     const text = result.batches.length === 0 ? `${head}id: ${formatCheckpoint(result.next)}\n\n` : head;
     const { cache, slices } = this.#dependencies;
     this.#unsent = text === '' ? [] : [Buffer.from(text)];

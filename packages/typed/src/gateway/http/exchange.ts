@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One HTTP request with its answer. It bounds the time and the memory that both take. */
+/** One HTTP request with its response. It bounds the time and the memory that both take. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { CallError } from '@aeron/thin-client/internal';
 import { type AccessControl, ClientAccess } from '../access/access-control.ts';
@@ -12,7 +12,7 @@ import { JSON_GROWTH, type Steps } from './packed-json.ts';
 export const JSON_TYPE = 'application/json';
 export const STREAM_TYPE = 'text/event-stream';
 /**
- * An answer up to this length does not count against the caller's quota, so a caller whose quota is full can still
+ * A response up to this length does not count against the caller's quota, so a caller whose quota is full can still
  * learn the outcome of its request.
  */
 const FREE_LENGTH = 4096;
@@ -23,7 +23,7 @@ const CLIENT_DISCONNECTED = rejection('ABORTED', 'the client has gone');
 export class Exchange extends ClientAccess {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
-  /** The writer of an event stream, if the answer is one. It is closed when the answer ends. */
+  /** The writer of an event stream, if the response is one. It is closed when the response ends. */
   source: { close(): void } | undefined;
   /**
    * Aborts `signal`. Node creates the signal only when it is first read, which saves much memory for an event stream.
@@ -34,7 +34,7 @@ export class Exchange extends ClientAccess {
   #mayHaveApplied = false;
   /** Whether the stream has sent only a part of an event. */
   #isInEvent = false;
-  /** The timer for the deadline by which the client must take the data that has been written. */
+  /** The timer for the deadline by which the client must read the data that has been written. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(accessControl: AccessControl, line: SocketState, request: IncomingMessage, response: ServerResponse) {
@@ -44,14 +44,14 @@ export class Exchange extends ClientAccess {
     response.on('close', () => this.onClose());
   }
 
-  /** Fires when the client has gone, or is served no longer. */
+  /** Fires when the client disconnects, or is no longer served. */
   get signal(): AbortSignal {
     return this.#ending.signal;
   }
 
   /**
-   * Runs the work for this request. The request counts against the caller's quotas until the work has ended. Otherwise
-   * a client could escape all limits by hanging up.
+   * Runs the work for this request. The request counts against the caller's quotas until the work finishes. Otherwise a
+   * client could escape all limits by hanging up.
    */
   async run(work: () => Promise<void>): Promise<void> {
     try {
@@ -66,8 +66,8 @@ export class Exchange extends ClientAccess {
   }
 
   /**
-   * Notes that the request is about to change something. If the gateway cuts the request short from now on, the error
-   * has the outcome `unknown`.
+   * Records that the request is about to change something. If the gateway aborts the request from now on, the error has
+   * the outcome `unknown`.
    */
   beginChange(): void {
     this.signal.throwIfAborted();
@@ -145,7 +145,7 @@ export class Exchange extends ClientAccess {
   }
 
   /**
-   * Makes the JSON of messages in the caller's time slices, and answers with it.
+   * Encodes messages as JSON in the caller's time slices, and sends the response.
    *
    * @param length the bytes of the messages.
    */
@@ -171,7 +171,7 @@ export class Exchange extends ClientAccess {
       if (length <= FREE_LENGTH) {
         return this.respond(200, await finish());
       }
-      // A caller's long answers are made one after the other, because each takes much memory until it is complete.
+      // A caller's large responses are built one after the other, because each takes much memory until it is complete.
       this.hold(length);
       await accessControl.conversions.run(caller, async () => {
         this.hold(this.hasEnded ? 0 : JSON_GROWTH * length);
@@ -207,14 +207,15 @@ export class Exchange extends ClientAccess {
     response.uncork();
   }
 
-  /** Answers with an error, or ends the stream with it. */
+  /** Responds with an error, or ends the stream with it. */
   fail(thrown: unknown): void {
     const error = asCallError(thrown, this.accessControl.onError);
     if (this.hasEnded) {
       return;
     }
     if (this.#isInEvent) {
-      // Any further event would complete the part that was sent, and the client would resume after a message it lacks.
+      // Any further event would complete the part that was sent, and the client would resume after a message it never
+      // received.
       this.#finish('');
       this.request.socket.destroy();
       return;
@@ -239,7 +240,7 @@ export class Exchange extends ClientAccess {
     this.#timer = this.#deadline();
     this.source?.close();
     if (this.caller !== undefined) {
-      this.dropBody(); // the answer may have to wait behind that of an earlier request
+      this.dropBody(); // the response may have to wait behind that of an earlier request
     }
     this.response.end(text);
   }

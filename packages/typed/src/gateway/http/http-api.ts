@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Takes an HTTP request through the checks, and to its route. See docs/internals/typed-services.md#the-gateway. */
+/** Passes an HTTP request through the checks, and to its route. See docs/internals/typed-services.md#the-gateway. */
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { unescape as unescapeQuery } from 'node:querystring';
@@ -26,7 +26,7 @@ import { WORK_ROUTES } from './work-routes.ts';
 
 const TOKEN_PARAMETER = 'access_token';
 const NO_BODY = Buffer.alloc(0);
-/** A text that is decoded from a URL or from JSON can take this many bytes of heap for each byte that was sent. */
+/** A string that is decoded from a URL or from JSON can take this many bytes of heap for each byte that was sent. */
 const DECODED_GROWTH = 2;
 
 export class HttpApi {
@@ -72,7 +72,8 @@ export class HttpApi {
     const [path = '', search = ''] = (request.url ?? '').split(/\?(.*)/);
     response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
     if (path === '/ready') {
-      // Anybody may call this route. So the answer omits why the gateway is not ready, because that text names members.
+      // Any client may call this route. So the response omits why the gateway is not ready, because the reason names
+      // members.
       const isReady = this.#acceptor.unavailableReason === undefined;
       return exchange.respond(isReady ? 200 : 503, JSON.stringify({ isReady }));
     }
@@ -163,8 +164,8 @@ export class HttpApi {
 }
 
 /**
- * Sets the CORS headers. The gate has already accepted the origin. The gateway ignores cookies, so the headers never
- * allow credentials.
+ * Sets the CORS headers. The access control has already accepted the origin. The gateway ignores cookies, so the
+ * headers never allow credentials.
  */
 function allowOrigin({ request: { method, headers }, response }: Exchange): 'preflight' | 'request' {
   if (headers.origin === undefined) {
@@ -203,8 +204,8 @@ function splitUrlPart(text: string, separator: string, what: 'path' | 'query'): 
 }
 
 /**
- * Decodes a query as `URLSearchParams` does. That class builds a text with many plus signs from as many strings, which
- * take 16 times its length.
+ * Decodes a query as `URLSearchParams` does. That class builds a string with many plus signs from as many strings,
+ * which take 16 times its length.
  */
 function parseQuery(search: string): [name: string, value: string][] {
   const rejectionMessage = (encoded: string): string => unescapeQuery(encoded.split('+').join(' '));
@@ -225,9 +226,9 @@ function decoded(part: string): string {
 }
 
 /**
- * Returns the media type of the body, and refuses a type that the route does not know. For example, `curl -d` labels
+ * Returns the media type of the body, and rejects a type that the route does not know. For example, `curl -d` labels
  * JSON as form data. If such a body were published as bytes, a new topic would get the encoding `bytes`, and would
- * refuse values from then on.
+ * reject values from then on.
  */
 function mediaTypeOf({ content }: Route, { headers }: IncomingMessage, body: Buffer): string {
   const known = content === undefined ? [JSON_TYPE] : Object.keys(content);
@@ -256,7 +257,7 @@ function queryValuesOf({ parameters }: Route, search: string): object {
 
 /**
  * Returns the route's header parameters. Unless the route is a query, the result includes the request's idempotency key
- * even if the route has no such parameter. The check of the parameters then refuses the request, so the client can't
+ * even if the route has no such parameter. The check of the parameters then rejects the request, so the client can't
  * rely on a key that has no effect.
  */
 function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMessage): object {

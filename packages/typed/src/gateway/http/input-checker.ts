@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks the service's thread to check the inputs of commands against their schemas. The callers take turns. */
+/** Asks the service's thread to check the inputs of commands against their schemas. Callers are served round-robin. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -10,12 +10,12 @@ import type { InputCheckRequest, InputCheckResponse } from '../config/input-chec
 import type { Exchange } from './exchange.ts';
 
 /**
- * After a check, the checker rests three times as long as the check took. So input checks use at most a quarter of the
+ * After a check, the checker pauses three times as long as the check took. So input checks use at most a quarter of the
  * time of the service's thread. The limit is needed because they run outside the cluster's admission.
  */
 const PAUSE_PER_WORK = 3;
 const MIN_PAUSE_MS = 4;
-/** After a slow check, all callers wait at most this long. Only the caller that has caused it waits for the rest. */
+/** After a slow check, all callers wait at most this long. Only the caller that caused it waits for the remainder. */
 const MAX_SHARED_PAUSE_MS = 250;
 
 export class InputChecker {
@@ -23,7 +23,7 @@ export class InputChecker {
   #channel: BroadcastChannel | undefined;
   readonly #ofCallers = new SerialQueues();
   readonly #ofAll = new SerialQueues();
-  /** The callers that rest after a slow check. */
+  /** The callers that are throttled after a slow check. */
   readonly #throttled = new Map<string, Promise<unknown>>();
   #throttledUntilMs = 0;
 
@@ -38,7 +38,7 @@ export class InputChecker {
   /**
    * Checks the input of one command.
    *
-   * @param createRequest builds the question. It is called only when this check has its turn, because parsed JSON can
+   * @param createRequest builds the request. It is called only when this check is scheduled, because parsed JSON can
    * take many times the memory of its text.
    * @returns the input in the form in which it goes into the log.
    * @throws CallError.
@@ -66,8 +66,7 @@ export class InputChecker {
     const request = createRequest();
     const startMs = Math.max(this.#throttledUntilMs, performance.now());
     const { stored, failure, durationMs } = await new Promise<InputCheckResponse>((resolve) => {
-      // The id is random, because an answer for an earlier gateway thread that has failed may still arrive on this
-      // channel.
+      // The id is random, because a response for an earlier, failed gateway thread may still arrive on this channel.
       const id = randomUUID();
       this.#channel ??= new BroadcastChannel(this.#channelName);
       this.#channel.onmessage = (event) => {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts plain data to JSON and back. A value of a type that JSON lacks is written as an object with one field, such
- * as `{ "$bigint": "12" }`. If a user's object looks like that, its field gets an additional `$`, so every value comes
- * back unchanged. See docs/internals/typed-services.md#the-gateway.
+ * Converts plain data to JSON and back. A value of a type that JSON does not have is written as an object with one
+ * field, such as `{ "$bigint": "12" }`. If a user's object looks like that, its field gets an additional `$`, so every
+ * value comes back unchanged. See docs/internals/typed-services.md#the-gateway.
  */
 import { isDate } from 'node:util/types';
 import { errorMessageOf, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from '@aeron/thin-client/internal';
 import { rejection } from '../access/rejection.ts';
 
-/** The most values of a JSON text. No value with more fits into a message. */
+/** The maximum number of values in a JSON text. No value with more fits into a message. */
 const MAX_VALUE_COUNT = 65_536;
-/** The most heap that a parsed value takes besides its text. */
+/** The maximum heap that a parsed value takes besides its text. */
 const VALUE_HEAP_BYTES = 128;
 const [OPEN_BRACE, OPEN_BRACKET, CLOSE_BRACE, CLOSE_BRACKET, COMMA, COLON, QUOTE, BACKSLASH] = Buffer.from('{[}],:"\\');
 const [SPACE, DIGIT_9] = [0x20, 0x39];
@@ -18,7 +18,7 @@ const MAX_INDEX_DIGITS = 6;
 const TAG = /^\$+(bytes|bigint|date|number)$/;
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
-/** The parser for each tag. A parser returns undefined for a malformed text. */
+/** The parser for each tag. A parser returns undefined for a malformed string. */
 const PARSERS: Readonly<Record<string, (text: string) => unknown>> = {
   $bytes: (text) => (/^[A-Za-z\d+/]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : undefined),
   $bigint: (text) => (/^-?\d{1,1000}$/.test(text) ? BigInt(text) : undefined),
@@ -181,7 +181,7 @@ export function requireDepth(depth: number): void {
   }
 }
 
-/** Whether an object with only this field stands for a type that JSON lacks. */
+/** Whether an object with only this field stands for a type that JSON does not have. */
 export function isTag(name: string): boolean {
   return TAG.test(name);
 }

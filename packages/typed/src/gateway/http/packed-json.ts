@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts MessagePack to the text of JSON in short steps. A long value is never decoded at once: that can take a
- * second of the thread's time, and fifty times the value's length of its heap.
+ * Converts MessagePack to JSON text in short steps. A large value is never decoded in one step: that can take a second
+ * of the thread's time, and fifty times the value's length of its heap.
  */
 import { skipPackedValues } from '@aeron/base/internal';
 import { decode } from '@aeron/thin-client/internal';
 import { isTag, requireDepth, toJson } from './json.ts';
 
-/** One step decodes about this many bytes, or one longer text. */
+/** One step decodes about this many bytes, or one longer string. */
 const STEP_LENGTH = 1024;
-/** The texts of this many fields are joined, because each takes far more memory than its characters. */
+/** The strings of this many fields are joined, because each takes far more memory than its characters. */
 const JOIN_COUNT = 64;
 const [FIXED_MAP, FIXED_ARRAY, ARRAY_16, MAP_16] = [0x80, 0x90, 0xdc, 0xde];
 const [STRING_16, STRING_32] = [0xda, 0xdb];
@@ -22,7 +22,7 @@ export const JSON_GROWTH = 8;
 /** Work that can be interrupted at each `yield`. */
 export type Steps<Result> = Generator<void, Result, void>;
 
-/** @throws if the value is malformed, or `toJson` refuses it. */
+/** @throws if the value is malformed, or `toJson` rejects it. */
 export function* packedToJson(bytes: Uint8Array, depth = 0): Steps<string> {
   const marker = bytes[0] ?? NIL;
   const isArray = (marker & 0xf0) === FIXED_ARRAY || (marker & 0xfe) === ARRAY_16;
@@ -79,7 +79,7 @@ function* mapToJson(items: Uint8Array, depth: number): Steps<string> {
   return isTag(onlyName ?? '') ? `{"$${fields.at(-1)?.slice(1)}}` : `{${[...parts, ...fields].join()}}`;
 }
 
-/** Accepts the same keys as `decode`. A long key that is no text is refused unread. */
+/** Accepts the same keys as `decode`. A long key that is not a string is rejected without being read. */
 function nameOf(key: Uint8Array): string {
   const isLongString = key[0] === STRING_16 || key[0] === STRING_32;
   const name = key.length <= STEP_LENGTH || isLongString ? decode(key) : undefined;
