@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Aeron Cluster for Node. A deterministic service runs on several members, and Raft keeps them equal. The client in the
- * style of Java Aeron is in `./low-level`.
+ * Aeron Cluster for Node. A deterministic service runs on several members, and Raft keeps them consistent. The client
+ * in the style of Java Aeron is in `./low-level`.
  *
- * A program that is only a client loads less if it imports `./client`.
+ * An application that is only a client loads less if it imports `./client`.
  *
  * @packageDocumentation
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The layer below `ClusterClient`, with Java Aeron's classes. It does nothing unless it is polled. It is for
- * code that is ported from Java, and for programs with their own duty cycle. Applications begin with `ClusterClient` in
+ * The layer below `ClusterClient`, with Java Aeron's classes. It does nothing unless it is polled. It is for code that
+ * is ported from Java, and for applications with their own duty cycle. Most applications start with `ClusterClient` in
  * the main entry.
  *
  * @packageDocumentation

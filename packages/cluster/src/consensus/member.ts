@@ -38,9 +38,9 @@ export class Member {
   readonly module = new ModuleStatus(this.effects);
   readonly detector: FailureDetector;
   readonly backoff: Backoff;
-  /** The leadership transfer that the last leader has announced, if any. */
+  /** The leadership transfer that the last leader announced, if any. */
   announcedTransfer: { readonly message: LeadershipTransfer; readonly deadlineMs: number } | undefined;
-  /** The term in which this member has failed to join the live log. */
+  /** The term in which this member failed to join the live log. */
   missedLiveLogTermId = NULL_VALUE;
 
   readonly #electionState = electionStates();
@@ -83,8 +83,8 @@ export class Member {
 
   /**
    * Whether this member may change the members: it must lead, and a quorum must have stored its term. From then on, no
-   * earlier change can come back. Without this condition, two different changes of the same configuration could each
-   * find a quorum of their own.
+   * earlier change can reappear. Without this condition, two different changes of the same configuration could each
+   * reach a separate quorum.
    */
   get mayChangeMembers(): boolean {
     return this.role.name === 'LEADER' && this.electionState === 'CLOSED';
@@ -116,7 +116,7 @@ export class Member {
     return this.#isRejoining;
   }
 
-  /** The first canvass after a start waits longer for silent members. */
+  /** The first canvass after startup waits longer for unreachable members. */
   get isFirstCanvass(): boolean {
     return this.#isFirstCanvass;
   }
@@ -130,7 +130,8 @@ export class Member {
   }
 
   /**
-   * Whether the member is low on disk space or has lately failed as leader, so that another member would lead better.
+   * Whether the member is low on disk space or recently failed as leader, so that another member would be a better
+   * leader.
    */
   get isDegraded(): boolean {
     return this.#diskLevel !== DISK_OK || this.backoff.hasFailedAsLeader(this.#nowMs);
@@ -141,7 +142,7 @@ export class Member {
     return this.#nowMs - this.#lastProgressMs;
   }
 
-  /** The time that a term adds to its timeouts until its first commit, because its start waits for disks. */
+  /** The time that a term adds to its timeouts until its first commit, because starting a term waits for disk syncs. */
   get termStartMs(): number {
     const { quorumPosition, terms } = this.log;
     return this.electionState === 'CLOSED' && quorumPosition > terms.lastBasePosition ? 0 : this.backoff.diskWaitMs;
@@ -198,7 +199,8 @@ export class Member {
   }
 
   /**
-   * Stores the term that the member leads or follows. It also stores that the present configuration holds in this term.
+   * Stores the term that the member leads or follows. It also records that the current configuration applies to this
+   * term.
    */
   storeCurrentTerm(term: LogTerm): void {
     const termId = Math.max(this.#configuration.termId, term.leadershipTermId);
@@ -262,7 +264,7 @@ export class Member {
     return this.#nowMs - this.#stateEnteredMs >= durationMs;
   }
 
-  /** Whether it is time to repeat the message of the current state. If so, the interval begins again. */
+  /** Whether it is time to resend the message of the current state. If so, the interval restarts. */
   isSendDue(intervalMs: number): boolean {
     const isDue = this.#nowMs - this.#lastSentMs >= intervalMs;
     if (isDue) {
@@ -318,7 +320,7 @@ export class Member {
   }
 }
 
-// The terms in which a member has voted, and what those votes promise. None of these term ids ever decreases.
+// The terms in which a member has voted, and what those votes bind it to. None of these term ids ever decreases.
 
 export class Votes {
   readonly #effects: Effect[];
@@ -328,8 +330,8 @@ export class Votes {
   #latestTermId: number;
 
   /**
-   * After a start, the last vote counts as a binding promise. A vote for the member itself might not be binding, but
-   * the disk does not say which member got the vote.
+   * After a restart, the last vote counts as binding. A vote for the member itself might not be binding, but the disk
+   * does not record which member got the vote.
    */
   constructor(termId: number, effects: Effect[]) {
     this.#effects = effects;
@@ -343,17 +345,17 @@ export class Votes {
     return this.#termId;
   }
 
-  /** The member for which this member has voted in `termId`; -1 after a restart. */
+  /** The member for which this member voted in `termId`; -1 after a restart. */
   get memberId(): number {
     return this.#memberId;
   }
 
-  /** The member has promised not to follow a leader of any term before this one. */
+  /** A binding vote forbids the member to follow a leader of any term before this one. */
   get bindingTermId(): number {
     return this.#bindingTermId;
   }
 
-  /** Latest term that anybody has mentioned. */
+  /** The latest term seen in any message. */
   get latestTermId(): number {
     return this.#latestTermId;
   }
@@ -362,7 +364,7 @@ export class Votes {
     this.#latestTermId = Math.max(this.#latestTermId, termId);
   }
 
-  /** Stores the vote before any later effect. A vote that is not on disk could be given twice. */
+  /** Stores the vote before any later effect. A vote that is not on disk could be cast twice. */
   cast(candidateTermId: number, candidateMemberId: number, logPosition: number): void {
     assert(candidateTermId > this.#termId, `second vote in a term: candidateTermId=${candidateTermId}`);
     this.#termId = candidateTermId;
@@ -373,14 +375,14 @@ export class Votes {
 
   /**
    * Makes the last vote binding, because it may have elected a leader. The only vote that is not binding is the
-   * member's vote for itself in a ballot that it has lost.
+   * member's vote for itself in a ballot that it lost.
    */
   makeBinding(): void {
     this.#bindingTermId = this.#termId;
   }
 }
 
-// The terms and positions of a member's log. Only `close` shortens it.
+// The terms and positions of a member's log. Only `close` truncates the log.
 //
 //     commitPosition ≤ quorumPosition ≤ appendPosition
 
@@ -413,7 +415,7 @@ class LogState {
     return { logLeadershipTermId: this.#terms.lastTermId, logPosition: this.appendPosition };
   }
 
-  /** @returns whether the log has grown. */
+  /** @returns whether the log grew. */
   recordTo(position: number): boolean {
     const hasGrown = position > this.appendPosition;
     this.appendPosition = Math.max(this.appendPosition, position);
@@ -421,7 +423,8 @@ class LogState {
   }
 
   /**
-   * Notes that a quorum has the leader's log up to `position`. This member's log must be a prefix of the leader's log.
+   * Records that a quorum has the leader's log up to `position`. This member's log must be a prefix of the leader's
+   * log.
    */
   ackTo(position: number): void {
     this.quorumPosition = Math.max(this.quorumPosition, Math.min(position, this.appendPosition));

@@ -22,16 +22,18 @@ export const APPEND_POSITION_NOT_JOINED = 2;
  */
 export const APPEND_POSITION_BUSY = 4;
 
-/** Flag of an AppendPosition: the member is low on disk space, or has lately failed as the leader. */
+/** Flag of an AppendPosition: the member is low on disk space, or recently failed as the leader. */
 export const APPEND_POSITION_DEGRADED = 8;
 
-/** Flag of an AppendPosition: a client has sent the member a message since its last report. */
+/** Flag of an AppendPosition: a client sent the member a message since its last report. */
 export const APPEND_POSITION_CLIENT_CONTACT = 16;
 
 /** The position of the two bits in the flags of an AppendPosition that hold the member's disk level. */
 export const APPEND_POSITION_DISK_SHIFT = 5;
 
-/** "This is how far my log goes." A member sends it while there is no leader, or while it looks for the leader. */
+/**
+ * Reports the end of the sender's log. A member sends it while there is no leader, or while it looks for the leader.
+ */
 export interface CanvassPosition {
   readonly type: 'CanvassPosition';
   readonly logLeadershipTermId: number;
@@ -64,7 +66,7 @@ export interface Vote {
   readonly vote: boolean;
 }
 
-/** "I lead this term, and this is how you get there from the end of your log." */
+/** The leader announces its term, and how the receiver's log continues to that term. */
 export interface NewLeadershipTerm {
   readonly type: 'NewLeadershipTerm';
   /** The term in the leader's log to which the next three fields refer. It is usually the receiver's last term. */
@@ -93,7 +95,7 @@ export interface NewLeadershipTerm {
   readonly isFromJava?: boolean;
 }
 
-/** "My archive has recorded the log of this term up to here." */
+/** Reports how far the sender's archive has recorded the log of this term. */
 export interface AppendPosition {
   readonly type: 'AppendPosition';
   readonly leadershipTermId: number;
@@ -102,7 +104,7 @@ export interface AppendPosition {
   readonly flags: number;
 }
 
-/** "A quorum has recorded the log up to here." Also the heartbeat of the leader. */
+/** Reports the position that a quorum has recorded. It is also the leader's heartbeat. */
 export interface CommitPosition {
   readonly type: 'CommitPosition';
   readonly leadershipTermId: number;
@@ -112,7 +114,7 @@ export interface CommitPosition {
   readonly isFromJava?: boolean;
 }
 
-/** "Replay the log to me, from this position." */
+/** Requests a replay of the log from this position. */
 export interface CatchupPosition {
   readonly type: 'CatchupPosition';
   readonly leadershipTermId: number;
@@ -121,14 +123,14 @@ export interface CatchupPosition {
   readonly catchupEndpoint: string;
 }
 
-/** "You have caught up; the live log is enough." */
+/** Tells a follower that it has caught up, and needs only the live log. */
 export interface StopCatchup {
   readonly type: 'StopCatchup';
   readonly leadershipTermId: number;
   readonly followerMemberId: number;
 }
 
-/** "End when you have applied the log up to here." */
+/** Tells a follower to terminate when it has applied the log up to this position. */
 export interface TerminationPosition {
   readonly type: 'TerminationPosition';
   readonly leadershipTermId: number;
@@ -142,7 +144,10 @@ export interface TerminationAck {
   readonly memberId: number;
 }
 
-/** "My term ends here, and the transferee campaigns next." Java Aeron ignores this message. */
+/**
+ * Announces that the leader's term ends at this position, and that the transferee campaigns next. Java Aeron ignores
+ * this message.
+ */
 export interface LeadershipTransfer {
   readonly type: 'LeadershipTransfer';
   readonly leadershipTermId: number;
@@ -151,12 +156,12 @@ export interface LeadershipTransfer {
   readonly transfereeMemberId: number;
 }
 
-/** "What do you have on your disk?" Java Aeron does not answer. */
+/** Queries the log state on the receiver's disk. Java Aeron does not respond. */
 export interface LogStateQuery {
   readonly type: 'LogStateQuery';
   /**
-   * Whether the sender is low on disk space. A member that has no room to follow the log can tell the leader only in
-   * this way.
+   * Whether the sender is low on disk space. A member that has no disk space to follow the log can notify the leader
+   * only in this way.
    */
   readonly isStorageLow: boolean;
   readonly correlationId: number;
@@ -178,7 +183,7 @@ export interface LogStateReport {
   readonly initialTermId: number;
   readonly termBufferLength: number;
   readonly mtuLength: number;
-  /** Whether the sender is rejoining, so that its log may lack entries that it once confirmed. */
+  /** Whether the sender is rejoining, so that its log may be missing entries that it once acknowledged. */
   readonly isRejoining: boolean;
   /** Whether the sender has lost data that it once had, which shows that the cluster is not new. */
   readonly hasLostData: boolean;
@@ -201,7 +206,7 @@ export interface ReportedSnapshot {
   readonly serviceId: number;
 }
 
-/** "Do you still follow me?", and the answer "Yes". Java Aeron does not answer. */
+/** The leader's heartbeat for reads, and a follower's acknowledgement of it. Java Aeron does not respond. */
 export interface ReadMessage {
   readonly type: 'ReadHeartbeat' | 'ReadHeartbeatAck';
   readonly leadershipTermId: number;
@@ -209,7 +214,7 @@ export interface ReadMessage {
   readonly memberId: number;
 }
 
-/** "How much of the log must a query see now?" A standby asks the leader, to learn the age of its state. */
+/** A standby requests the leader's current read position, to determine how stale its own state is. */
 export interface ReadPositionRequest extends Omit<ReadMessage, 'type'> {
   readonly type: 'ReadPositionRequest';
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Suspend, resume, snapshot and termination. An operator asks the leader; the leader appends an entry, and all members
- * change their state where they meet it in the log:
+ * change their state when they reach that entry in the log:
  *
  *     SNAPSHOT: entry ─▶ services copy their state ─▶ the module copies its own ─▶ ACTIVE, while the copies are stored
  *     SHUTDOWN: the same, but ABORT follows once the copies are stored
- *     ABORT:    services end at a position ─▶ followers confirm ─▶ the leader ends last
+ *     ABORT:    services stop at a position ─▶ followers acknowledge ─▶ the leader stops last
  */
 
 import type { ClusterActionLogged, ClusterActionName, Control, ControlAction, ServicesAcknowledged } from './inputs.ts';
@@ -163,8 +163,8 @@ function terminate(member: Member, reason: string): void {
 }
 
 /**
- * Tells the followers at which position to terminate. The leader repeats this with each heartbeat until a follower
- * confirms, because a follower that missed the message would start an election.
+ * Tells the followers at which position to terminate. The leader resends this with each heartbeat until a follower
+ * acknowledges, because a follower that missed the message would start an election.
  */
 export function announceTermination(member: Member): void {
   const { leadershipTermId, module } = member;

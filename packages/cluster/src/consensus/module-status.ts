@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state of the consensus module. If a log entry has changed the state, and that entry is never committed, the
- * leader undoes the change.
+ * The state of the consensus module. If a log entry changed the state, and that entry is never committed, the leader
+ * rolls back the change.
  */
 import type { Effect } from './effects.ts';
 import type { ControlAction } from './inputs.ts';
@@ -50,8 +50,8 @@ export class ModuleStatus {
   }
 
   /**
-   * Like `change`, for a change caused by an entry that the leader has just appended. It can be undone until the entry
-   * is committed.
+   * Like `change`, for a change caused by an entry that the leader has just appended. It can be rolled back until the
+   * entry is committed.
    */
   changeByEntry(to: ModuleState, logPosition: number, reason: string): void {
     this.#uncommitted.push({ logPosition, previousState: this.state });
@@ -64,7 +64,7 @@ export class ModuleStatus {
     }
   }
 
-  /** Undoes all uncommitted changes of state when an election starts, because their log entries may be lost. */
+  /** Rolls back all uncommitted state changes when an election starts, because their log entries may be lost. */
   onElection(commitPosition: number): void {
     this.onCommit(commitPosition);
     const [first] = this.#uncommitted.splice(0);

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a member knows about the other members. It keeps this knowledge in every role. */
+/** What a member knows about the other members. It keeps this state in every role. */
 import { assert } from '@aeron/core/internal';
 import type { LogEnd } from './quorum.ts';
 
 export class Peer {
   readonly memberId: number;
-  /** End of its log, as reported in this election. */
+  /** End of the peer's log, as reported in this election. */
   log: LogEnd | undefined;
   /** The end of the peer's log, as the peer last reported it in any election since this member started. */
   lastLog: LogEnd | undefined;
-  /** Whether it is known to run Java Aeron. See consensus/java-peers.ts. */
+  /** Whether the peer is known to run Java Aeron. See consensus/java-peers.ts. */
   isJava = false;
-  /** Its answer to this member's candidacy. */
+  /** The peer's response to this member's vote request. */
   vote: boolean | undefined;
   lastContactMs = Number.NEGATIVE_INFINITY;
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Judges the data on a member's disk: whether something is missing, and if not, what the member loads. The first row of
- * `RULES` that applies gives the verdict. See docs/internals/recovery.md#the-start.
+ * Assesses the data on a member's disk: whether something is missing, and if not, what the member loads. The first row
+ * of `RULES` that applies determines the result. See docs/internals/recovery.md#the-start.
  */
 import { assert } from '@aeron/core/internal';
 import { type LogTerm, withoutEmptyTerms } from './log-terms.ts';
 import type { RecoveredState } from './member-setup.ts';
 import { NULL_VALUE } from './messages.ts';
 
-/** An entry of recording.log, as far as it matters here. */
+/** An entry of recording.log, reduced to the fields needed here. */
 export interface RecoveryEntry {
   readonly type: 'TERM' | 'SNAPSHOT' | 'STANDBY_SNAPSHOT';
   readonly recordingId: number;
@@ -53,8 +53,8 @@ export interface RepairCause {
    * How much of the member's own disk is still usable.
    *
    * - `EMPTY`: the disk has no data, and the cluster may be new.
-   * - `LOST`: it is unknown which entries the member has confirmed.
-   * - `DAMAGED`: the end of the log is known, and covers all entries that the member has confirmed.
+   * - `LOST`: it is unknown which entries the member has acknowledged.
+   * - `DAMAGED`: the end of the log is known, and covers all entries that the member has acknowledged.
    * - `OUTDATED`: like `DAMAGED`, but the member can start from this disk if no other member has better data.
    */
   readonly kind: 'EMPTY' | 'LOST' | 'CORRUPT' | 'OUTDATED';
@@ -62,14 +62,14 @@ export interface RepairCause {
   readonly isForeign?: true;
 }
 
-/** What a member has found on its disk. `inspectDisk` gathers it. */
+/** What a member found on its disk. `inspectDisk` collects it. */
 export interface DiskInfo {
   /** The entries of recording.log, as the member's record holds them. */
   readonly entries: readonly RecoveryEntry[];
   readonly commitPosition: number;
   readonly repairCause?: RepairCause | undefined;
   readonly lostSnapshotPosition?: number | undefined;
-  /** The files have come from Java Aeron or from a backup, and no member of ours has run on them. */
+  /** The files came from Java Aeron or from a backup, and no member of this implementation has run on them. */
   readonly isImported: boolean;
   /**
    * The extent of the log, or undefined if the archive does not have the log. Before the first term, the log is empty.
@@ -103,9 +103,9 @@ export interface RecoveryBase {
 
 export interface DiskAssessment {
   readonly row: keyof typeof RULES;
-  /** Undefined if the member has all that it needs. */
+  /** Undefined if the member has everything it needs. */
   readonly repairCause?: RepairCause;
-  /** The disk is usable, but nothing proves that it has all that the member has confirmed. */
+  /** The disk is usable, but nothing proves that it has everything that the member acknowledged. */
   readonly isUnverified?: true;
   /**
    * A term that the log contains, but that the member has not stored. The member must act as if it had voted in this
@@ -126,7 +126,7 @@ const needsRepair = (kind: RepairCause['kind'], reason: string) => ({ repairCaus
 
 const RULES = {
   RECORDED: ({ repairCause }) => repairCause?.kind === 'LOST' && { repairCause },
-  // A log from another cluster could pass all other rows, because every archive numbers its recordings from 0, and
+  // A log from another cluster could pass all other rules, because every archive numbers its recordings from 0, and
   // every cluster numbers its terms from 0.
   LOG_FOREIGN: ({ logOrigins: { stored, found } = {} }) => {
     const reason = `the archive has another log than this member has written: found=${found} expected=${stored}`;
@@ -137,7 +137,7 @@ const RULES = {
     stopPosition < commitPosition &&
     needsRepair('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),
   // The disk counts as empty even if it has a stored vote. A vote does not prove that the log was always empty: it may
-  // be all that is left of a member that once confirmed entries.
+  // be all that is left of a member that once acknowledged entries.
   EMPTY: ({ entries, repairCause }) =>
     repairCause === undefined &&
     entries.every(({ type }) => type === 'STANDBY_SNAPSHOT') &&
@@ -145,7 +145,7 @@ const RULES = {
   LOG_CORRUPT: ({ logCorruption }) =>
     logCorruption !== undefined && needsRepair(logCorruption.isEndKnown ? 'CORRUPT' : 'LOST', logCorruption.reason),
   // A stored term can be missing from the log if the archive's files have reverted to an older state. That brings back
-  // entries that the member had cut off. See docs/internals/recovery.md#the-start.
+  // entries that the member had truncated. See docs/internals/recovery.md#the-start.
   TERM_MISSING: ({ terms }) => {
     const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
     const details = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;
@@ -163,7 +163,7 @@ const RULES = {
     return base === undefined && needsRepair('CORRUPT', [missing, ...unusable.map(({ reason }) => reason)].join('; '));
   },
   // The log has a later term than the member has stored. The member must remember that term. Otherwise it could follow
-  // a deposed leader, which would mistake the later term's entries for its own and count them as confirmed.
+  // a deposed leader, which would mistake the later term's entries for its own and count them as acknowledged.
   TERM_UNSTORED: (info) => {
     const unstoredTerm = info.repairCause?.kind === 'CORRUPT' ? undefined : differingTerms(info).at(-1)?.logged;
     return unstoredTerm && { isUnverified: true, unstoredTerm };
@@ -220,7 +220,7 @@ export function recoveryBases(entries: readonly RecoveryEntry[], log: LogExtent,
 }
 
 /**
- * Whether the entry is a seed: a snapshot from an earlier log, with which the present log begins. Replaying the present
+ * Whether the entry is a seed: a snapshot from an earlier log, with which the current log begins. Replaying the current
  * log can't replace it.
  */
 export function isSeed({ type, logPosition }: RecoveryEntry): boolean {
@@ -250,8 +250,8 @@ function isWithin({ startPosition, stopPosition }: LogExtent, position: number):
 }
 
 /**
- * Plans what a member loads after its disk has been judged usable: the newest valid set of snapshots, and the log after
- * it.
+ * Plans what a member loads after its disk has been assessed as usable: the newest valid set of snapshots, and the log
+ * after it.
  *
  * @param entries the entries of recording.log, in any order.
  * @param log undefined if there is no recording of the log.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Uses the answers of the other members to decide which incarnation a member belongs to, and which snapshots it
- * installs. A member that has lost data has also forgotten its votes and the entries that it confirmed. So it learns
- * from the same answers what it may have promised. See docs/internals/recovery.md#incarnations and
+ * Uses the other members' probe replies to decide which incarnation a member belongs to, and which snapshots it
+ * installs. A member that lost data also lost its votes and the entries that it acknowledged. So it infers from the
+ * same replies what it may be bound to. See docs/internals/recovery.md#incarnations and
  * docs/internals/recovery.md#repairing-a-member.
  */
 
@@ -12,19 +12,19 @@ import { type LogStateReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
 import { compareLogs, type LogEnd, quorumSize } from './quorum.ts';
 
-/** The incarnation id of a member that runs beside Java members, which have none. */
+/** The incarnation id of a member that runs alongside Java members, which have none. */
 export const NO_INCARNATION = 0;
 
 export type PeerLogState = LogEnd &
   Pick<LogStateReport, 'candidateTermId' | 'hasLostData' | 'isRejoining' | 'logStartPosition' | 'snapshots'>;
 
 export interface ProbeResult<Disk = PeerLogState> {
-  /** One for each other member that has answered the last recovery probe. */
+  /** One for each other member that replied to the last recovery probe. */
   readonly probeReplies: readonly Disk[];
   readonly waitedMs: number;
-  /** Latest term whose leader was heard, or -1. */
+  /** The latest term in which there was contact with a leader, or -1. */
   readonly leadershipTermId: number;
-  /** Whether the cluster has a Java member. Java followers never answer a recovery probe. */
+  /** Whether the cluster has a Java member. Java followers never reply to a recovery probe. */
   readonly hasJavaMember: boolean;
 }
 
@@ -32,8 +32,7 @@ export interface ProbeResult<Disk = PeerLogState> {
 export interface LocalLogState {
   readonly kind: RepairCause['kind'];
   /**
-   * The end of the member's log, which covers all entries that it has confirmed. It is undefined if that end is
-   * unknown.
+   * The end of the member's log, which covers all entries that it acknowledged. It is undefined if that end is unknown.
    */
   readonly logEnd: LogEnd | undefined;
   /** The log is known to be committed up to here. */
@@ -41,7 +40,7 @@ export interface LocalLogState {
 }
 
 export interface RejoinPlan {
-  /** Whether the new log lacks entries that the member may have confirmed. */
+  /** Whether the new log is missing entries that the member may have acknowledged. */
   readonly isRejoining: boolean;
   /** The member will vote only in terms after this one, and will follow no leader of a term before it. */
   readonly candidateTermId: number;
@@ -54,8 +53,8 @@ type Identity = Pick<LogStateReport, 'diskId' | 'incarnationId'>;
 
 const EMPTY: LocalLogState = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
 /**
- * The length of one turn of `isRepairSlot`. A member checks periodically whether it is its turn. The turn is longer
- * than the time between two such checks, so that no member misses its turn.
+ * The length of one repair slot (see `isRepairSlot`). A member checks periodically whether its slot has come. A slot is
+ * longer than the interval between two checks, so that no member misses its slot.
  */
 const REPAIR_SLOT_MS = 1500;
 const ID_LIMIT = 2 ** 48;
@@ -65,7 +64,7 @@ const ID_LIMIT = 2 ** 48;
  * members bootstrap an incarnation together: each computes the same id from the random ids of all disks. A member that
  * must not bootstrap reports 0 as its disk id.
  *
- * @returns undefined while the member must wait for more answers.
+ * @returns undefined while the member must wait for more replies.
  */
 export function chooseIncarnation(
   own: { readonly diskId: number; readonly incarnationId?: number | undefined },
@@ -94,7 +93,7 @@ export function seededIncarnation(incarnationId: number | undefined, logPosition
   return incarnationId && ((incarnationId + (logPosition % ID_LIMIT) + 1) % ID_LIMIT || 1);
 }
 
-/** The form in which people and services see an incarnation id. */
+/** Formats an incarnation id for users and services. */
 export function incarnationText(incarnationId: number): string {
   return incarnationId.toString(16).padStart(12, '0');
 }
@@ -102,7 +101,7 @@ export function incarnationText(incarnationId: number): string {
 /**
  * Plans how a member gets its data from the other members.
  *
- * @returns undefined while the member must keep its own data and wait for more answers.
+ * @returns undefined while the member must keep its own data and wait for more replies.
  */
 export function planRejoin(settings: Settings, probeResult: ProbeResult, own = EMPTY): RejoinPlan | undefined {
   const { probeReplies, leadershipTermId } = probeResult;
@@ -110,19 +109,20 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
   if (logPosition === undefined) {
     return undefined;
   }
-  // Snapshots hold only committed state. If they cover the member's whole log, it forgets no entry by installing them,
-  // so the answer of one other member is enough.
+  // Snapshots hold only committed state. If they cover the member's whole log, it loses no entry by installing them, so
+  // a reply from one other member is enough.
   if (own.logEnd !== undefined && logPosition >= own.commitPosition && covers(probeReplies, logPosition, own.logEnd)) {
     return { isRejoining: false, candidateTermId: own.logEnd.logLeadershipTermId, logPosition };
   }
   const isComplete = probeReplies.length === settings.memberIds.length - 1;
-  // A stored term counts even if all logs are empty, because a follower can confirm an entry before its leader has it.
+  // A stored term counts even if all logs are empty, because a follower can acknowledge an entry before its leader has
+  // it.
   const isRejoining =
     own.kind !== 'EMPTY' ||
     leadershipTermId !== NULL_VALUE ||
     probeReplies.some((disk) => disk.logLeadershipTermId !== NULL_VALUE || disk.logPosition > 0 || disk.hasLostData);
-  // If the cluster looks new, all members must answer, because a silent member may have the data. That happens, for
-  // example, when a cluster grows.
+  // If the cluster looks new, all members must reply, because an unreachable member may have the data. That happens,
+  // for example, when a cluster grows.
   const knowsVotes = isComplete || (isRejoining && knowsLatestTerm(settings, probeResult));
   const mayDiscard =
     own.kind === 'OUTDATED'
@@ -135,7 +135,7 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
 /**
  * Whether a member with a plan may delete its old data before it has copied the new data. The source may fail during
  * the copy, so a majority without this member must have all committed entries. That is proven either by snapshots
- * beyond this member's log, or by the answers of such a majority.
+ * beyond this member's log, or by the replies of such a majority.
  */
 export function mayDiscardEarly(
   { memberIds }: Settings,
@@ -150,7 +150,7 @@ export function mayDiscardEarly(
 }
 
 /**
- * Whether a member may begin a repair that is not urgent. It may if the other members that have answered, and are not
+ * Whether a member may start a repair that is not urgent. It may if the other members that replied, and are not
  * rejoining themselves, form a quorum or are all the other members.
  */
 export function canStartRepair(
@@ -163,9 +163,9 @@ export function canStartRepair(
 }
 
 /**
- * Whether it is this member's turn to leave for a repair. A member leaves only if enough others answer that they are
- * intact. Two members that asked at the same time would count on each other and both leave, so members take turns.
- * After each turn there is a pause in which the answers can arrive.
+ * Whether this member is in its repair slot. A member leaves for a repair only if enough other members reply that they
+ * are intact. Two members that probed at the same time would rely on each other and both leave, so the slots are
+ * assigned round-robin. After each slot there is a gap in which the replies can arrive.
  */
 export function isRepairSlot(memberIndex: number, memberCount: number, clusterTimeMs: number): boolean {
   return Math.floor(clusterTimeMs / REPAIR_SLOT_MS) % (2 * memberCount) === 2 * memberIndex;
@@ -181,9 +181,9 @@ function hasPurgedNeededLog({ logStartPosition, snapshots: [oldest] }: PeerLogSt
 }
 
 /**
- * Finds a member that has deleted a part of the log which this member needs. If the leader has answered, only the
- * leader's log counts, because only the leader sends the log. A follower may delete a part that the leader still keeps
- * for this member.
+ * Finds a member that has deleted a part of the log which this member needs. If the leader replied, only the leader's
+ * log counts, because only the leader sends the log. A follower may delete a part that the leader still keeps for this
+ * member.
  */
 export function findPurgedGap<Disk extends PeerLogState & Pick<LogStateReport, 'memberId'>>(
   probeReplies: readonly Disk[],
@@ -226,9 +226,9 @@ function hasIntactCopy(
 }
 
 /**
- * Whether the answers are sure to include the latest term in which this member may have voted. Two conditions must
- * hold. The member must have waited until every ballot in which it may have voted has ended. And so many intact members
- * must have answered that every quorum with this member also contains one of them.
+ * Whether the replies are guaranteed to include the latest term in which this member may have voted. Two conditions
+ * must hold. The member must have waited until every ballot in which it may have voted has ended. And so many intact
+ * members must have replied that every quorum with this member also contains one of them.
  */
 function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, waitedMs }: ProbeResult): boolean {
   const { memberIds } = settings;
@@ -240,7 +240,7 @@ function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, wait
 }
 
 /**
- * Chooses the position of the snapshots to install. Snapshots qualify if all answering members have the log from their
+ * Chooses the position of the snapshots to install. Snapshots qualify if all responding members have the log from their
  * position on, and normally the newest are chosen. In a cluster with Java members, the oldest are chosen. Java members
  * can't install snapshots, so this member must have the log that they need in case it leads later.
  */

@@ -19,7 +19,7 @@ export interface RetentionPlan {
  *
  * @param positions the positions of the member's usable snapshot sets, oldest first.
  * @param keepCount 1 or more. With fewer sets than that, no log is deleted.
- * @param needed the end of the shortest log among the members that have answered; 'all' keeps the whole log.
+ * @param needed the end of the shortest log among the members that replied; 'all' keeps the whole log.
  * @param logStartPosition where the log begins now.
  */
 export function planRetention(

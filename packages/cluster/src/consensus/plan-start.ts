@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The decision at each start of a member. The member continues, bootstraps an incarnation, joins an incarnation, is
+ * The decision at each member startup. The member continues, bootstraps an incarnation, joins an incarnation, is
  * repaired, or refuses to start. See docs/internals/recovery.md#the-start.
  *
- * `identify` needs only the directory and the settings, and says which member starts. `planStart` also uses what that
- * member has heard from the others. In both functions, the first case that applies decides.
+ * `identify` needs only the directory and the settings, and determines which member starts. `planStart` also uses the
+ * other members' probe replies. In both functions, the first case that applies decides.
  */
 import { addressOf, type ClusterMember, formatEndpoints, memberFromEndpoints } from '../config/cluster-members.ts';
 import {
@@ -22,7 +22,7 @@ import { quorumSize } from './quorum.ts';
 import { type Rejection, reject } from './start-rejections.ts';
 
 /**
- * The data with which `restore` or `force-new-cluster` has told a member to begin a new incarnation. See
+ * The data with which `restore` or `force-new-cluster` told a member to start a new incarnation. See
  * docs/internals/recovery.md#incarnations.
  */
 export interface IncarnationOrigin {
@@ -31,7 +31,7 @@ export interface IncarnationOrigin {
    * of members. It is never 0.
    */
   readonly sourceId: number;
-  /** The ids of the disks that have begun the incarnation. The list is empty until the incarnation has begun. */
+  /** The ids of the disks that started the incarnation. The list is empty until the incarnation has started. */
   readonly initialDiskIds: readonly number[];
   /**
    * The end of the restored log. It is set only if the restored members have new addresses. In that case, the original
@@ -40,11 +40,11 @@ export interface IncarnationOrigin {
   readonly copiedPosition?: number | undefined;
 }
 
-/** What the record of a member says about its cluster. */
+/** The cluster information in the member record. */
 export interface StartRecord {
   /**
-   * Identifies the cluster; see docs/internals/recovery.md#incarnations. It is undefined until the member has asked the
-   * other members, and 0 in a cluster with Java members.
+   * Identifies the cluster; see docs/internals/recovery.md#incarnations. It is undefined until the member has queried
+   * the other members, and 0 in a cluster with Java members.
    */
   readonly incarnationId?: number | undefined;
   readonly origin?: IncarnationOrigin | undefined;
@@ -60,7 +60,7 @@ export interface StartRecord {
   readonly foreignMemberAddress?: string | undefined;
 }
 
-/** Whether a command has told the member to begin a new incarnation, and it has not done so yet. */
+/** Whether a command told the member to start a new incarnation, and it has not done so yet. */
 export function awaitsIncarnation({ incarnationId, origin }: StartRecord): boolean {
   return origin !== undefined && incarnationId === undefined;
 }
@@ -75,7 +75,7 @@ export interface StartSettings {
   readonly membersCheck: string;
 }
 
-/** With `join`, the member asks a running cluster for its id. */
+/** With `join`, the member requests its id from a running cluster. */
 export type Identity =
   | { readonly action: 'start'; readonly membership: StoredMembership }
   | { readonly action: 'join' };
@@ -117,8 +117,8 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
 }
 
 /**
- * Refuses a directory that belongs to another member. If two members had copies of the same disk, the votes and entries
- * on that disk would count twice. Those on the disk that the copy has replaced would not count at all.
+ * Rejects a directory that belongs to another member. If two members had copies of the same disk, the votes and entries
+ * on that disk would count twice. The votes and entries on the replaced disk would not count at all.
  */
 export function ownerRejection(foundMemberId: number | undefined, memberId: number): Rejection | undefined {
   return foundMemberId === undefined || foundMemberId === memberId
@@ -128,8 +128,8 @@ export function ownerRejection(foundMemberId: number | undefined, memberId: numb
 
 function identifyInitialMember({ member, members }: StartSettings, record: StartRecord): Identity | Rejection {
   const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
-  // The settings must not list fewer members than before. The listed members would have a quorum of their own, and
-  // would begin a second incarnation.
+  // The settings must not list fewer members than before. The listed members would have a separate quorum, and would
+  // start a second incarnation.
   const fewer = reject('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
   return (
     ownerRejection(record.memberId, member.id) ??
@@ -138,7 +138,7 @@ function identifyInitialMember({ member, members }: StartSettings, record: Start
 }
 
 /**
- * Identifies a member after `restore` or `force-new-cluster`. That command has named the members, and no setting
+ * Identifies a member after `restore` or `force-new-cluster`. That command specified the members, and no setting
  * changes them.
  */
 function identifyRestored(
@@ -210,21 +210,21 @@ export interface StartInfo extends StartRecord, StoredMembership {
   readonly memberId: number;
   readonly configuration: MemberConfiguration;
   readonly diskId: number;
-  /** The id for an incarnation that this member begins. */
+  /** The id for an incarnation that this member starts. */
   readonly randomId: number;
-  /** The way in which the disk lacks data. It is set only if other members are to supply that data. */
+  /** How the disk is missing data. It is set only if other members must supply that data. */
   readonly missingData: RepairCause['kind'] | undefined;
   readonly isRejoinEnabled: boolean;
   /** Whether the member has listened for an existing cluster for the time that `aeron.cluster.bootstrap.delay` sets. */
   readonly hasListened: boolean;
-  /** Whether the voters that run have had time to answer. */
+  /** Whether the running voters have had time to reply. */
   readonly hasWaited: boolean;
-  /** The answers of the other voters. */
+  /** The probe replies of the other voters. */
   readonly probeReplies: readonly ProbedLogState[];
-  /** The voters that have recently asked this member what its disk holds. */
+  /** The voters that recently queried this member's log state. */
   readonly probingIds: readonly number[];
   readonly hasJavaMember: boolean;
-  /** The latest term whose leader was heard, or -1. */
+  /** The latest term in which there was contact with a leader, or -1. */
   readonly leadershipTermId: number;
 }
 
@@ -232,7 +232,9 @@ export type StartPlan =
   | Rejection
   | { readonly action: 'wait' }
   | {
-      /** With `repair`, the member takes its data from the others. With all other actions it keeps what it has. */
+      /**
+       * With `repair`, the member copies its data from the other members. With all other actions it keeps its own data.
+       */
       readonly action: 'continue' | 'bootstrap' | 'join' | 'repair';
       readonly incarnationId: number;
       readonly initialDiskIds?: readonly number[];
@@ -244,8 +246,8 @@ const WAIT = { action: 'wait' } as const;
 
 const OWN_INCARNATION_RULES = {
   // A sole voter listens for other members before it serves. Its disk may have reverted to an older state, from before
-  // those members were added. A member that is not the sole voter need not listen, because it hears the others when it
-  // asks for votes.
+  // those members were added. A member that is not the sole voter need not listen, because it discovers the others when
+  // it requests votes.
   ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
   OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
     incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'continue' : 'repair', incarnationId },
@@ -273,7 +275,7 @@ const NEW_INCARNATION_RULES = {
       started && { action: 'join', incarnationId: started.incarnationId, initialDiskIds }
     );
   },
-  // The incarnation has begun without this disk. An earlier disk of this member may have voted in it, so the member is
+  // The incarnation started without this disk. An earlier disk of this member may have voted in it, so the member is
   // treated as if it had lost its disk.
   LATE_DISK: (info) => {
     const { incarnationId } = startedFromSameSource(info)[0] ?? {};
@@ -282,8 +284,8 @@ const NEW_INCARNATION_RULES = {
       incarnationId !== undefined && running && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId }
     );
   },
-  // Other members have begun an incarnation from the same backup. If enough ready disks for a quorum took no part in
-  // beginning it, the incarnation comes from an earlier restore, and the member refuses to start. Otherwise the member
+  // Other members started an incarnation from the same backup. If enough ready disks for a quorum took no part in
+  // starting it, the incarnation comes from an earlier restore, and the member refuses to start. Otherwise the member
   // waits.
   EARLIER_RESTORE: (info) => {
     const [started] = startedFromSameSource(info);
@@ -291,14 +293,14 @@ const NEW_INCARNATION_RULES = {
     return started && ((left.length >= quorumOf(info) && clusterRunningRejection(started)) || WAIT);
   },
   // The voter with the lowest id chooses the incarnation id, so that only one id is chosen. It first waits briefly for
-  // all voters, because a voter that comes late must copy the data from the others.
+  // all voters, because a voter that arrives late must copy the data from the others.
   MAJORITY: (info) => {
     const { probingIds, configuration, probeReplies, hasWaited, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
     const initialDiskIds = readyDiskIds(info);
-    // A voter may have just asked what is on this member's disk, and then have fallen silent. That voter may be busy
-    // storing an incarnation id that it has chosen. So it still counts in the search for the lowest member id, which
-    // keeps this member from choosing a second incarnation id.
+    // A voter may have just queried this member's log state, and then stopped sending. That voter may be busy storing
+    // an incarnation id that it chose. So it still counts in the search for the lowest member id, which keeps this
+    // member from choosing a second incarnation id.
     const unreachableIds = probingIds.filter((id) => !probeReplies.some((disk) => disk.memberId === id));
     const restoredIds = probeReplies.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...unreachableIds, ...restoredIds].every((id) => id > memberId);
@@ -309,24 +311,25 @@ const NEW_INCARNATION_RULES = {
 } satisfies Record<string, Row>;
 
 const NO_INCARNATION_RULES = {
-  // A majority has lost its disks, so the remaining members may lack calls that the cluster has already answered. Only
-  // an operator may give up those calls, with a command that begins a new incarnation. The member waits until then.
-  // It also waits while missing answers leave that open. `explainWait` tells the two cases apart.
+  // A majority has lost its disks, so the remaining members may be missing calls that the cluster already acknowledged.
+  // Only an operator may accept the loss of those calls, with a command that starts a new incarnation. The member waits
+  // until then. It also waits while the loss is uncertain because replies are missing. `explainWait` distinguishes the
+  // two cases.
   MAJORITY_LOST: (info) => hasLostMajority(info) && WAIT,
   OTHERS_HAVE_INCARNATION: (info) =>
     info.probeReplies.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
     withIncarnation(info, 'join', info.diskId),
   LISTENING: ({ hasListened, incarnationId }) => incarnationId === undefined && !hasListened && WAIT,
-  // Another cluster has contacted this member. The member waits before it refuses to start, because one of the members
-  // in its settings may still answer. This row is skipped if the member has learnt that the membership has changed,
-  // because the member then waits for the new voters.
+  // Another cluster contacted this member. The member waits before it refuses to start, because one of the members in
+  // its settings may still reply. This row is skipped if the member knows that the membership changed, because the
+  // member then waits for the new voters.
   CLAIMED: ({ configuration, hasWaited, incarnationId, foreignMemberAddress }) =>
     incarnationId === undefined &&
     foreignMemberAddress !== undefined &&
     configuration.changeTermId === NULL_VALUE &&
     (hasWaited ? reject('CLAIMED', `sender=${foreignMemberAddress}`) : WAIT),
   OTHERS_RESTORED: ({ probeReplies }) => probeReplies.some(({ sourceId }) => sourceId !== 0) && WAIT,
-  // The member starts now, and asks the others for the incarnation id while it runs.
+  // The member starts now, and queries the others for the incarnation id while it runs.
   DEFERRED_INCARNATION: (info) =>
     (info.incarnationId === NO_INCARNATION || (!info.isRejoinEnabled && !isAlone(info))) &&
     info.missingData === undefined && { action: 'continue', incarnationId: NO_INCARNATION },
@@ -376,7 +379,7 @@ function hasLostMajority(info: StartInfo): boolean {
     return false;
   }
   // An empty disk without an incarnation id is not always a lost disk. At a bootstrap, the initial members store the id
-  // at different times, and this member may just be late. It checks that by computing the id again from the disk ids.
+  // at different times, and this member may just be late. It checks that by recomputing the id from the disk ids.
   const beforeBootstrap = {
     probeReplies: probeReplies.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
     hasJavaMember,
@@ -411,14 +414,14 @@ function quorumOf({ configuration, memberId }: StartInfo): number {
   return votersOf(configuration, memberId).quorum;
 }
 
-/** The members that have begun an incarnation from the same restored data as this member has. */
+/** The members that started an incarnation from the same restored data as this member. */
 function startedFromSameSource({ probeReplies, origin }: StartInfo): ProbedLogState[] {
   return probeReplies.filter(
     ({ incarnationId, sourceId }) => incarnationId !== NO_INCARNATION && sourceId === origin?.sourceId,
   );
 }
 
-/** The disks of the voters that are ready to begin an incarnation from the same source as this member. */
+/** The disks of the voters that are ready to start an incarnation from the same source as this member. */
 function readyDiskIds(info: StartInfo): number[] {
   const { diskId, probeReplies, origin } = info;
   const ready = probeReplies.filter(

@@ -9,7 +9,7 @@ export function quorumSize(memberCount: number): number {
 /**
  * Highest position that a quorum has reached.
  *
- * @param positions of all members; those that have confirmed nothing have -1.
+ * @param positions of all members; members that have acknowledged nothing have -1.
  */
 export function quorumPosition(positions: readonly number[]): number {
   const size = quorumSize(positions.length);

@@ -66,9 +66,9 @@ export class ReadRules<Query extends Read> {
   }
 
   /**
-   * Counts an acknowledgement on the leader, or answers a heartbeat on a follower. An answer promises that the follower
-   * has not helped to elect a later leader. That is true of any member that still follows the sender, because of the
-   * invariant "a follower keeps the promise of its vote".
+   * Counts an acknowledgement on the leader, or responds to a heartbeat on a follower. A response guarantees that the
+   * follower has not helped to elect a later leader. That is true of any member that still follows the sender, because
+   * of the invariant that a follower honours its binding vote.
    */
   onMessage({ type, leadershipTermId, round, memberId }: ReadMessage): void {
     const view = this.#view;
@@ -86,11 +86,11 @@ export class ReadRules<Query extends Read> {
   }
 
   /**
-   * Sends a heartbeat if one is due, and passes on reads in their order. If the member no longer leads the term of the
-   * waiting reads, it drops them, and their clients repeat them with the next leader.
+   * Sends a heartbeat if one is due, and releases reads in order. If the member no longer leads the term of the waiting
+   * reads, it drops them, and their clients retry them with the next leader.
    *
-   * @param release gets a read that may be answered. Like `divert`, it returns false to get the read again later.
-   * @param divert may take a read that still lacks its quorum, to append it to the log.
+   * @param release gets a read that may be served. Like `divert`, it returns false to get the read again later.
+   * @param divert may take a read that has no quorum yet, to append it to the log.
    * @returns the work count.
    */
   poll(nowMs: number, release: (query: Query) => boolean, divert: (query: Query) => boolean): number {
@@ -160,7 +160,7 @@ export class ReadBarrier {
     return this.#sentRound + 1;
   }
 
-  /** Whether the last heartbeat still lacks a quorum. */
+  /** Whether the last heartbeat is still waiting for a quorum. */
   get isInFlight(): boolean {
     return this.#confirmedRound < this.#sentRound;
   }

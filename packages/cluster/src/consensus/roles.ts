@@ -14,7 +14,7 @@ import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 export class Elector {
   readonly name = 'ELECTOR';
   readonly sinceMs: number;
-  /** The random delay before the member campaigns. It is drawn again for each nomination. */
+  /** The random delay before the member campaigns. It is chosen anew for each nomination. */
   randomDelayMs = 0;
   /** The leader that ended its term itself, or -1. Candidates do not wait for that member's canvass message. */
   stoppedLeaderId = NULL_VALUE;
@@ -23,7 +23,7 @@ export class Elector {
    * member's last term up to `termId`.
    */
   skipped: { readonly leadershipTermId: number; readonly termId: number } | undefined;
-  /** The reason why the member refuses to follow the leader of a term. */
+  /** The reason why the member rejects the leader of a term. */
   rejection: { readonly leadershipTermId: number; readonly reason: MessageText } | undefined;
 
   constructor(nowMs: number) {
@@ -49,7 +49,7 @@ export class Follower {
   catchupEndpoint = '';
   /** The leader's position when the live log was added to the replay. Undefined until then. */
   mergePosition: number | undefined;
-  /** A client has sent this member a message since its last report. */
+  /** A client sent this member a message since its last report. */
   hasClientContact = false;
 
   constructor(message: NewLeadershipTerm, copyStopPosition = NULL_VALUE) {
@@ -65,21 +65,25 @@ export class Follower {
 export class FollowerProgress {
   readonly memberId: number;
   readonly isVoter: boolean;
-  /** The position that the follower has confirmed in this term, or -1. Only this position counts towards the quorum. */
+  /**
+   * The position that the follower has acknowledged in this term, or -1. Only this position counts towards the quorum.
+   */
   ackedPosition = NULL_VALUE;
-  /** Position that it reported last, in whatever term. */
+  /** The position that the follower last reported, in any term. */
   reportedPosition = NULL_VALUE;
-  /** Whether it reads the log of this term. */
+  /** Whether the follower reads the log of this term. */
   hasJoined = false;
-  /** Whether it reads that log from a replay. */
+  /** Whether the follower reads the log from a replay. */
   isCatchingUp = false;
   isDegraded = false;
   diskLevel: DiskLevel = DISK_OK;
-  /** Whether it replays the log or takes a snapshot. */
+  /** Whether the follower replays the log or takes a snapshot. */
   isBusy = false;
-  /** The log position in the last `NewLeadershipTerm` to it. It may need its replay up to there. */
+  /**
+   * The log position in the last `NewLeadershipTerm` sent to the follower, which may need a replay up to that position.
+   */
   announcedPosition = 0;
-  /** The replay that lets it catch up. */
+  /** The follower's catch-up replay. */
   catchup: { readonly endpoint: string; readonly position: number } | undefined;
   hasTerminated = false;
 
@@ -90,25 +94,28 @@ export class FollowerProgress {
 }
 
 interface PendingTransfer extends TransferLeadership {
-  /** The reason why the leader has started the transfer by itself. It is undefined if the transfer was requested. */
+  /** The reason why the leader started the transfer automatically. It is undefined if the transfer was requested. */
   readonly transferReason: MessageText | undefined;
   readonly deadlineMs: number;
-  /** The new configuration, if the term ends with a change of the members. The leader is then its own transferee. */
+  /** The new configuration, if the term ends with a membership change. The leader is then its own transferee. */
   readonly configuration?: Configuration;
 }
 
-/** The member has won an election. */
+/** The member won an election. */
 export class Leader {
   readonly name = 'LEADER';
   readonly termBaseLogPosition: number;
-  /** Whether this is its first term after a start. */
+  /** Whether this is the leader's first term since startup. */
   readonly isStartup: boolean;
   readonly followers: readonly FollowerProgress[];
   /** The followers that count for the quorum. */
   readonly voters: readonly FollowerProgress[];
   readonly diskLatency = new DiskLatencyTracker();
   readonly clientIsolation = new ClientIsolation();
-  /** The end of the entries that it has sent in this term. Followers may record them before its own archive does. */
+  /**
+   * The end of the entries that the leader has sent in this term. Followers may record them before the leader's archive
+   * does.
+   */
   publishedPosition = 0;
   /** The commit position at the last `quorumLagging`. */
   reportedCommitPosition = NULL_VALUE;
@@ -120,7 +127,7 @@ export class Leader {
   isAppendingTerm = false;
   /** Set during a leadership transfer, while the leader appends nothing and waits for a transferee to catch up. */
   pendingTransfer: PendingTransfer | undefined;
-  /** The time of the next attempt to transfer leadership because another member would lead better. */
+  /** The time of the next attempt to transfer leadership because another member would be a better leader. */
   transferAtMs: number | undefined;
 
   constructor(termBaseLogPosition: number, isStartup: boolean, followers: readonly FollowerProgress[]) {
@@ -135,8 +142,8 @@ export class Leader {
   }
 }
 
-// Signs that another member would be a better leader. Each sign compares the leader with its followers. So leadership
-// stays where it is when all members are slow, or when clients reach no member. See
+// Indicators that another member would be a better leader. Each indicator compares the leader with its followers. So
+// leadership stays where it is when all members are slow, or when clients reach no member. See
 // docs/internals/consensus.md#leadership-transfer.
 
 /**
@@ -157,7 +164,7 @@ const MIN_LATE_COUNT = 3;
  * to record the entry, and how long a quorum of the other members takes.
  */
 export class DiskLatencyTracker {
-  /** The time that the leader's disk took for the last entry that was timed. */
+  /** The latency of the leader's disk for the last timed entry. */
   ownMs = 0;
   /** Whether the leader's disk was much slower than the others for most entries of the last period. */
   isLost = false;
@@ -211,7 +218,7 @@ export class DiskLatencyTracker {
 
 /** Measures for how long clients have contacted the followers while no client has reached the leader. */
 class ClientIsolation {
-  /** The follower to which a client has come last. */
+  /** The follower that a client contacted last. */
   followerId = NULL_VALUE;
   #firstMs: number | undefined;
   #lastMs = 0;

@@ -4,7 +4,7 @@ import type { MessageText } from '@aeron/core/internal';
 import type { ConflictingSuffix } from './compare-with-leader.ts';
 import type { Member } from './member.ts';
 
-/** Closes the log, ends all work on it, and starts an election. No-op for a member that is ending. */
+/** Closes the log, ends all work on it, and starts an election. No-op for a member that is terminating. */
 export function startElection(member: Member, reason: MessageText, suffix?: ConflictingSuffix): void {
   const { effects, leadershipTermId, log, module, announcedTransfer } = member;
   if (module.isEnding || member.electionState === 'INIT') {
@@ -17,7 +17,7 @@ export function startElection(member: Member, reason: MessageText, suffix?: Conf
   member.enter('INIT', reason);
 }
 
-/** Like `startElection`, after an error. The member pauses, and a leader lets the others campaign first. */
+/** Like `startElection`, after an error. The member backs off, and a leader lets the others campaign first. */
 export function failElection(member: Member, reason: string): void {
   const { backoff, nowMs, settings } = member;
   if (member.electionState === 'CLOSED' && member.hasBeenInStateFor(settings.electionTimeoutMs)) {
@@ -32,7 +32,7 @@ export function failElection(member: Member, reason: string): void {
 
 /**
  * Leaves the current term if `termId` is later.
- * @param event the start of the reason text, to which the term is appended.
+ * @param event the start of the reason message, to which the term is appended.
  */
 export function leaveForLaterTerm(member: Member, termId: number, event: string): void {
   const { leadershipTermId, role, votes } = member;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The reasons why a member refuses to start, and what the operator can do about each. In the randomised tests, a
- * simulated operator finds these remedies in the error messages and carries them out. So each remedy must work for
- * every refusal that offers it. See docs/internals/recovery.md#the-start and docs/internals/testing.md#testing-advice.
+ * simulated operator finds these fixes in the error messages and applies them. So each fix must work for every
+ * rejection that offers it. See docs/internals/recovery.md#the-start and docs/internals/testing.md#testing-advice.
  */
 import { ConfigurationError } from '@aeron/core';
 
@@ -89,7 +89,7 @@ export function reject(code: Rejection['code'], details: string): Rejection {
   return { action: 'reject', code, details };
 }
 
-/** The text of a remedy. The full command is appended if its only argument is the cluster directory. */
+/** The description of a fix. The full command is appended if its only argument is the cluster directory. */
 export function fixText(name: Fix, path: string): string {
   return name === 'SALVAGE' ? `${FIXES[name]}: cluster-tool ${path} salvage` : FIXES[name];
 }

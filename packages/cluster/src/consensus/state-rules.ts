@@ -8,6 +8,6 @@ export type Handlers = {
 };
 
 export interface StateRules extends Handlers {
-  /** The state has begun. */
+  /** Runs when the state is entered. */
   readonly enter?: (member: Member) => void;
 }

@@ -43,7 +43,7 @@ export const ELECTION_STATES = {
   FOLLOWER_REPLAY: 10,
   FOLLOWER_CATCHUP_INIT: 11,
   FOLLOWER_CATCHUP_AWAIT: 12,
-  /** Reads what the leader replays, until it meets the live log. */
+  /** Reads the leader's replay until it merges with the live log. */
   FOLLOWER_CATCHUP: 13,
   FOLLOWER_LOG_INIT: 14,
   FOLLOWER_LOG_AWAIT: 15,

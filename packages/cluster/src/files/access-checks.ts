@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Keeps a member from starting without the access checks that it had before. One empty file in the cluster directory
- * records that the member has had an authenticator, and another file records an authorisation service. Without these
- * files, a forgotten setting would open the member's data to everybody. See
+ * records that the member had an authenticator, and another file records an authorisation service. Without these files,
+ * an omitted setting would expose the member's data to any client. See
  * docs/internals/consensus.md#messages-between-members.
  */
 import { ConfigurationError, type Files, joinMessages, withFields } from '@aeron/core/internal';

@@ -21,7 +21,7 @@ export function addRange(ranges: readonly ByteRange[], { from, to }: ByteRange):
   return [...ranges.filter((each) => each.to < from), joined, ...ranges.filter((each) => each.from > to)];
 }
 
-/** The parts of a range that are in none of the others. */
+/** The parts of a range that are in none of the other ranges. */
 export function subtractRanges({ from, to }: ByteRange, others: readonly ByteRange[]): ByteRange[] {
   const parts: ByteRange[] = [];
   let position = from;

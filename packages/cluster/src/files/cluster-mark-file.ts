@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The mark files of a cluster directory: one of the consensus module, and one of each service. A mark file keeps other
- * processes out, tells tools how to reach its owner, and holds the owner's error log.
+ * The mark files of a cluster directory: one for the consensus module, and one for each service. A mark file locks out
+ * other processes, tells tools how to reach its owner, and holds the owner's error log.
  *
  * @source aeron-cluster/ClusterMarkFile
  */
@@ -46,7 +46,7 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'logger' | 's
   readonly markDirectory: string;
   /**
    * Whether the directory is known to belong to a member. If so, a wrong type or version in the mark file is treated as
-   * damage, and is overwritten.
+   * corruption, and is overwritten.
    */
   readonly isOwn?: boolean;
   /** The length in bytes. */
@@ -59,12 +59,12 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'logger' | 's
 const HEADER_LENGTH = 8192;
 /**
  * The page size of mark files: a file's length is rounded up to a multiple of it. This size suits all platforms. Where
- * the system's pages are longer, only some space at the end of the file is wasted.
+ * the system's pages are larger, only some space at the end of the file is wasted.
  */
 export const FILE_PAGE_SIZE = 4096;
 /** The offset of the lock mark, which comes after all header fields of Java Aeron. */
 const LOCK_MARK_OFFSET = 120;
-/** Tells waiting tools that the start has failed. */
+/** Tells waiting tools that startup failed. */
 const FAILED_VERSION = -1;
 
 /** Old releases of Java Aeron have no message header. */
@@ -116,7 +116,7 @@ export function writeClusterMarkFile(
   });
 }
 
-/** Writes the file that leads to the mark file, or removes it if the mark file is in the cluster directory. */
+/** Writes the file that links to the mark file, or removes it if the mark file is in the cluster directory. */
 export function linkClusterMarkFile(
   files: Files,
   { component, serviceId, markDirectory }: Pick<ClusterMarkFileInfo, 'component' | 'serviceId' | 'markDirectory'>,

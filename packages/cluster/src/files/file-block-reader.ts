@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Walks through the blocks of one copy of a file, in long reads, and finds its damage. See
+ * Iterates over the blocks of one copy of a file, in large reads, and detects corruption. See
  * docs/internals/recovery.md#service-files.
  */
 import { readAroundBadSectors } from '@aeron/archive/internal';
@@ -8,7 +8,7 @@ import { type Files, type Task, toError, withOpenFile } from '@aeron/core/intern
 import { type ByteRange, subtractRanges } from './byte-ranges.ts';
 import { checksumsDiffer, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWindow } from './file-blocks.ts';
 
-/** The most that an archive sends for one request. */
+/** The maximum number of bytes that an archive sends for one request. */
 const READ_LENGTH = 512 * 1024;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 /**
@@ -45,7 +45,7 @@ export function readerOfPath(files: Files, path: string): ReadBytes {
   };
 }
 
-/** The parts of a stretch that are in none of the ranges. */
+/** The parts of a block range that are in none of the given ranges. */
 export function blockRangesOutside(blockRange: BlockRange, ranges: readonly ByteRange[]): BlockRange[] {
   return subtractRanges(blockRange, ranges).map(({ from, to }) => ({
     ...blockRange,
@@ -57,7 +57,7 @@ export function blockRangesOutside(blockRange: BlockRange, ranges: readonly Byte
 }
 
 export class FileBlockReader {
-  /** Why the copy has ended before the limit. */
+  /** Why the copy ended before the limit. */
   problem: string | undefined;
   readonly #name: string;
   readonly #read: ReadBytes;
@@ -66,7 +66,7 @@ export class FileBlockReader {
   #window: FileWindow;
   /** The read-ahead that runs while the current window is verified. */
   #ahead: { readonly position: number; readonly finish: () => Task<Uint8Array> } | undefined;
-  /** The range that the last search for a block header has skipped. */
+  /** The range that the last search for a block header skipped. */
   #searched: ByteRange = { from: 0, to: 0 };
 
   /** @param limit the end of a block. Nothing is read after it. */
@@ -78,7 +78,7 @@ export class FileBlockReader {
     this.#window = new FileWindow(name, 0, NO_BYTES);
   }
 
-  /** Reads the run of intact blocks at `position`. @returns undefined if no intact block begins there. */
+  /** Reads the range of intact blocks at `position`. @returns undefined if no intact block begins there. */
   *intactRangeAt(position: number): Task<IntactRange | undefined> {
     if (this.#wasSearched(position)) {
       return undefined;
@@ -88,14 +88,14 @@ export class FileBlockReader {
     return intactRangeIn(this.#window, position, this.#limit);
   }
 
-  /** Whether the last `intactRangeAt` has found bytes at this position, but no intact header. */
+  /** Whether the last `intactRangeAt` found bytes at this position, but no intact header. */
   isHeaderMissingAt(position: number): boolean {
     const window = this.#window;
     return window.from <= position && position < window.to && window.headerAt(position, this.#limit) === undefined;
   }
 
   /**
-   * Skips a damaged block. It returns the position at which the next block may begin, or the limit if no block follows.
+   * Skips a corrupt block. It returns the position at which the next block may begin, or the limit if no block follows.
    */
   *skip(position: number): Task<number> {
     if (this.#wasSearched(position)) {
@@ -144,7 +144,7 @@ export class FileBlockReader {
     this.#window = new FileWindow(this.#name, from, parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NO_BYTES));
   }
 
-  /** Starts a read. It runs the first step of the read's task at once, because that step sends the request. */
+  /** Starts a read. It runs the first step of the read's task immediately, because that step sends the request. */
   #begin(position: number) {
     const task = this.#readOrEnd(position, Math.min(READ_LENGTH, this.#limit - position));
     const first = task.next();
@@ -189,11 +189,11 @@ function intactRangeIn(window: FileWindow, position: number, limit: number): Int
 
 export interface FoundCorruption {
   readonly corrupt: readonly BlockRange[];
-  /** What is wrong, if anything is. */
+  /** The problem, if any. */
   readonly problem: string;
 }
 
-/** Verifies stretches of a copy, by the same rules as `FileWindow.split`. */
+/** Verifies block ranges of a copy, by the same rules as `FileWindow.split`. */
 export function* findCorruption(
   name: string,
   read: ReadBytes,
@@ -222,7 +222,7 @@ function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corru
   let rangeStart = blockRange.from;
   /**
    * Compares the file's checksum at position `to` with `expected`, which is the checksum that the data after `to`
-   * requires. If they differ, the run of blocks before `to` is from another incarnation.
+   * requires. If they differ, the range of blocks before `to` is from another incarnation.
    */
   const expect = (to: number, expected: number | undefined): void => {
     if (rangeStart < to && checksumsDiffer(checksum, expected)) {

@@ -10,7 +10,7 @@
 import { updateCrc32 } from '@aeron/archive/internal';
 import { mixHashString, mixHashWord } from '@aeron/core/internal';
 
-/** The bytes that each block takes in a file of a service, besides those that were appended. */
+/** The overhead in bytes of each block in a service file. */
 export const FILE_BLOCK_HEADER_BYTES = 16;
 export const MAX_FILE_BLOCK_LENGTH = 1024 ** 3;
 const PREVIOUS_OFFSET = 4;
@@ -19,11 +19,11 @@ const CHECK_OFFSET = 12;
 
 /** The data of one append to a file, or a range of the file that this member can't read. */
 export interface FileBlock {
-  /** Where it begins in the file. */
+  /** The block's start position in the file. */
   readonly position: number;
-  /** Where the next one begins. */
+  /** The start position of the next block. */
   readonly end: number;
-  /** The appended bytes. It is undefined if the range is damaged or has been given up. */
+  /** The appended bytes. It is undefined if the range is corrupt or abandoned. */
   readonly bytes: Uint8Array | undefined;
 }
 
@@ -140,7 +140,7 @@ export class FileWindow {
   }
 
   /**
-   * Finds the end of a damaged block from what is left of its header. Try this before searching for any intact header,
+   * Finds the end of a corrupt block from what is left of its header. Try this before searching for any intact header,
    * because the block's data may contain bytes that look like a header.
    */
   endOfCorrupt(position: number, limit: number): number | undefined {
@@ -160,7 +160,7 @@ export class FileWindow {
 
   /**
    * Splits a range into blocks that cover it without gaps. If a block's checksum does not continue from the preceding
-   * blocks, those preceding blocks are from another incarnation, and count as damage.
+   * blocks, those preceding blocks are from another incarnation, and count as corrupt.
    *
    * @param lastChecksum the checksum of the file up to `to`, if it is known.
    */

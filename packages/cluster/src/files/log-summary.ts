@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a member remembers about its log after a purge, so that a backup can tell progress from a rollback. See
+ * The summary that a member keeps of its log after a purge, so that a backup can tell progress from a rollback. See
  * docs/internals/recovery.md#backups.
  *
- * It needs no sync of its own. Each change of the member's record stores it, and a snapshot changes that record. After
- * a crash, the replay finds the later terms again.
+ * It needs no separate sync. Each change of the member's record stores it, and a snapshot changes that record. After a
+ * crash, the replay finds the later terms again.
  */
 import type { StoredNames } from '@aeron/core/internal';
 
-/** The list must fit into one message on a channel with the shortest term buffers. */
+/** The list must fit into one message on a channel with the smallest term buffers. */
 const MAX_TERM_COUNT = 200;
 
 /**
- * After a rollback, a term's id and position repeat. So does its time, if the wall clock is behind cluster time. But
- * a driver begins its session ids at a random number.
+ * After a rollback, a term's id and position repeat. So does its time, if the wall clock is behind cluster time. But a
+ * driver starts its session ids at a random number.
  */
 export interface TermIdentity {
   readonly leadershipTermId: number;
@@ -48,7 +48,7 @@ export class LogSummary {
     }
   }
 
-  /** Forgets this term and all later ones. */
+  /** Removes this term and all later ones. */
   removeFrom(leadershipTermId: number): void {
     this.#terms = this.#terms.filter((term) => term.leadershipTermId < leadershipTermId);
   }

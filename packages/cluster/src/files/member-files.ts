@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the record of a member on its disk, and writes Java Aeron's files from it. See
+ * Stores the member record on disk, and writes Java Aeron's files from it. See
  * docs/internals/recovery.md#the-member-record.
  *
  * A change is atomic, and durable when the call returns. It is synced after each of these steps:
@@ -68,11 +68,11 @@ interface PlannedChange {
   readonly record: MemberRecord;
   /** The files that are not on the disk yet, in the order in which they are written. */
   readonly names: Name[];
-  /** Whether the first copy is on the disk and the member relies on it. The change can then no longer be given up. */
+  /** Whether the first copy is on the disk and the member relies on it. The change can then no longer be abandoned. */
   isCommitted: boolean;
-  /** The background sync of the first of these files, once it has begun. */
+  /** The background sync of the first of these files, once it has started. */
   sync?: FileSync | undefined;
-  /** The reason why `poll` has given the change up. */
+  /** The reason why `poll` abandoned the change. */
   error?: Error;
 }
 
@@ -89,8 +89,8 @@ export interface MemberFilesOptions {
   /** Gets a warning for each file that was restored. */
   readonly onError: (error: Error) => void;
   /**
-   * Takes over the task that writes the files at the start, for a caller that must not block its thread for all of
-   * those syncs at once. The caller must finish the task before it uses the files.
+   * Takes over the task that writes the files at startup, for a caller that must not block its thread for all of those
+   * syncs in one go. The caller must finish the task before it uses the files.
    */
   readonly deferWrites?: (task: Task<void>) => void;
 }
@@ -121,7 +121,7 @@ export class MemberFiles {
   #hasFailed = false;
   /**
    * The change that is being synced in the background. Only the first copy of the record is known to have the
-   * generation of this change. If the change is promised, its record is `#record` already.
+   * generation of this change. If the change is committed, its record is `#record` already.
    */
   #background: PlannedChange | undefined;
 
@@ -171,7 +171,7 @@ export class MemberFiles {
    */
   propose(candidateTermId: number, logPosition: number, nowMs: number): void {
     if (candidateTermId > this.candidateTermId) {
-      // `recoverRecord` tells a new vote from damage by its different timestamp.
+      // `recoverRecord` distinguishes a new vote from corruption by its different timestamp.
       const timestamp = Math.floor(nowMs) + (Math.floor(nowMs) === this.#record.vote.timestamp ? 1 : 0);
       const changes = { vote: { candidateTermId, logPosition, timestamp } };
       if (this.#isChanging) {
@@ -183,8 +183,8 @@ export class MemberFiles {
   }
 
   /**
-   * Raises the stored commit position. The new value survives a crash of the process at once, and survives a power
-   * failure after `syncCommit`.
+   * Raises the stored commit position. The new value survives a process crash immediately, and survives a power failure
+   * after `syncCommit`.
    *
    * @param position the new commit position. This member's log must be durable up to it.
    */
@@ -195,11 +195,11 @@ export class MemberFiles {
     }
   }
 
-  /** Gives `syncTimer` a sync to time, unless it has one. */
+  /** Starts a sync for `syncTimer` to measure, unless it is already measuring one. */
   measureSync(): void {
     if (!this.syncTimer.isRunning) {
       this.#writeCommit();
-      // No power cut needs this sync, which is only there to be timed.
+      // This sync is not needed for durability. It only measures the latency.
       this.syncCommit();
     }
   }
@@ -220,8 +220,8 @@ export class MemberFiles {
   }
 
   /**
-   * Syncs the commit position in the background. The position goes to the two copies of the record in turn, so if one
-   * copy is damaged, the other still has a recent position.
+   * Syncs the commit position in the background. The position is written alternately to the two copies of the record,
+   * so if one copy is corrupt, the other still has a recent position.
    */
   syncCommit(): void {
     try {
@@ -261,8 +261,9 @@ export class MemberFiles {
     const { names } = change;
     const firstCopy = names.splice(0, 1);
     if (names.includes(NODE_STATE_FILE_NAME)) {
-      // A vote lies in one sector of this file, which a power cut can't tear. So both files are synced side by side,
-      // and the vote survives the loss of either. It may reach the disk without the rest, which does no harm.
+      // A vote lies in one sector of this file, which a power failure can't tear. So both files are synced
+      // concurrently, and the vote survives the loss of either. The vote may reach the disk without the rest, which
+      // does no harm.
       names.unshift(...names.splice(names.indexOf(NODE_STATE_FILE_NAME), 1));
       this.#advance(change, names.length - 1);
     }
@@ -275,7 +276,7 @@ export class MemberFiles {
   /**
    * Advances the change in the background. Call it every few milliseconds.
    *
-   * @throws Error of the disk, if the rest of a `changeWithOneSync` fails.
+   * @throws an I/O error, if the rest of a `changeWithOneSync` fails.
    */
   poll(): void {
     this.syncTimer.poll();
@@ -299,9 +300,9 @@ export class MemberFiles {
 
   /**
    * Like `change`, but it does not block the thread. Without arguments, it stores the edits of `recordingLog`. If
-   * another change is made meanwhile, the task ends when both are on the disk.
+   * another change is made in the meantime, the task ends when both are on the disk.
    *
-   * @throws Error of the disk.
+   * @throws an I/O error.
    */
   *storeInBackground(changes: Changes = {}, editLog?: () => void): Task<void> {
     yield* until('AWAIT_EARLIER_CHANGE', () => {
@@ -336,7 +337,7 @@ export class MemberFiles {
     this.poll();
   }
 
-  /** Writes each file when the one before it is on the disk, without blocking. It leaves out the last `restCount`. */
+  /** Writes each file when the one before it is on the disk, without blocking. It skips the last `restCount`. */
   #advance(change: PlannedChange, restCount = 0): void {
     for (const { names, record } = change; names.length > restCount; names.shift()) {
       change.sync ??= this.#writeFile(record, names[0] as Name, (file) => this.syncTimer.time(file.startSync()));
@@ -382,7 +383,7 @@ export class MemberFiles {
 
   /**
    * Prepares a `storeInBackground` for a later change, without waiting for its syncs. If its first copy is on the disk,
-   * it counts from now on, like a `changeWithOneSync`. Otherwise the later change overwrites that copy.
+   * it is in effect from now on, like a `changeWithOneSync`. Otherwise the later change overwrites that copy.
    *
    * @returns the changes that the later change must include.
    */
@@ -400,8 +401,8 @@ export class MemberFiles {
   }
 
   /**
-   * Ends the rest of a `changeWithOneSync` before its second copy, because a later change follows. That change begins
-   * with the outdated copy, so the only current one is never overwritten.
+   * Stops a `changeWithOneSync` before its second copy, because a later change follows. That change begins with the
+   * outdated copy, so the only current copy is never overwritten.
    */
   #supersedeBackground(): void {
     const change = this.#background;
@@ -438,7 +439,7 @@ export class MemberFiles {
   /**
    * Compares the files with the record in memory, and restores the first that differs. That can block for two syncs.
    *
-   * @returns whether it has restored a file. If so, call it again in a later duty cycle.
+   * @returns whether it restored a file. If so, call it again in a later duty cycle.
    */
   scrub(): boolean {
     this.#completeBackground();
@@ -482,8 +483,8 @@ export class MemberFiles {
       throw new AeronError('FILE_ACCESS', withFields`${found.repairCause?.reason}: path=${this.#directory}. ${advice}`);
     }
     const record = { ...found, ...membership, generation: found.generation + 1 };
-    // Files that differ from the record count as damaged only if both copies have the same generation. Otherwise a
-    // crash has interrupted a change.
+    // Files that differ from the record count as corrupt only if both copies have the same generation. Otherwise a
+    // crash interrupted a change.
     const wasConsistent = !isLost && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
     const corruptNames = wasConsistent ? NAMES.filter((name) => !this.#agrees(name, found)) : [];
     deferWrites(this.#rewrite(record, corruptNames, isLost ? recordingLog : undefined));
@@ -509,9 +510,9 @@ export class MemberFiles {
     const names: Name[] = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, worse, best];
     if (lostLog !== undefined) {
       yield 'SYNC_RECORD';
-      // keeps the damaged file for a person to inspect
+      // keeps the corrupt file for manual inspection
       replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.corrupt`, lostLog);
-      // The record is written first, because it notes that data was lost. The next write replaces the damaged files,
+      // The record is written first, because it records that data was lost. The next write replaces the corrupt files,
       // which are the only other evidence of that loss.
       names.unshift(worse);
     }
@@ -533,8 +534,8 @@ export class MemberFiles {
   }
 
   /**
-   * Copies into memory the invalidations that a tool has made in recording.log. A tool may invalidate snapshots while
-   * the member runs, and the next write must not undo that.
+   * Copies into memory the invalidations that a tool made in recording.log. A tool may invalidate snapshots while the
+   * member runs, and the next write must not undo that.
    */
   #adoptInvalidations(): void {
     const content = this.#read(RECORDING_LOG_NAME);
@@ -609,7 +610,7 @@ export class MemberFiles {
       : this.#withFile(name, 'read', (file) => content.subarray(0, file.read(0, content, 0, content.length)));
   }
 
-  /** Each use opens the file anew, because it may have been replaced. */
+  /** Each use reopens the file, because it may have been replaced. */
   #withFile<Result>(name: Name, mode: 'read' | 'read-write', use: (file: OpenFile) => Result): Result {
     return withOpenFile(this.#files, this.#pathOf(name), mode, use);
   }

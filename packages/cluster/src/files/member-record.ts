@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The record of a member: its identity, and everything that it has promised. See
+ * The member record: the member's identity, and all state that it must not lose. See
  * docs/internals/recovery.md#the-member-record. Each of the two copies begins with format headers, which are followed
  * by this layout:
  *
@@ -37,7 +37,7 @@ import type { RecordingLogEntry } from './recording-log-entry.ts';
 export const COPY_NAMES = ['member-state-0.dat', 'member-state-1.dat'] as const;
 
 export interface MemberRecord extends StartRecord {
-  /** Rises with each change. */
+  /** Increases with each change. */
   readonly generation: number;
   /** A random number that the directory gets with its first record. */
   readonly diskId: number;
@@ -53,17 +53,17 @@ export interface MemberRecord extends StartRecord {
   readonly latestTermId: number;
   /** The log of this member is committed and durable up to here, or further. */
   readonly commitPosition: number;
-  /** The position of the newest snapshots that damage has made unusable. */
+  /** The position of the newest snapshots that corruption made unusable. */
   readonly lostSnapshotPosition?: number | undefined;
   /** The reason why the next start installs the snapshots of another member. */
   readonly repairCause?: RepairCause | undefined;
   /**
-   * Whether the log may lack entries that the member has confirmed. It stays true until the member has completed an
-   * election.
+   * Whether the log may be missing entries that the member acknowledged. It stays true until the member has completed
+   * an election.
    */
   readonly isRejoining: boolean;
   /**
-   * Snapshots that the member has begun to copy, and that recording.log may not list yet. See
+   * Snapshots that the member started to copy, and that recording.log may not list yet. See
    * docs/internals/recovery.md#repairing-a-member.
    */
   readonly pendingCopies: readonly { readonly minRecordingId: number; readonly sessionId: number }[];
@@ -74,14 +74,14 @@ export interface MemberRecord extends StartRecord {
   readonly retiredRecordingIds: readonly number[];
   /**
    * The log position at which a majority last disagreed with this member's services, and how many times in a row that
-   * has happened. `otherVersion` is an application version in that majority that differed from this member's. See
+   * happened. `otherVersion` is an application version in that majority that differed from this member's. See
    * docs/internals/recovery.md#divergence.
    */
   readonly divergence?:
     | { readonly logPosition: number; readonly count: number; readonly otherVersion?: number | undefined }
     | undefined;
   readonly summary?: StoredSummary | undefined;
-  /** How far cluster time was last found ahead of the wall clocks, and from which position it was right again. */
+  /** How far cluster time was last found ahead of the wall clocks, and from which position it was correct again. */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition?: number | undefined } | undefined;
 }
 
@@ -91,7 +91,7 @@ export interface FoundFiles {
   readonly copies: readonly (MemberRecord | undefined)[];
   /** A missing file counts as empty. */
   readonly recordingLog: Uint8Array;
-  /** The content of node-state.dat; undefined if it is damaged. */
+  /** The content of node-state.dat; undefined if it is corrupt. */
   readonly vote: Vote | undefined;
 }
 
@@ -147,7 +147,7 @@ const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
  * Aeron's format count only where Java Aeron or a tool has changed them.
  *
  * @param diskId the id to use if the directory has no record.
- * @returns the record. It has a `repairCause` if the member may have promised more than the record says.
+ * @returns the record. It has a `repairCause` if the member may have voted or acknowledged more than the record shows.
  */
 export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId: number): MemberRecord {
   const intact = copies.filter((copy) => copy !== undefined).sort((a, b) => b.generation - a.generation);
@@ -196,8 +196,8 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
   if (change === 'damaged' && recordingLog.length > known.recordingLog.length) {
     return lose(record, `${RECORDING_LOG_NAME} is damaged, and may have had entries that the record lacks`);
   }
-  // A crash tears at most one file. If one copy is damaged, and another file also contradicts the intact copy, then
-  // more than a crash has happened. The intact copy may then be outdated.
+  // A crash tears at most one file. If one copy is corrupt, and another file also contradicts the intact copy, then
+  // more than a crash happened. The intact copy may then be outdated.
   const agrees = change !== 'damaged' && vote?.candidateTermId === record.vote.candidateTermId;
   return agrees || intact.length > 1
     ? record
@@ -205,9 +205,9 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
 }
 
 /**
- * Classifies how recording.log differs from the record. This tells damage apart from changes by programs that don't
- * know the record. The file is `edited` if a tool has sorted it or has invalidated whole sets of snapshots. It is
- * `continued` if a Java member has added to it.
+ * Classifies how recording.log differs from the record. This distinguishes corruption from changes by processes that
+ * don't know the record. The file is `edited` if a tool sorted it or invalidated whole sets of snapshots. It is
+ * `continued` if a Java member appended to it.
  */
 export function classifyChange(
   content: Uint8Array,
@@ -217,14 +217,14 @@ export function classifyChange(
     return 'none';
   }
   const [known, found] = [validEntries(recordingLog) ?? [], validEntries(content)];
-  // A power cut can leave zeros instead of the first entry, and they would read as term 0.
+  // A power failure can leave zeros instead of the first entry, and they would read as term 0.
   if (found === undefined || (content.length > 0 && content.every((byte) => byte === 0))) {
     return 'damaged';
   }
   if (isSeeded(known, found)) {
     return 'seeded';
   }
-  // A member never shortens the file, so a longer file can't be an outdated version.
+  // A member never truncates the file, so a longer file can't be an outdated version.
   if ((content.length > recordingLog.length || lastTermId(found) > latestTermId) && keepsTerms(known, found)) {
     return 'continued';
   }
@@ -305,7 +305,7 @@ export function encodeCommitPosition(generation: number, commitPosition: number)
   return commitSlot.bytes;
 }
 
-/** @returns undefined if the copy is torn or damaged. @throws AeronError FORMAT_TOO_NEW. */
+/** @returns undefined if the copy is torn or corrupt. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeRecord(copy: Uint8Array, path: string): MemberRecord | undefined {
   const content = skipFormatHeaders(FORMAT_HEADERS, copy, path);
   if (content === undefined) {

@@ -4,7 +4,7 @@ import type { OpenFile } from '@aeron/core/internal';
 /** The calls that recording.log makes to its file. */
 export type EntryFile = Pick<OpenFile, 'length' | 'path' | 'read' | 'syncData' | 'write'>;
 
-/** A file in memory. It collects writes, so that its owner can store all of them at once. */
+/** A file in memory. It collects writes, so that its owner can store all of them together. */
 export class MemoryFile implements EntryFile {
   readonly path: string;
   readonly syncData: () => void;
@@ -16,7 +16,7 @@ export class MemoryFile implements EntryFile {
     this.#content = content;
   }
 
-  /** The present content. The caller may keep the array, because each write replaces it instead of changing it. */
+  /** The current content. The caller may keep the array, because each write replaces it instead of changing it. */
   get content(): Uint8Array {
     return this.#content;
   }

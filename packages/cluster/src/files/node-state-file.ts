@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The content of node-state.dat: the newest leadership term in which the member has voted or campaigned. A member that
- * forgot it could vote twice in one term.
+ * lost this term could vote twice in one term.
  *
  * @source aeron-cluster/NodeStateFile
  */
@@ -59,7 +59,7 @@ export function encodeNodeState(vote: Vote, length = USED_LENGTH): Uint8Array {
   return content.bytes;
 }
 
-/** @returns undefined if the file is damaged, or of another major version. */
+/** @returns undefined if the file is corrupt, or of another major version. */
 export function decodeNodeState(bytes: Uint8Array): Vote | undefined {
   const content = AtomicBuffer.allocate(bytes.length + USED_LENGTH);
   content.bytes.set(bytes);
@@ -93,7 +93,7 @@ function writeFrame(content: AtomicBuffer, offset: number, templateId: number, b
   return offset + align(frame.frameLength);
 }
 
-/** Walks over the entries up to the footer. @returns -1 if the term or the footer is missing. */
+/** Iterates over the entries up to the footer. @returns -1 if the term or the footer is missing. */
 function findCandidateTerm(content: AtomicBuffer, length: number): number {
   const frame = new NodeStateFrameFlyweight();
   let termOffset = -1;

@@ -57,8 +57,8 @@ export function entryLength({ type, archiveEndpoint }: Pick<RecordingLogEntry, '
 /**
  * Reads the entry at `offset`.
  *
- * @returns undefined for one that was removed.
- * @throws RangeError if the entry is damaged.
+ * @returns undefined for an entry that was removed.
+ * @throws RangeError if the entry is corrupt.
  */
 export function decodeEntry(buffer: AtomicBuffer, offset: number): RecordingLogEntry | undefined {
   const fields = new RecordingLogEntryFlyweight().wrap(buffer, offset);

@@ -3,7 +3,8 @@
  * recording.log: which leadership terms a member's log has, and which snapshots can be loaded. The file is small, so
  * all of it is in memory.
  *
- * Call `sync` before a promise to others depends on an entry. `storeTerm` and `truncate` do so themselves.
+ * Call `sync` before sending a message that relies on an entry being durable. `storeTerm` and `truncate` do so
+ * themselves.
  *
  * @source aeron-cluster/RecordingLog
  */
@@ -38,7 +39,7 @@ export const RECORDING_LOG_NAME = 'recording.log';
 const OPEN = -1;
 const REMOVED = -1;
 
-/** A term that begins. */
+/** A new term. */
 export interface NewTerm {
   /** The recording of the log. All terms are in one recording. */
   readonly recordingId: number;
@@ -60,7 +61,7 @@ export class RecordingLog {
 
   /**
    * @param file the file with the entries. A member passes a file in memory, whose changes `MemberFiles` stores.
-   * @throws AeronError FILE_ACCESS if the file is damaged.
+   * @throws AeronError FILE_ACCESS if the file is corrupt.
    */
   constructor(file: EntryFile) {
     this.#file = file;
@@ -103,7 +104,7 @@ export class RecordingLog {
     if (last !== undefined) {
       this.#writeLogPosition(last, termBaseLogPosition);
     }
-    // A log without terms begins with term 0. If the member has started from a snapshot alone, the log begins with that
+    // A log without terms begins with term 0. If the member started from a snapshot alone, the log begins with that
     // snapshot's term.
     const firstTermId = last === undefined ? (this.snapshots[0]?.leadershipTermId ?? 0) : last.leadershipTermId + 1;
     for (let id = firstTermId; id < leadershipTermId; id++) {
@@ -142,7 +143,7 @@ export class RecordingLog {
     this.#appendSnapshot({ ...snapshot, type: 'STANDBY_SNAPSHOT', isValid: true });
   }
 
-  /** Marks entries as unusable. @returns those that were valid until now. */
+  /** Marks entries as unusable. @returns the entries that were valid until now. */
   invalidate(isUnusable: (entry: RecordingLogEntry) => boolean): readonly RecordingLogEntry[] {
     const found = this.#stored.filter(({ entry }) => entry.isValid && isUnusable(entry));
     for (const stored of found) {
@@ -237,7 +238,7 @@ export class RecordingLog {
 
   /**
    * Marks entries as removed. Each aligned part of a long entry gets its own mark, because readers don't know the
-   * length of a removed entry, and would take its other parts for entries.
+   * length of a removed entry, and would mistake its other parts for entries.
    */
   #remove(isRemoved: (entry: RecordingLogEntry) => boolean): void {
     for (const { offset, entry } of this.#stored.filter((stored) => isRemoved(stored.entry))) {
@@ -288,7 +289,7 @@ export function readAll(file: EntryFile): StoredEntry[] {
   const length = file.read(0, content.bytes, 0, fileLength);
   const found: StoredEntry[] = [];
   let offset = 0;
-  // The last entry may lack its padding, because other implementations write none there. Like them, this loop ignores a
+  // The last entry may have no padding, because other implementations write none there. Like them, this loop ignores a
   // remainder that is shorter than an entry.
   while (length - offset >= RECORDING_LOG_ENTRY_BLOCK_LENGTH) {
     const entry = readEntry(content, offset, file.path);
@@ -329,7 +330,7 @@ export interface IndexedEntry extends RecordingLogEntry {
 /**
  * Reads the entries of recording.log, sorted by `compareEntries`. It does not change the file.
  *
- * @throws AeronError FILE_ACCESS if the file is missing or damaged.
+ * @throws AeronError FILE_ACCESS if the file is missing or corrupt.
  */
 export function readRecordingLog(files: Files, directory: string): IndexedEntry[] {
   const stored = withOpenFile(files, `${directory}/${RECORDING_LOG_NAME}`, 'read', readAll);

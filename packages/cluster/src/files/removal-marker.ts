@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `removed.txt` says that the cluster has committed the removal of the member in this directory. The file keeps the
- * member from starting, and tells a supervisor that it may delete the data. The exit status can't tell that, because a
- * removal and a shutdown are both clean exits.
+ * `removed.txt` records that the cluster has committed the removal of the member in this directory. The file keeps the
+ * member from starting, and tells a supervisor that it may delete the data. The exit code can't indicate that, because
+ * a removal and a shutdown are both clean exits.
  */
 import { type Files, replaceFile } from '@aeron/core/internal';
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The files of a service: where they lie, how a snapshot names them, and whether a directory has them. See
+ * The files of a service: where they are stored, how a snapshot lists them, and whether a directory has them. See
  * docs/internals/recovery.md#service-files.
  *
  *     service-files/SERVICE_ID/NAME.dat         the blocks
- *                              NAME.unverified  it may be damaged, so a start verifies it
- *                              NAME.needed      the service needs a block of that file that is damaged
- *                              reported         where other members have found damage in these files
+ *                              NAME.unverified  it may be corrupt, so it is verified at startup
+ *                              NAME.needed      the service needs a block of that file that is corrupt
+ *                              reported         where other members found corruption in these files
  */
 import { CORRUPTION_REPORTS_NAME } from '@aeron/archive/internal';
 import {
@@ -28,12 +28,12 @@ import {
 } from './file-block-reader.ts';
 import { type FilePrefix, NO_PREFIX } from './file-blocks.ts';
 
-/** A file as a snapshot names it. The file on the disk may be longer. */
+/** A file as a snapshot lists it. The file on the disk may be longer. */
 export interface ListedFile extends FilePrefix {
   readonly name: string;
   /**
-   * The ranges that have been given up: they are no longer verified, repaired or needed. Giving up a range does not
-   * change the file's checksum.
+   * The abandoned ranges: they are no longer verified, repaired or needed. Abandoning a range does not change the
+   * file's checksum.
    */
   readonly abandoned: readonly ByteRange[];
 }
@@ -54,7 +54,7 @@ const ABANDONED_LINE = /^(\d{1,15})-(\d{1,15})$/;
 const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
 /**
  * A snapshot stores the list of files in several entries. A new entry begins when the last one has reached this length,
- * so that each entry fits into one message even with the shortest term length.
+ * so that each entry fits into one message even with the minimum term length.
  */
 const ENTRY_LENGTH = 4000;
 const CORRUPTION_TEXT = 'a file of a service is damaged';
@@ -103,7 +103,7 @@ function nameOfStem(stem: string): string {
 }
 
 /**
- * Returns and deletes the damage reports that readers of these files have sent to the archive. The reports are not
+ * Returns and deletes the corruption reports that readers of these files have sent to the archive. The reports are not
  * verified.
  */
 export function takeCorruptionReports(files: Files, directory: string): { name: string; position: number }[] {
@@ -131,7 +131,7 @@ export function markFile(files: Files, directory: string, name: string, kind: Ex
   files.open(filePath(directory, name, kind), 'open-or-create').close();
 }
 
-/** The texts of the `ServiceFileList` entries of a snapshot. */
+/** The strings of the `ServiceFileList` entries of a snapshot. */
 export function formatFileList(listed: readonly ListedFile[]): string[] {
   const entries: string[] = [];
   for (const { name, length, checksum, abandoned } of listed) {
@@ -169,12 +169,12 @@ export function parseFileList(entry: string, listed: ListedFile[]): void {
   }
 }
 
-/** The ranges of a file that come after the prefix `after` and have not been given up. */
+/** The ranges of a file that come after the prefix `after` and are not abandoned. */
 export function neededBlockRanges({ length, checksum, abandoned }: ListedFile, after = NO_PREFIX): BlockRange[] {
   return blockRangesOutside({ from: after.length, to: length, previousChecksum: after.checksum, checksum }, abandoned);
 }
 
-/** Reads stretches of a file, by default all of it. */
+/** Reads block ranges of a file, by default all of it. */
 export function inspectFile(
   files: Files,
   directory: string,
@@ -214,7 +214,7 @@ export function* findIncompleteFiles(
   return incomplete;
 }
 
-/** Describes the incomplete files for an error text. @returns undefined if there are none. */
+/** Describes the incomplete files for an error message. @returns undefined if there are none. */
 export function missingDataText(directory: string, incomplete: readonly IncompleteFile[]): string | undefined {
   const [first] = incomplete;
   const more = incomplete.length > 1 ? `; it is the first of fileCount=${incomplete.length}` : '';

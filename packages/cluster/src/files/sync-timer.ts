@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type Clock, type FileSync, NS_PER_MS } from '@aeron/core/internal';
 
-/** Measures how long the disk takes for a sync, by timing one background sync at a time. */
+/** Measures the disk's sync latency, by timing one background sync at a time. */
 export class SyncTimer {
   readonly #clock: Clock;
   #running: FileSync | undefined;
@@ -16,12 +16,12 @@ export class SyncTimer {
     return this.#running !== undefined;
   }
 
-  /** The time of the last sync, or the time so far of a running sync that takes longer. */
+  /** The latency of the last sync, or the elapsed time of a running sync that takes longer. */
   get syncMs(): number {
     return Math.max(this.#lastNs, this.isRunning ? this.#clock.nanoTime() - this.#startNs : 0) / NS_PER_MS;
   }
 
-  /** Times a sync that has just begun, unless another one is being timed. @returns that sync. */
+  /** Times a sync that has just started, unless another one is being timed. @returns that sync. */
   time(sync: FileSync): FileSync {
     if (!this.isRunning) {
       this.#running = sync;

@@ -64,7 +64,7 @@ export type NodePart = (typeof NODE_PARTS)[number];
 export const SINGLE_THREAD_DEFAULTS = {
   'aeron.threading.mode': 'INVOKER',
   'aeron.archive.threading.mode': 'INVOKER',
-  // An idle driver may move its heartbeats by this long, so that it sends several in one wake-up. That matters,
+  // An idle driver may shift its heartbeats by this long, so that it sends several in one wake-up. That matters,
   // because each heartbeat also wakes a peer.
   'aeron.driver.dormant.park.period': '50ms',
 } as const;
@@ -88,9 +88,9 @@ export interface ClusterNodeOptions {
   readonly serviceThreadModule: string;
   /** Gets the errors of driver, archive and consensus module. */
   readonly errorHandler?: ErrorHandler | undefined;
-  /** Gets the records and the errors of all parts. */
+  /** Gets the log messages and the errors of all parts. */
   readonly logger: ComponentLogger;
-  /** Ends the wait of a new member for its cluster. */
+  /** Aborts a new member's wait for its cluster. */
   readonly signal?: AbortSignal;
   /**
    * This function is called and awaited before each start of the consensus module. It is needed for services in another
@@ -100,12 +100,12 @@ export interface ClusterNodeOptions {
 }
 
 export interface RunningNode extends Part {
-  /** Transfers leadership ahead of `close`, which then does not try again. It never rejects. */
+  /** Transfers leadership ahead of `close`, which then does not retry the transfer. It never rejects. */
   prepareClose(): Promise<void>;
 }
 
 /**
- * Launches the parts one after the other. When one part ends, the others are closed. On `close`, a leader first
+ * Launches the parts one after the other. When one part exits, the others are closed. On `close`, a leader first
  * transfers leadership.
  *
  * @throws what the parts throw.
@@ -123,8 +123,8 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
   closed.catch(() => undefined); // the caller may attach its handler later
   let transfer: Promise<void> | undefined;
   const prepareClose = async (): Promise<void> => {
-    // On a follower, `transfer` stays undefined. So a later `close` tries again, and transfers leadership if the member
-    // has become the leader by then.
+    // On a follower, `transfer` stays undefined. So a later `close` retries, and transfers leadership if the member has
+    // become the leader by then.
     transfer ??= closing ?? node.transferLeadership();
     await transfer;
   };
@@ -141,20 +141,21 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
 
 /**
  * Lets members with synchronised clocks wake at the same moments. A member is then still awake when the heartbeats of
- * its peers arrive. Clocks that differ only cost wake-ups. Clients do not align, because thousands would send at once.
+ * its peers arrive. Unsynchronised clocks only cost extra wake-ups. Clients do not align, because thousands would send
+ * simultaneously.
  */
 export function alignTimers({ clock, watches }: ThreadPlatform, epochMs: number): void {
   const zeroMs = epochMs - clock.nanoTime() / NS_PER_MS;
   watches.timerPhaseNs = Math.round((zeroMs % 1000) * NS_PER_MS);
 }
 
-/** The member id for the records that come before the consensus module has confirmed it. */
+/** The member id for log messages written before the consensus module has confirmed it. */
 function expectedMemberId(sources: NodeSources, platform: Platform): number | undefined {
   const { clusterDirectoryName, clusterMemberId, join } = resolveConsensusModuleConfig(sources, platform);
   try {
     return storedMembers(platform.files, clusterDirectoryName).memberId;
   } catch {
-    // The directory is new or damaged, which is for the module to handle.
+    // The directory is new or corrupt, which the module handles.
     return join.length === 0 ? clusterMemberId : undefined;
   }
 }
@@ -171,11 +172,11 @@ class NodeLauncher implements Reloadable {
   readonly #onError: ErrorHandler;
   /**
    * Consensus module and services. Only services in this process are restarted with the module. Services in another
-   * process end with their consensus module, and need a supervisor to restart them.
+   * process exit with their consensus module, and need a supervisor to restart them.
    */
   readonly #member = new ReloadablePart(() => startRestartable(() => this.#memberStarts()));
   #module: ConsensusModule | undefined;
-  /** Whether the module led when it was unloaded, and has not started again since. */
+  /** Whether the module was the leader when it was unloaded, and has not started again since. */
   #wasLeader = false;
   /** The threads for the next start of the services, by the index of the service. */
   readonly #spareThreads = new Map<number, ServiceThread>();
@@ -223,8 +224,8 @@ class NodeLauncher implements Reloadable {
   }
 
   /**
-   * A module of the application in this thread, such as an authenticator, would keep its old code. And a cluster
-   * directory that is deleted at each start would not match the archive that keeps running.
+   * An application module in this thread, such as an authenticator, would keep its old code. And a cluster directory
+   * that is deleted at each start would not match the archive that keeps running.
    */
   get canReload(): boolean {
     return this.#module?.config.deleteClusterOnStart === false && !hasImportedConfigured();
@@ -248,7 +249,7 @@ class NodeLauncher implements Reloadable {
 
   /**
    * The functions that start the services and then the module. The module comes last so that it closes first. Otherwise
-   * it would mistake the end of a service for a failure.
+   * it would mistake a service's exit for a failure.
    */
   #memberStarts(): readonly (() => Promise<Part>)[] {
     this.#agent.needsEventLoop = true;
@@ -308,7 +309,10 @@ class NodeLauncher implements Reloadable {
     return flushBeforeClose(driver, driver.invoker);
   }
 
-  /** The archive is the first part to bind an address of the member. If it can't, no module starts to check them. */
+  /**
+   * The archive is the first part to bind an address of the member. If it can't, the module never starts, and so never
+   * checks the addresses.
+   */
   async #startArchive(): Promise<Part> {
     const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const addresses = new AddressCheck(memberEndpoints(config), this.#platform);
@@ -333,7 +337,7 @@ class NodeLauncher implements Reloadable {
   async #startModule(): Promise<Part> {
     await this.#options.beforeModuleStart?.();
     // The snapshot defaults apply only if all services run in this process and take snapshots. A service in another
-    // process may be a Java program, whose snapshots can be empty without any sign of that.
+    // process may be a Java application, whose snapshots can be empty without any indication.
     const { join, serviceCount } = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const takesSnapshots = serviceCount > 0 && this.#snapshotServices.size === serviceCount;
     const plan = await planConsensusModule({
@@ -343,8 +347,8 @@ class NodeLauncher implements Reloadable {
       platform: this.#platform,
       callingThread: 'invoked',
     });
-    // A member listens at its start, because its disk may be older than a cluster that lists its address. That can't be
-    // so if this process has led with the same disk until a moment ago.
+    // A member listens at startup, because its disk may be older than a cluster that lists its address. That is
+    // impossible if this process was the leader with the same disk until a moment ago.
     const bootstrapDelayNs = this.#wasLeader ? 0 : plan.config.bootstrapDelayNs;
     this.#wasLeader = false;
     const module = await ConsensusModule.launchPlanned({ ...plan, config: { ...plan.config, bootstrapDelayNs } });
@@ -376,12 +380,12 @@ class NodeLauncher implements Reloadable {
 }
 
 // Runs the parts of a node in one thread, as stages of one schedule. So a message goes from the socket to the log, to
-// the disk and into a report without a context switch, and a part without work is not visited.
+// the disk and into a report without a context switch, and a part without work is not run.
 
 const STAGES = { driver: 0, archive: 1, module: 2 };
 /**
- * While the module has a backlog, it runs up to this many duty cycles before driver and archive get their turn. That
- * gives them longer batches, and their system calls cost about the same for a long batch as for a short one.
+ * While the module has a backlog, it runs up to this many duty cycles before driver and archive run. That gives them
+ * larger batches, and their system calls cost about the same for a large batch as for a small one.
  */
 const MODULE_CYCLES = 16;
 const BACKLOG_WORK_COUNT = 10;

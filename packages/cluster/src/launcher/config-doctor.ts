@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `aeron-cluster config doctor`: finds mistakes in the settings of a node before it starts. It changes nothing. */
+/** `aeron-cluster config doctor`: finds errors in the settings of a node before it starts. It changes nothing. */
 
 import { ChannelUri, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import {
@@ -185,8 +185,8 @@ async function tryHandshake(keys: KeyInspection, { memberId, address }: MemberAd
 }
 
 /**
- * Collects recent security problems from the driver's error log. A driver can't tell an unknown peer why it is refused,
- * so it writes the reason only to that log.
+ * Collects recent security problems from the driver's error log. A driver can't tell an unknown peer why it is
+ * rejected, so it writes the reason only to that log.
  */
 function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform): Finding[] {
   const findings: Finding[] = [];
@@ -229,7 +229,7 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
     stream(config.controlChannel) +
     partCount * stream(config.archiveControlChannel);
   const needed = cncFileLength(driver) + stream(config.logChannel) + 2 * control;
-  // The peak adds the streams that exist only for a while. After an election, these are the old log, which lingers, the
+  // The peak adds the streams that exist only temporarily. After an election, these are the old log, which lingers, the
   // member's replay of its own log, and the leader's replay to each follower. Snapshots add streams to write them and
   // to read them back.
   const peak = needed + (2 + peerCount) * stream(config.logChannel) + 2 * partCount * stream(config.snapshotChannel);
@@ -242,7 +242,7 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);
   const details = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
-  // Logs that give their pages back take only what there is.
+  // Logs that release their pages use only the memory that is available.
   const canShrink = driver.termBufferSparseFile && host.canFreePages;
   const minBytes = cncFileLength(driver) + 2 * control;
   if (freeBytes >= (canShrink ? minBytes : peak)) {

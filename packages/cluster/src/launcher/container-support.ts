@@ -7,7 +7,7 @@ import { checkConfig, formatFinding } from './config-doctor.ts';
 
 type Call = Pick<ProgramContext, 'sources' | 'print'>;
 
-/** `aeron-cluster config doctor`. @returns the exit status. */
+/** `aeron-cluster config doctor`. @returns the exit code. */
 export async function runDoctor({ sources, print }: Call): Promise<number | undefined> {
   const findings = await checkConfig(sources, nodePlatform());
   for (const finding of findings) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All nodes of a cluster on one machine, each in a process of its own, so that one can be killed to see what happens.
+ * All nodes of a cluster on one machine, each in a separate process, so that a node can be killed to see what happens.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -26,9 +26,9 @@ import { INSPECT_VARIABLE, offsetAddress } from './service-inspector.ts';
 export interface DevClusterOptions {
   readonly nodeCount: number;
   readonly basePort: number;
-  /** Each node has a folder in it. */
+  /** Each node has a subdirectory in it. */
   readonly directory: string;
-  /** The program that runs one node, and its arguments. */
+  /** The command that runs one node, and its arguments. */
   readonly program: readonly string[];
   /** Where the first service of the first node accepts a debugger. The other services get the following ports. */
   readonly inspectAddress: HostAndPort | undefined;
@@ -42,7 +42,7 @@ export interface DevClusterOptions {
   readonly logger: StandardLogger;
 }
 
-/** Small enough for three nodes on a laptop. Messages and answers can have 512 KiB. */
+/** Small enough for three nodes on a laptop. Messages and responses can be up to 512 KiB. */
 const DEFAULTS = {
   'aeron.cluster.accept.changed.code': 'true',
   'aeron.cluster.log.channel': 'aeron:udp?term-length=4m',
@@ -52,7 +52,7 @@ const DEFAULTS = {
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.debug.timeout': '1h', // applies only to a node that accepts a debugger
   'aeron.dir.delete.on.shutdown': 'true',
-  'aeron.cluster.leadership.transfer.on.signal': 'false', // all nodes end together
+  'aeron.cluster.leadership.transfer.on.signal': 'false', // all nodes stop together
 } as const;
 
 /** The time at a breakpoint would count as work, and cause a snapshot that an edit of the code can't replay. */
@@ -61,15 +61,18 @@ const INSPECT_DEFAULTS = { 'aeron.cluster.snapshot.replay.time': '0' } as const;
 const SHARED_MEMORY = '/dev/shm';
 const SHARED_LENGTH_PER_NODE = 512 * 1024 ** 2;
 const KILL_AFTER_MS = 15_000;
-/** A service that rests at a breakpoint or in an endless loop never ends by itself, and the developer is waiting. */
+/**
+ * A service that is paused at a breakpoint or stuck in an endless loop never exits on its own, and the developer is
+ * waiting.
+ */
 const DEVELOPER_KILL_AFTER_MS = 2000;
-/** Preparing the next save takes a processor for a moment, so it waits until the first calls are answered. */
+/** Preparing for the next reload briefly uses a CPU core, so it waits until the first calls have completed. */
 const PREPARE_AFTER_MS = 700;
 
 export class DevCluster {
   /** The endpoints to which clients connect. */
   readonly ingressEndpoints: string;
-  /** Resolves when all nodes have ended. The result is true if all ended cleanly. */
+  /** Resolves when all nodes have exited. The result is true if all exited cleanly. */
   readonly ended: Promise<boolean>;
   readonly #nodes: ChildProcess[];
   readonly #start: (id: number) => ChildProcess;
@@ -112,7 +115,7 @@ export class DevCluster {
     logger.log('STARTED', `ingress endpoints: ${this.ingressEndpoints}`);
   }
 
-  /** Restarts the nodes that have ended. */
+  /** Restarts the nodes that have exited. */
   restartStopped(): void {
     for (const [id, node] of this.#nodes.entries()) {
       this.#nodes[id] = hasExited(node) ? this.#start(id) : node;
@@ -120,10 +123,10 @@ export class DevCluster {
   }
 
   /**
-   * Closes the consensus module and the services of a single node, while its process goes on. Several nodes don't do
-   * that, because the driver of a follower can hold on to the port of the old log.
+   * Closes the consensus module and the services of a single node, while its process keeps running. Several nodes don't
+   * do that, because the driver of a follower can hold on to the port of the old log.
    *
-   * @returns false if there are several nodes, or if the node has ended, is still starting, or has lost its directory.
+   * @returns false if there are several nodes, or if the node has exited, is still starting, or has lost its directory.
    * Then `close` the cluster.
    */
   async unload(): Promise<boolean> {
@@ -135,13 +138,13 @@ export class DevCluster {
 
   /** Starts the consensus module and the services again after `unload`, with the code as it is now. */
   load(): void {
-    this.#nodes[0]?.send(RELOAD_MESSAGES.load, () => undefined); // fails only if the node is ending
+    this.#nodes[0]?.send(RELOAD_MESSAGES.load, () => undefined); // fails only if the node is exiting
   }
 
-  /** Ends all nodes cleanly, or by force if that takes too long. */
+  /** Stops all nodes gracefully, or kills them if that takes too long. */
   async close(): Promise<void> {
     for (const node of this.#nodes) {
-      node.send('close', () => undefined); // fails only if the node is ending already
+      node.send('close', () => undefined); // fails only if the node is already exiting
     }
     const timer = realTime.setTimeout(
       () => this.#nodes.forEach((node) => void node.kill('SIGKILL')),
@@ -153,15 +156,15 @@ export class DevCluster {
 
   #onLoaded(node: ChildProcess): void {
     this.#loadedNode = node;
-    // The message fails only if the node is ending.
+    // The message fails only if the node is exiting.
     realTime.setTimeout(() => node.send(RELOAD_MESSAGES.prepare, () => undefined), PREPARE_AFTER_MS).unref();
   }
 }
 
 /**
- * Chooses the directory of a node's media driver, in shared memory if there is room. Log buffers on a disk are slow,
- * because writing their pages back delays the syncs of the log. Without shared memory, the directory is beside the
- * default one, where aeron-view looks for drivers.
+ * Chooses the directory of a node's media driver, in shared memory if there is enough free space. Log buffers on a disk
+ * are slow, because writing their pages back delays the syncs of the log. Without shared memory, the directory is next
+ * to the default one, where aeron-view looks for drivers.
  */
 function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions): string {
   const { files, host } = nodePlatform();
@@ -176,7 +179,7 @@ function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
 }
 
-/** Resolves with false if the node has ended instead. A node that takes too long is ended by force. */
+/** Resolves with false if the node exited instead. A node that takes too long is killed. */
 function unloadNode(node: ChildProcess, killAfterMs: number): Promise<boolean> {
   return new Promise((resolve) => {
     const timer = realTime.setTimeout(() => node.kill('SIGKILL'), killAfterMs);
@@ -188,7 +191,7 @@ function unloadNode(node: ChildProcess, killAfterMs: number): Promise<boolean> {
     const onMessage = (message: unknown): void => (message === RELOAD_MESSAGES.unloaded ? settle(true) : undefined);
     const onExit = (): void => settle(false);
     node.on('message', onMessage).on('exit', onExit);
-    node.send(RELOAD_MESSAGES.unload, () => undefined); // fails only if the node is ending already
+    node.send(RELOAD_MESSAGES.unload, () => undefined); // fails only if the node is already exiting
   });
 }
 
@@ -225,19 +228,19 @@ function startNode(
   const [command = process.execPath, ...args] = program;
   const node = spawn(command, [...args, ...defines], {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-    // Ctrl-C must not reach the nodes: this process ends them, and a second signal would prevent a clean shutdown.
+    // Ctrl-C must not reach the nodes: this process stops them, and a second signal would prevent a graceful shutdown.
     detached: true,
     windowsHide: true,
     env: {
       ...environment,
-      // The node then believes that npx has started it, so it also ends when this parent process is killed.
+      // The node then believes that npx started it, so it also exits when this parent process is killed.
       npm_command: 'exec',
       [WATCH_VARIABLE]: onImport && '1',
       [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(offsetAddress(inspectAddress, id * serviceCount)),
     },
   });
   node.once('exit', (_code, signal) => {
-    // The files of a killed driver would stay in shared memory, where nobody looks for them.
+    // The files of a killed driver would stay in shared memory, unnoticed.
     if (signal !== null) {
       removeIfAbandoned(nodePlatform().files, places['aeron.dir']);
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Returns the memory that V8 and byte arrays have freed, once the process is idle. glibc would keep it. */
+/** Releases the memory that V8 and byte arrays have freed, once the process is idle. glibc would keep it. */
 import { realTime, trimMalloc } from '@aeron/core/internal';
 
-/** A process counts as idle if it has used less processor time than this between two checks. */
+/** A process counts as idle if it has used less CPU time than this between two checks. */
 const IDLE_CPU_US = 100_000;
 /** A trim takes longer in a larger process, so it waits until the size has changed by this fraction. */
 const TRIM_STEP_FRACTION = 0.01;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Defaults that differ when the parts of a node share a process. Whatever the user sets has priority. */
+/** Defaults that differ when the parts of a node share a process. The user's settings take precedence. */
 
 import { archiveSettings, clusterRetentionProblem } from '@aeron/archive/internal';
 import { ConfigurationError, checkNoNewerFiles, type Files, resolveSettings } from '@aeron/core/internal';
@@ -17,8 +17,8 @@ export interface NodeSources {
 const RESERVED_SEGMENTS = 4;
 
 /**
- * The defaults that bound disk usage and the time of a restart. A node uses them only if it knows that all its services
- * take snapshots.
+ * The defaults that bound disk usage and restart time. A node uses them only if it knows that all its services take
+ * snapshots.
  */
 export const SNAPSHOT_DEFAULTS = {
   'aeron.cluster.snapshot.log.bytes': '128m',

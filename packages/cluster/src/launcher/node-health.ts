@@ -44,7 +44,7 @@ export interface NodeHealth extends Health {
   readonly commitPosition?: number;
 }
 
-/** Does nothing without an endpoint. @returns a part that never ends by itself. @throws as `serveProbes`. */
+/** Does nothing without an endpoint. @returns a part that never exits on its own. @throws as `serveProbes`. */
 export async function serveNodeProbes(
   endpoint: string | undefined,
   sources: NodeSources,
@@ -138,7 +138,7 @@ function stoppedMemberLines(labels: CounterLabels): string[] {
 }
 
 function serviceLines(counters: CountersReader): string[] {
-  // For each label, only the newest counter is shown. The counters of a killed service stay for some seconds beside
+  // For each label, only the newest counter is shown. The counters of a killed service stay for some seconds alongside
   // those of its successor.
   const samples = new Map<string, { readonly registrationId: number; readonly line: string }>();
   const metrics = readCounters(counters, SERVICE_METRIC_TYPE_ID, (id) => ({

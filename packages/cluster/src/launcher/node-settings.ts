@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The settings that the programs of a node accept, as their help lists them. */
+/** The settings that the node commands accept, as their help lists them. */
 import { archiveSettings } from '@aeron/archive/internal';
 import type { SettingRows, SettingsTable } from '@aeron/core/internal';
 import { driverSettings } from '@aeron/driver/internal';
@@ -10,7 +10,7 @@ import { type NodeSources, PROTECTION_DEFAULTS, SNAPSHOT_DEFAULTS } from './node
 /**
  * The settings tables of all parts of a node, with the defaults that a launcher gives them.
  *
- * @param replaced the properties for which the program has its own options. Its help does not list them among the basic
+ * @param replaced the properties for which the command has its own options. Its help does not list them among the basic
  * settings.
  */
 export function nodeSettings(

@@ -21,12 +21,12 @@ import type { NodeSources } from './node-defaults.ts';
 
 export interface NodeThreadData {
   readonly sources: NodeSources;
-  /** If the log is our own, the thread writes it directly. */
+  /** If the built-in logger is used, the thread writes the log directly. */
   readonly logOptions: StandardLogOptions | undefined;
   readonly hasErrorHandler: boolean;
 }
 
-/** Where the records and the errors of a node go. */
+/** Where the log messages and the errors of a node go. */
 export interface NodeReporting {
   readonly logger: Logger;
   readonly errorHandler: ErrorHandler | undefined;
@@ -36,7 +36,7 @@ export interface NodeReporting {
  * Starts a node in its own thread.
  *
  * @param beforeModuleStart must not reject.
- * @throws ConfigurationError if a bundle lacks the thread's script; whatever the node's parts throw.
+ * @throws ConfigurationError if a bundle is missing the thread's script; whatever the node's parts throw.
  */
 export async function startNodeThread(
   sources: NodeSources,
@@ -74,7 +74,7 @@ export async function startNodeThread(
   const directory = sources.properties['aeron.dir'];
   const path = directory === undefined ? undefined : platform.files.canonical(directory);
   atExit = () => {
-    // A thread that ran on would report the loss of its service and of its directory as failures.
+    // A thread that kept running would report the loss of its service and of its directory as failures.
     node.terminate();
     if (path !== undefined) {
       OwnedDirectory.releaseForThread(platform.files, path);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The ports of the members of a cluster, so that nobody has to choose them: base + 100 × member id + offset.
+ * The ports of the members of a cluster, so that the user need not choose them: base + 100 × member id + offset.
  *
  * @source aeron-samples/ClusterConfig
  */

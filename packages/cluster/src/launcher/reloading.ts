@@ -3,11 +3,12 @@
  * Replaces the code of a node's services, for `aeron-cluster dev --watch`. Consensus module and services restart, and
  * each service gets a new thread. The process, its media driver and its archive keep running.
  *
- * There are two steps, so that `dev` can kill a node whose old code does not end, and lets new code take its time:
+ * There are two steps, so that `dev` can kill a node whose old code does not stop, but need not limit the startup time
+ * of new code:
  *
  *     node ── loaded ─▶ dev ── unload ─▶ node ── unloaded ─▶ dev ── load ─▶ node
  *
- * Between two saves, `dev` sends `prepare`, so that the next threads have loaded our packages when they are needed.
+ * Between two reloads, `dev` sends `prepare`, so that the next threads have loaded our packages when they are needed.
  */
 import type { Part } from './start-parts.ts';
 
@@ -22,7 +23,7 @@ export const RELOAD_MESSAGES = {
 export interface Reloadable {
   /** Whether `unload` and `load` have the same effect on code and state as a restart of the process. */
   readonly canReload: boolean;
-  /** Starts the threads for the next `load`. They load no code of the application until then. */
+  /** Starts the threads for the next `load`. They load no application code until then. */
   prepareLoad(): void;
   /** Closes consensus module and services. */
   unload(): Promise<void>;
@@ -30,7 +31,10 @@ export interface Reloadable {
   load(): Promise<void>;
 }
 
-/** In a node, obeys the parent process. A node that can't reload says nothing, so its process is restarted. */
+/**
+ * In a node, handles the parent process's reload commands. A node that can't reload does not respond, so its process is
+ * restarted.
+ */
 export async function handleReloads(node: Reloadable): Promise<never> {
   process.on('message', (message) => message === RELOAD_MESSAGES.prepare && node.prepareLoad());
   while (node.canReload) {
@@ -51,11 +55,11 @@ function sendAndAwait(report: string, request: string): Promise<void> {
       }
     };
     process.on('message', onMessage);
-    process.send?.(report, () => undefined); // fails only if the parent has ended, which also ends this process
+    process.send?.(report, () => undefined); // fails only if the parent has exited, which also stops this process
   });
 }
 
-/** A part that can be closed and started again, without counting as ended in between. */
+/** A part that can be closed and started again, without counting as exited in between. */
 export class ReloadablePart implements Part {
   readonly closed: Promise<void>;
   readonly #start: () => Promise<Part>;

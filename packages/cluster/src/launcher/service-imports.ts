@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tells the parent process which files the services import, in the messages that `node --watch` reads. Node itself does
- * not report the imports of a worker thread in all versions. The loader of TypeScript adds tsconfig files and the
- * places where it has looked for a missing module.
+ * not report the imports of a worker thread in all versions. The TypeScript loader adds tsconfig files and the paths
+ * where it looked for a missing module.
  *
  *     module hooks, loader ─▶ main thread of the node ─▶ `aeron-cluster dev --watch`, or `node --watch`
  */
@@ -44,7 +44,7 @@ export async function reportImports<Result>(hooks: URL, start: () => Promise<Res
   try {
     return await start();
   } catch (error) {
-    // Node removes a CommonJS module that has failed from its cache, so only the stack names it.
+    // Node removes a failed CommonJS module from its cache, so only the stack names it.
     const stack = String(((error as Error).cause as Error | undefined)?.stack);
     const places = stack.split(/[(\n]/).map((part) => part.trimStart().replace(/^at /, ''));
     report(places.flatMap((place) => /^(.+?\.c?js):\d/.exec(place)?.[1] ?? []));
@@ -56,7 +56,7 @@ export async function reportImports<Result>(hooks: URL, start: () => Promise<Res
 }
 
 /**
- * Loads those of our packages that the module of a service imports, which is most of the work of loading the service.
+ * Loads the packages of this project that a service's module imports, which is most of the work of loading the service.
  * Other packages are left alone, because they may do anything when they are loaded. It never rejects: the import of the
  * service itself reports what is wrong.
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a debugger attach to the services of a development cluster. The thread of each service opens an inspector of its
- * own. So every debugger reaches the service directly, and a breakpoint stops neither driver nor consensus module.
+ * Lets a debugger attach to the services of a development cluster. The thread of each service opens a separate
+ * inspector. So every debugger reaches the service directly, and a breakpoint stops neither driver nor consensus
+ * module.
  */
 import { ConfigurationError, expectDebugger, PORT_MAX, resolveHost, withFields } from '@aeron/core/internal';
 import { type HostAndPort, parseHostAndPort } from '@aeron/driver/internal';
@@ -33,14 +34,14 @@ export function inspectAddressOf(text: string, count: number): HostAndPort {
   return address;
 }
 
-/** The port 0 stays, because it asks for any free port. */
+/** Port 0 is kept, because it selects any free port. */
 export function offsetAddress(address: HostAndPort, distance: number): HostAndPort {
   return { ...address, port: address.port === 0 ? 0 : address.port + distance };
 }
 
 /**
- * Makes `node --inspect aeron-cluster dev` debug the services, since the launcher has no code of the user. It closes
- * the inspector of this process, and returns its address, and the options and the environment without `--inspect`.
+ * Makes `node --inspect aeron-cluster dev` debug the services, since the launcher runs no user code. It closes the
+ * inspector of this process, and returns its address, and the options and the environment without `--inspect`.
  */
 export async function takeOverInspector(given: NodeSources['environment']) {
   const execArgv = process.execArgv.filter((option) => option.search(INSPECT_OPTION) < 0);
@@ -62,7 +63,7 @@ export function prepareInspectors(): void {
 }
 
 /**
- * In the thread of a service, opens its inspector if the launcher has asked for that. Node prints the address.
+ * In the thread of a service, opens its inspector if the launcher requested it. Node prints the address.
  *
  * @throws ConfigurationError if the address can't be used.
  */
@@ -79,6 +80,6 @@ export async function openInspector(serviceId: number): Promise<void> {
       withFields`the service can't listen for a debugger: host=${host} port=${port}; choose another with --inspect-address`,
     );
   }
-  // Otherwise the thread would not end until the debugger has disconnected.
+  // Otherwise the thread would not exit until the debugger disconnects.
   process.once('exit', () => inspector.close());
 }

@@ -21,11 +21,11 @@ import type { NodeSources } from './node-defaults.ts';
 
 export interface ServiceThreadData {
   readonly options: ContainerSettingsOptions & NodeSources;
-  /** Whether the thread starts ahead of the next save, and so has time to load packages. */
+  /** Whether the thread starts ahead of the next reload, and so has time to load packages. */
   readonly isSpare: boolean;
 }
 
-/** The thread of a service. Until `start`, it loads only code of our own packages. */
+/** The thread of a service. Until `start`, it loads only this project's packages. */
 export class ServiceThread {
   readonly #server: ThreadedServer;
   #onStartRequest: () => void = () => undefined;
@@ -69,7 +69,7 @@ export async function runService({ data, log }: ServerThread<ServiceThreadData, 
   }
   const container = await assembleContainer({ ...plan, platform });
   // A message can make the service start a promise or a timer that fails later. Such errors are only reported.
-  // Unhandled, they would end every member, and would do so again at each replay.
+  // Unhandled, they would crash every member, and would do so again at each replay.
   process.on('unhandledRejection', (reason) => container.failures.report('a promise', reason));
   process.on('uncaughtException', (error) => container.failures.report('a callback of the event loop', error));
   return { server: await runServer(container, platform, 'owner'), info: plan.service.onTakeSnapshot !== undefined };

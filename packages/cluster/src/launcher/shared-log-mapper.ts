@@ -13,8 +13,8 @@ interface SharedLog {
   readonly file: MappedFile;
   readonly users: Set<MappedFile>;
   /**
-   * Keeps a long log open once its users begin to leave. The driver deletes the file before its clients unmap it, so
-   * the last of them would otherwise free all pages in this thread.
+   * Keeps a large log open once its users start to unmap it. The driver deletes the file before its clients unmap it,
+   * so the last of them would otherwise free all pages in this thread.
    */
   retainedFile?: OpenFile | undefined;
 }
@@ -37,7 +37,8 @@ export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'fi
         get memory() {
           return file.memory;
         },
-        // No power cut needs this sync, because log buffers do not outlive the machine. `MappedFile` requires it.
+        // This sync is not needed for durability, because log buffers do not outlive a reboot. `MappedFile` requires
+        // it.
         sync: () => file.sync(),
         discard: (offset, length) => file.discard(offset, length),
         unmap() {

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isRestartRequest } from '../protocol/restart-request.ts';
 
-/** Starts and closes the parts of a node: each one needs those before it. */
+/** Starts and closes the parts of a node: each part depends on the previous ones. */
 
 export interface Part {
-  /** Settles when the part has ended. */
+  /** Settles when the part has exited. */
   readonly closed: Promise<void>;
   close(): Promise<void>;
-  /** Called before `close` if a service has failed. The consensus module may not have noticed that yet. */
+  /** Called before `close` if a service failed. The consensus module may not have noticed that yet. */
   onServiceFailed?(): void;
 }
 
 /**
- * Starts the parts one after the other. If a part can't start, or an already running part ends meanwhile, all other
- * parts are closed.
+ * Starts the parts one after the other. If a part can't start, or an already running part exits in the meantime, all
+ * other parts are closed.
  *
  * @throws what the part throws.
  */
@@ -45,8 +45,8 @@ export async function closeInReverse(parts: readonly Part[]): Promise<void> {
 }
 
 /**
- * Rejects when one of the running parts ends. Otherwise the part that is starting might wait for the ended part for
- * ever.
+ * Rejects when one of the running parts exits. Otherwise the part that is starting might wait for the exited part
+ * indefinitely.
  */
 function firstExit(parts: readonly Part[]): Promise<never> {
   return Promise.race(
@@ -62,7 +62,7 @@ function firstExit(parts: readonly Part[]): Promise<never> {
 type Starts = readonly (() => Promise<Part>)[];
 
 /**
- * Starts the parts. When one ends, all are closed. They start again if one of them has thrown a `restartRequest`.
+ * Starts the parts. When one exits, all are closed. They start again if one of them threw a `restartRequest`.
  *
  * @param plan is called for each start.
  * @throws what the parts throw in their first start.
@@ -80,7 +80,7 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
       if (isClosing || failures.length === 0) {
         return;
       }
-      // All failures are searched for a restart request, because the module may notice the end of a service before that
+      // All failures are searched for a restart request, because the module may notice a service's exit before that
       // service's request arrives.
       if (!failures.some(isRestartRequest)) {
         throw failures[0];
@@ -99,17 +99,17 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
 }
 
 /**
- * Wraps a part so that only a failure counts as its end. When the cluster shuts down, the services end first, and that
- * must not close the module, which still has work to do.
+ * Wraps a part so that only a failure counts as its exit. When the cluster shuts down, the services exit first, and
+ * that must not close the module, which still has work to do.
  */
 export function ignoreCleanExit(part: Part): Part {
   return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
 }
 
-/** Enough for a driver to work off the commands of the closed parts, and to send. */
+/** Enough for a driver to process the commands of the closed parts, and to send. */
 const LAST_CYCLE_COUNT = 32;
 
-/** Wraps an invoked driver, so that the last message of its member gets out before it closes. */
+/** Wraps an invoked driver, so that the last message of its member is sent before it closes. */
 export function flushBeforeClose(driver: Part, invoker: { invoke(): number }): Part {
   const close = async (): Promise<void> => {
     for (let i = 0; i < LAST_CYCLE_COUNT; i++) {
@@ -121,9 +121,9 @@ export function flushBeforeClose(driver: Part, invoker: { invoke(): number }): P
 }
 
 /**
- * Waits until a part ends or the node closes, and then closes all parts.
+ * Waits until a part exits or the node closes, and then closes all parts.
  *
- * @returns the errors of the parts; none if the first part to end has ended cleanly.
+ * @returns the errors of the parts; none if the first part to exit did so cleanly.
  */
 async function runUntilExit(parts: readonly Part[], closing: Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of V8 that our own programs set, for a short warm-up (ADR 267). */
+/** The V8 options that this project's commands set, for a short warm-up (ADR 267). */
 import v8 from 'node:v8';
 import { isBunOrDeno } from '@aeron/core/internal';
 
@@ -17,9 +17,9 @@ const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Makes V8 optimise functions early. Call it only in a program that owns its process, because it changes how all code
- * of the process is compiled. Call it after the member has started. Otherwise V8 also optimises the code that only the
- * start runs, such as Node's module loader in each thread.
+ * Makes V8 optimise functions early. Call it only in an application that owns its process, because it changes how all
+ * code of the process is compiled. Call it after the member has started. Otherwise V8 also optimises the code that runs
+ * only at startup, such as Node's module loader in each thread.
  */
 export function enableEarlyOptimisation(): void {
   const options = EARLY_OPTIMISATION[Number.parseInt(process.versions.node, 10)] ?? [];

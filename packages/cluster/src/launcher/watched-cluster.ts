@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A development cluster that restarts when the code of its services changes. A single node that runs keeps its
- * process (see reloading.ts). Otherwise all processes restart.
+ * A development cluster that restarts when the code of its services changes. A single running node keeps its process
+ * (see reloading.ts). Otherwise all processes restart.
  */
 import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
@@ -11,8 +11,8 @@ import { ComponentLogger, ConfigurationError, NS_PER_MS, realTime } from '@aeron
 import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
 
 /**
- * The files are polled. A service has few, and polling works alike for a save by rename, for a file whose directory
- * does not exist yet, and in a folder that is mounted into a container.
+ * The files are polled. A service has few, and polling works equally for a save by rename, for a file whose directory
+ * does not exist yet, and in a directory that is mounted into a container.
  */
 const POLL_INTERVAL_MS = 50;
 const PACKAGE_PATH = /[\\/]node_modules[\\/]/;
@@ -21,7 +21,7 @@ const MISSING = 0;
 const CHECKED_FILE_COUNT = 3;
 
 export class WatchedCluster {
-  /** Resolves after `close`, because a cluster that has failed waits for the next edit. */
+  /** Resolves after `close`, because a failed cluster waits for the next edit. */
   readonly ended: Promise<boolean>;
   readonly #options: DevClusterOptions;
   readonly #services: readonly string[];
@@ -43,7 +43,7 @@ export class WatchedCluster {
     this.ended = this.#run();
   }
 
-  /** Restarts the nodes that have ended. */
+  /** Restarts the nodes that have exited. */
   restartStopped(): void {
     if (this.#hasExited) {
       this.#start();
@@ -77,7 +77,7 @@ export class WatchedCluster {
 
   async #restart(): Promise<void> {
     const cluster = this.#cluster;
-    // Nothing may revive a node now, and the end of a node is no reason to wait for the next save.
+    // Nothing may revive a node now, and a node's exit is no reason to wait for the next save.
     this.#cluster = undefined;
     this.#hasExited = false;
     if (await cluster?.unload()) {
@@ -105,7 +105,7 @@ export class WatchedCluster {
   #watch(path: string): void {
     if (!this.#files.has(path)) {
       // A node reports a file some time after it has read it. So a file that has changed since the start counts as
-      // changed, although the node may have its new text.
+      // changed, although the node may have its new content.
       const timeMs = changeTimeMsOf(path);
       this.#files.set(path, this.#timesAtLoad.get(path) ?? (timeMs > this.#loadedMs ? MISSING : timeMs));
     }
@@ -152,7 +152,9 @@ export class WatchedCluster {
   }
 }
 
-/** Returns the place, the line and the text of the first syntax error in a JavaScript file, if it has one. */
+/**
+ * Returns the location, the source line and the message of the first syntax error in a JavaScript file, if it has one.
+ */
 function syntaxErrorOf(path: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     execFile(process.execPath, ['--check', path], { env: {} }, (_error, _output, errors) =>
@@ -161,7 +163,7 @@ function syntaxErrorOf(path: string): Promise<string | undefined> {
   });
 }
 
-/** Unlike the time of modification, this time also advances if an older file is moved to the path. */
+/** Unlike the modification time, this time also advances if an older file is moved to the path. */
 function changeTimeMsOf(path: string): number {
   try {
     const status = statSync(path, { bigint: true, throwIfNoEntry: false });
