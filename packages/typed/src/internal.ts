@@ -3,5 +3,5 @@
 
 export { servedMemberSettings } from './launcher/serve.ts';
 
-/** Loads the program aeron-typed. A member does not need its code. */
+/** Loads the aeron-typed command. A member does not need its code. */
 export const loadTypedToolProgram = async () => (await import('./tools/program.ts')).typedToolProgram;

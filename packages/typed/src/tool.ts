@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The program `aeron-typed` as a library.
+ * The `aeron-typed` command as a library.
  *
  * @packageDocumentation
  */

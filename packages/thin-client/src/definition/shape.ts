@@ -287,7 +287,7 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
   readonly eventMaxAgeMs: number;
   /**
    * What happens when events reach `eventMaxAgeMs` or `eventDiskBytes`. With `drop`, the default, the oldest events are
-   * deleted. With `refuse`, events stay until every named consumer has handled them, and commands that emit are
+   * deleted. With `reject`, events stay until every named consumer has handled them, and commands that emit are
    * rejected at `eventDiskBytes`.
    */
   readonly whenEventsFull: 'drop' | 'reject';

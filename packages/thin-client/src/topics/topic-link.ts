@@ -169,7 +169,7 @@ export class TopicLink {
    */
   runIsolated(run: () => Promise<void>): Promise<void> {
     const ended = this.#lastIsolatedRun.then(run);
-    this.#lastIsolatedRun = ended.catch(() => undefined); // the caller gets the error, and the next isolated run still starts
+    this.#lastIsolatedRun = ended.catch(() => undefined); // the caller gets the error; the next run still starts
     return ended;
   }
 

@@ -34,13 +34,13 @@ export interface WaitingMessage {
   readonly timeMs: number | null;
   readonly key: string | null;
   /**
-   * - `ready`: it waits for an instance that has room.
+   * - `ready`: it waits for an instance with free capacity.
    * - `held`: an instance has it.
-   * - `retry`: it has failed, and waits for its next attempt.
-   * - `delayed`: it waits for the time that its publisher has chosen.
+   * - `retry`: it failed, and waits for its next attempt.
+   * - `delayed`: it waits for the time that its publisher chose.
    * - `behind`: it waits for an earlier message.
-   * - `dying`: it is about to become a dead letter.
-   * - `stopped`: the last instance of a single consumer has ended at it. `lastError` says why.
+   * - `dead-lettering`: it is about to become a dead letter.
+   * - `stopped`: the last instance of a single consumer stopped at it. `lastError` says why.
    */
   readonly state: 'ready' | 'held' | 'retry' | 'delayed' | 'behind' | 'dead-lettering' | 'stopped';
   /** The number of deliveries that have started. The cluster does not count the deliveries of a single consumer. */

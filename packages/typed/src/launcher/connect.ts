@@ -41,7 +41,7 @@ const addressSettings = settingsTable({
   replyEndpoints: clusterClientSettings.rows.replyEndpoints,
 });
 
-/** The files that `aeron-key` makes. With both, all UDP traffic is encrypted and authenticated. */
+/** The files that `aeron-key` generates. With both, all UDP traffic is encrypted and authenticated. */
 export interface KeyFileOptions {
   /** The private key of this process. */
   readonly securityKeyFile?: string | undefined;
@@ -63,7 +63,7 @@ export type ConnectOptions = Omit<ClusterConnectOptions, 'correlationIdOf' | 're
     readonly connectTimeoutMs?: Duration | undefined;
   };
 
-/** The options of {@link connect} for a client that reads at a standby. */
+/** The options of {@link connect} for a client that reads from a standby. */
 export type StandbyConnectOptions = Omit<ConnectOptions, 'members' | 'ingressEndpoints'> & {
   /** The address of the standby, as given to `serve`. */
   readonly standby: string;
@@ -76,7 +76,7 @@ export type StandbyConnectOptions = Omit<ConnectOptions, 'members' | 'ingressEnd
  */
 export function connect<S extends Shape>(service: Definition<S>, options: UrlConnectOptions): Promise<ServiceCalls<S>>;
 /**
- * Connects to a standby of a typed service, for queries and events. Each answer tells how old it may be.
+ * Connects to a standby of a typed service, for queries and events. Each response reports its maximum age.
  *
  *     await using reader = await connect(ledger, { standby: 'd:9000' });
  *
@@ -93,7 +93,7 @@ export function connect<S extends Shape>(
  *     await using client = await connect(ledger, { members: ['a:9000', 'b:9000', 'c:9000'] });
  *
  * @throws ConfigurationError; what `ClusterClient.connect` throws; CallError TIMEOUT if no version of the service
- * begins.
+ * becomes active.
  */
 export function connect<S extends Shape>(service: Definition<S>, options?: ConnectOptions): Promise<ServiceClient<S>>;
 export function connect(service: Definition, options: ConnectOptions & Partial<UrlConnectOptions> = {}): unknown {
@@ -165,7 +165,7 @@ async function connectByUdp(
 }
 
 /**
- * Adds advice to a timeout in which no member has answered. A member does not answer a client that it does not trust,
+ * Adds advice to a timeout in which no member responded. A member does not respond to a client that it does not trust,
  * and only this layer knows whether the client has a security key.
  */
 function explainTimeout(error: unknown, { config }: MediaDriver, members: readonly string[]): unknown {
@@ -206,7 +206,9 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
   }
 }
 
-/** The address from which this machine reaches the members. A connected socket tells that without sending anything. */
+/**
+ * The address from which this machine reaches the members. A connected socket reveals that without sending anything.
+ */
 async function ownAddress(endpoints: readonly string[]): Promise<string | NodeJS.ErrnoException> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));

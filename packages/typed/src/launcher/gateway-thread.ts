@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the gateway of a member in a thread of its own. So the service's handlers can't delay the gateway's clients, and
+ * Runs the gateway of a member in a dedicated thread. So the service's handlers can't delay the gateway's clients, and
  * unauthenticated traffic can't delay the member. See docs/internals/typed-services.md#the-gateway.
  */
 import { type NodeReporting, type NodeSources, type Part, sessionSettings } from '@aeron/cluster/internal-launcher';
@@ -54,7 +54,7 @@ export function memberGatewayConfig(
 }
 
 /**
- * Starts the gateway's thread, and restarts it whenever it fails. So no request from outside can end the member.
+ * Starts the gateway's thread, and restarts it whenever it fails. So no request from outside can crash the member.
  *
  * @throws ConfigurationError if the first thread can't listen.
  */

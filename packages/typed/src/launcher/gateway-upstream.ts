@@ -28,7 +28,7 @@ export class GatewayUpstream implements Upstream {
   readonly #closed = new AbortController();
   #connecting: Promise<void>;
   #client: ClusterClient | undefined;
-  /** The last session of which the listener was told. */
+  /** The last session that was reported to the listener. */
   #session: AeronCluster | undefined;
   #cause = 'it is connecting';
   #hasReported = false;
@@ -104,12 +104,12 @@ export class GatewayUpstream implements Upstream {
   }
 
   /**
-   * Records why connecting has failed, and reports the first failure that is not a timeout. A timeout is not reported,
+   * Records why connecting failed, and reports the first failure that is not a timeout. A timeout is not reported,
    * because the member itself reports that it has no leader.
    */
   #onFailure(cause: unknown): void {
-    // Clients get this text. A timeout's own text is replaced, because it has internal addresses, and advice that does
-    // not apply to a member.
+    // Clients get this message. A timeout's own message is replaced, because it has internal addresses, and advice that
+    // does not apply to a member.
     this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : errorMessageOf(cause);
     if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
       this.#hasReported = true;

@@ -17,7 +17,7 @@ import { EXIT_BY_SIGNAL } from '@aeron/core/internal';
 const SCRATCH_VARIABLE = 'TYPED_TOOL_CHILD_SCRATCH';
 const OUTPUT_DESCRIPTOR = 3;
 
-/** Runs this program again, with the same arguments. @returns its exit status, or undefined if it was aborted. */
+/** Runs this command again, with the same arguments. @returns its exit code, or undefined if it was aborted. */
 export async function runInChild(scratchRoot: string | undefined, signal: AbortSignal): Promise<number | undefined> {
   const root = scratchRoot ?? os.tmpdir();
   mkdirSync(root, { recursive: true });
@@ -26,7 +26,7 @@ export async function runInChild(scratchRoot: string | undefined, signal: AbortS
     env: { ...process.env, [SCRATCH_VARIABLE]: scratch },
     stdio: ['inherit', 2, 2, 'pipe'],
   });
-  // The child gets SIGKILL, because an orderly exit could hang: the logger pino tries forever to flush into a closed
+  // The child gets SIGKILL, because a graceful exit could hang: the logger pino tries forever to flush into a closed
   // pipe.
   const kill = (): void => void child.kill('SIGKILL');
   signal.addEventListener('abort', kill);

@@ -2,7 +2,7 @@
 /**
  * A member of a typed service inside the application's process. See ADR 50.
  *
- *     calling thread: the service, as a guest of the event loop        worker thread: driver, archive, consensus module
+ *     calling thread: the service, sharing the event loop        worker thread: driver, archive, consensus module
  */
 
 import { createHash } from 'node:crypto';
@@ -67,7 +67,7 @@ const DEFAULTS = {
  */
 const REPLACED = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
 
-/** Returns the settings tables of a member that `serve` runs. A command-line program shows them in its help text. */
+/** Returns the settings tables of a member that `serve` runs. A command-line tool shows them in its help text. */
 export function servedMemberSettings(): SettingsTable[] {
   const planned = [
     'dir',
@@ -88,8 +88,8 @@ export function servedMemberSettings(): SettingsTable[] {
 /** The options of {@link serve}. */
 export interface ServeOptions extends MemberCredentials, KeyFileOptions, PatternCheckOptions {
   /**
-   * The directory for the log and the snapshots, which go into its folders `cluster` and `archive`. Each member needs
-   * its own directory.
+   * The directory for the log and the snapshots, which go into its subdirectories `cluster` and `archive`. Each member
+   * needs its own directory.
    */
   readonly directory: string;
   /** `host:port` of this member; default `localhost:9000`. It uses that UDP port and the five above it. */
@@ -107,18 +107,18 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions, Pattern
   readonly standby?: boolean | undefined;
   /** Settings of driver, archive, consensus module and service, by their property names. */
   readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
-  /** `host:port` at which the member answers `GET /health`, `/ready` and `/metrics` over HTTP. Default: nowhere. */
+  /** `host:port` at which the member serves `GET /health`, `/ready` and `/metrics` over HTTP. Default: disabled. */
   readonly health?: string | undefined;
   /**
-   * Starts a gateway, which serves thin clients and plain HTTP on one TCP port. Give `true`, `host:port`, or an object
+   * Starts a gateway, which serves thin clients and plain HTTP on one TCP port. Pass `true`, `host:port`, or an object
    * with options. With `true`, it listens on loopback, at the port of `self` plus 80. Default: no gateway.
    */
   readonly gateway?: boolean | string | GatewayOptions | undefined;
   /** Called for the errors and warnings of all parts, which are also logged. */
   readonly errorHandler?: ErrorHandler | undefined;
   /**
-   * Receives the log records of all parts. While the service blocks this thread, warnings also go to standard error.
-   * Default: standard error, as `aeron.log.level` and `aeron.log.format` say.
+   * Receives the log messages of all parts. While the service blocks this thread, warnings also go to standard error.
+   * Default: standard error, as `aeron.log.level` and `aeron.log.format` specify.
    */
   readonly logger?: Logger | undefined;
 }
@@ -147,15 +147,15 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
   /** Where its gateway listens, such as `http://localhost:9080`. Undefined without the option `gateway`. */
   readonly gatewayUrl: string | undefined;
   /**
-   * Resolves when the member has ended cleanly, which includes its removal from the cluster. Rejects if the member has
-   * failed. That rejection ends the process unless you handle it.
+   * Resolves when the member stops cleanly, which includes its removal from the cluster. Rejects if the member fails.
+   * That rejection terminates the process unless you handle it.
    */
   readonly closed: Promise<void>;
   /** Connects a client through the media driver of this member. @throws as the function `connect`. */
   connect(options?: ConnectOptions): Promise<ServiceClient<S>>;
   /**
-   * Ends the member and its clients. A leader first transfers leadership. Idempotent.
-   * It never rejects, because `closed` reports a failure of the member.
+   * Stops the member and its clients. A leader first transfers leadership. Idempotent. It never rejects, because
+   * `closed` reports a failure of the member.
    */
   close(): Promise<void>;
 }
@@ -269,7 +269,7 @@ function withDirectoryInError(error: unknown, { directory, properties }: ServeOp
 
 /**
  * Warns if the only member of a cluster has a key without the role `member`. In a larger cluster, the other members
- * would refuse that key and report it. A lone member leads and looks healthy, but no client gets its answers.
+ * would reject that key and report it. A lone member leads and looks healthy, but no client gets its responses.
  */
 function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
@@ -333,8 +333,8 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
 }
 
 /**
- * Converts the addresses of `join` to ingress endpoints. An empty list is refused, because the member would then
- * bootstrap a cluster of its own.
+ * Converts the addresses of `join` to ingress endpoints. An empty list is rejected, because the member would then
+ * bootstrap a separate cluster.
  */
 function ingressEndpointsOf(addresses: readonly string[]): string {
   if (addresses.length === 0) {
@@ -344,7 +344,7 @@ function ingressEndpointsOf(addresses: readonly string[]): string {
 }
 
 /**
- * Whether an error only says that the driver has shut down. The driver closes only when the member's thread ends. The
+ * Whether an error only says that the driver has shut down. The driver closes only when the member's thread exits. The
  * service may notice that first, but it is the thread that reports the real cause.
  */
 function isCausedByShutdown(error: unknown): boolean {
@@ -375,12 +375,12 @@ async function startMember(
     await closeInReverse(services);
     const service = await launch();
     services = [service];
-    // Only a failure is handled, because the service also ends cleanly when its consensus module ends.
+    // Only a failure is handled, because the service also stops cleanly when its consensus module stops.
     service.closed.catch((error) => isCausedByShutdown(error) || onFailure(error));
   };
   const close = async (parts: readonly Part[]): Promise<void> => {
-    // The node closes before the service. A leader needs its service for the leadership transfer, and would treat the
-    // end of the service as a failure.
+    // The node closes before the service. A leader needs its service for the leadership transfer, and would treat a
+    // stopped service as a failure.
     await closeInReverse(parts);
     await replacing;
     await closeInReverse(services);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Limits the work that one call can make a service do, and defines the outcomes with which a call ends. Work is counted
- * in units and not measured in time, so all members refuse the same calls.
+ * in units and not measured in time, so all members reject the same calls.
  */
 
 import { assert, fail, mixHashString } from '@aeron/core/internal';
@@ -38,13 +38,13 @@ export interface StoredOutcome {
 }
 
 export interface Execution extends StoredOutcome {
-  /** Set if the handler has thrown something other than a declared error. */
+  /** Set if the handler threw something other than a declared error. */
   readonly handlerFailure?: { readonly thrown: unknown };
-  /** Whether the call has passed the checks of its input and its caller, and its handler has begun. */
+  /** Whether the call has passed the checks of its input and its caller, and its handler has started. */
   readonly hasRun?: boolean;
   /** True if no handler has run, because an earlier call had the same idempotency key. */
   readonly isDuplicate?: boolean;
-  /** The handler has published to a topic that is full. A later attempt can find room. */
+  /** Set if the handler published to a full topic. A later attempt may succeed. */
   readonly waitsForCapacity?: boolean;
   /** Set if the outcome was packed for an idempotency key. */
   packed?: PackedOutcome;
@@ -54,14 +54,14 @@ export function rejection(code: CallErrorCode, message: string): StoredOutcome {
   return { outcome: failure(code, message), length: 3 * MAX_ERROR_MESSAGE_LENGTH };
 }
 
-/** The outcome of a command in the form in which it is sent. It is encoded once, for the answer and for the state. */
+/** The outcome of a command in the form in which it is sent. It is encoded once, for the response and for the state. */
 export interface PackedOutcome {
   readonly code: string | null;
   /** The encoded array of `outcomeFields`. Bytes that come from `packed` are valid only until its next call. */
   readonly bytes: Uint8Array;
   /**
-   * An upper bound for the length of `bytes`. The bound is the same on all members, even though the text of a refusal
-   * may differ between them.
+   * An upper bound for the length of `bytes`. The bound is the same on all members, even though the message of a
+   * rejection may differ between them.
    */
   readonly length: number;
 }
@@ -73,8 +73,8 @@ export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
 }
 
 /**
- * Returns an outcome's bytes in the form in which the replicated state stores them. That form omits the text of a
- * refusal, because the text can differ between the members.
+ * Returns an outcome's bytes in the form in which the replicated state stores them. That form omits the message of a
+ * rejection, because it can differ between the members.
  */
 export function storable({ code, bytes }: PackedOutcome): Uint8Array {
   return code === null ? bytes : (STORED_REJECTIONS.get(code) ?? bytes);
@@ -100,7 +100,7 @@ export function unpacked(bytes: Uint8Array): Outcome {
   return decodeOutcome(fields);
 }
 
-/** Thrown to end a handler with a given outcome. It has no stack trace, because a refusal is an ordinary result. */
+/** Thrown to end a handler with a given outcome. It has no stack trace, because a rejection is an ordinary result. */
 export class Rejection {
   readonly result: StoredOutcome;
   readonly hash: number;
@@ -134,7 +134,7 @@ export class Work {
   }
 
   /**
-   * Counts work of the running handler.
+   * Charges work to the running handler.
    *
    * @throws Rejection LIMIT_REACHED once the handler is over its limit. Each later call throws again, so a handler that
    * catches the error still fails.

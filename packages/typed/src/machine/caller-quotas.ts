@@ -56,7 +56,7 @@ export class CallerQuotas {
 
   /**
    * Whether the resource is so full that a new identity would get less than a quarter of the limit. In that case, all
-   * identities lose their entries as soon as the guaranteed time for keeping them has passed.
+   * identities lose their entries as soon as the guaranteed retention time has passed.
    */
   isCrowded(limit: number): boolean {
     return this.#total > 1.5 * limit;
@@ -82,7 +82,7 @@ export function highestUsageOf(first: Usage, others: readonly Usage[]): Usage {
   );
 }
 
-/** Describes the usage of a resource, and what happens at its limit. Warnings and refusals both include this text. */
+/** Describes the usage of a resource, and what happens at its limit. Warnings and rejections both include this text. */
 export function formatUsage(resource: Resource, { identity, used, limit, details }: Usage): MessageText {
   const where = withFields`${identity === undefined ? '' : withFields` caller=${identity}`}${details === undefined ? '' : withFields` ${details}`}`;
   return withFields`name=${resource} used=${used} limit=${limit}${where}. At the limit, ${RESOURCES[resource].atLimit}`;
@@ -96,8 +96,8 @@ export function requireCapacity(resource: Resource, usage: Usage): void {
 }
 
 /**
- * Chooses up to `maxCount` items. The owners of the items take turns, so an owner with many items delays only its own
- * items.
+ * Chooses up to `maxCount` items. It alternates between the items' owners, so an owner with many items delays only its
+ * own items.
  *
  * @param items the most urgent first.
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Stores the first result for each idempotency key of a caller, and the first offset for each message id of a topic. A
- * key is always kept for `keyTtlMs`, and for up to `keyMaxTtlMs` if there is room. If the keys that are younger than
- * `keyTtlMs` fill their owner's quota, new keys of that owner are refused.
+ * key is always kept for `keyTtlMs`, and for up to `keyMaxTtlMs` if there is enough memory. If the keys that are
+ * younger than `keyTtlMs` fill their owner's quota, new keys of that owner are rejected.
  */
 
 import { fail } from '@aeron/core/internal';
@@ -12,11 +12,11 @@ import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './
 import type { RowLoader, Section } from './sections.ts';
 
 /**
- * The most keys or answers to drop in one step. This limits the pause when many expire at once. Each drop takes less
- * than a microsecond.
+ * The maximum number of keys or responses to drop in one step. This limits the pause when many expire together. Each
+ * drop takes less than a microsecond.
  */
 export const MAX_DROPS_PER_STEP = 1000;
-/** The most keys to drop for one new key. Dropping this many of the shortest keys makes room for the longest one. */
+/** The maximum number of keys to evict for one new key. This many of the shortest keys free enough for the longest. */
 const MAX_EVICTIONS = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
@@ -100,7 +100,7 @@ export class IdempotencyKeys {
     return this.quotas.usageOf(scope.owner, keyMemoryBytes);
   }
 
-  /** Drops expired keys. It begins with the scope whose oldest key expired first. */
+  /** Drops expired keys. It starts with the scope whose oldest key expired first. */
   expire(nowMs: number, { keyTtlMs, keyMaxTtlMs, keyMemoryBytes }: ServiceLimits): void {
     if (nowMs < this.#scalars.nextKeySweepMs) {
       return;
@@ -129,8 +129,8 @@ export class IdempotencyKeys {
   }
 
   /**
-   * Charges the message ids of a removed caller to the quota of its heir. The ids can't be dropped, because they must
-   * detect duplicates until they expire.
+   * Charges the message ids of a removed caller to the quota of the new owner. The ids can't be dropped, because they
+   * must detect duplicates until they expire.
    */
   transferIds(caller: string, newOwner: string): void {
     for (const account of [...this.#queues.values()].flatMap(({ hasIds, accounts }) => (hasIds ? accounts : []))) {
@@ -187,7 +187,7 @@ export class IdempotencyKeys {
 
 /**
  * Returns the index of the owner's account, and adds an account if needed. A new owner reuses an empty account. So the
- * number of accounts never exceeds the most publishers whose message ids were stored at the same time.
+ * number of accounts never exceeds the peak number of publishers whose message ids were stored at the same time.
  */
 function accountIndexOf({ accounts }: KeyQueue, owner: string): number {
   const own = accounts.findIndex((account) => account.owner === owner);

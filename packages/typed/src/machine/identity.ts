@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Who the caller of a session is. */
+/** Identifies the caller of a session. */
 
 import type { ClientSession } from '@aeron/cluster';
 import { MEMBER_PRINCIPAL } from '@aeron/cluster/internal';
@@ -8,8 +8,8 @@ import { isValidName } from '@aeron/core/internal';
 const identities = new WeakMap<ClientSession, string>();
 
 /**
- * Returns the principal of a session as text. A principal that is not a plain name is written in hexadecimal, so two
- * different principals never give the same text.
+ * Returns the principal of a session as a string. A principal that is not a plain name is written in hexadecimal, so
+ * two different principals never give the same string.
  */
 export function identityOf(session: ClientSession): string {
   let identity = identities.get(session);
@@ -24,8 +24,8 @@ export function identityOf(session: ClientSession): string {
 }
 
 /**
- * Whether the session has the rights of a member. In a cluster with security keys, a client without a key has these
- * rights only if its principal is `MEMBER_PRINCIPAL`.
+ * Whether the session has the permissions of a member. In a cluster with security keys, a client without a key has
+ * these permissions only if its principal is `MEMBER_PRINCIPAL`.
  */
 export function isMember(session: ClientSession): boolean {
   return session.isKeyless ? identityOf(session) === MEMBER_PRINCIPAL : mayBeMember(session);

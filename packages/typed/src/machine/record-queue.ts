@@ -8,11 +8,11 @@
  * table: it grows and shrinks by one bucket at a time. A bucket holds the position of its newest record, and each
  * record holds the position of the previous record in its bucket. A position before the oldest record ends such a
  * chain, so dropping a record changes no chain. The newest records are indexed only when a lookup happens. Most stored
- * answers are dropped before that.
+ * responses are dropped before that.
  */
 import { copyArray, fail } from '@aeron/core/internal';
 
-/** Pages are short, because each caller has a queue, and the first and last page of a queue are only partly used. */
+/** Pages are small, because each caller has a queue, and the first and last page of a queue are only partly used. */
 const PAGE_LENGTH = 2048;
 /**
  * Masks a position to its offset within a page. This works for positions beyond 32 bits too, because the operator `&`
@@ -21,12 +21,15 @@ const PAGE_LENGTH = 2048;
 const OFFSET_MASK = PAGE_LENGTH - 1;
 /** What a queue takes besides its records: partly used pages, the first buckets, and its objects. */
 export const QUEUE_LENGTH = 4096;
-/** The most free pages that are kept for reuse. With them, a steady flow of answers leaves no garbage. */
+/** The maximum number of free pages kept for reuse. With them, a steady flow of responses leaves no garbage. */
 const MAX_FREE_PAGES = 1024;
 const BUCKETS_PER_SEGMENT = 64;
 const MAX_RECORDS_PER_BUCKET = 2;
 const MIN_RECORDS_PER_BUCKET = 0.5;
-/** The most records that may be missing from the index. This limits how many records a lookup must index first. */
+/**
+ * The maximum number of records that may be missing from the index. This limits how many records a lookup must index
+ * first.
+ */
 const MAX_UNINDEXED_COUNT = 2048;
 const NONE = -1;
 
@@ -216,7 +219,7 @@ export class RecordQueue {
   /**
    * Drops the oldest record if its rank is below `belowRank`.
    *
-   * @returns whether it has dropped the record.
+   * @returns whether it dropped the record.
    */
   dropOldest(belowRank: number): boolean {
     const position = this.#head;

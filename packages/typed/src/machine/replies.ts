@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Collects the answers, requests and failures that a log entry produces, and sends them when the entry has ended.
+ * Collects the responses, requests and failures that a log entry produces, and sends them when the entry ends.
  *
- * This has two effects. First, a failure is reported before any answer, so the answers wait until the members have
- * voted on that failure. Second, an entry that hangs has confirmed nothing to a client, so an operator can safely have
- * it skipped.
+ * This has two effects. First, a failure is reported before any response, so the responses wait until the members have
+ * voted on that failure. Second, an entry that hangs has acknowledged nothing to a client, so an operator can safely
+ * have it skipped.
  */
 
 import type { ClientSession, Cluster } from '@aeron/cluster';
@@ -16,11 +16,13 @@ import type { Execution, PackedOutcome } from './budgets.ts';
 /** One message to a client. */
 export interface Reply {
   readonly session: ClientSession;
-  /** The fields of one answer. If they are undefined, the message is the range from `start` to `end` in the writer. */
+  /**
+   * The fields of one response. If they are undefined, the message is the range from `start` to `end` in the writer.
+   */
   readonly fields: unknown[] | undefined;
   readonly start: number;
   end: number;
-  /** The number of answers, if it is a list. */
+  /** The number of responses, if it is a list. */
   count: number | undefined;
   hasError: boolean;
 }
@@ -60,7 +62,7 @@ export class Replies {
     }
   }
 
-  /** Begins a message with several answers. Fill it with `addToList`, before any other command is answered. */
+  /** Starts a message with several responses. Fill it with `addToList`, before responding to any other command. */
   beginList(session: ClientSession): Reply {
     const start = this.#writer.beginList();
     const list = { session, fields: undefined, start, end: start, count: 0, hasError: false };
@@ -80,7 +82,7 @@ export class Replies {
     this.#requests.push(send);
   }
 
-  /** Reports a call whose handler has thrown. */
+  /** Reports a call whose handler threw. */
   track(execution: Execution, name: string): Execution {
     if (execution.handlerFailure !== undefined) {
       this.requireSuccess(execution, `the call ${name} has failed`);
@@ -89,7 +91,7 @@ export class Replies {
   }
 
   /**
-   * Records a failure unless the handler has succeeded. This is for a handler that may have no caller to receive its
+   * Records a failure unless the handler succeeded. This is for a handler that may have no caller to receive its
    * errors.
    */
   requireSuccess({ outcome, handlerFailure }: Execution, consequence: string): boolean {
@@ -115,8 +117,8 @@ export class Replies {
     for (const { session, fields, start, end, count, hasError } of messages) {
       const message = fields === undefined ? this.#writer.message(start, end, count) : encode(fields);
       if (hasError) {
-        // `asQuery` keeps this message out of the members' comparison of answers, because the texts of errors can
-        // differ. The error codes are still compared, through the hash of the results.
+        // `asQuery` keeps this message out of the members' comparison of responses, because error messages can differ.
+        // The error codes are still compared, through the hash of the results.
         this.#cluster.asQuery(() => session.send(message));
       } else {
         session.send(message);

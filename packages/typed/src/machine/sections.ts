@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Writes and reads snapshots. All replicated state is a set of named maps with immutable values, which are called
- * sections. A snapshot takes a cheap copy of each map, and encodes the copies while the service goes on.
+ * sections. A snapshot takes a cheap copy of each map, and encodes the copies while the service keeps running.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import { FORMATS, newerVersionError, parseFormatVersion, withFields } from '@aeron/core/internal';
@@ -10,11 +10,11 @@ import { decodeAll, encode } from '@aeron/thin-client/internal';
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
 const ANY_FORMAT = /^..(aeron-typed-\d+)/s;
 /**
- * A chunk is passed on once it has this many bytes. Chunks are short, because the container writes 64 of them in one
+ * A chunk is passed on once it has this many bytes. Chunks are small, because the container writes 64 of them in one
  * duty cycle, and log entries must wait meanwhile.
  */
 const CHUNK_LENGTH = 1024;
-/** The longest chunk. It fits into one message even with the shortest term length. */
+/** The maximum chunk length. It fits into one message even with the minimum term length. */
 const MAX_CHUNK_LENGTH = 8000;
 const CONTINUED = Uint8Array.of(0);
 const COMPLETE = Uint8Array.of(1);
@@ -67,7 +67,7 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
 }
 
 /**
- * Throws the error for a snapshot with an unexpected format. A snapshot of another release is not damaged, so it must
+ * Throws the error for a snapshot with an unexpected format. A snapshot of another release is not corrupt, so it must
  * not be repaired or replaced. For such a snapshot, the error terminates the service.
  */
 function rejectFormat(firstChunk: Uint8Array): never {

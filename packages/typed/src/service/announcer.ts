@@ -2,7 +2,7 @@
 /**
  * Announces in the log that this member has the code for the next version or feature level. Only the leader's
  * `cluster.offer` reaches the log, so each member opens a client session for its announcement. The session stays open
- * until the announced version and feature level have begun.
+ * until the announced version and feature level are active.
  */
 
 import type { CredentialsSupplier } from '@aeron/client/low-level';
@@ -53,7 +53,7 @@ export class Announcer {
 
   /**
    * Whether the replicated state may still hold an announcement of this member. The announcement can come from an
-   * earlier process, whose session stays open for a while after that process has ended.
+   * earlier process, whose session stays open for a while after that process exits.
    */
   get isListed(): boolean {
     const { announcements } = this.#state;
@@ -97,7 +97,7 @@ export class Announcer {
 
   /**
    * Finds this member's id and the configuration of its client. It avoids `cluster.memberId`, because that getter
-   * records that the service has read a member-specific value, which weakens the comparison of answers between the
+   * records that the service has read a member-specific value, which weakens the comparison of responses between the
    * members.
    */
   #resolve(): ResolvedMembership {

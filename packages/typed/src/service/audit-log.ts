@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Logs the built-in commands by which a caller changes rights or deletes a topic. Each member logs them. */
+/** Logs the built-in commands by which a caller changes permissions or deletes a topic. Each member logs them. */
 import type { Cluster } from '@aeron/cluster';
 import { CallerLogLimiter, describeFields, type LogCode, printable } from '@aeron/core/internal';
 import type { Execution } from '../machine/budgets.ts';
@@ -9,9 +9,9 @@ import type { BuiltInCall } from './request-listener.ts';
 interface AuditRow {
   readonly code: LogCode;
   readonly text: string;
-  /** The fields of the input and of the result that the record shows. `access` is the topic's setting. */
+  /** The fields of the input and of the result that the log message shows. `access` is the topic's setting. */
   readonly fields: readonly string[];
-  /** Whether only an admin may run the command. The records of other callers are limited. */
+  /** Whether only an admin may run the command. Log messages for other callers are rate-limited. */
   readonly isOfAdmin?: true;
 }
 
@@ -46,7 +46,7 @@ export class AuditLog {
     this.#state = state;
   }
 
-  /** Runs a built-in command, and logs it if it has succeeded. */
+  /** Runs a built-in command, and logs it if it succeeds. */
   run(call: BuiltInCall, execute: () => Execution): Execution {
     const row = AUDITED.get(call.name);
     if (row === undefined) {
@@ -57,7 +57,7 @@ export class AuditLog {
     const execution = execute();
     const { outcome } = execution;
     const access = this.#accessOf(input.topic);
-    // A program declares its topics at each start, mostly without a change.
+    // An application declares its topics at each start, mostly without a change.
     if (outcome.code === null && (row !== ACCESS || access !== earlierAccess)) {
       this.#log(row, call, { ...Object(outcome.result), ...input, access });
     }

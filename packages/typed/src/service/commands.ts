@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Applies each command exactly once. It stores the answer, and sends that again if the client repeats the command. */
+/** Applies each command exactly once. It stores the response, and resends it if the client retries the command. */
 
 import type { ClientSession } from '@aeron/cluster';
 import { updateCrc32 } from '@aeron/cluster/internal';
@@ -40,7 +40,7 @@ import { clientExpired, INVALID_MESSAGE } from './validation.ts';
 
 /**
  * The work budget of a list of commands, as a multiple of `maxWork`. Once it is used up, the remaining commands of the
- * list are refused.
+ * list are rejected.
  */
 const COMMANDS_OF_WORK = 2;
 const INVALID = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
@@ -74,7 +74,7 @@ export class Commands {
     this.#dependencies.replies.respondToCommand(session, id, outcome);
   }
 
-  /** A message with a list of commands. Their answers are sent in lists too. */
+  /** A message with a list of commands. Their responses are sent in lists too. */
   onList(session: ClientSession, messages: readonly unknown[]): void {
     const { executor, replies, state } = this.#dependencies;
     const { work } = state;
@@ -83,12 +83,12 @@ export class Commands {
     let capacity = 0;
     for (const message of messages) {
       const request = decodeRequest(message);
-      // A publish is never refused for lack of work budget, because a retry would put it out of order. Its length
+      // A publish is never rejected for lack of work budget, because a retry would put it out of order. Its length
       // already limits its work.
       const rejected =
         work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : EXHAUSTED;
       const stored = request?.type === COMMAND ? this.#apply(session, request, rejected) : packed(INVALID);
-      // Once the work budget is used up, a stored answer is not sent if it is long. The client repeats that command
+      // Once the work budget is used up, a stored response is not sent if it is large. The client retries that command
       // later.
       if (stored !== undefined && (rejected === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
@@ -103,8 +103,8 @@ export class Commands {
   }
 
   /**
-   * Refuses the commands of a skipped message without running a handler. The refusal is stored, so a command that is
-   * sent again gets the same answer.
+   * Rejects the commands of a skipped message without running a handler. The rejection is stored, so a retried command
+   * gets the same response.
    */
   onSkippedMessage(session: ClientSession, message: unknown): void {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
@@ -116,7 +116,7 @@ export class Commands {
 
   /**
    * @param rejected if given, the command does not run, and this is its outcome.
-   * @returns undefined for a late repetition of a command whose client no longer waits for the answer.
+   * @returns undefined for a late duplicate of a command whose client no longer waits for the response.
    */
   #apply(session: ClientSession, command: Command, rejected?: StoredOutcome): PackedOutcome | undefined {
     const { id, clientId, secret, oldestPendingId, idempotencyKey: key, step, name, input } = command;
@@ -150,7 +150,7 @@ export class Commands {
     };
     const execution = this.#listener.run(call, rejected === undefined ? apply : () => rejected);
     this.hasRun ||= execution.hasRun === true;
-    // Refusals are stored too. Otherwise a second copy could succeed after the client was told "not applied".
+    // Rejections are stored too. Otherwise a second copy could succeed after the client was told "not applied".
     const outcome = execution.packed ?? packed(execution);
     clients.store(client, id, storable(outcome));
     clients.trim(identity, nowMs, rules.limits);

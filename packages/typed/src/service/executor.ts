@@ -42,7 +42,7 @@ import { isTopicFull } from '../topics/store/retention.ts';
 import { type ClusterValues, runDeterministically } from './deterministic-globals.ts';
 import { requireWithinTimeout, validInputOf } from './valid-input.ts';
 
-/** A migration gives up the thread after this much work, which takes a few milliseconds. */
+/** A migration yields the thread after this much work, which takes a few milliseconds. */
 const STEP_WORK = 30_000;
 const EFFECTS_PER_STEP = 1000;
 const EMIT_NAMES = ['key'];
@@ -53,8 +53,8 @@ const copier = new FrozenCopier('state', updateCrc32);
 const inputCopier = new FrozenCopier('handler');
 const resultCopier = new FrozenCopier('result', updateCrc32);
 /**
- * What a permission of `allow` gets in the place of an input. `allow` refuses a function with a second parameter, but
- * can't see one with a default. Such a permission must fail, and not decide by that default.
+ * The placeholder that an `allow` function gets instead of an input. `allow` rejects a function with a second
+ * parameter, but can't see one with a default. Such a permission must fail, and not decide by that default.
  */
 const NO_INPUT = new Proxy({}, { get: rejectRead, has: rejectRead, ownKeys: rejectRead });
 
@@ -104,7 +104,7 @@ export class Executor implements TopicHost {
   #isInLog = false;
   /** Whether the current call has passed the permission check and the validation of its input. */
   #hasRun = false;
-  /** The effects that the running handler has requested. Undefined if there are none, which is so for most commands. */
+  /** The effects that the running handler has requested. Undefined if there are none, as for most commands. */
   #effects: Effects | undefined;
 
   /** @param tables the tables of the state, or the copy on which this version's migration runs. */
@@ -228,7 +228,7 @@ export class Executor implements TopicHost {
   /**
    * Runs the permissions and the schema of a command, on the leader alone.
    *
-   * @param newest the newest rules of this member. Their version may begin before the command is in the log.
+   * @param newest the newest rules of this member. Their version may be activated before the command is in the log.
    */
   check(name: string, input: unknown, caller: string, newest: Rules): Outcome {
     const handler = this.rules.commands.get(name);
@@ -292,7 +292,7 @@ export class Executor implements TopicHost {
     const { name, value, fallback } = check;
     const { permissions } = this.rules;
     const own = permissions.get(name);
-    // The permission `*` applies only where the fallback allows the action, so it can only take rights away. It never
+    // The permission `*` applies only where the fallback allows the action, so it can only remove permissions. It never
     // applies to `admin`, so it can't lock out an operator.
     const permission = own ?? (fallback && name !== 'admin' ? permissions.get('*') : undefined);
     if (permission === undefined) {
@@ -389,7 +389,7 @@ export class Executor implements TopicHost {
     return result;
   }
 
-  /** @returns false when the migration has ended. */
+  /** @returns false when the migration is complete. */
   #advance(steps: Iterator<unknown>): boolean {
     const { work } = this.#state;
     for (const end = work.total + Math.min(STEP_WORK, this.rules.limits.maxWork / 2); work.total < end; work.spend(1)) {
@@ -405,9 +405,9 @@ export class Executor implements TopicHost {
   }
 
   /**
-   * Refuses a handler's changes while the disks are low. Events and messages are always refused. Growth of rows and
-   * timers is refused only at the later level `DISK_EXHAUSTED`, because it needs little space: rows have their own
-   * limit, and a timer that sets itself again adds only to the log.
+   * Rejects a handler's changes while disk space is low. Events and messages are always rejected. Growth of rows and
+   * timers is rejected only at the later level `DISK_EXHAUSTED`, because it needs little space: rows have their own
+   * limit, and a timer that reschedules itself adds only to the log.
    */
   #requireNoDisk(growthLength: number): void {
     if (this.#hasMessages() || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
@@ -496,7 +496,7 @@ export class Executor implements TopicHost {
 
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
-    // the outcome is stored, so it has no text; `failureMessage` adds one when it is shown
+    // the outcome is stored, so it has no message; `failureMessage` adds one when it is shown
     const outcome = { code, message: '', data: frozen };
     throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
   }
@@ -552,7 +552,7 @@ export class Executor implements TopicHost {
   }
 }
 
-/** Returns the checkpoint at the end of the service's events. It is empty until the first version has begun. */
+/** Returns the checkpoint at the end of the service's events. It is empty until the first version is active. */
 export function checkpointOf({ topics }: ServiceState): string {
   const log = topics.all.get(EVENTS_TOPIC)?.log;
   return log === undefined ? '' : formatCheckpoint(log.end);
@@ -585,7 +585,7 @@ function isPromise(value: unknown): value is Promise<unknown> {
  */
 function success(result: unknown): Execution {
   if (isPromise(result)) {
-    // avoids an unhandled rejection; the copy below refuses a promise, and says why
+    // avoids an unhandled rejection; the copy below rejects a promise, and says why
     result.then(undefined, () => undefined);
   }
   const plain = resultCopier.copy(result, 'result', MAX_VALUE_LENGTH);

@@ -12,7 +12,7 @@ type Sequence = readonly NoParent<Element>[];
 const HARMLESS_REPETITIONS = { always: 2, own: 8, nested: 32 };
 /** A wider range of repetitions counts as unbounded, because its automaton would be too large. */
 const MAX_BOUNDED_RANGE = 256;
-/** Bounds the work for one automaton. It is a count, so the verdict does not depend on the machine. */
+/** Bounds the work for one automaton. It is a count, so the result does not depend on the machine. */
 const MAX_NODES = 5000;
 const MAX_CODE_POINT = 0x10ffff;
 
@@ -86,7 +86,7 @@ function isHarmless(ownCount: number, nestedCount: number): boolean {
   return ownCount <= always || (ownCount <= own && nestedCount <= nested);
 }
 
-/** How often the most repeated part of an element can repeat in all. */
+/** How often the most repeated part of an element can repeat in total. */
 function repetitionsOf(element: NoParent<Element>): number {
   const parts = 'alternatives' in element ? element.alternatives.flatMap(({ elements }) => elements) : [];
   const count = Math.max(1, ...parts.map(repetitionsOf));

@@ -13,7 +13,7 @@ export function onHello(dependencies: RequestDependencies, session: ClientSessio
   const { scalars, clients, earlyHellos } = state;
   const newer = newerVersionError(FORMATS.envelope, protocolVersion);
   if (newer !== undefined) {
-    // The answer names our protocol version, so that a newer client can repeat its hello in that version.
+    // The response names our protocol version, so that a newer client can retry its hello in that version.
     replies.respond(session, id, { ...failure('FORMAT_TOO_NEW', newer.message), data: PROTOCOL_VERSION });
   } else if (protocolVersion !== PROTOCOL_VERSION) {
     const details = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
@@ -28,7 +28,7 @@ export function onHello(dependencies: RequestDependencies, session: ClientSessio
   }
 }
 
-/** Answers the hellos that arrived before the first version of the service began. */
+/** Responds to the hellos that arrived before the first version of the service was activated. */
 export function respondToEarlyHellos(dependencies: RequestDependencies): void {
   const { cluster, state } = dependencies;
   for (const [sessionId, hello] of state.earlyHellos) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What one member shows of its service: metrics, warnings and spans. None of it is replicated. See
+ * What one member reports about its service: metrics, warnings and spans. None of it is replicated. See
  * docs/internals/typed-services.md#versions.
  */
 import type { Counter } from '@aeron/client';
@@ -39,7 +39,7 @@ const MIN_INTERVAL_MS = 250;
 const MAX_INTERVAL_MS = 1000;
 const COUNTER_BATCH_COUNT = 32;
 /**
- * A warning is given when a usage reaches `WARNING_FRACTION` of its limit. It is given again only after the usage has
+ * A warning is logged when a usage reaches `WARNING_FRACTION` of its limit. It is logged again only after the usage has
  * fallen below `RECOVERY_FRACTION`.
  */
 const WARNING_FRACTION = 0.8;
@@ -68,10 +68,10 @@ export class Observer {
   readonly #requests: Requests;
   readonly #statsByCall = new Map<string, CallStats>();
   readonly #warned = new ActiveProblems<string>();
-  /** The counters, by label. The value is undefined if the driver has refused to add the counter. */
+  /** The counters, by label. The value is undefined if the driver rejected the counter. */
   readonly #counters = new Map<string, Counter | undefined>();
   #topicQueryCount = 0;
-  /** The feature level as last seen. It is 0 until the first version has begun. */
+  /** The feature level as last seen. It is 0 until the first version is active. */
   #featureLevel = 0;
   #isMatching = false;
   #timer: unknown;
@@ -159,7 +159,7 @@ export class Observer {
     const { logPosition } = this.#cluster;
     let isLeader = false;
     // This finds out whether this member leads, because `asQuery` runs its function only on the leader. `cluster.role`
-    // is avoided, because reading a member-specific value weakens the comparison of answers between the members.
+    // is avoided, because reading a member-specific value weakens the comparison of responses between the members.
     this.#cluster.asQuery(() => (isLeader = true));
     const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
     return tracer.startActiveSpan(name, options, parentOf(traceparent, isLeader), (span) => {
@@ -234,7 +234,7 @@ export class Observer {
     }
   }
 
-  /** Computing a lag reads a file. If the file is damaged, the container already knows, and restarts the member. */
+  /** Computing a lag reads a file. If the file is corrupt, the container already knows, and restarts the member. */
   #onSamplingFailure(error: Error): void {
     this.#lagging = [];
     if (!(error instanceof AgentTerminationError)) {
@@ -268,7 +268,7 @@ export class Observer {
   #set(label: string, value: number): void {
     const counter = this.#counters.get(label);
     if (counter?.isClosed === false) {
-      // A sum can grow without bound, and a counter refuses what 64 bits can't hold.
+      // A sum can grow without bound, and a counter rejects values beyond 64 bits.
       counter.set(Math.min(Math.round(value), Number.MAX_SAFE_INTEGER));
     }
   }
@@ -358,7 +358,7 @@ export class Observer {
       yield [labelOf('rows', { table }), size];
     }
     yield* this.#topicSamples();
-    // The limits are known only when the first version has begun.
+    // The limits are known only when the first version is active.
     if (scalars.version > 0) {
       const usages = this.#requests.usage();
       for (const name of RESOURCE_NAMES) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Answers queries. Only one member runs a query, so nothing here may change the replicated state. */
+/** Serves queries. Only one member runs a query, so nothing here may change the replicated state. */
 
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
 import { isBuiltInQuery, type Outcome, QUERY, type Request, STATUS } from '@aeron/thin-client/internal';

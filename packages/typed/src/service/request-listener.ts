@@ -20,14 +20,16 @@ export interface BuiltInCall extends Pick<Call, 'name' | 'caller' | 'input'> {
 }
 
 export interface RequestListener {
-  /** Wraps each call. It must call `execute` once and return its result. A repeated command does not come here. */
+  /**
+   * Wraps each call. It must call `execute` once and return its result. A duplicate command does not reach this method.
+   */
   run(call: Call, execute: () => Execution): Execution;
   /** Wraps each query about topics, as `run` wraps a call. The outcome is undefined while the query waits. */
   runTopicQuery(name: string, respond: () => Outcome | undefined): Outcome | undefined;
-  /** A version or a feature level has begun, a migration has failed, or an operator has held or released the level. */
+  /** A version or feature level was activated, a migration failed, or an operator held or released the level. */
   onSwitch(isUpgrade: boolean): void;
   /**
-   * An operator has accepted the loss of messages. Backups and repairs keep asking for the lost messages until the next
+   * An operator has accepted the loss of messages. Backups and repairs keep requesting the lost messages until the next
    * snapshot, so a snapshot is due.
    */
   onLoss?(): void;
@@ -35,7 +37,7 @@ export interface RequestListener {
   runBuiltIn?(call: BuiltInCall, execute: () => Execution): Execution;
   /** A command, a timer or a migration has run. */
   onChange(): void;
-  /** An entry of the log has been applied, and its answers are about to be sent. */
+  /** An entry of the log has been applied, and its responses are about to be sent. */
   onEntryEnd(): void;
 }
 

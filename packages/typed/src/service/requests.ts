@@ -59,7 +59,7 @@ export class Requests {
   readonly #queries: Queries;
   readonly #upgrades: Upgrades;
 
-  /** @throws AgentTerminationError if this code lacks the version that the state is at. */
+  /** @throws AgentTerminationError if this code does not have the state's version. */
   constructor(cluster: Cluster, state: ServiceState, newest: Rules, listener: RequestListener) {
     const { version, schemaHash } = state.scalars;
     const rules = version === 0 ? NO_RULES : requireRules(newest, version, schemaHash, cluster);
@@ -85,7 +85,7 @@ export class Requests {
     return this.#dependencies.executor.rules;
   }
 
-  /** How much of each limited resource is in use. Call it only after the first version has begun. */
+  /** How much of each limited resource is in use. Call it only after the first version is active. */
   usage(): Readonly<Record<Resource, Usage>> {
     return {
       ...this.#state.usage(this.rules),
@@ -145,8 +145,8 @@ export class Requests {
   }
 
   /**
-   * Resets the disk level to `DISK_OK` at each new leadership term. Otherwise the disks could count as short of space
-   * forever, because a Java leader never reports that they have space again. If space is still short, a leader of our
+   * Resets the disk level to `DISK_OK` at each new leadership term. Otherwise the disks could count as low on space
+   * forever, because a Java leader never reports that they have space again. If space is still low, a leader of our
    * implementation reports that in the next entry.
    */
   onNewTerm(): void {
@@ -191,7 +191,7 @@ export class Requests {
     }
   }
 
-  /** Sends the answers of an entry. An entry that has begun a migration ends only when the migration does. */
+  /** Sends the responses of an entry. An entry that started a migration ends only when the migration does. */
   #endEntry(): void {
     if (!this.#upgrades.isMigrating) {
       this.#topics.beforeResponses();

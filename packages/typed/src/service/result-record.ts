@@ -23,7 +23,8 @@ import { errorMessageOf } from '@aeron/thin-client/internal';
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
 /**
- * The file has two slots, which are written in turn. So one slot stays intact if the process is killed during a write.
+ * The file has two slots, which are written alternately. So one slot stays intact if the process is killed during a
+ * write.
  */
 const SLOT_LENGTH = 32;
 const FIRST_SLOT = FORMAT_HEADER_LENGTH;
@@ -57,7 +58,7 @@ export class ResultRecord {
   /**
    * Records the hash, or compares it during a replay. Call it after each message and timer.
    *
-   * @throws AgentTerminationError if the replay has given other results.
+   * @throws AgentTerminationError if the replay produces different results.
    */
   onEntry(hash: number): void {
     const { logPosition, time } = this.#cluster;
@@ -111,7 +112,7 @@ export class ResultRecord {
 
   #open(): void {
     const { files, mapper } = this.#cluster.aeron.platform;
-    // If the other members have outvoted this member's results, the replay is meant to give other results. So the old
+    // If this member's results diverged from the majority, the replay is meant to give different results. So the old
     // record is deleted.
     const hasDiverged = this.#cluster.hasDiverged();
     if (files.kind(this.#path) === 'file' && (hasDiverged || files.length(this.#path) !== FILE_LENGTH)) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A standby answers queries from its own state, which may lag. So each answer tells the age of that state. */
+/** A standby serves queries from its own state, which may lag. So each response reports the age of that state. */
 
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
 import { failure, type Outcome, QUERY, type Request, STATUS, standbyOutcomeFields } from '@aeron/thin-client/internal';

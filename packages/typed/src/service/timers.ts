@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the timers of a service. While the disks are low, the timers that need space are postponed, and keep their
+ * Runs the timers of a service. While disk space is low, the timers that need space are postponed, and keep their
  * order. See docs/internals/recovery.md#low-disks.
  */
 import {
@@ -17,8 +17,8 @@ import type { RequestDependencies } from './executor.ts';
 /** The id of the internal timer that runs the next postponed timers. */
 const RESUME_TIMER_ID = -1;
 /**
- * How many postponed timers run in one log entry. The number is small, so that the leader can report a shortage of disk
- * space, which postpones the remaining timers again, before they use up the disk reserve.
+ * How many postponed timers run in one log entry. The number is small, so that the leader can report low disk space,
+ * which postpones the remaining timers again, before they use up the disk reserve.
  */
 const RESUMED_PER_ENTRY = 8;
 /**

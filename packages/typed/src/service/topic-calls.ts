@@ -47,7 +47,7 @@ export class TopicCalls {
 
   applyCommand(session: ClientSession, client: RegisteredClient, name: BuiltInCommand, command: Command): Execution {
     const { id } = command;
-    // Refuse a publish that a later publish has overtaken. That can happen if one leader refuses the earlier publish
+    // Reject a publish that a later publish has overtaken. That can happen if one leader rejects the earlier publish
     // before logging it, and a copy of it then reaches the next leader.
     if (name === PUBLISH && id < client.lastPublishId) {
       return OUT_OF_ORDER;
@@ -83,7 +83,7 @@ export class TopicCalls {
     return this.#listener.runTopicQuery(name, () => respondToBuiltIn(this.#dependencies, origin, name, input));
   }
 
-  /** Runs at the end of each entry, before its answers are sent. It hands due messages to workers. */
+  /** Runs at the end of each entry, before its responses are sent. It dispatches due messages to workers. */
   beforeResponses(): void {
     recordEntryTime(this.#dependencies.state.scalars, this.#dependencies.executor.nowMs);
     if (this.#dependencies.state.topics.dueWork.size > 0) {
@@ -92,7 +92,7 @@ export class TopicCalls {
     setTopicsTimer(this.#dependencies);
   }
 
-  /** Runs after the answers of an entry are sent. It serves the reads for which the entry has brought messages. */
+  /** Runs after the responses of an entry are sent. It serves the reads for which the entry added messages. */
   afterResponses(): void {
     if (this.#dependencies.state.topics.leaderEntries.due.length > 0) {
       offerLeaderEntries(this.#dependencies);

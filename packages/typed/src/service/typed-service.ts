@@ -32,7 +32,7 @@ import { ResultRecord } from './result-record.ts';
 import { loadState, NO_VERSION, nextVersion } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
-/** The longest message that a term length of 1 MiB allows. */
+/** The maximum message length that a term length of 1 MiB allows. */
 const MAX_SNAPSHOT_MESSAGE_LENGTH = 128 * 1024;
 /** The length of the secret, in 32-bit words. */
 const SECRET_WORDS = 4;
@@ -63,7 +63,7 @@ export interface TypedServiceOptions extends MemberCredentials {
 }
 
 /**
- * Makes the service that runs a definition in a container. A module for `aeron-cluster` exports it like this:
+ * Creates the service that runs a definition in a container. A module for `aeron-cluster` exports it like this:
  *
  *     export const createService = () => createTypedService(ledger);
  */
@@ -75,7 +75,7 @@ export function createTypedService(service: Definition, options: MemberCredentia
 export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   let state: ServiceState;
   let requests: Requests;
-  /** The parts to close when the service ends. Empty if the start has failed. */
+  /** The parts to close when the service stops. Empty if the start failed. */
   let closeables: readonly { close(): void }[] = [];
   /**
    * True after an accepted loss of messages, and after an upgrade. The snapshot after an upgrade lets the next release

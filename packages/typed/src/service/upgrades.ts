@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Begins the versions of a service, and raises the feature level. Each member announces what its code can run next, and
- * an upgrade begins when all voters have announced the same.
+ * Activates the versions of a service, and raises the feature level. Each member announces what its code can run next,
+ * and an upgrade starts when all voters have announced the same.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -33,7 +33,7 @@ export class Upgrades {
 
   /**
    * @param newest the newest version that this member's code has.
-   * @param endEntry ends the entry that began a migration. It is called when the migration is over.
+   * @param endEntry ends the entry that started a migration. It is called when the migration is over.
    */
   constructor(dependencies: RequestDependencies, listener: RequestListener, newest: Rules, endEntry: () => void) {
     this.#dependencies = dependencies;
@@ -42,7 +42,7 @@ export class Upgrades {
     this.#endEntry = endEntry;
   }
 
-  /** A migration runs in steps. Until it ends, the entry that began it stays open, and no other entry is applied. */
+  /** A migration runs in steps. Until it ends, the entry that started it stays open, and no other entry is applied. */
   get isMigrating(): boolean {
     return this.#isMigrating;
   }
@@ -66,7 +66,7 @@ export class Upgrades {
     }
   }
 
-  /** A member tells which version and feature level its code can run next. */
+  /** A member announces which version and feature level its code can run next. */
   onAnnounce(session: ClientSession, { announcement, secret }: Announce): void {
     const { memberId, fromVersion, version, needsActivation, featureLevel } = announcement;
     const { cluster, state } = this.#dependencies;
@@ -79,9 +79,9 @@ export class Upgrades {
     if (secret !== scalars.memberSecret || checkPermission(this.#dependencies, session, 'announce').code !== null) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const details = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
-      // `asQuery` keeps this report from counting as a failure of the log entry. After such a failure, all answers wait
-      // until the members have checked that the entry failed on each of them. Without `asQuery`, any client could cause
-      // that delay.
+      // `asQuery` keeps this report from counting as a failure of the log entry. After such a failure, all responses
+      // wait until the members have checked that the entry failed on each of them. Without `asQuery`, any client could
+      // cause that delay.
       cluster.asQuery(() => cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${details}`));
     } else if (hasVersion || featureLevel > scalars.featureLevel) {
       const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };
@@ -95,7 +95,7 @@ export class Upgrades {
     }
   }
 
-  /** An operator begins a version that waits for activation. */
+  /** An operator activates a version that waits for activation. */
   onActivate(session: ClientSession, { id, version }: Activate): void {
     const { replies, state } = this.#dependencies;
     const { scalars } = state;

@@ -19,7 +19,7 @@ const inputCopier = new FrozenCopier('handler');
 
 /**
  * @param maxInputValues undefined for a timer, whose input comes from the service itself.
- * @param host given only outside the log. The schema then has a time limit.
+ * @param host given only outside the log. The schema then has a timeout.
  * @throws Rejection INVALID_INPUT.
  */
 export function validInputOf(
@@ -37,9 +37,9 @@ export function validInputOf(
   }
 }
 
-/** Tries the schema of a version that has not begun. It may refuse the input. @throws Rejection INVALID_INPUT. */
+/** Tries the schema of a version that is not active yet. It may reject the input. @throws Rejection INVALID_INPUT. */
 export function requireWithinTimeout(host: Interrupter, schema: Schema, input: unknown, maxInputValues: number): void {
-  // That version's permission can't be asked before its migration, so its schema must never run without a time limit.
+  // That version's permission can't be checked before its migration, so its schema must never run without a timeout.
   if (!hasValidationTimeout(input)) {
     return;
   }
@@ -47,7 +47,7 @@ export function requireWithinTimeout(host: Interrupter, schema: Schema, input: u
     try {
       outputOf(schema, input, maxInputValues);
     } catch {
-      // Only the time matters, because the present version decides whether the input is valid.
+      // Only the time matters, because the current version decides whether the input is valid.
     }
   };
   try {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Refuses requests before they enter the log: those that are malformed, those that their caller may not make, and those
- * that a full disk has no room for. This code runs on the leader alone, and changes no replicated state. See
+ * Rejects requests before they enter the log: those that are malformed, those that their caller may not make, and those
+ * that a full disk has no space for. This code runs on the leader alone, and changes no replicated state. See
  * docs/internals/typed-services.md#validation.
  *
  * The checks of this class are the only definition of an invalid request. A separate list of invalid requests is
- * avoided, because somebody could forget to add a new check to it.
+ * avoided, because a developer could forget to add a new check to it.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -43,7 +43,7 @@ import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
 /**
  * The rate at which a session may add tolerated requests to the log. A tolerated request enters the log even if its
- * caller has no right, because a caller must be able to connect before it has any right.
+ * caller has no permission, because a caller must be able to connect before it has any permission.
  */
 const TOLERATED_INTERVAL_NS = 1e9;
 const TOLERATED_BURST_COUNT = 8;
@@ -60,18 +60,18 @@ const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
 const FREEING_ROWS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
 const RATE_LIMITED = failure('LIMIT_REACHED', 'this session registers clients too often');
 
-/** What validation says about one request. */
+/** The result of validating one request. */
 type ValidationDecision =
   /** The caller may make the call. `row` is undefined for a command of the service itself. */
   | { readonly kind: 'entitled'; readonly row: CallRow | undefined; readonly isRetry: boolean }
   /**
-   * The request must go into the log, although its caller may have no right. If such requests come too often, they are
-   * answered with `outcome` instead.
+   * The request must go into the log, although its caller may have no permission. If such requests come too often, they
+   * get `outcome` instead.
    */
   | { readonly kind: 'tolerated'; readonly outcome: Outcome }
   /**
-   * The request is answered with `outcome`, and needs no log entry. `outcome` is undefined for a late copy of a command
-   * and for an announcement, which get no answer.
+   * The request gets the response `outcome`, and needs no log entry. `outcome` is undefined for a late copy of a
+   * command and for an announcement, which get no response.
    */
   | { readonly kind: 'answered'; readonly outcome: Outcome | undefined }
   | { readonly kind: 'query'; readonly request: Request };
@@ -88,8 +88,8 @@ export class Validation {
   readonly #newest: Rules;
   readonly #respondToQuery: QueryResponder;
   /**
-   * Limits the rate of tolerated requests. Each such request adds `TOLERATED_INTERVAL_NS` to its session's debt, which
-   * shrinks as time passes. The map holds the time at which each session's debt reaches zero.
+   * Limits the rate of tolerated requests. Each such request adds `TOLERATED_INTERVAL_NS` to its session's penalty,
+   * which shrinks as time passes. The map holds the time at which each session's penalty reaches zero.
    */
   readonly #rateLimitNs = new WeakMap<ClientSession, number>();
   /**
@@ -115,7 +115,7 @@ export class Validation {
   }
 
   /**
-   * Whether a message in the log should have been refused before it got there. If so, the leader validates the next
+   * Whether a message in the log should have been rejected before it got there. If so, the leader validates the next
    * messages of that caller.
    */
   isInvalid(session: ClientSession, message: unknown): boolean {
@@ -124,7 +124,7 @@ export class Validation {
         return false;
       }
       if (request?.type === HELLO) {
-        // If the service's permission `*` refuses a caller, that caller will probably send invalid requests. So its
+        // If the service's permission `*` rejects a caller, that caller will probably send invalid requests. So its
         // hello counts as invalid, and the leader validates its messages from the first command on.
         return !(
           this.#tryAcquireToken(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null
@@ -134,17 +134,17 @@ export class Validation {
     return true;
   }
 
-  /** Whether each request of a message is one that its caller may make. It answers nobody. */
+  /** Whether each request of a message is one that its caller may make. It sends no responses. */
   validateEarly(session: ClientSession, message: unknown): boolean {
     const entitled = [...this.#decideAll(session, message)].filter(({ decision }) => decision.kind === 'entitled');
     return entitled.length === requestsOf(message).length;
   }
 
   /**
-   * Validates a message. If none of its requests may enter the log, this method answers the message itself.
+   * Validates a message. If none of its requests may enter the log, this method responds to the message itself.
    *
    * @param length the length of the encoded message.
-   * @returns true if the message may enter the log, and so has not been answered.
+   * @returns true if the message may enter the log, and so got no response.
    */
   validate(session: ClientSession, message: unknown, length: number, isDiskFull: boolean): boolean {
     const { replies } = this.#dependencies;
@@ -167,8 +167,8 @@ export class Validation {
       }
     }
     if (responses.length < count) {
-      // The checks have used up their work budget, so some requests have no answer. The message is let into the log,
-      // because only a log entry can answer those requests with NOT_STARTED.
+      // The checks have used up their work budget, so some requests have no response. The message is let into the log,
+      // because only a log entry can respond to those requests with NOT_STARTED.
       return true;
     }
     for (const { id, outcome } of responses) {
@@ -179,7 +179,7 @@ export class Validation {
   }
 
   /**
-   * Yields a verdict for each request of a message. It stops early once the checks have done more than `maxWork`, the
+   * Yields a decision for each request of a message. It stops early once the checks have done more than `maxWork`, the
    * limit for one handler.
    */
   *#decideAll(session: ClientSession, message: unknown) {
@@ -222,7 +222,9 @@ export class Validation {
       : { kind: 'entitled', row, isRetry: false };
   }
 
-  /** A copy of a command that has run gets its first answer, even if the caller has lost the permission since then. */
+  /**
+   * A copy of a command that has run gets its first response, even if the caller has lost the permission since then.
+   */
   #decideCommand(session: ClientSession, command: Command): ValidationDecision {
     const identity = identityOf(session);
     const { id, clientId, secret, idempotencyKey, name, input } = command;
@@ -244,8 +246,8 @@ export class Validation {
         isRetry: stored !== undefined || hasKey,
       };
     }
-    // Only a short stored answer is sent again, so that a list of short repeated commands can't make the leader send
-    // many long answers. If the stored answer is long, the caller gets the outcome "unknown" instead.
+    // Only a small stored response is resent, so that a list of small duplicate commands can't make the leader send
+    // many large responses. If the stored response is large, the caller gets the outcome "unknown" instead.
     if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
       return { kind: 'answered', outcome: unpacked(stored) };
     }
@@ -253,7 +255,7 @@ export class Validation {
   }
 
   /**
-   * Decides whether a request is refused while the disk is full. Even a call that needs no free space adds to the log,
+   * Decides whether a request is rejected while the disk is full. Even a call that needs no free space adds to the log,
    * so each client has a quota of the disk reserve for such calls.
    */
   #rejectionAtFullDisk(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which version of the service's code applies. A member that lacks that version stops, because other code would
- * give another state.
+ * Decides which version of the service's code applies. A member without that version stops, because other code would
+ * produce a different state.
  */
 
 import type { Cluster } from '@aeron/cluster';
@@ -27,7 +27,7 @@ export interface NextVersion {
   readonly featureLevel: number;
 }
 
-/** A member that was rolled back announces this, which withdraws what it has announced before. */
+/** A member that was rolled back announces this, which withdraws its previous announcement. */
 export const NO_VERSION: NextVersion = {
   fromVersion: 0,
   version: 0,
@@ -36,7 +36,7 @@ export const NO_VERSION: NextVersion = {
   featureLevel: 0,
 };
 
-/** @returns undefined if this code has nothing newer that can begin. */
+/** @returns undefined if this code has nothing newer that can be activated. */
 export function nextVersion(newest: Rules, { supportedLevels, scalars }: ServiceState): NextVersion | undefined {
   const { version: fromVersion, failedVersion, isFeatureLevelHeld } = scalars;
   const featureLevel =
@@ -111,7 +111,7 @@ function rejectChange({ context }: Cluster, change: MessageText, advice: string)
   );
 }
 
-/** Finds the rules that the log or a snapshot asks for. @throws AgentTerminationError that says what to do. */
+/** Finds the rules that the log or a snapshot requires. @throws AgentTerminationError that says what to do. */
 export function requireRules(newest: Rules, version: number, schemaHash: string, cluster: Cluster): Rules {
   const { logPosition } = cluster;
   const known = versionsOf(newest);

@@ -88,18 +88,16 @@ export class ServiceState {
   /** The feature levels that this member can run. This field is not replicated. */
   readonly supportedLevels: SupportedLevels;
   readonly scalars = {
-    /** 0 until the first version has begun. It comes first in a snapshot, because it says how to read the rest. */
+    /** 0 until the first version is active. It comes first in a snapshot, because it says how to read the rest. */
     featureLevel: 0,
     isFeatureLevelHeld: false,
-    /** 0 until the first version has begun. */
+    /** 0 until the first version is active. */
     version: 0,
-    /** The schema hash with which the version has begun. */
+    /** The schema hash with which the version was activated. */
     schemaHash: '',
-    /** The last version whose migration has failed. That version never begins. */
+    /** The last version whose migration failed. That version is never activated. */
     failedVersion: 0,
-    /**
-     * A secret that the first leader has chosen. A member's announcement must contain it. Never send it to a client.
-     */
+    /** A secret that the first leader chose. A member's announcement must contain it. Never send it to a client. */
     memberSecret: '',
     /**
      * The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics.
@@ -109,7 +107,7 @@ export class ServiceState {
     diskBytes: 0,
     reserveBytes: 0,
     operatorLimits: {} as LimitInfo['operatorLimits'],
-    /** How full the disks are, as the leader of the current leadership term has logged it. */
+    /** How full the disks are, as the leader of the current leadership term logged it. */
     diskLevel: DISK_OK as DiskLevel,
     lastClientId: 0,
     lastTimerId: 0,
@@ -129,7 +127,7 @@ export class ServiceState {
   readonly clients = new RegisteredClients(this.work);
   readonly keys = new IdempotencyKeys(this.scalars);
   readonly topics: Topics;
-  /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
+  /** Keyed by id. An id is never reused, so a late event of a cancelled timer finds nothing. */
   readonly timers = new OrderedMap<number, StoredTimer>();
   /** The ids of the timers that are due and wait for disk space, oldest first. */
   readonly postponedTimers = new Set<number>();
@@ -170,7 +168,7 @@ export class ServiceState {
    * Loads a snapshot. It adds each row as its chunk arrives, so no single step gets longer as the state grows.
    *
    * @param rulesOf returns the code for the snapshot's version. It is called once the scalars have been read, unless no
-   * version has begun.
+   * version is active.
    */
   load(chunks: Chunks, rulesOf: (scalars: ServiceState['scalars']) => Rules): Promise<void> {
     let rules: Rules | undefined;
@@ -251,23 +249,23 @@ function rejectSection(kind: string): never {
   throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the snapshot has an unknown section: name=${kind}`);
 }
 
-// The registry of clients makes a repeated command harmless. A client outlives its sessions, and its answers are kept
-// until it confirms that it has received them. A client that was dropped from the registry is refused, so its commands
-// never run twice. See section 6.3 of Ongaro's thesis.
+// The registry of clients makes a duplicate command harmless. A client outlives its sessions, and its responses are
+// kept until it acknowledges them. A client that was dropped from the registry is rejected, so its commands never run
+// twice. See section 6.3 of Ongaro's thesis.
 
 export interface RegisteredClient {
   readonly identity: string;
   /**
-   * A random number that the client has chosen. Without this secret, one client could read the answers of another
+   * A random number that the client has chosen. Without this secret, one client could read the responses of another
    * client, or suppress that client's commands.
    */
   readonly secret: number;
   /** The client waits for no command below this id. */
   oldestPendingId: number;
-  /** When it was last heard of. */
+  /** The time of the client's last activity. */
   timeMs: number;
   /**
-   * The command id of the client's latest publish. A publish with a lower id is refused, because it would break the
+   * The command id of the client's latest publish. A publish with a lower id is rejected, because it would break the
    * order of the client's messages.
    */
   lastPublishId: number;
@@ -286,10 +284,10 @@ type StoredCaller = readonly [
 class RegisteredClients {
   readonly quotas = new CallerQuotas();
   readonly #work: Work;
-  /** Ordered by last activity, the longest silent client first. */
+  /** Ordered by last activity, the least recently active client first. */
   readonly #clients = new Map<number, RegisteredClient>();
   /**
-   * The client ids of each identity, in the same order as `#clients`. With this map, a search for an identity's silent
+   * The client ids of each identity, in the same order as `#clients`. With this map, a search for an identity's idle
    * clients need not visit the clients of other identities.
    */
   readonly #idsByIdentity = new Map<string, Set<number>>();
@@ -328,7 +326,7 @@ class RegisteredClients {
   add(clientId: number, identity: string, secret: number, timeMs: number): RegisteredClient {
     const client = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, responses: new RecordQueue() };
     this.#append(clientId, client);
-    // Each client counts against the quota even without answers. That limits the number of clients, and with it the
+    // Each client counts against the quota even without responses. That limits the number of clients, and with it the
     // number of sections in a snapshot.
     this.quotas.add(identity, QUEUE_LENGTH);
     return client;
@@ -345,7 +343,7 @@ class RegisteredClients {
   }
 
   /**
-   * Notes that a client has sent a command, and drops the stored answers that the client has received.
+   * Records that a client has sent a command, and drops the stored responses that the client has received.
    *
    * @returns undefined if the client is unknown.
    */
@@ -360,8 +358,8 @@ class RegisteredClients {
     }
     client.timeMs = nowMs;
     client.oldestPendingId = Math.max(client.oldestPendingId, oldestPendingId);
-    // Answers are dropped in the order in which they were stored. If a client's command ids do not rise, some answers
-    // stay longer, and count against its quota for that long.
+    // Responses are dropped in the order in which they were stored. If a client's command ids do not rise, some
+    // responses stay longer, and count against its quota for that long.
     const { responses } = client;
     const { memoryLength } = responses;
     for (let left = MAX_DROPS_PER_STEP; left > 0 && responses.dropOldest(oldestPendingId); left--) {
@@ -386,9 +384,9 @@ class RegisteredClients {
   }
 
   /**
-   * Makes room if this identity's quota is full. First, while memory is crowded, it forgets the clients of any identity
-   * that have been silent for longer than `keyTtlMs`. Then it forgets clients of this identity until the quota has
-   * room. Both steps begin with the client that has been silent the longest.
+   * Frees memory if this identity's quota is full. First, while memory is low, it evicts the clients of any identity
+   * that have been idle for longer than `keyTtlMs`. Then it evicts clients of this identity until the quota has
+   * capacity. Both steps start with the least recently active client.
    */
   trim(identity: string, nowMs: number, { responseMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;
@@ -398,7 +396,7 @@ class RegisteredClients {
     }
   }
 
-  /** Forgets all clients of this identity, with their answers. */
+  /** Removes all clients of this identity, with their responses. */
   remove(identity: string): void {
     this.#removeWhile(this.#idsByIdentity.get(identity) ?? [], () => true);
   }
@@ -414,7 +412,7 @@ class RegisteredClients {
         return;
       }
       this.#remove(clientId, client);
-      this.#last = undefined; // this reference must not keep a forgotten client's answers in memory
+      this.#last = undefined; // this reference must not keep an evicted client's responses in memory
       this.quotas.add(client.identity, -QUEUE_LENGTH - client.responses.memoryLength);
     }
   }

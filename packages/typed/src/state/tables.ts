@@ -78,7 +78,7 @@ export class TableStore {
   }
 
   /**
-   * Drops each index that `specs` lacks or defines differently, and creates the indexes of empty tables. `buildIndexes`
+   * Drops each index that `specs` omits or defines differently, and creates the indexes of empty tables. `buildIndexes`
    * creates the indexes of tables that have rows.
    */
   declare(specs: TableSpecs): void {
@@ -132,9 +132,9 @@ export class TableStore {
   }
 
   /**
-   * Applies one change, and adds it to the undo log. At regular intervals, it first tests that the call stack has room.
-   * So if a handler recurses endlessly, the stack overflows in that test. An overflow in the middle of a change would
-   * damage the trees.
+   * Applies one change, and adds it to the undo log. At regular intervals, it first tests that the call stack has
+   * enough space. So if a handler recurses endlessly, the stack overflows in that test. An overflow in the middle of a
+   * change would corrupt the trees.
    */
   change(rows: Rows, hash: number, before: Entry | undefined, after?: Entry): void {
     if (++this.#changeCount % CHANGES_PER_PROBE === 0) {

@@ -19,7 +19,7 @@ import { checkPatterns, type PatternCheckOptions } from '../service/schema-patte
 import { serviceOfRules } from '../service/typed-service.ts';
 import type { TableStore } from '../state/tables.ts';
 
-/** A batch of this length fits into one message at the simulation's short term length. */
+/** A batch of this length fits into one message at the simulation's small term length. */
 const BATCH_LENGTH = 4096;
 const WAIT_MS = 60_000;
 const MAX_STEP_PAUSE_MS = 100;
@@ -41,7 +41,7 @@ export interface ServiceSimulationOptions<S extends Shape>
   readonly step?: (client: ServiceClient<S>, random: SeededRandom, index: number) => Promise<unknown>;
   /** Throws if the state is wrong. It runs on each member after each command, timer and migration. */
   readonly invariant?: (state: ReadonlyTables<S['state']>, version: number) => void;
-  /** Runs at the end, when the cluster has recovered and all steps have ended. */
+  /** Runs at the end, when the cluster has recovered and all steps have finished. */
   readonly verify?: (client: ServiceClient<S>) => Promise<unknown>;
 }
 
@@ -56,7 +56,7 @@ export interface ServiceSimulation<S extends Shape> {
    */
   connect(options?: ClusterConnectOptions): Promise<ServiceClient<S>>;
   /**
-   * Like `connect`, for a client that reads at a standby. See `cluster.addNode`.
+   * Like `connect`, for a client that reads from a standby. See `cluster.addNode`.
    *
    * @throws as the function `connectStandby`.
    */
@@ -93,7 +93,7 @@ export async function simulateService<S extends Shape>(
   const violated = new Promise<never>((_, reject) => {
     onViolation = reject;
   });
-  violated.catch(() => undefined); // avoids an unhandled rejection if the script has not begun yet
+  violated.catch(() => undefined); // avoids an unhandled rejection if the script has not started yet
   const onChange = (tables: TableStore, version: number): void => {
     try {
       invariant?.(tables.view(service.rules.tables.keys()) as never, version);

@@ -93,7 +93,7 @@ function differenceOf(
 /**
  * Describes the first row that differs between the two services.
  *
- * @returns lines to append to the report, or an empty text if no row differs.
+ * @returns lines to append to the report, or an empty string if no row differs.
  */
 function firstDifferentRow(deployed: ReplayedService, service: ReplayedService): string {
   const [before, after] = [deployed, service].map(({ state }) => state.tables.view(service.rules.tables.keys()));
@@ -109,7 +109,7 @@ function firstDifferentRow(deployed: ReplayedService, service: ReplayedService):
   return '';
 }
 
-/** Runs the versions that the cluster has not begun yet. @throws AeronError CLUSTER if a migration fails. */
+/** Runs the versions that the cluster has not activated yet. @throws AeronError CLUSTER if a migration fails. */
 function dryRunMigrations(
   { platform, print }: ClusterToolContext,
   { cluster, state }: ReplayedService,

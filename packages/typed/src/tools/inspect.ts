@@ -144,14 +144,14 @@ export function formatJson(value: unknown): string {
 
 export interface HashMismatch {
   readonly text: string;
-  /** The snapshot whose hash differs. Undefined if the differing hash is the one that the member has recorded. */
+  /** The snapshot whose hash differs. Undefined if the differing hash is the one that the member recorded. */
   readonly snapshot: ReplayStart | undefined;
 }
 
 export class RecordedHashes {
   /** Up to here, the replay is known to have given the results that the cluster had. */
   ackedPosition: number;
-  /** The hash of the results that the member has stored last. A backup has none. */
+  /** The hash of the results that the member stored last. A backup has none. */
   readonly #recorded: ReturnType<typeof newestRecord>;
   readonly #snapshots: ReadonlyMap<number, ReplayStart>;
 

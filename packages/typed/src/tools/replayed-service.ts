@@ -111,7 +111,7 @@ export async function withServices<Result>(
 export class ReplayedService {
   readonly state: ServiceState;
   readonly files: ReplayedFiles;
-  /** Stands in for the container. Timers and messages that the service asks for are in the log already. */
+  /** Stands in for the container. Timers and messages that the service requests are in the log already. */
   readonly cluster = {
     logPosition: 0,
     time: 0,
@@ -175,7 +175,7 @@ export class ReplayedService {
     return this.#requests.rules;
   }
 
-  /** @throws AgentTerminationError if the code lacks the version of the snapshot. */
+  /** @throws AgentTerminationError if the code does not have the version of the snapshot. */
   async start(newest: Rules, { logPosition, time, readSnapshot }: ReplayStart): Promise<this> {
     const { cluster, state } = this;
     Object.assign(cluster, { logPosition, time });
@@ -210,7 +210,7 @@ export class ReplayedService {
     return this;
   }
 
-  /** @returns the commands and timers of the entry. @throws AgentTerminationError if the code lacks a version. */
+  /** @returns the commands and timers of the entry. @throws AgentTerminationError if the code is missing a version. */
   async apply(entry: StoredMessage): Promise<PastCall[]> {
     const { platform, signal } = this.#call;
     this.#calls = [];

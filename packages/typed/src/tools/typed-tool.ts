@@ -21,10 +21,10 @@ export class TypedTool {
   }
 
   /**
-   * Runs a command as the program `aeron-typed` does.
+   * Runs a command as the executable `aeron-typed` does.
    *
-   * @returns its exit status: 0 for success, and 1 if it was refused.
-   * @throws AeronError if the arguments are wrong, a file is damaged, or the node can't be reached.
+   * @returns its exit code: 0 for success, and 1 if it was rejected.
+   * @throws AeronError if the arguments are wrong, a file is corrupt, or the node can't be reached.
    */
   run(command: string, ...args: readonly string[]): Promise<number> {
     return runCommand(this.#call, COMMANDS, command, args);

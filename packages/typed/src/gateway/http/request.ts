@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Bounds what Node's HTTP parser keeps of a request before the gateway has looked at it. */
+/** Bounds what Node's HTTP parser keeps of a request before the gateway inspects it. */
 import { IncomingMessage } from 'node:http';
 import type { SocketState } from '../access/sockets.ts';
 import { headBytesOf } from '../access/unauthenticated.ts';
@@ -11,15 +11,15 @@ const MAX_EARLY_CHUNK_COUNT = 32;
 export class Request extends IncomingMessage {
   /** This field is only declared, because Node sets it before any field of this class could be initialized. */
   declare offersUpgrade: boolean;
-  /** The part of the body that has arrived before anybody reads it. */
+  /** The part of the body that arrived before the body is read. */
   #earlyChunks: Buffer[] = [];
 
   /**
    * Ignores offers to upgrade to anything but a WebSocket. Java's HTTP client offers an upgrade to HTTP/2 with each
    * request, and Node would otherwise not serve such a request as an ordinary one.
    *
-   * A request on a destroyed socket counts as an upgrade, because only that stops the parser. It would otherwise go on
-   * with all that it has received, which can be thousands of requests.
+   * A request on a destroyed socket counts as an upgrade, because only that stops the parser. It would otherwise
+   * continue with all received data, which can be thousands of requests.
    */
   get upgrade(): boolean {
     return (
@@ -33,8 +33,8 @@ export class Request extends IncomingMessage {
   }
 
   /**
-   * Stops reading from the socket until somebody reads the body. Chunks that have arrived already are joined, because a
-   * chunk of one byte takes hundreds of bytes of memory.
+   * Stops reading from the socket until the body is read. Chunks that have arrived already are joined, because a chunk
+   * of one byte takes hundreds of bytes of memory.
    */
   override push(chunk: Buffer | null): boolean {
     if (chunk === null || this.readableFlowing) {
@@ -59,7 +59,7 @@ export class Request extends IncomingMessage {
   }
 }
 
-/** Whether a connection may have this request in addition to those that wait for their answers. */
+/** Whether a connection may have this request in addition to its pending requests. */
 export function hasCapacityFor({ requests }: SocketState, request: IncomingMessage): boolean {
   let waitingBytes = 0;
   for (const { caller, headBytes } of requests) {

@@ -70,7 +70,7 @@ export interface Route<Named extends RouteParameters = RouteParameters> {
   /**
    * Handles a request.
    *
-   * @returns a value for `JSON.stringify`. It is ignored if the route has answered by itself.
+   * @returns a value for `JSON.stringify`. It is ignored if the route sent the response itself.
    */
   run(call: RouteCall, input: RouteInput<Named>): Promise<unknown>;
 }
@@ -155,7 +155,7 @@ export interface Waiting {
   readonly isLongPoll: true;
 }
 
-/** Runs the queries of a reader that waits on the leader. @returns undefined when the time is over. */
+/** Runs the queries of a reader that waits on the leader. @returns undefined on timeout. */
 export async function longPoll<Result>(
   { link, signal }: { readonly link: TopicLink; readonly signal: AbortSignal },
   waitMs: number,

@@ -63,7 +63,7 @@ export const OF_TOPIC = {
   topic: { in: 'path', kind: TOPIC_NAME, doc: 'A topic, $events, or TOPIC%2FCONSUMER%2Fdead for dead letters.' },
 } as const;
 
-/** The topic that each client has opened last. With it, consecutive publishes to one topic need only one call each. */
+/** The topic that each client opened last. With it, consecutive publishes to one topic need only one call each. */
 const lastOpened = new WeakMap<TopicLink, { readonly opened: OpenedTopic; readonly untilMs: number }>();
 
 const publish = route({
@@ -97,7 +97,7 @@ const publish = route({
       at: at === undefined ? at : parseTime(at),
       headers: headers === undefined ? headers : (parseJson(Buffer.from(headers), 'headers') as Record<string, string>),
     });
-    // The body is parsed only after the leader was asked for the topic, which it refuses to a caller without rights.
+    // The body is parsed only after the topic is opened at the leader, which rejects a caller without permission.
     let record: Uint8Array | undefined;
     const build = (): Uint8Array => {
       record ??= isJson
@@ -202,8 +202,8 @@ async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<R
   const { link, signal } = call;
   const readAt = (from: Read['from']): Read => ({ ...input, from, maxBytes: link.readLength });
   let result = await link.query('aeron.read', readAt(input.from), { signal });
-  // One read skips only a limited number of events that the caller does not want or may not see. So read on until there
-  // is a message, or the end is reached.
+  // One read skips only a limited number of events that the caller does not want or may not see. So keep reading until
+  // there is a message, or the end is reached.
   if (result.batches.length === 0 && result.next.offset > result.start.offset) {
     const end = await link.query('aeron.locate', { topic: input.topic, from: 'now' }, { signal });
     while (result.batches.length === 0 && result.next.offset < end.offset) {

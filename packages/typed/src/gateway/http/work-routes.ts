@@ -45,10 +45,13 @@ import {
 import { OF_TOPIC } from './topic-routes.ts';
 
 const MAX_COUNT = 1000;
-/** The most takes whose receipts one report may contain. It is limited because each take needs a command of its own. */
+/**
+ * The maximum number of takes whose receipts one report may contain. It is limited because each take needs its own
+ * command.
+ */
 const MAX_REPORTED_TAKES = 100;
 /**
- * The shortest timeout for a take. Even messages that are ready take some time to arrive, because the leader may first
+ * The minimum timeout for a take. Even messages that are ready take some time to arrive, because the leader may first
  * have to tell the other members about them.
  */
 const MIN_WAIT_MS = 250;
@@ -86,7 +89,7 @@ type LeasedReceipt = { readonly lease: number; readonly id: number };
 
 /**
  * Returns a hash of incarnation, topic and consumer, which is part of each receipt. Message ids repeat across consumers
- * and incarnations. Without this hash, a receipt that is sent to the wrong consumer or incarnation could end an
+ * and incarnations. Without this hash, a receipt that is sent to the wrong consumer or incarnation could complete an
  * unrelated message.
  */
 function scopeOf({ transport }: RouteCall, { topic, consumer }: Named): number {
@@ -129,8 +132,8 @@ const take = route({
       backoffMs: backoff === undefined ? null : parseMs(backoff),
       maxBackoffMs: maxBackoff === undefined ? null : parseMs(maxBackoff),
     };
-    // The commands get no abort signal. They go on after the client has gone, because the messages that they lease must
-    // be given back.
+    // The commands get no abort signal. They continue after the client disconnects, because the messages that they
+    // lease must be released.
     await link.withStart(topic, parsePosition(from) ?? fail('a place was not checked'), signal, (start) =>
       link.command('aeron.join', { ...joining, from: start }),
     );
@@ -171,7 +174,7 @@ function* takenToJson(messages: readonly Steps<string>[]): Steps<string> {
 }
 
 /**
- * Sends one take that confirms the arrival of the lease, extends the lease, and stops the worker.
+ * Sends one take that acknowledges the lease, extends the lease, and stops the worker.
  *
  * @returns the leased messages.
  */
@@ -185,9 +188,9 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     received: lease,
     done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
     released: [{ lease, ids: unread }],
-    // Extending the messages reveals which of them have gone to other workers meanwhile, because the answer lists those
-    // in `lost`. A possible poison message gets `isIsolated`, so that it is blamed if this worker is lost. Only then
-    // can it become a dead letter.
+    // Extending the messages reveals which of them went to other workers in the meantime, because the response lists
+    // those in `lost`. A possible poison message gets `isIsolated`, so that it is blamed if this worker is lost. Only
+    // then can it become a dead letter.
     extended: shown.map(([index, id]) => ({
       lease,
       id,
@@ -213,8 +216,8 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
 }
 
 /**
- * Reports on messages. It sends one command in the name of each worker that took them, so that the cluster can forget
- * the workers that are done.
+ * Reports on messages. It sends one command on behalf of each worker that took them, so that the cluster can remove the
+ * workers that are done.
  *
  * @returns the receipts of the messages whose leases were lost.
  */

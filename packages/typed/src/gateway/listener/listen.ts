@@ -27,7 +27,7 @@ const CHECK_INTERVAL_MS = 1000;
 /** When the gateway shuts down, clients get this long to read the notice before their sockets are closed. */
 const CLOSE_MS = 500;
 /**
- * The length of the queue of pending TCP connections. It is long, because all clients connect at once after a restart.
+ * The length of the queue of pending TCP connections. It is long, because all clients connect together after a restart.
  */
 const BACKLOG = 4096;
 const PROCESS_LIMITS = '/proc/self/limits';
@@ -35,7 +35,7 @@ const PROCESS_LIMITS = '/proc/self/limits';
 const SERVER_OPTIONS = {
   IncomingMessage: Request as typeof IncomingMessage,
   maxHeaderSize: GATEWAY_LIMITS.headBytes,
-  // Node would answer a request without a host, or with an unknown `Expect` header, by itself, outside all our limits.
+  // Otherwise Node itself would respond to a request with no host or an unknown `Expect` header, outside all limits.
   requireHostHeader: false,
   headersTimeout: GATEWAY_LIMITS.arrivalMs,
   requestTimeout: GATEWAY_LIMITS.arrivalMs + GATEWAY_LIMITS.drainMs,
@@ -74,7 +74,7 @@ export async function listen(
   const { server, renewCertificate } = serverOf(config, onError);
   const webSockets = new WebSocketServer(WEB_SOCKET_OPTIONS);
   const api = new HttpApi(accessControl, acceptor);
-  server.maxHeadersCount = GATEWAY_LIMITS.headerCount + 1; // Node drops further headers, and one more shows the excess
+  server.maxHeadersCount = GATEWAY_LIMITS.headerCount + 1; // Node drops further headers, and one extra reveals overflow
   watchConnections(server, accessControl);
   server.on('checkExpectation', (request, response) => api.onRequest(request, response));
   server.on('request', (request, response) => api.onRequest(request, response));
@@ -83,8 +83,8 @@ export async function listen(
     if (line !== undefined) {
       accessControl.unauthenticated.onArrival(line);
     }
-    // Only errors of the HTTP parser get an answer. No earlier request may be open, or the client would take the answer
-    // for the response to that request.
+    // Only errors of the HTTP parser get a response. No earlier request may be open, or the client would mistake it for
+    // the response to that request.
     if (code?.startsWith('HPE_') && socket.writable && line?.requests.size === 0) {
       const status = code === 'HPE_HEADER_OVERFLOW' ? 431 : 400;
       rejectOnSocket(socket, new RequestError(status, `the request is not valid HTTP: ${message}`));
@@ -136,7 +136,7 @@ export async function listen(
 /** Counts each connection from its first byte, which may be that of a TLS handshake. */
 function watchConnections(server: Server, accessControl: AccessControl): void {
   const { sockets, unauthenticated, config } = accessControl;
-  // Node's own listener begins the handshake, which costs many times more than accepting. It has to wait for its turn.
+  // Node's own listener starts the handshake, which costs many times more than accepting. So it is queued.
   const [beginHandshake] =
     config.tls === undefined ? [] : (server.listeners('connection') as ((socket: Socket) => void)[]);
   if (beginHandshake !== undefined) {
@@ -201,7 +201,7 @@ async function bind(server: Server, config: GatewayConfig, onError: OnError): Pr
 
 /**
  * Returns the process's limit of file descriptors. The gateway must leave some to the member, which fails if it can't
- * open its files. Only Linux tells the limit cheaply, so it is assumed on other systems.
+ * open its files. Only Linux reports the limit cheaply, so it is assumed on other systems.
  */
 function descriptorLimit(): number {
   const text = existsSync(PROCESS_LIMITS) ? readFileSync(PROCESS_LIMITS, 'latin1') : '';

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells a client whose machine has died from one whose event loop is blocked. Neither sends data, but the kernel of the
- * second still sends a TCP keep-alive each second. This code does no I/O. See
+ * Distinguishes a client whose machine has died from one whose event loop is blocked. Neither sends data, but the
+ * kernel of the second still sends a TCP keep-alive each second. This code does no I/O. See
  * docs/internals/typed-services.md#the-gateway.
  */
 
 export const LIVENESS_INTERVAL_MS = 1000;
-/** After this many reviews without data, the client gets a ping. A browser answers it even if its page is asleep. */
+/** After this many checks without data, the client gets a ping. A browser responds even if its page is asleep. */
 const PING_CHECK_COUNT = 3;
 export const DEAD_CHECK_COUNT = 10;
 /**
- * So many of the last `DEAD_CHECK_COUNT` reviews must have found new segments. A few prove nothing, because a tunnel
- * acknowledges the last answers to a dead client, and may send rare keep-alives of its own.
+ * This many of the last `DEAD_CHECK_COUNT` checks must have found new segments. A few prove nothing, because a tunnel
+ * acknowledges the last responses to a dead client, and may send rare keep-alives itself.
  */
 const MIN_KEEPALIVE_COUNT = 5;
 
@@ -20,7 +20,7 @@ export interface WatchedSocket {
   readonly isProxied: boolean;
   /** Whether the gateway has stopped reading. */
   isPaused(): boolean;
-  /** The number of TCP segments received, if the system tells it. */
+  /** The number of TCP segments received, if the system reports it. */
   segmentCount(): number | undefined;
   ping(): void;
 }
@@ -30,7 +30,7 @@ export class Liveness {
   #idleCount = 0;
   #segmentCount: number | undefined;
   #wasPaused = false;
-  /** The values of `#idleCount` at the recent reviews that have found new segments. */
+  /** The values of `#idleCount` at the recent checks that found new segments. */
   #keepalives: number[] = [];
 
   constructor(socket: WatchedSocket) {

@@ -27,19 +27,19 @@ import { DEAD_CHECK_COUNT, LIVENESS_INTERVAL_MS, Liveness } from './liveness.ts'
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
 const [SPLIT_KIND] = encodeControlFrame({ type: 'split' });
 const PONG = encodeControlFrame({ type: 'pong' });
-/** A part of this length crosses a network of 40 kbit/s before the client gives the gateway up. */
+/** A part of this length crosses a network of 40 kbit/s before the client times out. */
 const RESPONSE_PART_LENGTH = 16 * 1024;
-/** The longest ping or pong of the WebSocket protocol, on the wire. */
+/** The maximum length of a WebSocket ping or pong, on the wire. */
 const MAX_PING_LENGTH = 131;
-/** The most bytes that a client may send before its token is accepted. */
+/** The maximum number of bytes that a client may send before its token is accepted. */
 const MAX_UNAUTHENTICATED_LENGTH = 2 * MAX_TOKEN_LENGTH;
 /** What a chunk from the socket takes in memory besides its bytes. It matters if a client sends single bytes. */
 const CHUNK_OVERHEAD_LENGTH = 256;
 const MAX_CONTROL_VALUES = 64;
-/** The time for a client to read why it was refused. */
+/** The time for a client to read why it was rejected. */
 const LINGER_MS = 1000;
 /**
- * An ended connection no longer counts against any caller's quota. So it lingers only if at most this many bytes are
+ * A closed connection no longer counts against any caller's quota. So it lingers only if at most this many bytes are
  * still unsent.
  */
 const MAX_LINGER_LENGTH = 32 * 1024;
@@ -60,8 +60,8 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   readonly #acceptor: RelayAcceptor;
   #connection: Connection | undefined;
   /**
-   * The number of `open` frames whose answers have not been sent yet. It is limited, so that a client that does not
-   * read can't pile up answers.
+   * The number of `open` frames whose responses have not been sent yet. It is limited, so that a client that does not
+   * read can't pile up responses.
    */
   #openCount = 0;
   #opening: Promise<void> | undefined;
@@ -75,7 +75,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   #completedLength = 0;
   #unsentCount = 0;
   #wantsParts = false;
-  /** Whether a chunk of a long frame has arrived since the last review, and nothing was sent after it. */
+  /** Whether a chunk of a large frame has arrived since the last check, and nothing was sent after it. */
   #needsPong = false;
   readonly #liveness: Liveness;
   #checks: NodeJS.Timeout | undefined;
@@ -170,7 +170,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
       const durationMs = DEAD_CHECK_COUNT * LIVENESS_INTERVAL_MS;
       this.end(rejection('UNAVAILABLE', `the client was blocked or cut off: durationMs=${durationMs}`));
     } else if (this.#needsPong && !this.hasEnded && this.#webSocket.bufferedAmount === 0) {
-      this.send(PONG); // the client's pings wait behind its long frame
+      this.send(PONG); // the client's pings wait behind its large frame
     }
   }
 
@@ -189,8 +189,8 @@ export class WebSocketPeer extends ClientAccess implements Peer {
       } else if (frame[0] === SPLIT_KIND) {
         this.#wantsParts = true;
       } else {
-        // A frame that arrives before the token is accepted is dropped. Nothing is lost, because the client sends all
-        // unanswered requests again once it gets `ready`.
+        // A frame that arrives before the token is accepted is dropped. Nothing is lost, because the client resends all
+        // pending requests once it gets `ready`.
         this.#connection?.onFrame(frame);
       }
     } catch (error) {
@@ -221,8 +221,8 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   }
 
   /**
-   * Answers a ping, unless data is still waiting to be sent. Otherwise pongs would pile up for a client that does not
-   * read. The waiting data tells the client that the gateway is alive, just as a pong would.
+   * Responds to a ping, unless data is still waiting to be sent. Otherwise pongs would pile up for a client that does
+   * not read. The waiting data tells the client that the gateway is alive, just as a pong would.
    */
   #onPing(data: Buffer): void {
     if (this.#webSocket.bufferedAmount === 0) {
@@ -264,7 +264,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
     }
   }
 
-  /** Makes all frames of this turn of the event loop share one system call. */
+  /** Makes all frames of this event loop iteration share one system call. */
   #cork(): void {
     if (this.#socket.writableCorked === 0) {
       this.#socket.cork();

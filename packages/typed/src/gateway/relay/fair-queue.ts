@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A queue in which the callers take turns. The items of one caller keep their order, and any item can leave early. */
+/**
+ * A queue that serves callers round-robin. The items of one caller keep their order, and any item can be removed early.
+ */
 
 export class FairQueue<Item> {
   readonly #byCaller = new Map<string, Set<Item>>();
@@ -16,7 +18,7 @@ export class FairQueue<Item> {
     return this.#byCaller.has(caller);
   }
 
-  /** An item that is queued already keeps its place. */
+  /** An item that is queued already keeps its position. */
   add(caller: string, item: Item): void {
     this.#byCaller.set(caller, (this.#byCaller.get(caller) ?? new Set<Item>()).add(item));
   }
@@ -32,7 +34,7 @@ export class FairQueue<Item> {
     this.#byCaller.clear();
   }
 
-  /** Returns the caller whose turn it is, and its items, which stay queued. That caller's next turn comes last. */
+  /** Returns the next caller and its items, which stay queued. That caller then moves to the back of the order. */
   nextTurn(): readonly [caller: string, items: Iterable<Item>] {
     for (const [caller, items] of this.#byCaller) {
       this.#byCaller.delete(caller);

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Shares the gateway's own session among the callers for which it reads. The leader gives that session one turn, and
- * takes its queries in order. So only a few may be on their way, and the others wait here, where callers take turns.
+ * Shares the gateway's own session among the callers for which it reads. The leader schedules that session as one
+ * caller, and handles its queries in order. So only a few may be in flight, and the others wait here, in a fair queue.
  */
 import type { CallInput, Outcome } from '@aeron/thin-client/internal';
 import { FairQueue } from './fair-queue.ts';
 import type { Sessions } from './sessions.ts';
 import type { Task } from './time-slices.ts';
 
-/** The most queries that the leader has not confirmed. Any answer confirms its query and all earlier ones. */
+/** The maximum number of unacknowledged queries. Any response acknowledges its query and all earlier ones. */
 const WINDOW_COUNT = 64;
-/** A read may wait for a long time. So a query that the leader answers at once follows after this many. */
+/** A read may wait for a long time. So after this many, the gateway sends a query that gets an immediate response. */
 const CONFIRM_COUNT = 16;
 /** No reader of the gateway has this id. */
 const NO_READER = 0;
@@ -30,7 +30,7 @@ export class GatewayQueries {
     return this.#sentCount - this.#confirmedCount < WINDOW_COUNT;
   }
 
-  /** Runs one step of the task when there is room and its caller has the turn. */
+  /** Runs one step of the task when the window has capacity and its caller is next. */
   wait(task: Task): void {
     this.#waiting.add(task.caller, task);
   }
@@ -39,7 +39,7 @@ export class GatewayQueries {
     this.#waiting.delete(task.caller, task);
   }
 
-  /** Call it only while there is room. @returns a function that cancels the read. */
+  /** Call it only while the window has capacity. @returns a function that cancels the read. */
   read(input: CallInput<'aeron.read'>, onOutcome: (outcome: Outcome) => void): () => void {
     const count = this.#sentCount + 1;
     const cancel = this.#sessions.sendQuery(this.#sessions.own, 'aeron.read', input, (outcome) => {
@@ -50,7 +50,7 @@ export class GatewayQueries {
     return cancel;
   }
 
-  /** @param caller the one that has started the reader. Its later reads wait for this stop, so stops can't pile up. */
+  /** @param caller the caller that started the reader. Its later reads wait for this stop, so stops can't pile up. */
   stop(caller: string, reader: number): void {
     const step = (): boolean => {
       this.#sessions.sendQuery(this.#sessions.own, 'aeron.stop', { reader });

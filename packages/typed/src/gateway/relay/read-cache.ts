@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Where the service's code decides who reads a topic, each caller has its own read. A copy of a long message for each
- * would fill the one stream from the leader, and all other answers would wait behind them. So the leader sends it once,
- * and answers the other callers with a reference, which this cache resolves. A caller gets only messages that its own
- * reference covers, so the cache decides nothing about rights. See docs/internals/typed-services.md#the-gateway.
+ * Where the service's code decides who reads a topic, each caller has its own read. A copy of a large message for each
+ * would fill the one stream from the leader, and all other responses would wait behind them. So the leader sends it
+ * once, and sends the other callers a reference, which this cache resolves. A caller gets only messages that its own
+ * reference covers, so the cache decides nothing about permissions. See docs/internals/typed-services.md#the-gateway.
  */
 import {
   BATCH_OVERHEAD_LENGTH,
@@ -17,7 +17,7 @@ import type { Session, Sessions } from './sessions.ts';
 
 const MAX_LENGTH = 16 * 1024 ** 2;
 const ENTRY_OVERHEAD_LENGTH = 1024;
-/** The leader may hold back the caller that fetches the messages. So the next caller tries after this time. */
+/** The leader may throttle the caller that fetches the messages. So the next caller tries after this time. */
 const FETCH_MS = 100;
 /** After this time, a caller fetches the messages even if others are trying. */
 const MAX_WAIT_MS = 2000;
@@ -51,7 +51,7 @@ export class ReadCache {
       if (entry.result !== undefined && entry.result.next.offset <= reference.next.offset) {
         onOutcome({ code: null, result: READ_RESULT.pack(entry.result) }, true);
       } else if (entry.result !== undefined) {
-        cancel = this.read(session, input, onOutcome); // the caller may have lost its right before the newer messages
+        cancel = this.read(session, input, onOutcome); // the caller may have lost its permission before the newer messages
       } else if (nowMs >= Math.min(entry.nextFetchMs, deadlineMs)) {
         entry.nextFetchMs = nowMs + FETCH_MS;
         cancel = this.#fetch(session, input, reference, onOutcome);
@@ -70,7 +70,7 @@ export class ReadCache {
     return () => cancel();
   }
 
-  /** Call it when the leader is lost, because the next one numbers its audiences anew. */
+  /** Call it when the leader is lost, because the next one renumbers its audiences. */
   clear(): void {
     this.#entries.clear();
     this.#length = 0;
@@ -137,7 +137,7 @@ export class ReadCache {
   }
 }
 
-/** The time and the fingerprint tell apart the messages of a new topic with the name of a deleted one. */
+/** The time and the fingerprint distinguish a new topic's messages from those of a deleted topic with the same name. */
 function cacheKeyOf({ topic, epoch }: CallInput<'aeron.read'>, { start, batches: [first] }: ReadResult): string {
   return `${epoch} ${start.offset} ${first?.timeMs} ${first?.fingerprint} ${topic}`;
 }

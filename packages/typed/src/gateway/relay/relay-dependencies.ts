@@ -13,7 +13,7 @@ export interface Peer {
    */
   send(frame: Uint8Array): void;
   /**
-   * Takes an answer from a shared read without a frame, which saves copying its messages. Only a peer in this thread
+   * Takes a response from a shared read without a frame, which saves copying its messages. Only a peer in this thread
    * has this method. It may close connections, but must send nothing before it returns.
    */
   onOutcome?(requestId: number, outcome: Outcome): void;
@@ -22,8 +22,7 @@ export interface Peer {
   /** Resumes the delivery of frames. The peer must not call the `Connection` before this method returns. */
   resume(): void;
   /**
-   * Called after the relay has sent `refused` and has forgotten the connection. The peer must free its buffered frames
-   * soon.
+   * Called after the relay has sent `rejected` and removed the connection. The peer must free its buffered frames soon.
    */
   close(): void;
 }
@@ -41,21 +40,21 @@ export interface RelayAcceptor {
   /** Why the gateway can't reach a leader. Undefined while it can. */
   readonly unavailableReason: string | undefined;
   /**
-   * Opens a session for a client whose token has been checked. The peer then gets `ready`, `away` or `refused`.
+   * Opens a session for a client whose token has been checked. The peer then gets `ready`, `unavailable` or `rejected`.
    *
    * @param caller the name in the token. It is empty if the gateway needs no tokens.
    */
   accept(caller: string, peer: Peer): Connection;
 }
 
-/** The gateway's own session with the cluster. Each call that returns false has sent nothing, and may be repeated. */
+/** The gateway's own session with the cluster. Each call that returns false has sent nothing, and may be retried. */
 export interface Upstream {
-  /** Why no leader takes messages; undefined while one does. Once it is set, it stays set until `onLeader`. */
+  /** Why no leader accepts messages; undefined while one does. Once it is set, it stays set until `onLeader`. */
   readonly unavailableReason: string | undefined;
   readonly incarnationId: string | undefined;
-  /** The longest message that `offer` takes, in bytes. */
+  /** The maximum message length for `offer`, in bytes. */
   readonly maxRequestBytes: number;
-  /** Asks for the session of a connection. The listener gets `onOpened` or `onClosed`. */
+  /** Requests the session of a connection. The listener gets `onOpened` or `onClosed`. */
   openSession(connectionId: number, caller: string): boolean;
   closeSession(connectionId: number): boolean;
   offer(sessionId: number, message: Uint8Array, isQuery: boolean): boolean;
@@ -67,14 +66,14 @@ export interface UpstreamListener {
    * Called when the gateway has reached a leader that accepts messages. Everything that was sent before may be lost,
    * and each session must be requested again.
    *
-   * @param ownSessionId the id of the gateway's own session, which has the rights of a member.
-   * @param isNewSession whether the gateway's own session is new. If so, the relayed sessions have ended together with
+   * @param ownSessionId the id of the gateway's own session, which has the permissions of a member.
+   * @param isNewSession whether the gateway's own session is new. If so, the relayed sessions were closed together with
    * the gateway's previous session.
    */
   onLeader(ownSessionId: number, isNewSession: boolean): void;
   onOpened(connectionId: number, sessionId: number): void;
   onClosed(connectionId: number, code: CallErrorCode, message: string): void;
-  /** The leader asks the gateway to hold back the messages of this caller, or to send them again. */
+  /** The leader asks the gateway to pause or resume sending this caller's messages. */
   onThrottled(caller: string, isHeld: boolean): void;
   /**
    * Receives a message from the service for one session.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Joins the connections of clients to their sessions in the cluster. The relay has no state that must survive, because
- * the client resends whatever the relay loses. It uses no socket and no clock directly, so it also runs in simulations.
- * See docs/internals/typed-services.md#the-gateway.
+ * Links client connections to their sessions in the cluster. The relay has no state that must survive, because the
+ * client resends whatever the relay loses. It uses no socket and no clock directly, so it also runs in simulations. See
+ * docs/internals/typed-services.md#the-gateway.
  */
 
 import { AeronError, withFields } from '@aeron/base/internal';
@@ -33,27 +33,27 @@ import { type Task, TimeSlices } from './time-slices.ts';
 const CHECK_INTERVAL_MS = 1000;
 const DRAIN_INTERVAL_MS = 5;
 /**
- * A review runs once a second. After `UNAVAILABLE_CHECK_COUNT` reviews without a leader, the client is told so. After
+ * A check runs once a second. After `UNAVAILABLE_CHECK_COUNT` checks without a leader, the client is notified. After
  * `TIMEOUT_CHECK_COUNT`, its connection is closed, so that it tries another gateway.
  */
 const UNAVAILABLE_CHECK_COUNT = 3;
 const TIMEOUT_CHECK_COUNT = 10;
 /**
- * A silent client is disconnected after this many reviews. So a client whose event loop is blocked stays connected for
- * as long as it would over UDP (docs/internals/typed-services.md#consumers). The listener notices a dead machine much
+ * An idle client is disconnected after this many checks. So a client whose event loop is blocked stays connected for as
+ * long as it would over UDP (docs/internals/typed-services.md#consumers). The listener notices a dead machine much
  * sooner.
  */
 const IDLE_CHECK_COUNT = 300;
-/** The relay stops reading a client's requests while more than this many bytes of its answers are unread. */
+/** The relay stops reading a client's requests while more than this many bytes of its responses are unread. */
 const PAUSE_LENGTH = 1024 ** 2;
-/** The most memory for unread answers and unsent requests, for one connection and for all connections together. */
+/** The memory limit for unread responses and unsent requests, for one connection and for all connections together. */
 const MAX_CONNECTION_LENGTH = 32 * 1024 ** 2;
 const MAX_TOTAL_LENGTH = 128 * 1024 ** 2;
 /** The relay adds up the memory of all connections whenever the sum may have grown by this many bytes. */
 const CHECK_LENGTH = 16 * 1024 ** 2;
 /**
- * The longest query that may use a shared read. The gateway keeps each such query in memory while its loop runs, so a
- * longer query is passed to the leader unchanged instead.
+ * The maximum length of a query that may use a shared read. The gateway keeps each such query in memory while its loop
+ * runs, so a longer query is passed to the leader unchanged instead.
  */
 const MAX_FOLLOW_LENGTH = 1024;
 const MAX_TEXT_LENGTH = 1000;
@@ -71,7 +71,7 @@ export class Relay implements RelayAcceptor {
 
   /**
    * @param connect opens the gateway's session with the cluster. It is called once, by the method `connect` or when the
-   * first client comes.
+   * first client connects.
    */
   constructor(host: RelayHost, connect: (listener: UpstreamListener) => Upstream) {
     this.#host = host;
@@ -205,11 +205,14 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   awaitsDrain = false;
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
-  /** The frames that wait until the caller gets time, and their memory. The client is paused while there are any. */
+  /**
+   * The frames that wait until the caller gets a time slice, and their memory. The client is paused while there are
+   * any.
+   */
   readonly #inbox: Uint8Array[] = [];
   #inboxLength = 0;
   /**
-   * In the state `ready`, the relay has sent the frame `ready` for a new round, and the client has not yet answered
+   * In the state `ready`, the relay has sent the frame `ready` for a new round, and the client has not yet responded
    * with `begin`. A new round starts whenever the session reaches a leader.
    */
   #state: 'leaderless' | 'ready' | 'running' | 'closed' = 'leaderless';
@@ -365,7 +368,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
     }
   }
 
-  /** @returns whether the gateway answers the query by itself. */
+  /** @returns whether the gateway serves the query itself. */
   #tryFollow(message: Uint8Array): boolean {
     const { reads } = this.#dependencies;
     const request = message.length <= MAX_FOLLOW_LENGTH ? decodeRequest(decode(message)) : undefined;
@@ -402,7 +405,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
 
   /**
    * Pauses or resumes reading from the client. It pauses while requests wait for the leader, or while the client has
-   * too many unread answers.
+   * too many unread responses.
    */
   #applyBackpressure(): void {
     if (this.#state === 'closed') {

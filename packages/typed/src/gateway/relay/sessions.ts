@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sessions of a gateway, which share one stream to the leader. When that stream is full, the callers take turns,
- * and so do the sessions of each caller.
+ * The sessions of a gateway, which share one stream to the leader. When that stream is full, callers are served
+ * round-robin, as are the sessions of each caller.
  */
 
 import {
@@ -18,24 +18,24 @@ import {
 import type { RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
 
 const RETRY_DELAY_MS = 1;
-/** A caller sends about this many bytes in its turn. */
+/** A caller sends about this many bytes per round. */
 const QUANTUM_LENGTH = 64 * 1024;
 /** The heap that a queued message takes in addition to its bytes. */
 export const WAITING_OVERHEAD_LENGTH = 256;
 /**
  * A caller sends at most this many messages in one period. The leader must buffer the messages that it can't admit, and
- * its request to hold the caller back takes some time to arrive. This rate limits what piles up meanwhile.
+ * its request to throttle the caller takes some time to arrive. This rate limits what piles up until then.
  */
 const PERIOD_MESSAGE_COUNT = 256;
 const PERIOD_MS = 4;
 /**
- * A caller's messages wait while this many of its `aeron.follow` have no answer. The leader would admit hundreds,
- * and the calls of all others would wait behind them.
+ * A caller's messages wait while this many of its `aeron.follow` are pending. The leader would admit hundreds, and the
+ * calls of all others would wait behind them.
  */
 const MAX_FOLLOW_COUNT = 16;
 /**
- * The ids of the gateway's own queries begin here. MessagePack encodes such a large id with the marker `UINT_64`. So an
- * answer without that marker must be for a client, and can be passed on without being decoded.
+ * The ids of the gateway's own queries start here. MessagePack encodes such a large id with the marker `UINT_64`. So a
+ * response without that marker must be for a client, and can be passed on without being decoded.
  */
 const FIRST_OWN_ID = 2 ** 52;
 const UINT_64 = 0xcf;
@@ -43,7 +43,7 @@ const UINT_64 = 0xcf;
 export interface SessionListener {
   /** The session has reached a leader. */
   onOpened(isNew: boolean): void;
-  /** The leader is lost. So is every message of this session that has not been answered. */
+  /** Called when the leader is lost. All pending messages of this session are lost too. */
   onInterrupted(): void;
   onClosed(code: CallErrorCode, message: string): void;
   /**
@@ -52,14 +52,14 @@ export interface SessionListener {
    * @param message valid only during the call.
    */
   onResponse(message: Uint8Array): void;
-  /** No message of the session waits any more. */
+  /** Called when the session has no queued messages left. */
   onDrained(): void;
 }
 
 /** The sessions of one caller. */
 class CallerSessions {
   readonly caller: string;
-  /** The sessions that have a queued message, in the order of their turns. */
+  /** The sessions that have a queued message, in round-robin order. */
   readonly busy = new Set<Session>();
   sessionCount = 0;
   periodEndMs = 0;
@@ -77,7 +77,7 @@ interface Queued {
   readonly followId: number | undefined;
 }
 
-/** Copies a short view that must wait. It would otherwise keep the whole chunk from its socket in memory, uncounted. */
+/** Copies a small view that must wait. It would otherwise keep the whole chunk from its socket in memory, uncounted. */
 function detached(bytes: Uint8Array): Uint8Array {
   return 2 * bytes.length < bytes.buffer.byteLength ? new Uint8Array(bytes) : bytes;
 }
@@ -88,9 +88,9 @@ export interface Session {
   /** Undefined for the gateway's own session. */
   readonly listener: SessionListener | undefined;
   readonly waiting: Set<Queued>;
-  /** The gateway's own queries in this session that have no answer yet, by their ids. */
+  /** The gateway's own pending queries in this session, by id. */
   readonly pendingQueries: Map<number, (outcome: Outcome) => void>;
-  /** The ids of the `aeron.follow` that were sent and have no answer yet, including cancelled ones. */
+  /** The ids of the `aeron.follow` requests that are pending, including cancelled ones. */
   readonly followIds: number[];
   /** Whether any leader was asked to open the session. */
   wasAnnounced: boolean;
@@ -102,7 +102,9 @@ export interface Session {
 }
 
 export class Sessions implements UpstreamListener {
-  /** The gateway's own session. It has the rights of a member, so it never carries anything that a client has sent. */
+  /**
+   * The gateway's own session. It has the permissions of a member, so it never carries anything that a client has sent.
+   */
   readonly own: Session;
   readonly upstream: Upstream;
   /** Called when the leader is lost, after the listeners of all sessions. */
@@ -171,8 +173,8 @@ export class Sessions implements UpstreamListener {
   }
 
   /**
-   * Sends a query of the gateway itself, with the rights of the given session. The query's id is random. Otherwise the
-   * client of that session could forge the answer by making a call with the same id.
+   * Sends a query of the gateway itself, with the permissions of the given session. The query's id is random. Otherwise
+   * the client of that session could forge the response by making a call with the same id.
    *
    * @returns a function that cancels the query, and takes it out of the queue if it is still there.
    */
@@ -375,7 +377,7 @@ export class Sessions implements UpstreamListener {
     }
   }
 
-  /** @returns the length of what the caller has sent. */
+  /** @returns the number of bytes that the caller sent. */
   #sendQuantum(callerSessions: CallerSessions): number {
     let sentLength = 0;
     for (const session of callerSessions.busy) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Shares one read of a topic among all clients that follow it with equal rights. A follower here is one client's loop
- * that reads a topic. See docs/internals/typed-services.md#the-gateway.
+ * Shares one read of a topic among all clients that follow it with equal permissions. A follower here is one client's
+ * loop that reads a topic. See docs/internals/typed-services.md#the-gateway.
  *
- * Each follower first sends `aeron.follow` in its own session. The leader checks the follower's right, and returns its
- * audience, which identifies the callers that may see the same messages. The shared read of an audience fails as soon
- * as a right may have changed, and all its followers then ask again. A shared read keeps its newest messages, which are
- * called its tail. A follower that needs older messages reads them in its own session.
+ * Each follower first sends `aeron.follow` in its own session. The leader checks the follower's permission, and returns
+ * its audience, which identifies the callers that may see the same messages. The shared read of an audience fails as
+ * soon as a permission may have changed, and all its followers then resend the request. A shared read keeps its newest
+ * messages, which are called its tail. A follower that needs older messages reads them in its own session.
  */
 
 import {
@@ -27,12 +27,12 @@ import type { Session, Sessions } from './sessions.ts';
 import { ITERATION_MS, type Task, type TimeSlices } from './time-slices.ts';
 import { TopicTail } from './topic-tail.ts';
 
-/** The most requests of one follower that may wait. The leader has the same limit. */
+/** The maximum number of pending requests per follower. The leader has the same limit. */
 const MAX_REQUESTS_PER_FOLLOWER = 8;
 /**
- * The most followers in total, and for one caller. The reads of further loops go to the leader unchanged, and the
- * leader counts them against their caller's quota. Each connection may have one follower beyond these limits, so that
- * a few callers can't keep all others from sharing.
+ * The maximum number of followers in total, and for one caller. The reads of further loops go to the leader unchanged,
+ * and the leader counts them against their caller's quota. Each connection may have one follower beyond these limits,
+ * so that a few callers can't keep all others from sharing.
  */
 const MAX_FOLLOWER_COUNT = 40_000;
 const MAX_CALLER_FOLLOWER_COUNT = 20_000;
@@ -42,8 +42,8 @@ const NAME_LENGTH = 32;
 const MAX_READ_LENGTH = 256 * 1024;
 const MIN_READ_LENGTH = 4 * 1024;
 /**
- * A budget in bytes that limits the size of answers. It is divided by the number of followers, either those of the
- * caller or those of the shared read. The result is roughly the limit for one answer.
+ * A budget in bytes that limits the size of responses. It is divided by the number of followers, either those of the
+ * caller or those of the shared read. The result is roughly the limit for one response.
  */
 const RESPONSES_LENGTH = 16 * 1024 ** 2;
 /**
@@ -52,10 +52,10 @@ const RESPONSES_LENGTH = 16 * 1024 ** 2;
  */
 const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
-/** The age limit while followers wait for their turn. Without the tail, each would fetch its own copy. */
+/** The age limit while followers wait for a time slice. Without the tail, each would fetch its own copy. */
 const BUSY_TAIL_AGE_MS = 30_000;
 /**
- * A follower that is behind by more than this many messages keeps several reads in flight, if their answers fit into
+ * A follower that is behind by more than this many messages keeps several reads in flight, if their responses fit into
  * `RESPONSES_LENGTH`.
  */
 const BACKLOG_COUNT = 1000;
@@ -72,7 +72,7 @@ export interface FollowerOwner {
    * called.
    */
   readonly awaitsDrain: boolean;
-  /** Sends an answer to the client. This call may close the connection. */
+  /** Sends a response to the client. This call may close the connection. */
   respond(requestId: number, outcome: Outcome): void;
 }
 
@@ -84,7 +84,7 @@ export interface Follower extends Task {
   /** The requests that wait, oldest first. */
   readonly requestIds: number[];
   /**
-   * The place at which the follower's last answer ended. Undefined until the leader has resolved where the follower
+   * The cursor at which the follower's last response ended. Undefined until the leader has resolved where the follower
    * starts.
    */
   cursor: TopicCursor | undefined;
@@ -103,7 +103,7 @@ interface SharedRead {
   readonly followers: Set<Follower>;
   /** The followers that have reached the end of the tail, and wait for new messages. */
   readonly waiting: Set<Follower>;
-  /** The followers that were woken, and wait for their turn. */
+  /** The followers that were woken, and wait for a time slice. */
   readonly due: Set<Follower>;
   tail: TopicTail;
   /** The reader on the leader that fetches the messages after the end of `tail`. */
@@ -160,7 +160,7 @@ export class SharedReads {
     return true;
   }
 
-  /** Forgets a follower. @param outcome the answer to the requests that wait. */
+  /** Removes a follower. @param outcome the response to its pending requests. */
   end(follower: Follower, outcome?: Failure): void {
     const { owner } = follower;
     const requestIds = follower.requestIds.splice(0);
@@ -179,8 +179,8 @@ export class SharedReads {
   }
 
   /**
-   * Continues to serve the followers of a connection. Each follower moves to the end of the order after its turn, so
-   * that none starves.
+   * Continues to serve the followers of a connection. Each follower moves to the end of the order after it is served,
+   * so that none starves.
    */
   resume(owner: FollowerOwner): void {
     for (const follower of owner.awaitsDrain ? [] : [...owner.followers.values()]) {
@@ -194,12 +194,12 @@ export class SharedReads {
   /** Drops old messages from the tails. Call it about once a second. */
   check(): void {
     for (const shared of this.#reads.values()) {
-      // One long message can exceed a tail's share. Without it, each follower that is due would fetch its own copy.
+      // One large message can exceed a tail's share. Without it, each follower that is due would fetch its own copy.
       this.#trim(shared, { keepsLength: shared.due.size > 0 });
     }
   }
 
-  /** Answers as many requests as the tail has messages for, and asks the leader for what is missing. */
+  /** Serves as many requests as the tail has messages for, and asks the leader for what is missing. */
   #advance(follower: Follower): void {
     while (follower.requestIds.length > 0 && follower.cancelQuery === undefined && !follower.owner.awaitsDrain) {
       const { cursor, shared } = follower;
@@ -242,8 +242,8 @@ export class SharedReads {
       // work is charged to that caller.
       const caller = hasSameVisibility && only === null ? undefined : follower.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
-      // After a change of rights, all followers come back from about the same place. The new read begins
-      // there, or each of them would fetch the messages since then by itself.
+      // After a permission change, all followers return at about the same position. The new read starts there, or each
+      // of them would fetch the messages since then separately.
       const hasCaughtUp = follower.cursor !== undefined && end.offset - start.offset <= BACKLOG_COUNT;
       const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, hasCaughtUp ? start : end);
       this.#reads.set(key, shared);
@@ -255,7 +255,7 @@ export class SharedReads {
 
   /**
    * Reads a follower's backlog with several requests in flight. The requests share one reader on the leader, so each
-   * answer continues where the previous one ended. After any unexpected answer, this method falls back to a single
+   * response continues where the previous one ended. After any unexpected response, this method falls back to a single
    * read, which finds the cause.
    */
   #readBacklog(follower: Follower, from: TopicCursor, endOffset: number, maxBytes: number): void {
@@ -370,8 +370,8 @@ export class SharedReads {
   }
 
   /**
-   * Handles the failure of a shared read. A failure about rights may not apply to every follower. So it is not passed
-   * on, and each follower asks again in its own session.
+   * Handles the failure of a shared read. A permission error may not apply to every follower. So it is not passed on,
+   * and each follower retries in its own session.
    */
   #onFailure(shared: SharedRead, outcome: Failure): void {
     const isPermissionError =
@@ -421,8 +421,8 @@ export class SharedReads {
   /**
    * Serves the followers that wait at the end of the tail.
    *
-   * @param isLater defers all of them to a later turn. It is for code that is in the middle of ending or serving
-   * several shared reads or followers.
+   * @param isLater defers all of them to a later event loop iteration. It is for code that is in the middle of ending
+   * or serving several shared reads or followers.
    */
   #wake(shared: SharedRead, { isLater = false } = {}): void {
     const { waiting, due } = shared;
@@ -464,7 +464,8 @@ export class SharedReads {
   }
 
   #trim({ tail, due, followers }: SharedRead, { keepsLength = false } = {}): void {
-    // Half of the memory goes by followers, so that many reads with one follower can't empty the tail of a crowd.
+    // Half of the memory is allocated per follower, so that many reads with one follower can't empty a tail with many
+    // followers.
     const share = (1 / this.#reads.size + followers.size / this.#followerCount) / 2;
     tail.trim(
       keepsLength ? tail.length : share * TAILS_LENGTH,
@@ -500,7 +501,10 @@ function newSharedRead(
   };
 }
 
-/** How many followers this one counts as. One with a filter can have a shared read to itself, whose key repeats it. */
+/**
+ * How many followers this one counts as. One with a filter can have a shared read to itself, whose key contains the
+ * filter.
+ */
 function weightOf({ only }: FollowInput): number {
   const length = only?.reduce((sum, name) => sum + NAME_LENGTH + 4 * name.length, 0) ?? 0;
   return 1 + Math.ceil(length / FOLLOWER_LENGTH);

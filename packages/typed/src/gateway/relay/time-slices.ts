@@ -18,8 +18,8 @@ const RANDOM_COUNT = 1024;
 export interface Task {
   readonly caller: string;
   /**
-   * The topic whose messages the task delivers. One publisher can make work for thousands of callers, which would leave
-   * any other caller a thousandth of the time. So every second slice goes to the next topic, not the next caller.
+   * The topic whose messages the task delivers. One publisher can create work for thousands of callers, which would
+   * leave any other caller a thousandth of the time. So every second slice goes to the next topic, not the next caller.
    */
   readonly topic?: string;
   /** Does a short part of the work. @returns whether work is left. */
@@ -33,7 +33,7 @@ export function threadHost(report: (error: Error) => void): RelayHost {
     const immediate = setImmediate(run);
     return () => clearImmediate(immediate);
   };
-  // Each call of the generator takes many microseconds, however few bytes it gives.
+  // Each call of the generator takes many microseconds, however few bytes it yields.
   let randoms: number[] = [];
   const randomInt32 = (): number => {
     randoms = randoms.length > 0 ? randoms : [...crypto.getRandomValues(new Int32Array(RANDOM_COUNT))];
@@ -56,7 +56,7 @@ export class TimeSlices {
     this.#host = host;
   }
 
-  /** Runs a task at once as far as its caller has time left, and queues the rest. */
+  /** Runs a task immediately while its caller has time left, and queues the rest. */
   run(task: Task): void {
     const { caller } = task;
     let hasMoreWork = true;
@@ -83,7 +83,7 @@ export class TimeSlices {
     }
   }
 
-  /** Runs a task in a later turn. A task is queued at most once. */
+  /** Runs a task in a later event loop iteration. A task is queued at most once. */
   queue(task: Task): void {
     this.#queue.add(task.caller, task);
     this.#byTopic.add(task.topic ?? '', task);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The newest messages of a topic, as one shared read has fetched them. It has no gaps, and does no I/O. */
+/** The newest messages of a topic, as one shared read fetched them. It has no gaps, and does no I/O. */
 
 import {
   BATCH_OVERHEAD_LENGTH,
@@ -9,7 +9,7 @@ import {
   type TopicCursor,
 } from '@aeron/thin-client/internal';
 
-/** What an answer takes on the heap besides its runs. */
+/** The heap overhead of a response, not counting its record batches. */
 const CHUNK_OVERHEAD_LENGTH = 512;
 
 interface Chunk extends ReadResult {
@@ -42,7 +42,7 @@ export class TopicTail {
     this.end = result.next;
   }
 
-  /** Forgets the oldest answers, until the rest is within both bounds. */
+  /** Discards the oldest responses, until the rest is within both bounds. */
   trim(maxBytes: number, oldestMs: number): void {
     for (let [first] = this.#chunks; first !== undefined; [first] = this.#chunks) {
       if (this.length <= maxBytes && first.fetchedMs >= oldestMs) {
@@ -54,7 +54,7 @@ export class TopicTail {
   }
 
   /**
-   * Returns about `maxBytes` bytes of messages from `start` on, but at least one message, as the cluster would answer.
+   * Returns about `maxBytes` bytes of messages from `start` on, but at least one message, as the cluster would.
    *
    * @returns undefined if the tail begins after `start`.
    */
@@ -87,7 +87,7 @@ export class TopicTail {
   }
 }
 
-/** Returns the records of a run from `firstOffset` on, as many as fit into `capacity` bytes. */
+/** Returns the records of a batch from `firstOffset` on, as many as fit into `capacity` bytes. */
 function sliceBatch(batch: RecordBatch, firstOffset: number, capacity: number, needsOne: boolean) {
   const { records } = batch;
   let { offset } = batch;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands of an operator: rights, the removal of a caller (docs/internals/typed-services.md#rights-and-quotas),
+ * Administrative commands: permissions, the removal of a caller (docs/internals/typed-services.md#rights-and-quotas),
  * and the loss of messages (docs/internals/typed-services.md#topics).
  */
 
@@ -13,7 +13,8 @@ import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { SharedWork } from './shared-work.ts';
 
 /**
- * The most topics that one command deletes. Each topic has files to delete, so this limits the work of one log entry.
+ * The maximum number of topics that one command deletes. Each topic has files to delete, so this limits the work of one
+ * log entry.
  */
 const DELETED_TOPICS_PER_COMMAND = 200;
 
@@ -43,7 +44,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     'aeron.revoke'({ topics }, grant) {
       const earlier = topics.grants.permissionsOf(grant.caller, grant.topics);
       const permissions = earlier.filter((permission) => !grant.permissions.includes(permission));
-      // Revoking nothing is an error, so that an operator who has mistyped a name does not believe that a right is
+      // Revoking nothing is an error, so that an operator who has mistyped a name does not believe that a permission is
       // gone.
       if (permissions.length === earlier.length) {
         const details = `caller=${grant.caller} rights=${grant.permissions} topics=${grant.topics}`;
@@ -133,8 +134,8 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
 }
 
 /**
- * Whether callers other than the owner use the topic. Reading leaves no trace, so the right to read counts as use. A
- * topic that a member has created counts as used by everybody.
+ * Whether callers other than the owner use the topic. Reading leaves no trace, so read permission counts as use. A
+ * topic that a member has created counts as used by all callers.
  */
 function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
   const isOther = (caller: string): boolean => caller !== topic.owner;
@@ -148,7 +149,7 @@ function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
 }
 
 /**
- * Removes the caller from all grants and ACLs, so that a later key with the same name inherits no rights.
+ * Removes the caller from all grants and ACLs, so that a later key with the same name inherits no permissions.
  *
  * @returns the number of deleted grants.
  */
@@ -186,7 +187,7 @@ function deleteOwned(topics: Topics, caller: string, owned: readonly Topic[], no
 
 /**
  * Removes the caller from the topics that remain. Its messages stay in them, but no longer count against its quota. Its
- * workers lose the messages that they hold.
+ * workers lose their in-flight messages.
  */
 function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: string, newOwner: string | null): void {
   const { state, topics } = call;

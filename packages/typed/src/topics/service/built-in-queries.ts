@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers the built-in queries, on the leader or a standby. It changes no replicated state, and adds nothing to the
- * log.
+ * Serves the built-in queries, on the leader or a standby. It changes no replicated state, and adds nothing to the log.
  */
 
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
@@ -29,14 +28,17 @@ import type { TopicDependencies } from './topic-host.ts';
 import { openedOf } from './topic-settings.ts';
 import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
 
-/** The most rows in one page of a list. It is small, because the lag of each consumer may need a read from the disk. */
+/**
+ * The maximum number of rows in one page of a list. It is small, because the lag of each consumer may need a read from
+ * the disk.
+ */
 const MAX_PAGE_COUNT = 100;
-/** The result of a handler whose query is answered later. */
+/** The result of a handler whose response is deferred. */
 const WAITS = Symbol('waits');
 
 /**
- * The session that has sent a query, and where the query can wait. On the leader, it waits in `readers`. At a standby,
- * the container keeps the query, and runs it again after the next entry.
+ * The session that sent a query, and where the query can wait. On the leader, it waits in `readers`. At a standby, the
+ * container keeps the query, and runs it again after the next entry.
  */
 export type QueryOrigin = { readonly session: ClientSession } & (
   | { readonly at: 'leader'; readonly readers: WaitingReaders; readonly requestId: number }
@@ -177,7 +179,7 @@ const HANDLERS: QueryHandlers = {
   },
 };
 
-/** @returns undefined if the query waits, and is answered later. */
+/** @returns undefined if the query waits, and its response is deferred. */
 export function respondToBuiltIn<Name extends BuiltInQuery>(
   dependencies: TopicDependencies,
   origin: QueryOrigin,
@@ -194,8 +196,8 @@ export function respondToBuiltIn<Name extends BuiltInQuery>(
 }
 
 /**
- * Whether a query at a standby should wait instead of being refused. The client may have learned of a topic, an offset
- * or a grant from the leader, while the standby does not have it yet. So the standby refuses the query only once its
+ * Whether a query at a standby should wait instead of being rejected. The client may have learned of a topic, an offset
+ * or a grant from the leader, while the standby does not have it yet. So the standby rejects the query only once its
  * state is newer than the query.
  */
 function mayCatchUp(origin: QueryOrigin): boolean {

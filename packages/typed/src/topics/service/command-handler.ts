@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The form of the handlers of built-in commands. */
+/** The signature of the handlers of built-in commands. */
 
 import type { EntryTime } from '@aeron/cluster/internal';
 import type {
@@ -23,7 +23,7 @@ export interface CommandCall<Name extends BuiltInCommand> {
   readonly rules: EffectiveRules;
   readonly entryContext: EntryTime;
   /**
-   * Checks that a resource has room. It accepts only the resources that the command's row lists in `grows`.
+   * Checks that a resource has capacity. It accepts only the resources that the command's row lists in `grows`.
    *
    * @throws Rejection LIMIT_REACHED.
    */
@@ -32,7 +32,7 @@ export interface CommandCall<Name extends BuiltInCommand> {
 
 /**
  * The handlers of built-in commands. A handler runs its checks without changing anything, and returns a function that
- * makes the change. Validation runs only the checks. So it can refuse a command before the log, exactly as the checks
+ * makes the change. Validation runs only the checks. So it can reject a command before the log, exactly as the checks
  * would in the log.
  */
 export type CommandHandlers<Names extends BuiltInCommand> = {

@@ -178,7 +178,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     }
     const publishes = outputs.map((output) => {
       guard.requirePermission('aeron.publish', output);
-      // The cast is safe: outputs have no message ids, so the publish never needs room for idempotency keys.
+      // The cast is safe: outputs have no message ids, so the publish never needs memory for idempotency keys.
       const requireCapacity = call.requireCapacity as (resource: string, usage: Usage) => void;
       const publish = TOPIC_COMMANDS['aeron.publish']({ ...call, requireCapacity }, output);
       requireNoIds(output.records);
@@ -339,7 +339,7 @@ function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']
 }
 
 /**
- * Refuses output records that have a message id. Storing an id can fail for lack of memory. If that happened after an
+ * Rejects output records that have a message id. Storing an id can fail for lack of memory. If that happened after an
  * earlier output had been stored, the command would not be atomic.
  *
  * @throws Rejection INVALID_INPUT.
@@ -353,8 +353,8 @@ function requireNoIds(records: Uint8Array): void {
 }
 
 /**
- * Call it when a consumer is reset or dropped. The dead letters that were sent back but are not done then count as dead
- * letters again.
+ * Call it when a consumer is reset or dropped. The redriven dead letters that are not done then count as dead letters
+ * again.
  */
 function keepRedriven(consumer: SharedConsumer): void {
   const { dead } = consumer;

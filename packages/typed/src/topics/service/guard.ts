@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides whether a caller may make a built-in call, and which events it sees. Each call passes here before any other
- * code looks at its input: in the log, in validation, and at a standby. See
+ * code reads its input: in the log, in validation, and at a standby. See
  * docs/internals/typed-services.md#rights-and-quotas.
  */
 
@@ -32,7 +32,7 @@ import { consumerOwnerOf, rootOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { TopicDependencies, TopicHost } from './topic-host.ts';
 
-/** Says whether a record is sent. */
+/** Decides whether a record is sent. */
 export type RecordFilter = (record: Buffer) => boolean;
 
 /** The fields of an input that say what the call is about. */
@@ -45,14 +45,14 @@ type RolePermission = 'none' | 'member' | 'admin';
 type PermissionOnTopic = Exclude<RequiredPermission, RolePermission>;
 
 /**
- * If a service declares the permission `topics`, that permission alone can give these rights, without a grant. This
- * does not apply to a right for which the topic has an ACL.
+ * If a service declares the permission function `topics`, that function alone can give these permissions, without a
+ * grant. This does not apply to a permission for which the topic has an ACL.
  */
 const SERVICE_GRANTED_PERMISSIONS: readonly TopicPermission[] = ['create', 'publish', 'read', 'consume'];
 const DEFAULT_PERMISSIONS =
   'For RIGHTS, write publish, read or read,consume, and add create if the caller creates the topic';
 
-/** The rights of one session for one call. Each `require` throws a Rejection FORBIDDEN. */
+/** The permissions of one session for one call. Each `require` throws a Rejection FORBIDDEN. */
 export class Guard {
   readonly caller: string;
   readonly isMember: boolean;
@@ -62,8 +62,8 @@ export class Guard {
   readonly #isInLog: boolean;
 
   /**
-   * @param isInLog false if the check runs on the leader alone. A permission then can't use the values of a log entry,
-   * such as its time.
+   * @param isInLog false if the check runs on the leader alone. A permission function then can't use the values of a
+   * log entry, such as its time.
    */
   constructor({ executor, state }: TopicDependencies, session: ClientSession, isInLog: boolean) {
     this.caller = identityOf(session);
@@ -75,7 +75,7 @@ export class Guard {
   }
 
   /**
-   * Checks the input and the caller's right, as the call's row in `BUILT_IN_CALLS` demands.
+   * Checks the input and the caller's permission, as the call's row in `BUILT_IN_CALLS` demands.
    *
    * @returns the input.
    * @throws Rejection FORBIDDEN, INVALID_INPUT or UNKNOWN_TOPIC.
@@ -91,7 +91,7 @@ export class Guard {
   }
 
   /**
-   * Requires the right that `BUILT_IN_CALLS` lists for the call. The call's input fields must already have been
+   * Requires the permission that `BUILT_IN_CALLS` lists for the call. The call's input fields must already have been
    * checked.
    */
   requirePermission(name: BuiltInName, { topic, consumer = null }: Subject = {}): void {
@@ -108,7 +108,7 @@ export class Guard {
     }
   }
 
-  /** Whether the caller may see the topic in a list, and its settings. */
+  /** Whether the caller may describe the topic: list it, and read its settings. */
   mayDescribe(topic: Topic): boolean {
     return this.#may('see', nameOf(topic), null);
   }
@@ -118,8 +118,8 @@ export class Guard {
   }
 
   /**
-   * Whether the caller may see a consumer of a topic that it can read. Reading the events needs no grant, so a consumer
-   * of the events is shown only to the callers that may use it.
+   * Whether the caller may describe a consumer of a topic that it can read. Reading the events needs no grant, so a
+   * consumer of the events is shown only to the callers that may use it.
    */
   mayDescribeConsumer(topic: Topic, consumer: string): boolean {
     return rootOf(topic).kind === 'messages' || this.#mayUseEventConsumer(topic.name, consumer);
@@ -205,7 +205,10 @@ export class Guard {
     );
   }
 
-  /** @returns alternative sets of rights. The caller needs all rights of one set. The first set is the usual one. */
+  /**
+   * @returns alternative sets of permissions. The caller needs all permissions of one set. The first set is the usual
+   * one.
+   */
   #permissionSetsOf(
     permission: PermissionOnTopic,
     name: TopicName,
@@ -234,7 +237,8 @@ export class Guard {
   }
 
   /**
-   * Checks a right on the topic of events. That topic has no owner and no ACLs, so the service's permissions decide.
+   * Checks a permission on the topic of events. That topic has no owner and no ACLs, so the service's permission
+   * functions decide.
    */
   #mayAccessEvents(permission: PermissionOnTopic, name: TopicName, consumer: string | null): boolean {
     const isDeadLetters = name.deadLettersOf !== undefined;
@@ -278,7 +282,7 @@ export class Guard {
     );
   }
 
-  /** Whether the caller has one right on the topic with this name, which need not exist. */
+  /** Whether the caller has one permission on the topic with this name, which need not exist. */
   #has(permission: TopicPermission, name: string): boolean {
     if ((this.#isReplica() && permission !== 'read') || (permission === 'create' && !this.#host.rules.hasTopics)) {
       return false;
@@ -304,7 +308,7 @@ export class Guard {
     return isOwner || (list ? namesFor(this.caller).some((name) => list.includes(name)) : isOpened);
   }
 
-  /** Whether the caller owns the consumer. A consumer name that nobody has taken counts as the caller's own. */
+  /** Whether the caller owns the consumer. An unused consumer name counts as the caller's own. */
   #owns(topicName: string, consumer: string): boolean {
     const topic = this.#topics.all.get(topicName);
     return topic === undefined || (consumerOwnerOf(topic, consumer) ?? this.caller) === this.caller;
@@ -314,7 +318,7 @@ export class Guard {
     return this.#host.allows(this.caller, { name, value, fallback }, this.#isInLog);
   }
 
-  /** Throws the refusal. It reveals that a topic does not exist only to a caller that may create that topic. */
+  /** Throws the rejection. It reveals that a topic does not exist only to a caller that may create that topic. */
   #reject(permission: PermissionOnTopic, topic: string, consumer: string | null): never {
     const name = parseTopicName(topic);
     if (!this.#topics.all.has(name.rootName) && this.#has('create', name.rootName)) {
@@ -328,7 +332,7 @@ export class Guard {
   }
 
   /**
-   * Returns the advice for a refusal. The advice must not reveal whether a topic or a consumer exists that the caller
+   * Returns the advice for a rejection. The advice must not reveal whether a topic or a consumer exists that the caller
    * may not see.
    */
   #adviceFor(permission: PermissionOnTopic, name: TopicName, consumer: string | null): string {

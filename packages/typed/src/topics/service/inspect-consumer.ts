@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers `aeron.inspect`. This code runs only on the member that answers, so it may read from that member's disk. See
+ * Serves `aeron.inspect`. This code runs only on the responding member, so it may read from that member's disk. See
  * docs/internals/typed-services.md#consumers.
  */
 import {

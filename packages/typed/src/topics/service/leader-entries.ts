@@ -39,7 +39,7 @@ const DEAD_LETTER_FIELDS_LENGTH = 128;
 const MAX_DEAD_LETTER_COUNT = 128;
 /**
  * With the default settings, one leader entry describes about this many messages. If a consumer has a larger backlog,
- * the leader offers several leader entries at once.
+ * the leader offers several leader entries together.
  */
 const LEADER_ENTRY_ROW_COUNT = 700;
 const MAX_LEADING_COUNT = 7;
@@ -137,8 +137,8 @@ export function onLeaderEntry(
     const work = new SharedWork({ state, entryContext, rules }, consumer);
     const mayReadOn = work.onLeaderEntry({ messageIndex, deadLetters });
     if (!isLeading) {
-      // A long dead letter arrives in parts, over several leader entries. Until it is complete, its consumer keeps its
-      // turn for leader entries. So only a few consumers hold partial letters in memory.
+      // A large dead letter arrives in parts, over several leader entries. Until it is complete, its consumer keeps its
+      // position in the queue for leader entries. So only a few consumers hold partial dead letters in memory.
       topics.leaderEntries.onLeaderEntry(subject, consumer.deadLetter !== null && consumer.owner === subject.owner);
       work.serve(mayReadOn);
     }
@@ -172,8 +172,8 @@ function retentionOf(topics: Topics, subject: LeaderEntrySubject, verifiedTimeMs
 }
 
 /**
- * Reads what a shared consumer needs from the topic's files, and spreads these findings over several leader entries.
- * The last entry is filled first, so its part of the message index is empty only if nothing could be read.
+ * Reads what a shared consumer needs from the topic's files, and spreads the results over several leader entries. The
+ * last entry is filled first, so its part of the message index is empty only if nothing could be read.
  */
 function readForWork(topics: Topics, consumer: SharedConsumer, leadingCount: number, capacity: number): LeaderReads[] {
   const { topic, messageIndex } = sourceOf(consumer);
@@ -201,7 +201,7 @@ function findTrim(topics: Topics, topic: Topic, nowMs: number): Trim | null {
   return trims.sort((a, b) => b.firstOffset - a.firstOffset)[0] ?? null;
 }
 
-/** Reads the next rows for the consumer's message index from the files. It stops before a damaged message. */
+/** Reads the next rows for the consumer's message index from the files. It stops before a corrupt message. */
 function readIndexRows(topics: Topics, consumer: SharedConsumer, count: number): Uint8Array {
   const { topic, messageIndex } = sourceOf(consumer);
   const endOffset = messageIndex.nextOffset + count;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads messages for the answers to clients. This code runs only on the member that answers, so it may read from that
+ * Reads messages for responses to clients. This code runs only on the responding member, so it may read from that
  * member's disk.
  */
 
@@ -25,31 +25,31 @@ import type { TopicReader } from '../store/topic-reader.ts';
 import type { RecordFilter } from './guard.ts';
 
 /**
- * The maximum message length of a stream with the shortest term length. This limit is assumed while a new leader is
+ * The maximum message length of a stream with the minimum term length. This limit is assumed while a new leader is
  * still opening its stream to a client.
  */
 const MIN_MESSAGE_LIMIT = 8 * 1024;
-/** The most records, and the most bytes, that one read skips because of its filter. */
+/** The maximum number of records, and of bytes, that one read skips because of its filter. */
 const MAX_SKIPPED_COUNT = 2000;
 const MAX_SKIPPED_LENGTH = 1024 ** 2;
-/** The most that one lease or one step of a verification reads from the disk. */
+/** The maximum number of bytes that one lease or one step of a verification reads from the disk. */
 export const MAX_READ_LENGTH = 4 * 1024 ** 2;
-/** The most damaged ranges in one answer. This many fit into the shortest answer. */
+/** The maximum number of corrupt ranges in one response. This many fit even at the minimum message limit. */
 const MAX_CORRUPTION_COUNT = 8;
 
-/** The most bytes of records in one answer. Half of the longest message is left for the answer's other fields. */
+/** The maximum bytes of records in one response. Half of the maximum message length is left for the other fields. */
 export function responseLengthOf(session: ClientSession): number {
   return Math.min(MAX_VALUE_LENGTH, (session.maxMessageLength ?? MIN_MESSAGE_LIMIT) / 2);
 }
 
-/** The answer to a read that has found nothing new. */
+/** The response to a read that found nothing new. */
 export function emptyReadAt(cursor: TopicCursor): Outcome {
   return { code: null, result: READ_RESULT.pack({ batches: [], start: cursor, next: cursor }) };
 }
 
 /**
- * Reads about `maxBytes` bytes of messages, but at least one message. The result has no runs at the end of the topic,
- * or if the filter has refused every record that it has seen. The result ends before damaged messages, so the next read
+ * Reads about `maxBytes` bytes of messages, but at least one message. The result has no batches at the end of the
+ * topic, or if the filter rejected every record that it saw. The result ends before corrupt messages, so the next read
  * gets the error for them.
  */
 export function readFrom(
@@ -78,7 +78,7 @@ export function readFrom(
     if (batch === undefined) {
       break;
     }
-    // Without a filter, a run has as many records as fit. With a filter, each run is a single record.
+    // Without a filter, a batch has as many records as fit. With a filter, each batch is a single record.
     for (let first = next.offset; first < batch.nextOffset; first = next.offset) {
       const end = filter === undefined ? endWithin(batch, first, capacity - BATCH_OVERHEAD_LENGTH) : first + 1;
       const records = batch.records.subarray(batch.startOf(first), batch.startOf(end));
@@ -115,7 +115,7 @@ function endWithin(batch: Batch, first: number, capacity: number): number {
 /**
  * Returns the newest message that passes the filter.
  *
- * @throws Rejection LIMIT_REACHED if the filter refuses too many messages.
+ * @throws Rejection LIMIT_REACHED if the filter rejects too many messages.
  */
 function readLastMessage(reader: TopicReader, filter: RecordFilter | undefined): ReadResult {
   const { log, name } = reader.topic;
@@ -146,8 +146,8 @@ function readLastMessage(reader: TopicReader, filter: RecordFilter | undefined):
 }
 
 /**
- * Returns the offset, the time and the record of a message. For a dead letter that was sent back, the offset and the
- * time are those of the original message.
+ * Returns the offset, the time and the record of a message. For a redriven dead letter, the offset and the time are
+ * those of the original message.
  */
 export function originOf(batch: Batch, { offset, isRedriven }: Pick<MessageLocation, 'offset' | 'isRedriven'>) {
   const record = batch.recordAt(offset);
@@ -158,7 +158,7 @@ export function originOf(batch: Batch, { offset, isRedriven }: Pick<MessageLocat
   return { offset: Number(headers['aeron-offset']), timeMs: Number(headers['aeron-time-ms']), record };
 }
 
-/** Verifies one part of a topic's files. This includes the bytes that retention has cut off, but has not freed yet. */
+/** Verifies one part of a topic's files. This includes the bytes that retention has trimmed but not freed yet. */
 export function verifyFrom(reader: TopicReader, firstOffset: number | null): Verified {
   const { log } = reader.topic;
   if (firstOffset === null) {
@@ -178,8 +178,8 @@ export function verifyFrom(reader: TopicReader, firstOffset: number | null): Ver
     );
     nextOffset = span.nextOffset;
   }
-  // Damage beyond the limit is normally left to the next step, which begins at its offset. A damaged index covers no
-  // offsets, so the next step would miss it. It is therefore reported now, even beyond the limit.
+  // Corruption beyond the limit is normally left to the next step, which starts at its offset. A corrupt index covers
+  // no offsets, so the next step would miss it. It is therefore reported now, even beyond the limit.
   const count = corruption[MAX_CORRUPTION_COUNT]?.firstOffset === nextOffset ? corruption.length : MAX_CORRUPTION_COUNT;
   return {
     corruption: corruption.slice(0, count),

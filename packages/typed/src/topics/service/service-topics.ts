@@ -24,9 +24,9 @@ export function createServiceTopics(topics: Topics, { rules, entryContext }: Top
 }
 
 /**
- * Takes over the topics that the service declares, when a version begins. A client that has merely used such a name
- * first must not get the service's messages. So the members become the topic's owner, and its ACLs are emptied. The
- * ACLs are not removed, because the permission `topics` can admit any caller to a topic without ACLs. The client's
+ * Takes over the topics that the service declares, when a version is activated. A client that has merely used such a
+ * name first must not get the service's messages. So the members become the topic's owner, and its ACLs are emptied.
+ * The ACLs are not removed, because the permission `topics` can admit any caller to a topic without ACLs. The client's
  * retention settings are reset, because they could delete or hold up the service's messages.
  */
 export function claimServiceTopics(topics: Topics, host: TopicHost): void {
