@@ -282,7 +282,7 @@ export class Calls {
         throw transportFailure(name, error, signal, sendCount > 0);
       }
       if (response.code === 'NOT_STARTED') {
-        continue; // Retry with a new id. The service has stored this rejection, so a copy with the old id can't run too.
+        continue; // Retry with a new id. This rejection is stored, so a copy with the old id can't run too.
       }
       if (response.code !== null && response.data === NOT_LOGGED && response.code in CALL_ERRORS) {
         // If the command was sent more than once, this rejection may come from an earlier leader, while the new leader

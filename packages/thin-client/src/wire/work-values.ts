@@ -34,16 +34,16 @@ export const REDELIVERY_REASONS = [
 export const FAILURE_REASONS = ['failed', 'deadline', 'lost', 'rejected'] as const;
 
 /**
- * Why a message comes again.
+ * Why a message is redelivered.
  *
- * - `failed`: the handler has thrown, or has called `retry`, or the value does not fit the schema.
- * - `deadline`: the handler has not ended in time.
- * - `lost`: its worker has crashed, or was blocked or cut off for longer than the deadline.
- * - `refused`: the cluster has refused what the handler has published.
- * - `order`: an earlier message of its key had to come again.
- * - `kept`: there was no room for its dead letter.
- * - `redriven`: it is a dead letter that was sent back.
- * - `reset`: the consumer was reset to an earlier place.
+ * - `failed`: the handler threw or called `retry`, or the value does not fit the schema.
+ * - `deadline`: the handler did not finish in time.
+ * - `lost`: its worker crashed, or was blocked or partitioned for longer than the deadline.
+ * - `rejected`: the cluster rejected what the handler published.
+ * - `order`: an earlier message with its key had to be redelivered.
+ * - `dead-letter-deferred`: there was no space for its dead letter.
+ * - `redriven`: it is a redriven dead letter.
+ * - `reset`: the consumer was reset to an earlier position.
  */
 export type RedeliveryReason =
   | 'failed'

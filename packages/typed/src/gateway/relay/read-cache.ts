@@ -51,7 +51,7 @@ export class ReadCache {
       if (entry.result !== undefined && entry.result.next.offset <= reference.next.offset) {
         onOutcome({ code: null, result: READ_RESULT.pack(entry.result) }, true);
       } else if (entry.result !== undefined) {
-        cancel = this.read(session, input, onOutcome); // the caller may have lost its permission before the newer messages
+        cancel = this.read(session, input, onOutcome); // the caller's permission may not cover newer messages
       } else if (nowMs >= Math.min(entry.nextFetchMs, deadlineMs)) {
         entry.nextFetchMs = nowMs + FETCH_MS;
         cancel = this.#fetch(session, input, reference, onOutcome);

@@ -23,22 +23,21 @@ import type { CommandCall } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
 /**
- * The units of work for looking at one message, and for reading one span, which is the part of a topic's file that is
+ * The units of work for checking one message, and for reading one span, which is the part of a topic's file that is
  * read as a whole. One log entry does at most about `WORK_LIMIT` units.
  */
 const MESSAGE_WORK = 16;
 const SPAN_WORK = 4096;
 const WORK_LIMIT = 128 * SPAN_WORK;
 /**
- * Dead letters that were sent back and fail again may exceed a full quota by this factor. The old copies are freed only
- * when all sent-back letters are done. So one letter that found no room for its new copy would keep them all from being
- * freed.
+ * Redriven dead letters that fail again may exceed a full quota by this factor. The old copies are freed only when all
+ * redriven dead letters are done. So a single one without space for its new copy would keep them all from being freed.
  */
 const REDRIVE_ALLOWANCE = 1.2;
 /** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */
 export const AHEAD_LENGTH = 4 * 1024 ** 2;
 
-/** Where the next messages of a consumer come from. Dead letters that were sent back come first. */
+/** Where the next messages of a consumer come from. Redriven dead letters come first. */
 export interface Source {
   readonly topic: Topic;
   readonly messageIndex: MessageIndex;
@@ -51,7 +50,7 @@ export interface WorkReads {
   readonly deadLetters: readonly DeadLetterPart[];
 }
 
-/** A part of the record of a dying message, which is a message that is about to become a dead letter. */
+/** A part of the record of a pending dead letter (a message that is about to become a dead letter). */
 export interface DeadLetterPart {
   readonly topicId: number;
   readonly offset: number;
@@ -66,12 +65,12 @@ export function sourceOf({ dead, deadOffset, messageIndex, deadLetterIndex }: Sh
     : { topic: dead.root, messageIndex, endOffset: dead.root.log.nextOffset };
 }
 
-/** The topic that stores a message: the dead letters if the message was sent back, or else the consumer's own topic. */
+/** The topic that stores a message: the dead letters if the message was redriven, or else the consumer's own topic. */
 export function storingTopicOf({ dead }: SharedConsumer, { isRedriven }: Pick<MessageLocation, 'isRedriven'>): Topic {
   return isRedriven ? dead : dead.root;
 }
 
-/** Whether neither retention nor an operator has taken the message away. */
+/** Whether neither retention nor an operator has removed the message. */
 export function isStored({ log }: Topic, offset: number): boolean {
   const { firstOffset, losses } = log.scalars;
   return offset >= firstOffset && (losses.length === 0 || log.lossAt(offset) === undefined);
@@ -98,8 +97,8 @@ export function subjectOf({ owner, dead, name }: SharedConsumer): LeaderEntrySub
 }
 
 /**
- * Call it at the end of each entry that has left something in `dueWork`. This is the only place where messages are
- * handed out, so the entry that publishes a message also assigns it.
+ * Call it at the end of each entry that left something in `dueWork`. This is the only place where messages are
+ * dispatched, so the entry that publishes a message also assigns it.
  */
 export function serveWorkers({ executor: { entryContext, rules }, state }: TopicDependencies): void {
   const { dueWork } = state.topics;
@@ -128,7 +127,7 @@ export class SharedWork implements MessageSource {
   /** The average number of spans for each message of the topic. */
   readonly #spanRatio: number;
 
-  /** @param workFraction the part of one entry's work that this consumer gets. */
+  /** @param workFraction the fraction of one entry's work that this consumer gets. */
   constructor(
     { state, entryContext, rules }: Pick<CommandCall<'aeron.take'>, 'state' | 'entryContext' | 'rules'>,
     consumer: SharedConsumer,
@@ -178,7 +177,7 @@ export class SharedWork implements MessageSource {
   }
 
   /**
-   * Call it after a command has moved the consumer. It skips missing messages at once, because the command's result
+   * Call it after a command has moved the consumer. It skips missing messages immediately, because the command's result
    * depends on the new offset.
    */
   onMove(): void {
@@ -187,11 +186,11 @@ export class SharedWork implements MessageSource {
   }
 
   /**
-   * Applies what the leader has read for this consumer. The consumer may have changed since then, so findings that no
-   * longer match are ignored.
+   * Applies what the leader has read for this consumer. The consumer may have changed since then, so leader reads that
+   * no longer match are ignored.
    *
-   * @returns false if the next message is damaged, because asking the leader again at once would loop forever. The next
-   * take asks again.
+   * @returns false if the next message is corrupt, because asking the leader again immediately would loop forever. The
+   * next take asks again.
    */
   onLeaderEntry({ messageIndex: described, deadLetters }: WorkReads): boolean {
     const consumer = this.#consumer;
@@ -222,7 +221,7 @@ export class SharedWork implements MessageSource {
     }
   }
 
-  /** Ends the leases that are over. */
+  /** Ends the expired leases. */
   expire(): void {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
@@ -237,7 +236,7 @@ export class SharedWork implements MessageSource {
     this.#topics.dueWork.add(consumer);
   }
 
-  /** Gives out as many messages as possible, and updates everything that depends on the consumer's state. */
+  /** Dispatches as many messages as possible, and updates everything that depends on the consumer's state. */
   serve(mayReadOn = true): void {
     const consumer = this.#consumer;
     const topics = this.#topics;
@@ -255,8 +254,8 @@ export class SharedWork implements MessageSource {
       dispatch(deliveries, this);
       this.#skipMissing();
     }
-    // The timer is set only if a worker has room, because the end of a wait changes nothing otherwise. The next take
-    // checks the waits again.
+    // The timer is set only if a worker has capacity, because the end of a wait changes nothing otherwise. The next
+    // take checks the waits again.
     for (const { dueMs } of workers.open.size > 0 ? [deliveries.table.ready, deliveries.table.retries] : []) {
       this.#wakeAt(dueMs > this.nowMs ? dueMs : Number.POSITIVE_INFINITY);
     }
@@ -293,7 +292,7 @@ export class SharedWork implements MessageSource {
       this.#topics.ownerUsage.recountConsumer(consumer);
       this.#findUnseen();
     }
-    // Drop the message if an operator has given it up since it was added to the message index.
+    // Drop the message if an operator has accepted its loss since it was added to the message index.
     if (!isStored(topic, offset)) {
       deliveries.end(row, this.nowMs);
       return NONE;
@@ -308,8 +307,8 @@ export class SharedWork implements MessageSource {
     if (isStored(storingTopic, offset[row])) {
       return true;
     }
-    // A message that retention has deleted counts as expired. In the other cases, somebody has deleted the dead
-    // letters, or an operator has given the message up.
+    // A message that retention has deleted counts as expired. In the other cases, the dead letters were deleted, or an
+    // operator accepted the message's loss.
     if (
       (storingTopic === this.#topic || inheritedAgeOf(storingTopic) !== null) &&
       offset[row] < storingTopic.log.firstOffset
@@ -336,8 +335,8 @@ export class SharedWork implements MessageSource {
 
   onLease({ number, instance, ids, untilMs }: Lease, spanCount: number): void {
     const { scalars } = this.#topics;
-    // The lease goes into the hash of the results, so that the members can compare it. They can't compare the answer
-    // that carries the lease to the worker, because only the leader builds that answer.
+    // The lease goes into the hash of the results, so that the members can compare it. They can't compare the response
+    // that carries the lease to the worker, because only the leader builds that response.
     scalars.resultHash = ids.reduce(mixHashWord, mixHashWord(mixHashWord(scalars.resultHash, number), instance.id));
     this.#work.total += SPAN_WORK * spanCount;
     this.#wakeAt(untilMs);
@@ -355,7 +354,7 @@ export class SharedWork implements MessageSource {
     this.unseenCount = messageIndex.offset < topic.log.firstOffset ? 0 : Math.min(messageIndex.count, freeCount);
   }
 
-  /** Skips the dead letters that were deleted, and all messages that an operator has given up. */
+  /** Skips the dead letters that were deleted, and all messages whose loss an operator accepted. */
   #skipMissing(): void {
     const consumer = this.#consumer;
     const { log, redriveOffset } = this.#dead;
@@ -370,8 +369,8 @@ export class SharedWork implements MessageSource {
   }
 
   /**
-   * Called when the dead letters that were sent back are done. They stay readable, unless they would take room that new
-   * dead letters need.
+   * Called when the redriven dead letters are done. They stay readable, unless they would take space that new dead
+   * letters need.
    */
   #onDeadLettersDone(): void {
     const dead = this.#dead;
@@ -382,10 +381,10 @@ export class SharedWork implements MessageSource {
   }
 
   /**
-   * Finds the next message to store as a dead letter. On the way, a dying message that can't become a dead letter now
-   * is ended, or is scheduled for another delivery.
+   * Finds the next message to store as a dead letter. Along the way, a pending dead letter that can't be stored now is
+   * removed, or is scheduled for redelivery.
    *
-   * @returns the oldest dying message that remains.
+   * @returns the oldest pending dead letter that remains.
    */
   #nextDeadLetter(): PendingDeadLetter | undefined {
     const consumer = this.#consumer;
@@ -434,8 +433,8 @@ export class SharedWork implements MessageSource {
 
   #canStoreDeadLetter({ isRedriven }: PendingDeadLetter): boolean {
     const dead = this.#dead;
-    // A sent-back letter that fails again gets extra room. It replaces its first copy, which can be deleted once all
-    // sent-back letters are done.
+    // A redriven dead letter that fails again gets extra quota. It replaces its first copy, which can be deleted once
+    // all redriven dead letters are done.
     const hasAllowance = isRedriven && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
     const limit = this.#deadLetterDiskBytes * (isRedriven ? REDRIVE_ALLOWANCE : 1);
     const isQuotaFull = this.#topics.ownerUsage.deadLetterBytes.isFull(dead.owner, limit);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs a command that a sink has sent. Such a command carries a step, which moves the sink's consumer past one message.
- * The step is an `aeron.commit`, with the rights and the fencing of that call, and takes effect together with the
+ * Runs a command that a sink sent. Such a command carries a step, which moves the sink's consumer past one message. The
+ * step is an `aeron.commit`, with the permissions and the fencing of that call, and takes effect together with the
  * command. See docs/internals/typed-services.md#consumers.
  */
 
@@ -22,7 +22,7 @@ const COMMIT = 'aeron.commit';
 
 /**
  * Runs the command if its message is the next one of its consumer. The consumer moves past the message if the command
- * succeeds, or if the service itself refuses it.
+ * succeeds, or if the service itself rejects it.
  */
 export function applyStep(
   dependencies: TopicDependencies,
@@ -52,8 +52,8 @@ export function applyStep(
 }
 
 /**
- * Checks a command's step during validation. It does not check the order, because earlier steps may still be on their
- * way through the log.
+ * Checks a command's step during validation. It does not check the order, because earlier steps may still be in flight
+ * to the log.
  */
 export function rejectionOfStep(
   dependencies: TopicDependencies,

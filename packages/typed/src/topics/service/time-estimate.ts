@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Estimates cluster time for queries, because the time of the log stands still while the log has no entries. */
+/** Estimates cluster time for queries, because log time does not advance while the log has no entries. */
 import type { Cluster } from '@aeron/cluster';
 import { nowMsOf } from '@aeron/cluster/internal';
 import { elapsedNs, LARGE_STEP_MS, NS_PER_MS } from '@aeron/core/internal';

@@ -34,7 +34,8 @@ import {
 } from './topic-settings.ts';
 
 /**
- * The most messages in one publish. The answer has an entry for each duplicate, and must still fit into one message.
+ * The maximum number of messages in one publish. The response has an entry for each duplicate, and must still fit into
+ * one message.
  */
 const MAX_PUBLISH_COUNT = 10_000;
 
@@ -115,7 +116,7 @@ export function requireTopicCapacity(topics: Topics, topic: Topic, publisher: Pu
   }
   // The quota is not checked while the topic exceeds `maxBytes`, because a publish may be needed to free space. After
   // `maxBytes` was lowered, the newest segment alone can exceed it. That segment can be deleted only after a publish
-  // has begun the next one.
+  // starts the next one.
   if (!isBeyondSize(topic)) {
     requireCapacity('topicDiskBytes', topics.ownerUsage.diskUsageOf(publisher, rules));
   }
@@ -145,8 +146,8 @@ function changeSettings(
 }
 
 /**
- * Creates or configures the topic of events when a version of the service begins. The topic's settings come from that
- * version's limits.
+ * Creates or configures the topic of events when a version of the service is activated. The topic's settings come from
+ * that version's limits.
  */
 export function configureEvents({ executor: { entryContext, rules }, state: { topics } }: TopicDependencies): void {
   const { eventDiskBytes, eventMaxAgeMs, whenEventsFull } = rules.limits;

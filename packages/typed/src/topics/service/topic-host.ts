@@ -10,11 +10,11 @@ import type { Replies } from '../../machine/replies.ts';
 import type { Topics } from '../store/topics.ts';
 import type { TimeEstimate } from './time-estimate.ts';
 
-/** A question to a permission that the service has declared with `allow`. */
+/** A call of a permission function that the service declared with `allow`. */
 export interface PermissionCheck {
   readonly name: string;
   readonly value: unknown;
-  /** The answer if the name has no permission of its own. */
+  /** The result if the name has no permission of its own. */
   readonly fallback: boolean;
 }
 
@@ -29,10 +29,12 @@ export interface TopicHost {
   runBuiltIn(isInLog: boolean, run: () => Execution): Execution;
   /**
    * Runs one of the service's permission functions, and returns whether it allows the call. That function gets a frozen
-   * copy of the question's value. Call this method only within `runBuiltIn`.
+   * copy of the check's value. Call this method only within `runBuiltIn`.
    */
   allows(caller: string, check: PermissionCheck, isInLog: boolean): boolean;
-  /** Whether a permission refuses the caller this command or query, whatever its input. It runs on one member alone. */
+  /**
+   * Whether a permission function denies the caller this command or query for any input. It runs on one member alone.
+   */
   forbidsAnyInput(caller: string, name: string): boolean;
 }
 
@@ -48,7 +50,7 @@ export interface TopicDependencies {
   readonly cluster: Cluster;
   readonly replies: Replies;
   readonly state: TopicState;
-  /** Only for queries and for the findings of a leader entry, because it differs between the members. */
+  /** Only for queries and for the leader reads of a leader entry, because it differs between the members. */
   readonly time: TimeEstimate;
   /** The executor of the service's current version. */
   readonly executor: TopicHost;

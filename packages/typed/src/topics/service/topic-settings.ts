@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which settings a topic gets. A setting can come from an operator, from a program that opens the topic, or
- * from the topic's first message. See docs/internals/typed-services.md#topics.
+ * Decides which settings a topic gets. A setting can come from an operator, from an application that opens the topic,
+ * or from the topic's first message. See docs/internals/typed-services.md#topics.
  */
 import {
   encode,
@@ -22,12 +22,12 @@ type Changes = Partial<TopicSettings>;
 
 const MAX_ACCESS_LENGTH = 4096;
 /**
- * The settings for which a higher value keeps more data. If programs ask for different values, the highest wins, so the
- * order in which they start does not matter.
+ * The settings for which a higher value keeps more data. If applications request different values, the highest wins, so
+ * the order in which they start does not matter.
  */
 const RETENTION_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
 
-/** What a caller learns when it opens a topic that exists. */
+/** The result of opening an existing topic. */
 export function openedOf(guard: Guard, topic: Topic): OpenedTopic {
   const opened = { info: topicInfo(topic), ownership: guard.ownershipOf(topic) };
   return guard.mayManage(topic) ? { ...opened, setBy: topic.setBy } : opened;
@@ -52,8 +52,8 @@ export function withOrigin(
 }
 
 /**
- * Returns the settings that a program has declared and that the topic accepts. The topic accepts no limit that would
- * delete a message at once, so merely starting a program never deletes messages.
+ * Returns the settings that an application declared and that the topic accepts. The topic accepts no limit that would
+ * delete a message immediately, so merely starting an application never deletes messages.
  */
 export function declaredChangesOf({ settings, setBy, log }: Topic, given: Changes, nowMs: number): Changes {
   const { access, ...others } = given;

@@ -12,12 +12,15 @@ import type { TopicDependencies } from './topic-host.ts';
 export const TOPICS_TIMER_ID = 0;
 /** Deadlines that are closer together than this are handled in one log entry. */
 const TIMER_INTERVAL_MS = 10;
-/** The most jobs that one log entry runs. It is small, because each job may make the leader read from the disk. */
+/**
+ * The maximum number of jobs that one log entry runs. It is small, because each job may make the leader read from the
+ * disk.
+ */
 const JOBS_PER_ENTRY = 32;
 
 /**
- * Runs the jobs that are due, the earliest first. If more jobs are due than one log entry may run, their owners take
- * turns. Each job gets an equal share of the entry's work budget.
+ * Runs the jobs that are due, the earliest first. If more jobs are due than one log entry may run, it picks them
+ * round-robin by owner. Each job gets an equal share of the entry's work budget.
  */
 export function onTopicsTimer({ executor: { entryContext, rules }, state }: TopicDependencies): void {
   const { topics } = state;

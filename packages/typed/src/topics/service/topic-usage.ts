@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a member shows of its topics: how full their resources are, and which topics and consumers get metrics. */
+/** What a member reports about its topics: how full their resources are, and which topics and consumers get metrics. */
 import { withFields } from '@aeron/core/internal';
 import { type EffectiveRules, EVENTS_TOPIC, RESOURCES, type Resource } from '@aeron/thin-client/internal';
 import { highestUsageOf, pickRoundRobin, type Usage } from '../../machine/caller-quotas.ts';
@@ -8,17 +8,17 @@ import type { Topics } from '../store/topics.ts';
 import type { TopicState } from './topic-host.ts';
 
 /**
- * The most topics, and the most consumers, that get metrics. It is limited because each sample takes a counter of the
- * media driver.
+ * The maximum number of topics, and of consumers, that get metrics. It is limited because each sample takes a counter
+ * of the media driver.
  */
 const MAX_REPORTED_COUNT = RESOURCES.consumerMetrics.limit;
 /**
  * Only consumers with at least this lag count against the limit for metrics. A consumer with a smaller lag is keeping
- * up, so nobody misses its metrics.
+ * up, so its metrics are not needed.
  */
 const NOTABLE_LAG_COUNT = 1000;
 
-/** For each resource, the usage of the owner or the topic that has least room. */
+/** For each resource, the usage of the owner or the topic with the least free capacity. */
 export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) {
   const { ownerUsage, grants } = topics;
   const { limits, anonymousDiskBytes } = rules;
@@ -42,7 +42,7 @@ export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) 
       details: withFields`topic=${fullest.name}`,
     },
     grants: { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit },
-    // This names the owner with the most lagging consumers. `pickRoundRobin` lets the owners take turns, so the last
+    // This names the owner with the most lagging consumers. `pickRoundRobin` alternates between the owners, so the last
     // item belongs to the owner that has the most.
     consumerMetrics: {
       identity: pickRoundRobin(notable, notable.length).at(-1)?.owner,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands by which an operator gets a stuck consumer going. None needs disk space. See
+ * The commands by which an operator unblocks a stuck consumer. None needs disk space. See
  * docs/internals/typed-services.md#consumers.
  */
 import type { Acquired, CallInput } from '@aeron/thin-client/internal';
@@ -12,8 +12,8 @@ import { CONSUMER_COMMANDS } from './consumer-commands.ts';
 import { SharedWork } from './shared-work.ts';
 
 /**
- * Limits and costs of `aeron.retryNow`: the most waits that one log entry ends, the work for ending one wait, and how
- * many rows can be scanned for one unit of work.
+ * Limits and costs of `aeron.retryNow`: the maximum number of waits that one log entry ends, the work for ending one
+ * wait, and how many rows can be scanned for one unit of work.
  */
 const MAX_RETRY_COUNT = 10_000;
 const RETRY_WORK = 16;
@@ -72,7 +72,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
       return () => {
         const { initialOffset, skipped } = consumer;
         reset();
-        // A program that stores its own checkpoint may begin before the message, and must miss no other one.
+        // An application that stores its own checkpoint may start before the message, and must miss no other one.
         if (consumer.hasOwnCheckpoint) {
           Object.assign(consumer, { initialOffset, skipped: withOffset(skipped, offset) });
         }

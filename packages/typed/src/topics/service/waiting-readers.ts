@@ -37,8 +37,8 @@ import { mayHaveResponse, type WorkerWait, workerResponseOf } from './worker-res
 
 const MAX_REQUESTS_PER_READER = 8;
 /**
- * The most bytes that one log entry sends to the waiting reads of one caller. The caller's other reads get an empty
- * answer, so the client sends them again, and they pass through admission.
+ * The maximum number of bytes that one log entry sends to the waiting reads of one caller. The caller's other reads get
+ * an empty response, so the client sends them again, and they pass through admission.
  */
 const SERVED_LENGTH = 4 * 1024 ** 2;
 const SERVED_READ_LENGTH = 16 * 1024;
@@ -59,7 +59,7 @@ const RETRY_TAKE: Outcome = {
 
 interface ReadWait extends Pick<CallInput<'aeron.read'>, 'maxBytes' | 'only' | 'consumer' | 'epoch'> {
   readonly call: 'aeron.read';
-  /** Where the last answer has ended. */
+  /** Where the last response ended. */
   from: TopicCursor;
 }
 
@@ -73,7 +73,7 @@ interface LeaseWait extends WorkerWait {
   readonly consumer: string;
 }
 
-/** The query of a session that begins or continues a wait. */
+/** The query of a session that starts or continues a wait. */
 export interface WaitRequest {
   readonly session: ClientSession;
   readonly requestId: number;
@@ -89,7 +89,7 @@ interface Reader {
   readonly wait: ReadWait | ConsumerWait | LeaseWait;
   /** The ids of the requests that wait, oldest first. */
   readonly requestIds: number[];
-  /** The approximate cost of the reader's answers so far, in bytes. */
+  /** The approximate cost of the reader's responses so far, in bytes. */
   servedLength: number;
   isWoken: boolean;
 }
@@ -98,7 +98,7 @@ interface Reader {
 interface Group {
   /** The wait of the group's first reader. */
   readonly wait: Reader['wait'];
-  /** What was true when the group was last looked at. */
+  /** The state when the group was last checked. */
   seen: WaitInfo;
   readonly readers: Set<Reader>;
   /** The consumer for whose name or work the group waits. */
@@ -114,19 +114,19 @@ interface WaitInfo {
   readonly epoch: number | undefined;
 }
 
-/** The set of callers that may read a topic. An audience gets a new `id` when a field about rights changes. */
+/** The set of callers that may read a topic. An audience gets a new `id` when a permission-related field changes. */
 interface Audience
   extends Pick<WaitInfo, 'permissionChangeCount'>,
     Pick<TopicSettings, 'access'>,
     Pick<Topic, 'owner'> {
   readonly id: number;
   readonly hasSameVisibility: boolean;
-  /** For the last long answers to gateways, their first run without its records. */
+  /** The first record batch, without its records, of each of the latest large responses to gateways. */
   references?: readonly RecordBatch[];
 }
 
 /**
- * Runs a query with the rights of its session.
+ * Runs a query with the permissions of its session.
  *
  * @returns undefined if `batch` returns undefined, which means that the query waits.
  */
@@ -159,7 +159,7 @@ export class WaitingReaders {
   }
 
   /**
-   * Answers the request now or later.
+   * Responds to the request now or later.
    *
    * @param begin is called for the first request of a reader. Later ones continue that wait.
    * @throws Rejection LIMIT_REACHED.
@@ -187,8 +187,8 @@ export class WaitingReaders {
   }
 
   /**
-   * @returns the id of the topic's audience. The id changes whenever a caller may have lost its right to read, except
-   * where the service's code decides about that right.
+   * @returns the id of the topic's audience. The id changes whenever a caller may have lost its read permission, except
+   * where the service's code decides that permission.
    */
   audienceOf(guard: Guard, topic: Topic): number {
     const hasSameVisibility = guard.hasSameVisibility(topic);
@@ -235,8 +235,8 @@ export class WaitingReaders {
   }
 
   /**
-   * Ends the session's readers, and answers those that wait for what it has held. Admission can't hold back the end of
-   * a session, so this looks at no other reader. The memory that it frees is offered to workers after the next entry.
+   * Ends the session's readers, and serves those that wait for what it held. Admission can't throttle a session close,
+   * so this checks no other reader. The memory that it frees is offered to workers after the next entry.
    */
   onSessionClose(sessionId: number, disconnected: readonly Disconnected[]): void {
     for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
@@ -301,8 +301,8 @@ export class WaitingReaders {
   }
 
   /**
-   * Answers the readers of a topic that has changed. It checks each group of readers only once, so many waits cost
-   * nothing while none of them can be answered.
+   * Serves the readers of a topic that has changed. It checks each group of readers only once, so many waits cost
+   * nothing while none of them can be served.
    */
   #serveTopic(topic: Topic, sent: CallerQuotas): void {
     const { topics } = this.#dependencies.state;
@@ -321,7 +321,7 @@ export class WaitingReaders {
       const hasPermissionChange =
         info.settings !== seen.settings || info.permissionChangeCount !== seen.permissionChangeCount;
       group.seen = info;
-      this.#index(group, consumer); // one entry can drop a consumer, and make another with its name
+      this.#index(group, consumer); // one entry can drop a consumer, and create another with its name
       if (isDeleted || hasResponse || hasPermissionChange) {
         this.#serveGroup(group, sent);
       }
@@ -334,8 +334,8 @@ export class WaitingReaders {
       const identity = identityOf(session);
       if (sent.isFull(identity, SERVED_LENGTH)) {
         // The caller has used up its share of the bytes that are sent after one log entry, so the wait ends with an
-        // empty answer. A consumer's instance then asks again for the consumer's name or for work, and so learns what
-        // has changed.
+        // empty response. A consumer's instance then requests the consumer's name or work again, and so learns what has
+        // changed.
         const woken = wait.call === 'aeron.await' ? DONE : RETRY_TAKE;
         this.#end(reader, wait.call === 'aeron.read' ? emptyReadAt(wait.from) : woken);
       } else {
@@ -345,7 +345,7 @@ export class WaitingReaders {
     }
   }
 
-  /** Answers as many requests of the reader as can be answered now. */
+  /** Responds to as many of the reader's requests as possible now. */
   #serve(reader: Reader): void {
     const { session, requestIds } = reader;
     for (let requestId = requestIds.at(0); requestId !== undefined; requestId = requestIds.at(0)) {
@@ -363,7 +363,7 @@ export class WaitingReaders {
     this.#stopWaiting(reader);
   }
 
-  /** @returns undefined if there is nothing to tell. */
+  /** @returns undefined if there is nothing to report. */
   #responseFor(guard: Guard, reader: Reader): Outcome | undefined {
     const { topics } = this.#dependencies.state;
     const { topic, wait } = reader;
@@ -398,7 +398,7 @@ export class WaitingReaders {
 
   /**
    * Where the service's code decides who reads, a gateway reads once for each caller. All but the first get a reference
-   * to long messages: a run without records, which says that the caller may see all up to `next`. See
+   * to large messages: a batch without records, which indicates that the caller may see all up to `next`. See
    * docs/internals/typed-services.md#the-gateway.
    */
   #read(guard: Guard, reader: Reader, wait: ReadWait): Outcome {
@@ -407,12 +407,12 @@ export class WaitingReaders {
     const start = wait.from;
     const reference = audience?.references?.find(({ offset }) => offset === start.offset);
     if (reference !== undefined && start.offset >= topic.log.firstOffset) {
-      reader.isWoken = true; // only the gateway knows where its copy ends, so the next request begins a new reader
+      reader.isWoken = true; // only the gateway knows where its copy ends, so the next request starts a new reader
       return { code: null, result: READ_RESULT.pack({ batches: [reference], start, next: topic.log.end }) };
     }
     if (audience !== undefined && session.isCongested) {
-      // The gateway's session is congested, and a full queue would end it with all its clients. So send an empty
-      // answer. The gateway asks again once it has read that answer.
+      // The gateway's session is congested, and a full queue would close it with all its clients. So send an empty
+      // response. The gateway retries once it has read that response.
       return emptyReadAt(start);
     }
     const { topics } = this.#dependencies.state;

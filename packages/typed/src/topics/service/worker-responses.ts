@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Builds the leader's answer to a worker that waits. This code runs only on the member that answers, so it may read
+ * Builds the leader's response to a worker that waits. This code runs only on the responding member, so it may read
  * from that member's disk.
  */
 
@@ -31,7 +31,7 @@ export interface WorkerWait {
   readonly knowsLimit: boolean;
 }
 
-/** A quick test that reads no file. It is true whenever `workerResponseOf` would return an answer. */
+/** A quick test that reads no file. It is true whenever `workerResponseOf` would return a response. */
 export function mayHaveResponse(topics: Topics, consumer: SharedConsumer, wait: WorkerWait, nowMs: number): boolean {
   const { deliveries } = consumer;
   const instance = deliveries.workers.find(wait.instance, wait.caller);
@@ -44,7 +44,7 @@ export function mayHaveResponse(topics: Topics, consumer: SharedConsumer, wait: 
 }
 
 /**
- * @returns undefined if there is nothing to tell.
+ * @returns undefined if there is nothing to report.
  * @throws Rejection MESSAGES_DELETED, and what `requireBatchAt` and the filter throw.
  */
 export function workerResponseOf(
@@ -73,7 +73,7 @@ export function workerResponseOf(
     return received;
   }
   // The consumer needs a leader entry about its next message. If that message is readable, wake the worker, whose next
-  // take asks for the leader entry again. If it is damaged, the worker gets an error, but only once all earlier
+  // take requests the leader entry again. If it is corrupt, the worker gets an error, but only once all earlier
   // messages are done.
   const reader = topics.readerOf(topic);
   return (
@@ -84,7 +84,7 @@ export function workerResponseOf(
 
 /**
  * Whether the worker should send a take now. That is so if a take would renew its credit, tell it something new, or
- * give out messages for which the last entry had no work budget left.
+ * dispatch messages for which the last entry had no work budget left.
  */
 function needsTake(
   { ownerUsage }: Topics,
@@ -106,8 +106,8 @@ function needsTake(
 }
 
 /**
- * Whether the worker has room for messages but can't get the next one. There are two causes. Either that message has
- * been deleted, or it is missing from the message index and no leader entry has been requested to add it.
+ * Whether the worker has capacity for messages but can't get the next one. There are two causes. Either that message
+ * has been deleted, or it is missing from the message index and no leader entry has been requested to add it.
  */
 function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
   const { workers, scalars } = consumer.deliveries;
@@ -145,7 +145,7 @@ function withRecords(
   let batch: Batch | undefined;
   let reader = ofMessages;
   // After a reset, the order within each key is unknown. So no record is sent: the worker gets all messages as unread,
-  // and gives them back.
+  // and releases them.
   const count = deliveries.scalars.isReset ? 0 : ids.length;
   for (let index = 0; index < count; index++) {
     const row = table.find(ids[index] as number);
@@ -214,11 +214,11 @@ function passes(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean
     if (isFirst) {
       throw thrown;
     }
-    return undefined; // the worker gives this message back, and the error is thrown when it is the first of a lease
+    return undefined; // the worker releases this message, and the error is thrown when it is the first of a lease
   }
 }
 
-/** Collects the records of an answer. Records that are adjacent in a batch are copied in one step. */
+/** Collects the records of a response. Records that are adjacent in a batch are copied in one step. */
 class RecordList {
   readonly #parts: Buffer[] = [];
   #batch: Batch | undefined;

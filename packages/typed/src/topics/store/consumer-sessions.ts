@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the consumers of a session, so that the end of a session costs only as much as the session has held.
+ * Finds the consumers of a session, so that the cost of closing a session is proportional to what it held.
  *
  * This index is not in the snapshot. A member that has loaded one has the same entries in another order, so no
  * replicated state may depend on that order.
@@ -30,7 +30,7 @@ export class ConsumerSessions {
     this.#index('delete', consumer);
   }
 
-  /** Gives the name of a consumer to a session. Null frees the name. */
+  /** Assigns the name of a consumer to a session. Null frees the name. */
   assign(consumer: SingleConsumer, sessionId: number | null): void {
     if (consumer.sessionId !== sessionId) {
       this.#index('delete', consumer);

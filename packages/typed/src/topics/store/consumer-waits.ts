@@ -50,7 +50,7 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
   return { retryingCount, delayedCount, dueMs: Math.min(dueMs, oldestMs) };
 }
 
-/** The earliest due time among the messages that the consumer has not taken in yet, because no worker has room. */
+/** The earliest due time among the messages that the consumer has not loaded yet, because no worker has capacity. */
 function unseenDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number): number {
   const { dead, deadOffset, messageIndex, deadLetterIndex } = consumer;
   const { offset, dueMs } = messageIndex.firstDue(nowMs, topics.scalars.timeAheadMs);

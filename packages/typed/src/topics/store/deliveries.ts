@@ -8,7 +8,7 @@
  *  DELAYED ──▶ BEHIND its key ──▶ READY ──▶ HELD ──▶ done
  *                                            │  ▲
  *                        it has failed, or   ▼  │ when it is due
- *                      its worker is lost   RETRY, POSSIBLE_POISON ──▶ DYING, at the last failure ──▶ dead letter
+ *                      its worker is lost   RETRY, POSSIBLE_POISON ──▶ DEAD_LETTERING, at the last failure ──▶ dead letter
  * ```
  *
  * 1. Of the messages with one key, a worker gets only the first, or several consecutive ones that begin with the first.
@@ -16,7 +16,7 @@
  *    are done too.
  * 3. Only a message's own failures count against it. When a worker is lost, its messages become possible poison
  *    messages.
- * 4. When a message is to be delivered again, its row records the reason.
+ * 4. When a message is to be redelivered, its row records the reason.
  *
  * The `mark` of a row is the message's due time while it waits, and the number of its lease while it is held. After
  * the worker was lost, the mark is the negated lease number. As a time, that is in the past, so the message is due. And
@@ -59,7 +59,7 @@ import {
 import { backoffMsOf, DEFERRED_WAIT_MS, maxDeliveriesOf, REJECTION_POLICY, type Waits } from './retry-policy.ts';
 import { type Instance, type Lease, Workers } from './workers.ts';
 
-/** The error text of a dying message is cut to this length while memory is scarce. */
+/** The error message of a pending dead letter is truncated to this length while memory is low. */
 const SHORT_ERROR_LENGTH = 200;
 
 export interface DeliveryContext {
@@ -71,10 +71,7 @@ export interface DeliveryContext {
 
 /** Where a message is stored. */
 export interface MessageLocation {
-  /**
-   * Whether the message is a dead letter that was sent back. If so, `offset` refers to the consumer's dead-letter
-   * topic.
-   */
+  /** Whether the message is a redriven dead letter. If so, `offset` refers to the consumer's dead-letter topic. */
   readonly isRedriven: boolean;
   readonly offset: number;
   /** The length of the message's record, in bytes. */
@@ -107,8 +104,7 @@ export class Deliveries {
     readonly firstLease: number;
     nextId: number;
     /**
-     * The offset after the newest message that was ever taken in. A message before it is taken in again only after a
-     * reset.
+     * The offset after the newest message that was ever loaded. A message before it is loaded again only after a reset.
      */
     seenOffset: number;
     /**
@@ -119,9 +115,12 @@ export class Deliveries {
     sweptOffset: number;
     redrivenCount: number;
     expiredCount: number;
-    /** The expired messages of which no worker has been told. */
+    /** The expired messages not yet reported to any worker. */
     unreported: TakeResult['expired'];
-    /** True after a reset. The consumer then gives out no message until the workers have ended those that they hold. */
+    /**
+     * True after a reset. The consumer then dispatches no message until the workers have finished their in-flight
+     * messages.
+     */
     isReset: boolean;
   };
   #errors: ErrorMessages;
@@ -183,8 +182,7 @@ export class Deliveries {
   }
 
   /**
-   * The lowest offset among the messages in the table, not counting dead letters that were sent back; Infinity if there
-   * is none.
+   * The lowest offset among the messages in the table, not counting redriven dead letters; Infinity if there is none.
    */
   get lowestOffset(): number {
     const { table } = this;
@@ -195,12 +193,12 @@ export class Deliveries {
     return table.oldest < table.end ? offset[table.oldest] : Number.POSITIVE_INFINITY;
   }
 
-  /** The last error of a waiting message, if there was room for it. */
+  /** The last error of a waiting message, if there was memory for it. */
   errorOf(row: number): string | undefined {
     return this.#errors.textOf(this.table.columns.error[row]);
   }
 
-  /** Why the message of a row will be delivered again or, if it is held, why it was delivered again. */
+  /** Why the message of a row will be redelivered or, if it is held, why it was redelivered. */
   reasonOf(row: number): RedeliveryReason | undefined {
     const { mark, reason } = this.table.columns;
     return mark[row] < 0 ? 'lost' : REDELIVERY_REASONS[reason[row] - 1];
@@ -265,7 +263,9 @@ export class Deliveries {
     this.#countRetry(row, lease.instance, 1);
   }
 
-  /** Removes a row from its lease, from its queue or from the dying messages, and leaves it in the state BEHIND. */
+  /**
+   * Removes a row from its lease, from its queue or from the pending dead letters, and leaves it in the state BEHIND.
+   */
   dequeue(row: number): void {
     const { id, mark, state } = this.table.columns;
     if (state[row] === HELD) {
@@ -282,7 +282,7 @@ export class Deliveries {
   }
 
   /**
-   * Makes a row wait after `dequeue`. The row can be given out once it is the first of its key and `dueMark` has been
+   * Makes a row wait after `dequeue`. The row can be dispatched once it is the first of its key and `dueMark` has been
    * reached.
    */
   put(row: number, dueMark: number, nowMs: number): void {
@@ -357,7 +357,7 @@ export class Deliveries {
       this.end(row, nowMs);
     } else {
       // Another worker still holds this message or an earlier one of its key, so the key is not free until that worker
-      // has stopped. Only mark the message as done. It is not delivered again, whatever that worker reports.
+      // has stopped. Only mark the message as done. It is not redelivered, whatever that worker reports.
       if (isOwn) {
         this.dequeue(row);
       }
@@ -418,9 +418,9 @@ export class Deliveries {
   }
 
   /**
-   * Takes from a worker the messages whose leases have ended.
+   * Reclaims a worker's messages whose leases have expired.
    *
-   * @returns the time at which its next lease ends.
+   * @returns the time at which its next lease expires.
    */
   expire(instance: Instance, deliveryContext: DeliveryContext, endMs = deliveryContext.nowMs): number {
     if (instance.untilMs > endMs) {
@@ -454,8 +454,8 @@ export class Deliveries {
   }
 
   /**
-   * Ends a message at an operator's request. `isNext(row)` must be true. The effect is the same as a late report of
-   * `done` from a worker that never held the message.
+   * Completes a message at an operator's request. `isNext(row)` must be true. The effect is the same as a late report
+   * of `done` from a worker that never held the message.
    */
   skip(row: number, nowMs: number): void {
     const { id, state } = this.table.columns;
@@ -479,13 +479,13 @@ export class Deliveries {
     }
   }
 
-  /** Takes all messages from a worker at once, and forgets it. */
+  /** Immediately reclaims all of a worker's messages, and removes the worker. */
   evict(instance: Instance, deliveryContext: DeliveryContext): void {
     instance.isStopping = true;
     this.expire(instance, deliveryContext, Number.POSITIVE_INFINITY);
   }
 
-  /** Schedules another delivery, after a wait, for a dying message that can't be stored as a dead letter now. */
+  /** Schedules a delayed redelivery for a pending dead letter that can't be stored now. */
   deferDeadLetter({ id, error }: PendingDeadLetter, { policy, nowMs, isMemoryLow }: DeliveryContext): void {
     const row = this.table.find(id);
     const waitMs = this.#backoffMsOf(row, this.table.columns.failureCount[row], policy);
@@ -511,7 +511,7 @@ export class Deliveries {
 
   /**
    * Drops the waiting messages before `firstOffset`, which retention has deleted. A message that a worker holds now is
-   * dropped later, if it would be delivered again.
+   * dropped later, if it would be redelivered.
    *
    * @returns whether it has checked all such messages.
    */
@@ -542,8 +542,8 @@ export class Deliveries {
   }
 
   /**
-   * Forgets the messages when the consumer is reset. Only the held and the dying messages stay, and none of them is
-   * delivered again, whatever its result.
+   * Discards the messages when the consumer is reset. Only in-flight messages and pending dead letters stay, and none
+   * of them is redelivered, whatever its result.
    */
   reset(): void {
     const { columns } = this.table;
@@ -580,7 +580,7 @@ export class Deliveries {
       this.#lose(row, true, deliveryContext);
       return;
     }
-    // The worker has survived to report the failure, so this is not a poison message.
+    // The worker survived to report the failure, so this is not a poison message.
     this.dequeue(row);
     flags[row] &= ~IS_POSSIBLE_POISON;
     if ((flags[row] & IS_FIRST) === 0) {
@@ -610,7 +610,7 @@ export class Deliveries {
   }
 
   /**
-   * Counts a failure against a message, which is then retried or becomes a dying message.
+   * Counts a failure against a message, which is then retried or becomes a pending dead letter.
    *
    * @param row must be the first of its key, and must have been taken out with `dequeue`.
    */

@@ -3,7 +3,7 @@
  * Decides which worker gets which messages. This is pure logic, without I/O. See
  * docs/internals/typed-services.md#workers.
  *
- * A worker that has sent a credit, which says how much it can take, gets one lease. Retries and possible poison
+ * A worker that has sent a credit, which states how much it can take, gets one lease. Retries and possible poison
  * messages fill at most half of its concurrency. So healthy keys make progress, however many retries are due.
  */
 import { LEASED_LENGTH, MAX_TAKE_COUNT, MAX_VALUE_LENGTH, REDELIVERY_LENGTH } from '@aeron/thin-client/internal';
@@ -12,17 +12,17 @@ import { BEHIND, DELAYED, HELD, IS_DONE, IS_POSSIBLE_POISON, IS_REDRIVEN, NONE, 
 import { capacityOf, type Instance, type Lease } from './workers.ts';
 
 /**
- * No retry is given out while this many messages wait to become dead letters, because each of those keeps its error
- * text in memory.
+ * No retry is dispatched while this many messages wait to become dead letters, because each of those keeps its error
+ * message in memory.
  */
 const MAX_PENDING_DEAD_LETTERS = 1000;
 /**
- * The most spans that the leader should have to read for one lease. A span is the part of a topic's file that is read
- * as a whole.
+ * The maximum number of spans that the leader should have to read for one lease. A span is the part of a topic's file
+ * that is read as a whole.
  */
 const MAX_SPAN_COUNT = 48;
 
-/** What a hand-out needs from the topic. */
+/** What dispatching needs from the topic. */
 export interface MessageSource {
   readonly nowMs: number;
   /** How many new messages `loadMessages` can add now. They are in the message index, and fit into memory. */
@@ -30,7 +30,7 @@ export interface MessageSource {
   /** Adds the next message. @returns its row, whose mark is its due time; NONE if it is no longer stored. */
   loadMessages(): number;
   /**
-   * Checks whether the row's message is still stored in its topic, and ends the row if it is not.
+   * Checks whether the row's message is still stored in its topic, and removes the row if it is not.
    *
    * @returns true if the message is still stored.
    */
@@ -64,7 +64,7 @@ export function dispatch(deliveries: Deliveries, source: MessageSource): void {
   }
 }
 
-/** Whether a message that has been taken in is due, and this worker could get it. */
+/** Whether a loaded message is due, and this worker could get it. */
 export function hasDue(deliveries: Deliveries, instance: Instance, nowMs: number): boolean {
   return deliveries.table.ready.dueMs <= nowMs || nextRetryOf(deliveries, instance, nowMs) !== NONE;
 }
@@ -83,7 +83,7 @@ function nextRetryOf(
   return retries.dueMs <= nowMs && pendingDeadLetters.size < MAX_PENDING_DEAD_LETTERS ? retries.rows[0] : NONE;
 }
 
-/** Makes one lease. */
+/** Builds one lease. */
 class LeaseBuilder {
   readonly #deliveries: Deliveries;
   readonly #source: MessageSource;
@@ -172,7 +172,7 @@ class LeaseBuilder {
   /**
    * Adds the ready messages that are due to the lease.
    *
-   * @returns the rows that it has added.
+   * @returns the rows that it added.
    */
   #addReady(): number[] {
     const deliveries = this.#deliveries;
@@ -193,8 +193,8 @@ class LeaseBuilder {
   }
 
   /**
-   * Adds further messages of the keys that the lease already has. The keys take turns, so the lease stays close to the
-   * order of the files.
+   * Adds further messages of the keys that the lease already has. Keys are served round-robin, so the lease stays close
+   * to the order of the files.
    */
   #addSameKeyMessages(rows: number[]): void {
     const { next, heapIndex: cursor, state, flags } = this.#deliveries.table.columns;

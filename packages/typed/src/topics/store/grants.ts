@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The rights that an operator has given. They are replicated, so a change needs no restart. See
+ * The permissions that an operator granted. They are replicated, so a change needs no restart. See
  * docs/internals/typed-services.md#rights-and-quotas.
  */
 import { EVERY_CALLER, type Grant, type TopicPermission } from '@aeron/thin-client/internal';
@@ -24,12 +24,12 @@ export class Grants {
     return [...(this.#byCaller.get(caller)?.values() ?? [])];
   }
 
-  /** The rights of the grant with exactly this caller and this pattern. */
+  /** The permissions of the grant with exactly this caller and this pattern. */
   permissionsOf(caller: string, topics: string): readonly TopicPermission[] {
     return this.#byCaller.get(caller)?.get(topics)?.permissions ?? [];
   }
 
-  /** Replaces the grant with this caller and this pattern. A grant without rights is deleted. */
+  /** Replaces the grant with this caller and this pattern. A grant without permissions is deleted. */
   set({ caller, topics, permissions }: Grant): void {
     const grants = this.#byCaller.get(caller) ?? new Map<string, Grant>();
     this.count -= grants.delete(topics) ? 1 : 0;
@@ -54,7 +54,7 @@ export class Grants {
 
 /**
  * The names by which a grant or an ACL can refer to a caller. A caller without a name has none, so it can't be given
- * any right.
+ * any permission.
  */
 export function namesFor(caller: string): string[] {
   return caller === '' ? [] : [caller, EVERY_CALLER];

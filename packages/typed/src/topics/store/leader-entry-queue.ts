@@ -2,7 +2,8 @@
 /** The topics and the shared consumers that wait for a leader entry. See docs/internals/typed-services.md#topics. */
 
 /**
- * The most leader entries that are in flight for one owner. Each owner has its own queue, so no owner delays another.
+ * The maximum number of leader entries in flight for one owner. Each owner has its own queue, so no owner delays
+ * another.
  */
 const MAX_IN_FLIGHT_COUNT = 4;
 
@@ -37,7 +38,7 @@ export class LeaderEntryQueue {
    * Adds a subject without making its leader entry due. This is for subjects that are loaded from a snapshot. If such a
    * subject's leader entry was due, it was offered before the snapshot, and the consensus module still has it.
    *
-   * @returns the subject's place in its owner's queue, counted from 1.
+   * @returns the subject's position in its owner's queue, counted from 1.
    */
   add(subject: LeaderEntrySubject): number {
     const queue = this.#byOwner.get(subject.owner) ?? new Map<string, LeaderEntrySubject>();
@@ -46,8 +47,8 @@ export class LeaderEntryQueue {
   }
 
   /**
-   * Call it when a subject's leader entry has arrived. The owner's next subject then gets a turn, unless
-   * `keepsPosition` is true.
+   * Call it when a subject's leader entry has arrived. The owner's next subject is then served, unless `keepsPosition`
+   * is true.
    */
   onLeaderEntry(subject: LeaderEntrySubject, keepsPosition: boolean): void {
     if (keepsPosition) {

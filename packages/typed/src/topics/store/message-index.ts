@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A message index holds the key hash, the length and the due time of a shared consumer's next messages. That is all
- * that the members need to give the messages to workers, so they read no file for it. The data comes from the log entry
- * that publishes the messages, or else from a leader entry. See docs/internals/typed-services.md#topics.
+ * that the members need to dispatch the messages to workers, so they read no file for it. The data comes from the log
+ * entry that publishes the messages, or else from a leader entry. See docs/internals/typed-services.md#topics.
  */
 import {
   bufferOf,
@@ -16,7 +16,7 @@ import {
 
 /**
  * A message has an f64 for the hash of its key, a u32 for the length of its record, and an f64 for its due time. That
- * time is negated if it is a time of the wall clock, and not a cluster time.
+ * time is negated if it is a wall-clock time, and not a cluster time.
  */
 export const INDEX_ROW_LENGTH = 20;
 const NO_ROWS = new Uint8Array(0);
@@ -123,8 +123,8 @@ export class MessageIndex {
   }
 
   /**
-   * Makes the index begin at `offset`. If it began elsewhere, it forgets all its messages. It also releases the memory
-   * that it does not need.
+   * Makes the index start at `offset`. If it started elsewhere, it discards all its messages. It also releases the
+   * memory that it does not need.
    */
   moveTo(offset: number): void {
     if (offset !== this.offset) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The storage of `Deliveries`: one row for each message that a shared consumer has taken in and has not ended. The rows
+ * The storage of `Deliveries`: one row for each message that a shared consumer has loaded and not completed. The rows
  * are in typed arrays, so that a million of them fit into 70 MiB. They are sorted by id. See
  * docs/internals/typed-services.md#workers.
  *
@@ -12,7 +12,7 @@ import { NO_KEY } from '@aeron/thin-client/internal';
 
 export const NONE = -1;
 /**
- * The bytes that one row takes: its columns, its place in a queue, and one and a half slots in the hash table of keys.
+ * The bytes that one row takes: its columns, its slot in a queue, and one and a half slots in the hash table of keys.
  */
 export const ROW_LENGTH = 68;
 
@@ -40,7 +40,7 @@ export const IS_POSSIBLE_POISON = 16;
 export const IS_ISOLATED = 32;
 /** The message had a delay, so its age does not show whether its consumer is behind. */
 export const WAS_DELAYED = 64;
-/** The message was published for a time of the wall clock. */
+/** The message was published for a wall-clock time. */
 export const HAS_WALL_TIME = 128;
 
 /** A small table doubles when it grows. A large one grows by an eighth. */
@@ -86,7 +86,7 @@ class Columns {
   /** The row of the next message of its key. */
   readonly next: Column;
   /**
-   * The row's index in its `RowQueue`. While a lease is being built, it is instead the row's place in the run of
+   * The row's index in its `RowQueue`. While a lease is being built, it is instead the row's index in the batch of
    * messages with the same key.
    */
   readonly heapIndex: Column;
@@ -151,7 +151,7 @@ class RowQueue {
     this.rows = rows;
   }
 
-  /** Puts the row into a free place, and moves it up or down from there. */
+  /** Puts the row into a free slot, and moves it up or down from there. */
   #settle(row: number, free: number): void {
     const { rows, size } = this;
     const { mark, heapIndex } = this.#table.columns;
@@ -185,9 +185,7 @@ export class MessageTable {
   count = 0;
   /** All rows from here on are unused. */
   end = 0;
-  /**
-   * A cache for `Deliveries.lowestOffset`. Each row before this one has ended, or is a dead letter that was sent back.
-   */
+  /** A cache for `Deliveries.lowestOffset`. Each row before this one has ended, or is a redriven dead letter. */
   oldest = 0;
   readonly ready = new RowQueue(this);
   readonly retries = new RowQueue(this);
@@ -292,7 +290,7 @@ export class MessageTable {
     return low;
   }
 
-  /** Adds to the due time of each message that still waits for a time of the wall clock. */
+  /** Adds to the due time of each message that still waits for a wall-clock time. */
   moveWallTimes(growthMs: number): void {
     const { flags, mark, state } = this.columns;
     for (let row = 0; row < this.end; row++) {
@@ -320,7 +318,7 @@ export class MessageTable {
     return storedRowsOf(new Columns(this.end, this.columns));
   }
 
-  /** Adds the next row of a snapshot. The table must have been created with room for all rows of that snapshot. */
+  /** Adds the next row of a snapshot. The table must have been created with capacity for all rows of that snapshot. */
   load([id, offset, key, length, mark, deliveryCount, failureCount, next, state, ...bytes]: StoredRow): void {
     const row = this.append(id, offset, key, length);
     const { columns } = this;
@@ -429,12 +427,12 @@ function* storedRowsOf(columns: Columns): Generator<StoredRow> {
 }
 
 /**
- * The last error texts of waiting messages. Most messages have the same few texts, so each text is stored once, and a
- * row holds only its number.
+ * The last error strings of waiting messages. Most messages have the same few strings, so each string is stored once,
+ * and a row holds only its number.
  */
 export class ErrorMessages {
   memoryLength = 0;
-  /** By number. The number 0 stands for no text. */
+  /** By number. The number 0 stands for no string. */
   readonly #entries: ({ readonly text: string; count: number } | null)[] = [null];
 
   constructor(entries: ReturnType<ErrorMessages['stored']> = []) {
@@ -453,9 +451,9 @@ export class ErrorMessages {
   }
 
   /**
-   * Adds one use of a text.
+   * Adds one use of a string.
    *
-   * @returns the text's number, or 0 if the text is new and there is no room for it.
+   * @returns the string's number, or 0 if the string is new and there is no memory for it.
    */
   add(text: string, mayGrow: boolean): number {
     const entries = this.#entries;
@@ -483,7 +481,7 @@ export function messageLength({ length }: string): number {
   return 64 + 2 * length;
 }
 
-/** Replaces lone surrogates and byte order marks with `?`, so that the text comes back unchanged from a snapshot. */
+/** Replaces lone surrogates and byte order marks with `?`, so that the string comes back unchanged from a snapshot. */
 export function wellFormed(text: string): string {
   return text.replace(/[\p{Cs}\ufeff]/gu, '?');
 }

@@ -18,11 +18,11 @@ const IN_FLIGHT_MEMORY_BYTES = 80 * 1024 ** 2;
 const HEADROOM_FRACTION = 1 / 16;
 /**
  * Leases take memory too, so they may exceed the owner's memory quota by this factor. That lets a consumer with a full
- * quota still give out the messages that it already has in memory.
+ * quota still dispatch the messages that it already has in memory.
  */
 const LEASE_ALLOWANCE = 1.25;
 /**
- * The possible limits for the number of messages in a message index. A long index has enough messages for several
+ * The possible limits for the number of messages in a message index. A large index has enough messages for several
  * leases, so the next leader entry arrives before the workers need it.
  */
 const LONG_INDEX_ROW_COUNT = 16_384;
@@ -31,7 +31,7 @@ const GUARANTEED_INDEX_ROW_COUNT = 64;
 /**
  * How long deleted dead letters still count against their owner's quota. A deleted file stays on the disk for about
  * this long, until no snapshot names it (docs/internals/recovery.md#service-files). A few bytes of log can produce a
- * long dead letter, so a caller could otherwise fill the disk by deleting its letters and failing again.
+ * large dead letter, so a caller could otherwise fill the disk by deleting its dead letters and failing again.
  */
 const DELETED_DEAD_LETTERS_MS = 600_000;
 /** Deletions within this time share one entry of `deletedDeadLetters`. */
@@ -51,7 +51,7 @@ export class OwnerUsage {
   readonly consumerNames = new CallerQuotas();
   readonly topicBytes = new CallerQuotas();
   /**
-   * The bytes of the anonymous publisher, which is `null`. They are counted separately, so they take no room from
+   * The bytes of the anonymous publisher, which is `null`. They are counted separately, so they take no quota from
    * callers that have names.
    */
   readonly anonymousBytes = new CallerQuotas();
@@ -62,8 +62,8 @@ export class OwnerUsage {
   /** Oldest first. */
   readonly deletedDeadLetters = new Map<string, DeletedDeadLetters>();
   /**
-   * True if, since the workers were last served, memory was freed in a nearly full quota for held messages. A consumer
-   * that lacked memory may then go on.
+   * True if, since the workers were last served, memory was freed in a nearly full quota for in-flight messages. A
+   * consumer that was out of memory may then continue.
    */
   hasFreedMemory = false;
   /** The amounts that are currently charged to the quotas, for each topic and for each shared consumer. */
@@ -114,7 +114,7 @@ export class OwnerUsage {
     }
   }
 
-  /** What the caller has published to the topic counts for the heir from now on. */
+  /** Charges the bytes that the caller published to the topic to the new owner from now on. */
   transferPublished(topic: RootTopic, caller: string, newOwner: Publisher): void {
     const length = topic.published.get(caller) ?? 0;
     this.#addPublished(topic, caller, -length);
@@ -185,8 +185,8 @@ export class OwnerUsage {
   }
 
   /**
-   * Whether the consumer may give out another lease. Leases take memory too. But only a lease can end a message, so a
-   * consumer that has no lease may always give one out.
+   * Whether the consumer may grant another lease. Leases take memory too. But only a lease can complete a message, so a
+   * consumer that has no lease may always grant one.
    */
   mayLease({ deliveries, owner }: SharedConsumer): boolean {
     return (
@@ -195,10 +195,10 @@ export class OwnerUsage {
   }
 
   /**
-   * The most messages that the consumer's message index may have. An owner's message indexes may take about half of its
-   * memory quota, which leaves the rest for the messages that workers need. While the disk is low, the indexes are kept
-   * short. Otherwise each reset, which is a short command, would refill an index through long leader entries, and those
-   * would use up the disk reserve.
+   * The maximum number of messages in the consumer's message index. An owner's message indexes may take about half of
+   * its memory quota, which leaves the rest for the messages that workers need. While disk space is low, the indexes
+   * are kept small. Otherwise each reset, which is a small command, would refill an index through large leader entries,
+   * and those would use up the disk reserve.
    */
   indexLimitOf(consumer: SharedConsumer): number {
     const limit = this.inFlightLimit;

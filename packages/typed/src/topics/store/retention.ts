@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which messages a topic deletes by itself, and when. */
+/** Which messages a topic deletes automatically, and when. */
 import { effectiveSettings, inheritedAgeOf, neededOffsetOf, type Topic } from './topic.ts';
 import type { Trim } from './topic-log.ts';
 
@@ -56,7 +56,7 @@ export function reachedAgeLimitsOf(topic: Topic, nowMs: number): AgeLimit[] {
   ].filter(({ timeMs }) => !log.isEmpty && log.scalars.firstTimeMs < timeMs);
 }
 
-/** Deletes the whole segments that are too old. Only reading its file can tell which part of the next one is. */
+/** Deletes the whole segments that are too old. Finding the expired part of the next one requires reading its file. */
 export function deleteByAge(topic: Topic, nowMs: number): void {
   const { log } = topic;
   for (const { timeMs, retainedOffset } of reachedAgeLimitsOf(topic, nowMs)) {
@@ -64,7 +64,10 @@ export function deleteByAge(topic: Topic, nowMs: number): void {
   }
 }
 
-/** Notes whether a consumer holds back messages that are too old. @returns whether the oldest message may go. */
+/**
+ * Records whether a consumer blocks the deletion of expired messages. @returns whether the oldest message may be
+ * deleted.
+ */
 export function checkAge(topic: Topic, nowMs: number): boolean {
   const limits = reachedAgeLimitsOf(topic, nowMs);
   topic.isRetentionBlocked = limits.some(({ retainedOffset }) => retainedOffset <= topic.log.firstOffset);
@@ -72,8 +75,8 @@ export function checkAge(topic: Topic, nowMs: number): boolean {
 }
 
 /**
- * Whether a cut, which deletes the oldest messages of a segment, is still allowed. After the leader chose the cut, the
- * settings may have changed, or a consumer may have been reset.
+ * Whether a trim, which deletes the oldest messages of a segment, is still allowed. After the leader chose the trim,
+ * the settings may have changed, or a consumer may have been reset.
  */
 export function mayTrim(topic: Topic, { firstOffset, deletedTimeMs }: Trim, nowMs: number): boolean {
   const isAllowed = ({ timeMs, retainedOffset }: AgeLimit): boolean =>

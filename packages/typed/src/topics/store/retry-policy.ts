@@ -10,13 +10,13 @@ import type { RetryPolicy } from '@aeron/thin-client/internal';
  * retry options do not apply.
  */
 export const REJECTION_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
-/** If a message can't be stored as a dead letter now, it is delivered again after at least this long. */
+/** If a message can't be stored as a dead letter now, it is redelivered after at least this long. */
 export const DEFERRED_WAIT_MS = 10_000;
 
 const DEFAULT_DELIVERIES = 5;
 const DEFAULT_BACKOFF_MS = 1000;
 const DEFAULT_MAX_BACKOFF_MS = 300_000;
-/** By default, the longest wait is at least this many times the first wait. So any first wait can double four times. */
+/** By default, the maximum backoff is at least this many times the initial one, so it can always double four times. */
 const DEFAULT_GROWTH = 16;
 const JITTER = 1.25;
 
@@ -27,10 +27,10 @@ export function maxDeliveriesOf({ maxDeliveries }: RetryPolicy): number {
 }
 
 /**
- * The wait after `failureCount` failures. It doubles with each failure, gets up to a quarter of random jitter, and
+ * The backoff after `failureCount` failures. It doubles with each failure, gets up to a quarter of random jitter, and
  * stays within the options.
  *
- * @param chance a random number from 0 to 1.
+ * @param random a random number from 0 to 1.
  */
 export function backoffMsOf({ backoffMs, maxBackoffMs }: Waits, failureCount: number, chance: number): number {
   const firstMs = backoffMs ?? DEFAULT_BACKOFF_MS;

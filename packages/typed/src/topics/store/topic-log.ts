@@ -28,7 +28,7 @@ export interface KnownCursor extends TopicCursor {
 interface Segment {
   readonly firstOffset: number;
   readonly firstTimeMs: number;
-  /** The fingerprint of the place just before the segment's first message. */
+  /** The fingerprint of the cursor just before the segment's first message. */
   readonly fingerprint: number;
   lastTimeMs: number;
   /** The bytes of the segment's batches, without its index. */
@@ -50,8 +50,8 @@ export interface LogScalars {
   /** The index of the segment that still grows. The array is replaced, never changed in place. */
   index: Uint8Array;
   /**
-   * The ranges of messages that an operator has given up, in the order of the files. The array is replaced, never
-   * changed in place.
+   * The ranges of messages whose loss an operator accepted, in file order. The array is replaced, never changed in
+   * place.
    */
   losses: readonly Loss[];
 }
@@ -111,7 +111,7 @@ export class TopicLog {
     return this.scalars.nextOffset;
   }
 
-  /** The place behind the newest message. */
+  /** The cursor after the newest message. */
   get end(): KnownCursor {
     return { offset: this.scalars.nextOffset, fingerprint: this.scalars.nextFingerprint };
   }
@@ -126,14 +126,14 @@ export class TopicLog {
   }
 
   /**
-   * The approximate disk space of the topic's files. It adds a page for each file, because even a short file takes a
+   * The approximate disk space of the topic's files. It adds a page for each file, because even a small file takes a
    * whole page.
    */
   get diskBytes(): number {
     return this.length + FILE_PAGE_LENGTH * this.#segments.length;
   }
 
-  /** The offset behind the oldest segment. */
+  /** The offset after the oldest segment. */
   get oldestSegmentEnd(): number {
     return this.#segments[1]?.firstOffset ?? this.nextOffset;
   }
@@ -165,7 +165,7 @@ export class TopicLog {
       fingerprint: scalars.nextFingerprint,
     };
     scalars.index = indexWith(scalars.index, start);
-    // The fingerprint does not depend on the contents of the records. Anybody can read fingerprints, and could
+    // The fingerprint does not depend on the contents of the records. Any caller can read fingerprints, and could
     // otherwise use them to confirm a guess about an event that they may not see.
     const fingerprint = mixHashWord(mixHashWord(mixHashWord(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
     const checksum = this.#files.append(this.fileNameOf(segment), batchHeaderOf(start, count, fingerprint), records);
@@ -214,7 +214,7 @@ export class TopicLog {
     return countWhile(segments.length, (at) => itemAt(segments, at).firstOffset <= offset) - 1;
   }
 
-  /** Whether the loss describes a part of a present segment. */
+  /** Whether the loss describes a part of an existing segment. */
   covers({ segmentOffset, segmentFingerprint, position, end, firstOffset, nextOffset }: Loss): boolean {
     const at = this.segmentNumberOf(segmentOffset);
     const segment = this.#segments[at];
@@ -231,7 +231,7 @@ export class TopicLog {
   }
 
   /**
-   * Gives up a range of messages. From now on nobody reads them, even from an intact copy.
+   * Accepts the loss of a range of messages. From now on they are never read, even from an intact copy.
    *
    * @param loss a loss for which `covers` is true.
    */
@@ -258,7 +258,7 @@ export class TopicLog {
     return next;
   }
 
-  /** The number of messages from this offset on that were given up. */
+  /** The number of messages from this offset on that were accepted as lost. */
   lostCountFrom(offset: number): number {
     const countOf = (loss: Loss): number => Math.max(0, loss.nextOffset - Math.max(offset, loss.firstOffset));
     return this.scalars.losses.reduce((sum, loss) => sum + countOf(loss), 0);
@@ -274,8 +274,8 @@ export class TopicLog {
     if (last !== undefined) {
       const maxLength = Math.min(MAX_SEGMENT_LENGTH, (maxBytes ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT);
       const maxSpanMs = (maxAgeMs ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT;
-      // While a consumer holds back old messages, segments are not ended by age. Short segments could not be freed
-      // then, and would pile up.
+      // While a consumer blocks the deletion of old messages, segments are not rolled by age. Small segments could not
+      // be freed then, and would pile up.
       const isRetentionBlocked = nowMs - scalars.firstTimeMs > 2 * (maxAgeMs ?? 0);
       if (last.length < maxLength && (nowMs - last.firstTimeMs < maxSpanMs || isRetentionBlocked)) {
         return last;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a topic from the disk of this member. What it finds can differ between the members, so only queries, answers
+ * Reads a topic from the disk of this member. What it finds can differ between the members, so only queries, responses
  * and leader entries use it. See docs/internals/typed-services.md#topics.
  */
 
@@ -32,7 +32,7 @@ const CACHE_LENGTH = 16 * 1024 ** 2;
 /** What a cached batch takes in the heap besides its bytes, and what each of its records adds. */
 const CACHED_BATCH_LENGTH = 200;
 const CACHED_RECORD_LENGTH = 8;
-/** An error reports damage in consecutive spans as one range, for up to this many spans. */
+/** An error reports corruption in consecutive spans as one range, for up to this many spans. */
 const MAX_NAMED_GAP_COUNT = 32;
 const FOREIGN_PROBLEM = 'the bytes belong to another topic, or to another incarnation of the cluster';
 
@@ -89,8 +89,8 @@ export class SpanCache {
 }
 
 /**
- * Caches the last time that `storedMsFrom` has found for each asker. The metrics ask several times a second, and a
- * consumer that stands still must not cost a read from the disk each time.
+ * Caches the last time that `storedMsFrom` found for each requester. The metrics query it several times a second, and a
+ * stalled consumer must not cost a read from the disk each time.
  */
 const knownTimes = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
 
@@ -117,8 +117,8 @@ export class TopicReader {
   /**
    * Returns the batch that holds a message.
    *
-   * @param offset the offset of a retained message that was not given up.
-   * @returns undefined if the batch is damaged.
+   * @param offset the offset of a retained message that was not accepted as lost.
+   * @returns undefined if the batch is corrupt.
    */
   batchAt(offset: number): Batch | undefined {
     const part = this.#spanPartAt(offset);
@@ -161,7 +161,7 @@ export class TopicReader {
   }
 
   /**
-   * Finds the place at which a reading loop begins. It throws an error rather than skip a message silently.
+   * Finds the cursor at which a reading loop starts. It throws an error rather than skip a message silently.
    *
    * @throws Rejection MESSAGES_DELETED, INCARNATION_CHANGED or INVALID_INPUT, and what `requireBatchAt` throws.
    */
@@ -173,7 +173,7 @@ export class TopicReader {
       }
       const offset = topic.log.skipLost(this.#offsetAt(from.timeMs));
       if (offset < topic.log.nextOffset) {
-        // throws if the offset is in a damaged range, where the first message at that time is unknown
+        // throws if the offset is in a corrupt range, where the first message at that time is unknown
         this.requireBatchAt(offset);
       }
       return this.cursorAt(offset);
@@ -191,8 +191,8 @@ export class TopicReader {
    * Finds the new start of the topic if the messages from before `timeMs` are deleted.
    *
    * @param retainedOffset no message from this offset on may be deleted.
-   * @returns undefined if no message can be deleted, or if all of them can. The segments before the cut must be deleted
-   * first.
+   * @returns undefined if no message can be deleted, or if all of them can. The segments before the trim point must be
+   * deleted first.
    */
   trimBefore(timeMs: number, retainedOffset: number): Trim | undefined {
     const { firstOffset, nextOffset } = this.#log;
@@ -206,7 +206,8 @@ export class TopicReader {
       const firstFingerprint = this.cursorAt(offset).fingerprint;
       return { firstOffset: offset, firstFingerprint, firstTimeMs: first.timeMs, deletedTimeMs };
     }
-    // The times within a gap are unknown, so the cut is placed at the gap's start. A gap is only deleted as a whole.
+    // The times within a gap are unknown, so the trim point is placed at the gap's start. A gap is only deleted as a
+    // whole.
     const deletedTimeMs = this.#spanPartAt(Math.max(firstOffset, first.firstOffset - 1)).timeMs;
     return {
       firstOffset: first.firstOffset,
@@ -216,7 +217,7 @@ export class TopicReader {
     };
   }
 
-  /** The time at which a retained message was stored. It is an estimate if the message is damaged. */
+  /** The time at which a retained message was stored. It is an estimate if the message is corrupt. */
   timeMsAt(offset: number): number {
     return this.#spanPartAt(offset).timeMs;
   }
@@ -238,14 +239,14 @@ export class TopicReader {
     return timeMs;
   }
 
-  /** The age of the oldest message that the consumer has not done. */
+  /** The age of the oldest message that the consumer has not completed. */
   lagMsOf(consumer: Consumer, nowMs: number): number {
     return Math.max(0, nowMs - this.storedMsFrom(neededOffsetOf(consumer), consumer));
   }
 
   /**
-   * Asks the other members again for the topic's damaged blocks. The known damage counts as being repaired until they
-   * have answered.
+   * Asks the other members again for the topic's corrupt blocks. The known corruption counts as being repaired until
+   * they respond.
    */
   askAgain(): void {
     for (const segment of this.#log.segments) {
@@ -257,7 +258,7 @@ export class TopicReader {
    * Reads from the disk the span that contains this offset. If it is the last span of a segment, the segment's index is
    * read too.
    *
-   * @returns the damage that no operator has accepted as lost, and the first offset of the next span.
+   * @returns the corrupt ranges that no operator has accepted as lost, and the first offset of the next span.
    * @throws Rejection BEING_REPAIRED.
    */
   verifySpanAt(offset: number): { readonly corruption: readonly CorruptionReport[]; readonly nextOffset: number } {
@@ -277,8 +278,8 @@ export class TopicReader {
   }
 
   /**
-   * Whether a place, such as a checkpoint, belongs to this incarnation of the topic. A place among messages that were
-   * given up is accepted unchecked, because their fingerprints are lost for good.
+   * Whether a cursor, such as a checkpoint, belongs to this incarnation of the topic. A cursor among messages accepted
+   * as lost is accepted unchecked, because their fingerprints are lost permanently.
    */
   #isInIncarnation({ offset, fingerprint }: KnownCursor): boolean {
     if (offset > this.#log.nextOffset) {
@@ -303,8 +304,8 @@ export class TopicReader {
   }
 
   /**
-   * Returns the parts of a gap that have not been given up. Where a part borders on a loss, its fingerprint is not
-   * updated, because it is never used.
+   * Returns the parts of a gap that have not been accepted as lost. Where a part borders on a loss, its fingerprint is
+   * not updated, because it is never used.
    */
   #withoutLosses(gap: Gap): Gap[] {
     const { firstOffset } = itemAt(this.#log.segments, gap.segmentNumber);
@@ -469,7 +470,7 @@ export class TopicReader {
   /**
    * Reads the index of a complete segment from its file.
    *
-   * @returns undefined if the index is damaged.
+   * @returns undefined if the index is corrupt.
    */
   #storedIndexOf(segmentNumber: number): Buffer | undefined {
     const { length, indexLength, fingerprint } = itemAt(this.#log.segments, segmentNumber);
@@ -480,8 +481,8 @@ export class TopicReader {
   }
 
   /**
-   * Rebuilds a damaged index by scanning the segment. No message is lost, because the batches contain everything that
-   * the index says.
+   * Rebuilds a corrupt index by scanning the segment. No message is lost, because the batches contain all information
+   * in the index.
    */
   #rebuiltIndexOf(segmentNumber: number): Buffer {
     const { firstOffset: offset, firstTimeMs: timeMs, fingerprint } = itemAt(this.#log.segments, segmentNumber);

@@ -43,17 +43,17 @@ interface ConsumerBase {
 /** A consumer of which only one instance is active at a time. */
 export interface SingleConsumer extends ConsumerBase {
   readonly kind: 'single';
-  /** Where it began, or was last reset to. */
+  /** The offset at which the consumer started, or was last reset to. */
   initialOffset: number;
-  /** It grows whenever another instance gets the name. Only the instance with this epoch can move the offset. */
+  /** Increases whenever another instance gets the name. Only the instance with this epoch can move the offset. */
   epoch: number;
   /**
-   * The lowest epoch that is still valid. A lower epoch was given out before the last reset, or by an earlier consumer
+   * The lowest epoch that is still valid. A lower epoch was issued before the last reset, or by an earlier consumer
    * with this name.
    */
   firstEpoch: number;
   /**
-   * The next instance begins at this offset at the earliest. The messages before it were handled by an instance that
+   * The next instance starts at this offset at the earliest. The messages before it were handled by an instance that
    * had already lost the consumer's name.
    */
   lateOffset: number;
@@ -67,10 +67,10 @@ export interface SingleConsumer extends ConsumerBase {
   readonly sessionId: number | null;
   /** True after a reset. The active instance is then fenced, but holds the consumer's name until it has stopped. */
   isReset: boolean;
-  /** Whether the last instance has begun at a checkpoint that its program stores, instead of at `offset`. */
+  /** Whether the last instance started at a checkpoint that its application stores, instead of at `offset`. */
   hasOwnCheckpoint: boolean;
   skipped: Acquired['skipped'];
-  /** Why an instance has ended at `offset`. */
+  /** Why an instance stopped at `offset`. */
   lastError: string | null;
 }
 
@@ -87,21 +87,21 @@ export interface SharedConsumer extends ConsumerBase {
   readonly messageIndex: MessageIndex;
   readonly deadLetterIndex: MessageIndex;
   /**
-   * If the record of the oldest dying message is too long for one leader entry, it arrives in parts. This field holds
-   * the parts that have arrived so far.
+   * If the record of the oldest pending dead letter is too large for one leader entry, it arrives in parts. This field
+   * holds the parts that have arrived so far.
    */
   deadLetter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
   /**
-   * When the timer must look at this consumer next. No lease ends before that time, and neither does a message's wait
-   * while a worker has room.
+   * When the timer must check this consumer next. No lease ends before that time, and neither does a message's wait
+   * while a worker has capacity.
    */
   dueMs: number | null;
   /**
-   * The offset of the next sent-back dead letter to deliver. The letters from here up to `dead.redriveOffset` have yet
-   * to be delivered.
+   * The offset of the next redriven dead letter to deliver. The dead letters from here up to `dead.redriveOffset` have
+   * yet to be delivered.
    */
   deadOffset: number;
-  /** Whether the consumer lacked the memory for its next message when it was last served. */
+  /** Whether the consumer had no memory for its next message when it was last served. */
   isAtLimit: boolean;
 }
 
@@ -111,9 +111,9 @@ interface TopicBase {
   readonly name: string;
   owner: string;
   settings: TopicSettings;
-  /** For each setting, whether an operator or a program has set it. The object is replaced, never changed in place. */
+  /** For each setting, whether an operator or an application set it. The object is replaced, never changed in place. */
   setBy: SettingOrigins;
-  /** When retention by age looks at the topic next. */
+  /** When retention by age checks the topic next. */
   dueMs: number | null;
   /**
    * Whether `keepUnread` prevents the deletion of a message that is too old. That message can then be deleted only when
@@ -144,14 +144,14 @@ export interface RootTopic extends TopicBase {
   readonly deadLetters: Map<string, DeadLetters>;
 }
 
-/** The messages on which one shared consumer has given up. */
+/** The messages that one shared consumer failed to process. */
 export interface DeadLetters extends TopicBase {
   readonly kind: 'deadLetters';
   readonly root: RootTopic;
   readonly consumerName: string;
-  /** The offset after the last dead letter that was sent back. */
+  /** The offset after the last redriven dead letter. */
   redriveOffset: number;
-  /** The dead letters before this offset were sent back, and are done. */
+  /** The dead letters before this offset were redriven, and are done. */
   doneOffset: number;
 }
 
@@ -236,7 +236,7 @@ export function effectiveSettings(topic: Topic): TopicSettings {
   return ageMs === null ? settings : { ...settings, maxAgeMs: Math.min(ageMs, settings.maxAgeMs ?? ageMs) };
 }
 
-/** The dead letters of a consumer that have not been sent back. */
+/** The dead letters of a consumer that have not been redriven. */
 export function deadLetterCountOf(topic: Topic, consumer: string): number {
   const dead = deadLettersOf(topic, consumer);
   return dead === undefined ? 0 : countFrom(dead.log, Math.max(dead.log.firstOffset, dead.redriveOffset));
@@ -246,7 +246,7 @@ function countFrom(log: TopicLog, offset: number): number {
   return log.nextOffset - offset - log.lostCountFrom(offset);
 }
 
-/** The messages that a consumer has not done. */
+/** The messages that a consumer has not completed. */
 export function lagOf({ log }: Topic, consumer: Consumer): number {
   const unseenCount = countFrom(log, consumer.offset);
   return consumer.kind === 'single'
@@ -292,7 +292,7 @@ export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerProgress
   };
 }
 
-/** The offset at which a loop or a consumer begins. @throws Rejection MESSAGES_DELETED or INVALID_INPUT. */
+/** The offset at which a loop or a consumer starts. @throws Rejection MESSAGES_DELETED or INVALID_INPUT. */
 export function offsetOf(topic: Topic, from: KnownStart, consumer: string | null = null): number {
   const { log, name } = topic;
   if (typeof from === 'string') {

@@ -30,7 +30,7 @@ import { recordTimeAhead, type WallTimeScalars } from './wall-time.ts';
 /** The `maxBytes` for dead letters if their topic has no `maxBytes`. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
 /**
- * The segments of dead letters are sized as for a topic with this `maxBytes`. They must be short, because only whole
+ * The segments of dead letters are sized as for a topic with this `maxBytes`. They must be small, because only whole
  * segments are freed, and the quota for dead letters is small.
  */
 const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
@@ -46,7 +46,7 @@ export interface TopicScalars extends WallTimeScalars {
   readonly reserveBytes: number;
   resultHash: number;
   lastTopicId: number;
-  /** The last number that was given out as the epoch of a single consumer, or as the lease of a shared consumer. */
+  /** The last number that was issued as the epoch of a single consumer, or as the lease of a shared consumer. */
   lastToken: number;
   /** When the timer of the topics expires; null if it is not set. */
   topicTimerMs: number | null;
@@ -60,9 +60,9 @@ export class Topics {
   readonly leaderEntries = new LeaderEntryQueue();
   readonly ownerUsage: OwnerUsage;
   readonly scalars: TopicScalars;
-  /** The topics that the present entry has changed. */
+  /** The topics that the current entry has changed. */
   readonly changed = new Set<Topic>();
-  /** The shared consumers that the present entry has to serve when it ends. */
+  /** The shared consumers that the current entry has to serve when it ends. */
   readonly dueWork = new Set<SharedConsumer>();
   /** Counts the changes of grants and owners in this process. Waiting readers are checked again after each. */
   permissionChangeCount = 0;
@@ -139,8 +139,8 @@ export class Topics {
   configure(topic: Topic, settings: TopicSettings, nowMs: number): void {
     topic.settings = settings;
     this.expire(topic, nowMs);
-    // Dead letters inherit the ACLs and the age limit of their topic, so they are updated too. Letters that are now too
-    // old are deleted later by the timer, because there can be many.
+    // Dead letters inherit the ACLs and the age limit of their topic, so they are updated too. Dead letters that are
+    // now too old are deleted later by the timer, because there can be many.
     for (const dead of topic.kind === 'deadLetters' ? [] : topic.deadLetters.values()) {
       this.#afterChange(dead, nowMs);
     }
@@ -199,7 +199,7 @@ export class Topics {
   }
 
   /**
-   * Applies the leader entry that `expire` has asked for.
+   * Applies the leader entry that `expire` requested.
    *
    * @param verifiedTimeMs the time by which the leader allows deletions: see `verifiedTimeMsOf`.
    * @param trim the part of the oldest segment that is too old.
@@ -215,7 +215,7 @@ export class Topics {
     this.#afterChange(topic, nowMs, firstOffset, verifiedTimeMs);
   }
 
-  /** Moves the messages that wait for a time of the wall clock, because its difference to cluster time has changed. */
+  /** Shifts the messages that wait for a wall-clock time, because the wall clock's offset from cluster time changed. */
   setTimeAhead(aheadMs: number, nowMs: number): void {
     const growthMs = recordTimeAhead(this.scalars, aheadMs, nowMs);
     for (const topic of growthMs === 0 ? [] : this.all.values()) {
@@ -228,7 +228,7 @@ export class Topics {
     }
   }
 
-  /** A consumer of the topic has moved or gone, so retention may be able to delete more. */
+  /** A consumer of the topic advanced or was deleted, so retention may be able to delete more. */
   onProgress(topic: Topic, nowMs: number): void {
     topic.isRetentionBlocked = false;
     this.#afterChange(topic, nowMs);
@@ -248,7 +248,7 @@ export class Topics {
   }
 
   /**
-   * Makes the heir the owner of the topic, if the caller owns it, and of each of the topic's consumers that the caller
+   * Transfers to the new owner the topic, if the caller owns it, and each of the topic's consumers that the caller
    * owns.
    */
   transferOwnership(topic: Topic, caller: string, newOwner: string): void {
@@ -269,7 +269,10 @@ export class Topics {
     }
   }
 
-  /** Makes the waiting readers of all topics check their rights again, because any of them may have lost its access. */
+  /**
+   * Makes the waiting readers of all topics check their permissions again, because any of them may have lost its
+   * access.
+   */
   onPermissionChange(): void {
     this.permissionChangeCount++;
     this.all.forEach((topic) => void this.changed.add(topic));
@@ -324,7 +327,7 @@ export class Topics {
    * Updates retention, quotas, waiting readers and the timer after a change of the topic.
    *
    * @param firstOffset the topic's first offset before the change.
-   * @param verifiedTimeMs the time by which messages age. It is behind `nowMs` if a clock is or was wrong.
+   * @param verifiedTimeMs the time by which messages age. It is behind `nowMs` if a clock is or was skewed.
    */
   #afterChange(topic: Topic, nowMs: number, firstOffset = topic.log.scalars.firstOffset, verifiedTimeMs = nowMs): void {
     deleteBySize(topic);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the log says about the relation of cluster time to the wall clocks. Cluster time follows a clock that is ahead,
- * and never goes back. See docs/internals/typed-services.md#wrong-clocks.
+ * What the log records about the offset between cluster time and the wall clocks. Cluster time follows a clock that is
+ * ahead, and never goes back. See docs/internals/typed-services.md#wrong-clocks.
  */
 import { DELETION_DELAY_MS, LARGE_STEP_MS } from '@aeron/core/internal';
 
-/** A new leader says within this time that cluster time is still ahead. If it says nothing, the difference is gone. */
+/**
+ * A new leader reports within this time that cluster time is still ahead. If it reports nothing, the offset is cleared.
+ */
 const CONFIRMATION_MS = 10_000;
 
 /** All times are cluster times. 0 stands for never. */
@@ -15,7 +17,7 @@ export interface WallTimeScalars {
   gapEndMs: number;
   /** How far cluster time is ahead of the wall clocks, as a leader has logged it. */
   timeAheadMs: number;
-  /** When `timeAheadMs` lapses, unless the present leader logs it first. */
+  /** When `timeAheadMs` lapses, unless the current leader logs it first. */
   timeAheadUntilMs: number | null;
   /** When the wall clocks last gained more than `LARGE_STEP_MS` on cluster time. */
   wallStepMs: number;
@@ -52,8 +54,8 @@ export function recordTimeAhead(scalars: WallTimeScalars, aheadMs: number, nowMs
 
 /**
  * Returns the latest time that both cluster time and the leader's wall clock have reached, which is the time by which
- * messages may be deleted. It is 0 for an hour after a large step. A gap in the log is no step if the leader has seen
- * that time pass.
+ * messages may be deleted. It is 0 for an hour after a large step. A gap in the log does not count as a step if the
+ * leader has seen that time pass.
  */
 export function verifiedTimeMsOf(scalars: WallTimeScalars, nowMs: number, { wallMs, steadySinceMs }: OwnClock): number {
   const stepMs = Math.max(Math.min(scalars.gapEndMs, steadySinceMs), scalars.wallStepMs);

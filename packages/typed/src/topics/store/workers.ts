@@ -20,26 +20,23 @@ export interface Instance extends InstanceOrigin {
   sessionId: number | null;
   credit: Credit;
   /**
-   * The time of the worker's last take, which has renewed all its leases. Null if the worker must send a take before it
+   * The time of the worker's last take, which renewed all its leases. Null if the worker must send a take before it
    * gets more messages.
    */
   takenMs: number | null;
   /** The worker keeps its messages at least until this time. */
   untilMs: number;
   isStopping: boolean;
-  /**
-   * Whether new messages come first in the worker's next lease. New messages and retries take turns in coming first.
-   */
+  /** Whether new messages come first in the worker's next lease. New messages and retries alternate. */
   prefersNew: boolean;
   /**
-   * The lease whose receipt the worker has not confirmed yet. The worker gets no other lease until it confirms this
-   * one.
+   * The lease that the worker has not acknowledged yet. The worker gets no other lease until it acknowledges this one.
    */
   unreceived: Lease | undefined;
   readonly leases: Set<Lease>;
   inFlightCount: number;
   /**
-   * `retryCount` counts the held messages that have failed before or are possible poison messages.
+   * `retryCount` counts the in-flight messages that have failed before or are possible poison messages.
    * `possiblePoisonCount` counts only the latter.
    */
   retryCount: number;
@@ -223,8 +220,8 @@ export class Workers {
   }
 
   /**
-   * Updates whether an instance can get a lease, and forgets an instance that has gone and holds nothing. Call it after
-   * each change of an instance.
+   * Updates whether an instance can get a lease, and removes a disconnected instance without leases. Call it after each
+   * change of an instance.
    */
   refresh(instance: Instance): void {
     const { isStopping, sessionId, takenMs, unreceived, inFlightCount } = instance;
