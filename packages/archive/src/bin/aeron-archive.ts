@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The archive as a program. It starts a media driver in the same process, or uses a driver that is already running. It
- * runs until it receives a signal, or until an authorised termination request ends the driver.
+ * The archive as an executable. It starts a media driver in the same process, or uses a driver that is already running.
+ * It runs until it receives a signal, or until an authorised termination request stops the driver.
  *
  * @source aeron-archive/ArchivingMediaDriver, aeron-archive/Archive
  */
@@ -42,7 +42,7 @@ void runProgram({
   logsEvents: () => true,
   onlyLogs: true,
   run: async (call) => {
-    preferArenas(); // or else each long log would stop all streams for a garbage collection
+    preferArenas(); // or else each large log buffer would stop all streams for a garbage collection
     const launched = await launch(call);
     if (launched === undefined) {
       return undefined;
@@ -68,7 +68,7 @@ void runProgram({
   },
 });
 
-/** @returns undefined if a signal has ended the launch. */
+/** @returns undefined if a signal aborted the launch. */
 async function launch(call: ProgramContext<typeof settings>): Promise<Launched | undefined> {
   const { existingDriver, threadingMode } = call.resolve();
   rejectInvoker('aeron.archive.threading.mode', threadingMode);
@@ -90,7 +90,7 @@ async function launch(call: ProgramContext<typeof settings>): Promise<Launched |
 }
 
 /**
- * Rejects the threading mode INVOKER, because nothing in this program would call the invoker.
+ * Rejects the threading mode INVOKER, because nothing in this process would call the invoker.
  *
  * @throws ConfigurationError for that mode.
  */

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program archive-tool. Its commands are in tools/archive-tool.ts. */
+/** The archive-tool command. Its subcommands are in tools/archive-tool.ts. */
 import { createInterface, type Interface } from 'node:readline';
 import {
   AeronError,
@@ -33,8 +33,8 @@ const settings = settingsTable({
 });
 
 /**
- * Reads the user's answers from standard input. All questions share this one reader. Several answers may arrive at
- * once, so a separate reader for each question would lose its buffered answers when it is closed.
+ * Reads the user's answers from standard input. All questions share this one reader. Several answers may arrive
+ * together, so a separate reader for each question would lose its buffered answers when it is closed.
  */
 let terminal: Interface | undefined;
 let responses: AsyncIterator<string> | undefined;
@@ -102,7 +102,7 @@ void runProgram(
           maxCount: options.maxCount,
         }),
       ).finally(() => terminal?.close()); // an open terminal would keep the process alive
-      // A script without input declines each question, and must not take that for success.
+      // A script without input declines each question, and must not report that as success.
       if (isDeclined) {
         throw new AeronError('ARCHIVE', 'a change was not confirmed, and so was not made. Type yes, or pass --yes');
       }

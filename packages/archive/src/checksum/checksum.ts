@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The checksums that protect recorded frames and catalog entries. Native code computes the checksums of long ranges
- * (ADR 20). A lookup table is used for short ranges, and on machines for which there is no native build.
+ * The checksums that protect recorded frames and catalog entries. Native code computes the checksums of large ranges
+ * (ADR 20). A lookup table is used for small ranges, and on machines for which there is no native build.
  *
  * @source aeron-archive/Checksums
  */
@@ -40,7 +40,7 @@ export function createChecksum(name: ChecksumName): Checksum {
   };
 }
 
-/** The checksum of our own formats. */
+/** The checksum of the formats specific to this implementation. */
 export const crc32c: Checksum = createChecksum('CRC-32C');
 
 export const crc32: Checksum = createChecksum('CRC-32');
@@ -56,8 +56,8 @@ const BUILT_IN: ReadonlyMap<string, Checksum> = new Map([
 ]);
 
 /**
- * Whether a checksum may take the place of the frame checksums in a protected recording. That of an application may
- * not, because repairs, backups and tools could not verify such frames, and would take them for damaged.
+ * Whether a checksum may replace the frame checksums in a protected recording. An application's checksum may not,
+ * because repairs, backups and tools could not verify such frames, and would treat them as corrupt.
  */
 export function isBuiltIn(checksum: Checksum | undefined): boolean {
   return checksum === crc32 || checksum === crc32c;
@@ -87,9 +87,9 @@ export async function loadChecksum(property: string, given: string | Checksum): 
 
 let nativeCrc32: NativeCrc | undefined;
 
-/** Continues an unsigned CRC-32 with these bytes, or with this text in UTF-8. */
+/** Continues an unsigned CRC-32 with these bytes, or with this string in UTF-8. */
 export function updateCrc32(checksum: number, data: Uint8Array | string): number {
-  // For a text the native module is no faster, because the conversion takes most of the time.
+  // For a string the native module is no faster, because the conversion takes most of the time.
   if (typeof data === 'string' || data.length < NATIVE_MIN_LENGTH) {
     return data.length === 0 ? checksum : zlibCrc32(data, checksum); // for an empty array zlib may return 0
   }

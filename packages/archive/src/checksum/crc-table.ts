@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Cyclic redundancy checks by table, eight bytes per step. For short ranges this takes a tenth of the time of a call
- * into native code.
+ * Cyclic redundancy checks with lookup tables, eight bytes per step. For small ranges this takes a tenth of the time of
+ * a call into native code.
  *
  * @hot
  */

@@ -45,7 +45,7 @@ export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: nu
 }
 
 /**
- * Recovers the epoch from the checksum of a frame. If the frame is damaged or has no frame checksum, the result is an
+ * Recovers the epoch from the checksum of a frame. If the frame is corrupt or has no frame checksum, the result is an
  * arbitrary 32-bit number.
  */
 export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number): number {

@@ -85,10 +85,10 @@ export class FrameVerifier {
   }
 
   /**
-   * Finds the end of the run of complete, intact data frames that begins at `offset`.
+   * Finds the end of the range of complete, intact data frames that begins at `offset`.
    *
    * @param firstFrameLength the length of the frame at `offset`. It overrides the value in the buffer.
-   * @returns the offset at which that run ends.
+   * @returns the offset at which that range ends.
    */
   intactEnd(buffer: AtomicBuffer, offset: number, firstFrameLength: number, end: number, position: number): number {
     let at = offset;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A client of one archive, with one control session. The event loop polls the session, so the session lives as long as
- * the process, even if the application rarely uses it. Once the archive has gone, the client is unusable. Connect a new
- * client then, or use `ArchiveClient`, which reconnects by itself.
+ * the process, even if the application rarely uses it. Once the archive is disconnected, the client is unusable.
+ * Connect a new client then, or use `ArchiveClient`, which reconnects automatically.
  */
 
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
@@ -64,14 +64,14 @@ export const SourceLocation = {
 /** The events of an {@link AeronArchive}, with the arguments of their listeners. */
 export interface AeronArchiveEvents {
   recordingSignal: [signal: RecordingSignalEvent];
-  /** The archive's disk is almost full, a recording has ended for lack of space, or there is space again. */
+  /** The archive's disk is almost full, a recording stopped for lack of space, or there is space again. */
   storageSpace: [space: StorageSpace];
   /**
-   * An operation failed after the archive had accepted its request, such as a replay that finds damaged data. Without a
+   * An operation failed after the archive had accepted its request, such as a replay that finds corrupt data. Without a
    * listener, the error goes to the error handler.
    */
   requestError: [error: ArchiveError];
-  /** The archive has gone. All further operations fail. */
+  /** The connection to the archive was lost. All further operations fail. */
   disconnected: [];
 }
 
@@ -83,13 +83,13 @@ export interface AeronArchiveEvents {
 export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /** The stop time of a recording that is still active. */
   static readonly NULL_TIMESTAMP = NULL_VALUE;
-  /** A position that is not set. A replay from this position begins at the start of the recording. */
+  /** A position that is not set. A replay from this position starts at the start of the recording. */
   static readonly NULL_POSITION = NULL_VALUE;
-  /** A length that is not set. A replay of this length goes on while the recording grows. */
+  /** A length that is not set. A replay of this length continues while the recording grows. */
   static readonly NULL_LENGTH = NULL_VALUE;
-  /** The length of a replay that goes on while the recording grows. */
+  /** The length of a replay that continues while the recording grows. */
   static readonly REPLAY_ALL_AND_FOLLOW = REPLAY_ALL_AND_FOLLOW;
-  /** The length of a replay that ends where the recording ends at the moment. */
+  /** The length of a replay that ends at the current end of the recording. */
   static readonly REPLAY_ALL_AND_STOP = REPLAY_ALL_AND_STOP;
 
   readonly #session: ArchiveSession;
@@ -115,9 +115,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /**
    * Connects to an archive. Waits up to the message timeout for an archive that is still starting.
    *
-   * @throws AeronError TIMEOUT, which names the step that did not succeed; ArchiveError if the archive refuses, as with
-   * wrong credentials; ConfigurationError; any error from connecting to the media driver; the abort reason of the
-   * signal.
+   * @throws AeronError TIMEOUT, which names the step that did not succeed; ArchiveError if the archive rejects the
+   * connection, such as for wrong credentials; ConfigurationError; any error from connecting to the media driver; the
+   * abort reason of the signal.
    */
   static async connect(options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {}): Promise<AeronArchive> {
     const config = resolveArchiveConnect(options);
@@ -149,7 +149,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return segmentBasePosition({ startPosition, termBufferLength, segmentFileLength }, position);
   }
 
-  /** CONNECTED; DISCONNECTED when the archive has gone; CLOSED after `close`, or a request while disconnected. */
+  /** CONNECTED; DISCONNECTED when the connection is lost; CLOSED after `close`, or a request while disconnected. */
   get state(): ArchiveSession['state'] {
     return this.#session.state;
   }
@@ -159,7 +159,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return this.#session;
   }
 
-  /** The settings in force. */
+  /** The effective settings. */
   get settings(): ArchiveClientSettings {
     return this.#session.config.settings;
   }
@@ -191,10 +191,10 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   }
 
   /**
-   * Makes the archive record a channel and stream from now on, whenever somebody publishes to it.
+   * Makes the archive record a channel and stream from now on, whenever it has a publisher.
    *
    * @param sourceLocation LOCAL if the publisher uses the archive's media driver, else REMOTE.
-   * @returns the id of the archive's subscription, for `stopRecording`. The recording itself begins when there is a
+   * @returns the id of the archive's subscription, for `stopRecording`. The recording itself starts when there is a
    * publisher.
    * @throws ArchiveError ACTIVE_SUBSCRIPTION, MAX_RECORDINGS, STORAGE_SPACE; otherwise as `request`.
    */
@@ -347,8 +347,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   }
 
   /**
-   * Ends the session. Also closes the Aeron client, unless the application has supplied it. Idempotent. It never
-   * rejects.
+   * Closes the session. Also closes the Aeron client, unless the application supplied it. Idempotent. It never rejects.
    */
   async close(): Promise<void> {
     this.#runner.stop();
@@ -424,7 +423,7 @@ function replayArgsFromRange([position, length, channel, streamId]: ReplayByRang
   return [channel, streamId, { position, length }];
 }
 
-/** As parameters they are required, so undefined must not stand for their defaults. */
+/** These parameters are required, so undefined must not stand for their defaults. */
 function checkRange(position: number, length: number): void {
   checkArgument('position', position, REPLAY_PARAMS.position);
   checkArgument('length', length, REPLAY_PARAMS.length);
@@ -438,7 +437,7 @@ function recordOptionsOf(sourceLocation: SourceLocationName, given: boolean | Re
 }
 
 /**
- * Runs a task of a session to its end.
+ * Runs a task of a session to completion.
  *
  * @returns its result. If the promise rejects, the task has released what it held.
  */

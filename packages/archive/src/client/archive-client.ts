@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A client of one archive for applications that run in the event loop. It stays connected for as long as it is open: if
- * the archive or the media driver goes away, it connects again, and emits events.
+ * the archive or the media driver is lost, it reconnects, and emits events.
  */
 
 import { Aeron, type Message, type Subscription } from '@aeron/client';
@@ -72,7 +72,7 @@ import {
   startRecording,
 } from './recording/start-recording.ts';
 
-/** Requests that change nothing, so that they can be made again if the connection is lost meanwhile. */
+/** Read-only requests, which can be retried if the connection is lost while they are pending. */
 const QUERIES: readonly ArchiveRequestName[] = [
   'ArchiveIdRequest',
   'DurablePositionRequest',
@@ -90,23 +90,23 @@ const QUERIES: readonly ArchiveRequestName[] = [
 
 /** The events of an {@link ArchiveClient}, with the arguments of their listeners. */
 export interface ArchiveClientEvents {
-  /** A control session is open, at first and each time after `disconnected`. */
+  /** A control session is open, initially and each time after `disconnected`. */
   connected: [session: ArchiveSession];
   /**
-   * The archive or the media driver has gone. The client tries to connect again. If this event has no listener, the
-   * error handler gets an error instead.
+   * The connection to the archive or the media driver was lost. The client tries to reconnect. If this event has no
+   * listener, the error handler gets an error instead.
    */
   disconnected: [];
   /**
-   * An attempt to reconnect has failed. The client tries again automatically. If the event has no listener, the error
-   * goes to the error handler.
+   * An attempt to reconnect failed. The client retries automatically. If the event has no listener, the error goes to
+   * the error handler.
    */
   connectError: [error: Error];
   recordingSignal: [signal: RecordingSignalEvent];
-  /** The archive's disk is almost full, a recording has ended for lack of space, or there is space again. */
+  /** The archive's disk is almost full, a recording stopped for lack of space, or there is space again. */
   storageSpace: [space: StorageSpace];
   /**
-   * An operation failed after the archive had accepted its request, such as a replay that finds damaged data. Without a
+   * An operation failed after the archive had accepted its request, such as a replay that finds corrupt data. Without a
    * listener, the error goes to the error handler.
    */
   requestError: [error: ArchiveError];
@@ -114,7 +114,7 @@ export interface ArchiveClientEvents {
 
 /** A client of one archive that stays connected for as long as it is open. */
 export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
-  /** The options in force. */
+  /** The effective options. */
   readonly config: ArchiveClientConfig;
   readonly #link: ArchiveLink;
   readonly #saves = new SaveQueue();
@@ -123,7 +123,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #publications = new RecordedPublications(this, this.#recorded);
   #connectError: Error | undefined;
   #hasConnected = false;
-  /** When the connection was lost, if the error handler was told of that. */
+  /** When the connection was lost, if the error handler was notified. */
   #lostAtNs: number | undefined;
   #archiveId = -1n;
   #closing: Promise<unknown> | undefined;
@@ -136,8 +136,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
         this.#connectError = error;
-        // If the very first attempt fails, `connect` rejects with the error, so the error handler is not told.
-        // A later timeout only says that the archive or its driver is still away, and its advice would mislead.
+        // If the very first attempt fails, `connect` rejects with the error, so the error handler is not called. A
+        // later timeout only says that the archive or its driver is still unavailable, and its advice would mislead.
         const isStillUnreachable = isAeronError(error, 'TIMEOUT') || isAeronError(error, 'DRIVER_TIMEOUT');
         if (!this.emit('connectError', error) && this.#hasConnected && !isStillUnreachable) {
           config.errorHandler(error);
@@ -150,9 +150,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /**
    * Connects to an archive. Waits up to the message timeout for an archive that is still starting.
    *
-   * @throws AeronError TIMEOUT, which names the step that did not succeed; ArchiveError if the archive refuses, as with
-   * wrong credentials; ConfigurationError; any error from connecting to the media driver; the abort reason of the
-   * signal.
+   * @throws AeronError TIMEOUT, which names the step that did not succeed; ArchiveError if the archive rejects the
+   * connection, such as for wrong credentials; ConfigurationError; any error from connecting to the media driver; the
+   * abort reason of the signal.
    */
   static async connect(
     options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {},
@@ -172,7 +172,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /**
    * The client of the media driver. After a restart of the media driver it is replaced by a new client, unless the
-   * application has supplied it.
+   * application supplied it.
    */
   get aeron(): Aeron {
     return this.#link.aeron;
@@ -188,7 +188,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return this.#link.session;
   }
 
-  /** Whether there is a control session at the moment. */
+  /** Whether there is a control session now. */
   get isConnected(): boolean {
     return this.session !== undefined;
   }
@@ -205,10 +205,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /**
    * Makes a request as soon as there is a connection. If the connection is lost before the response arrives, a query is
-   * sent again, and any other request fails.
+   * retried, and any other request fails.
    *
-   * @throws ArchiveError if the archive refuses; AeronError TIMEOUT or ARCHIVE_DISCONNECTED, after which it is unknown
-   * whether the archive has carried out the request; CLOSED; the signal's reason.
+   * @throws ArchiveError if the archive rejects it; AeronError TIMEOUT or ARCHIVE_DISCONNECTED, after which it is
+   * unknown whether the archive executed the request; CLOSED; the signal's reason.
    */
   override async request<Name extends ArchiveRequestName>(
     name: Name,
@@ -240,9 +240,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * Makes the archive record a channel and stream.
    *
    * @param options `sourceLocation` is LOCAL for a publisher that uses the media driver of the archive, and REMOTE for
-   * any other one. By default the publisher is taken to use the media driver of this client.
+   * any other one. By default the publisher is assumed to use the media driver of this client.
    * @returns the recording, as soon as there is a publisher. It contains everything that is published after that.
-   * @throws AeronError TIMEOUT if nobody publishes in time. Add the publication before, or use
+   * @throws AeronError TIMEOUT if no publisher appears in time. Add the publication first, or use
    * `addRecordedPublication`.
    */
   async startRecording(
@@ -257,8 +257,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Adds a publication that is recorded from its first message on. Closing the publication ends the recording. If the
-   * recording ends first, or the connection to the archive is lost, the publication closes itself. `offerAsync` then
+   * Adds a publication that is recorded from its first message on. Closing the publication stops the recording. If the
+   * recording stops first, or the connection to the archive is lost, the publication closes itself. `offerAsync` then
    * fails with NOT_RECORDED, and the error handler gets that error if accepted messages may be missing.
    *
    * @param channel the channel to publish to. If the archive uses another media driver, this is a UDP channel with an
@@ -320,7 +320,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Waits until the archive has written a recording up to a position, such as a position that `offer` has returned.
+   * Waits until the archive has written a recording up to a position, such as a position that `offer` returned.
    *
    * @param options without `timeoutMs`, the call may wait for as long as the recording is active.
    * @returns the recorded position.
@@ -334,7 +334,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /**
    * Like `awaitRecorded`, but waits until the data would survive a power failure of the archive's machine. The call
-   * starts a sync at once, which covers everything recorded so far.
+   * starts a sync immediately, which covers everything recorded so far.
    *
    * @throws AeronError ARCHIVE also if the recording is truncated meanwhile, or if the archive can't report durable
    * positions, as is the case with a Java archive.
@@ -356,12 +356,12 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * The messages of a recording, without a gap: whatever is lost on the way is read again.
+   * The messages of a recording, without a gap: any data lost in transit is read again.
    *
    *     for await (const message of archive.replay(recordingId, { end: 'stopped' })) …
    *
-   * @throws FollowError if the recording does not have what is to be read next; AeronError ARCHIVE_DISCONNECTED if
-   * the archive stays away for `reconnectTimeoutNs`.
+   * @throws FollowError if the recording does not have the next message; AeronError ARCHIVE_DISCONNECTED if the archive
+   * is unavailable for `reconnectTimeoutNs`.
    */
   replay(recordingId: number, options: RecordingMessagesOptions = {}): AsyncGenerator<Message, undefined> {
     checkArgument('recordingId', recordingId, Expect.safeInteger);
@@ -380,7 +380,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Ends the connection, and closes the recorded publications. Also closes the Aeron client, unless the application has
+   * Closes the connection, and closes the recorded publications. Also closes the Aeron client, unless the application
    * supplied it. Idempotent.
    *
    * Before closing, it waits until the archive has written all messages of this client's recorded publications, for at
@@ -501,8 +501,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Waits until the archive confirms that it has written a recording up to `end`. If the recording has stopped or was
-   * deleted, there is nothing to wait for.
+   * Waits until the archive acknowledges that it has written a recording up to `end`. If the recording has stopped or
+   * was deleted, there is nothing to wait for.
    */
   #isConfirmed(recordingId: number, end: number): Promise<boolean> {
     const timeoutMs = this.#link.aeron.deliveries.closeTimeoutNs / NS_PER_MS;
@@ -541,9 +541,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   #reportDisconnected({ lastContactNs }: ArchiveSession): void {
-    // An Aeron client of the application is not replaced, and has already reported why it closed.
+    // An application-supplied Aeron client is not replaced, and has already reported why it closed.
     if (this.config.aeron?.isClosed !== true) {
-      this.#lostAtNs = lastContactNs; // The loss of a silent archive is noticed only seconds after its last message.
+      this.#lostAtNs = lastContactNs; // The loss of an unresponsive archive is noticed only seconds after its last message.
       const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
       const details = withFields`controlRequestChannel=${this.config.settings.controlRequestChannel}`;
       this.config.errorHandler(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the helpers of an `ArchiveClient` see of it: the operations of the archive, and the current connection. */
+/** The part of an `ArchiveClient` that its helpers use: the operations of the archive, and the current connection. */
 import type { EventEmitter } from 'node:events';
 import type { Aeron } from '@aeron/client';
 import type { WaitLimits } from '@aeron/client/internal';
@@ -12,7 +12,7 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 export interface RecordingFilter extends ArchiveWaitOptions {
   readonly fromRecordingId?: number | undefined;
   readonly streamId?: number | undefined;
-  /** A text that the channel contains. */
+  /** A substring of the channel. */
   readonly channel?: string | undefined;
   readonly sessionId?: number | undefined;
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a control session with an archive open, and connects again whenever the session is lost. The link works only
- * while `poll` is called.
+ * Keeps a control session with an archive open, and reconnects whenever the session is lost. The link works only while
+ * `poll` is called.
  *
  * If an archive stops together with its media driver, it can't notify the client, and the image of its responses takes
- * ten seconds to time out. To notice a restart sooner, the link opens a second session when the first one falls silent.
- * An archive that serves the second session but not the first has restarted. An archive that has only stalled serves
- * neither, and the link keeps the first session. See docs/internals/archive.md#readers-and-copies.
+ * ten seconds to time out. To notice a restart sooner, the link opens a second session when the first one becomes
+ * unresponsive. An archive that serves the second session but not the first has restarted. An archive that has only
+ * stalled serves neither, and the link keeps the first session. See docs/internals/archive.md#readers-and-copies.
  *
  * @source aeron-archive/AsyncAeronArchive
  */
@@ -17,21 +17,24 @@ import type { ArchiveClientConfig } from './archive-client-options.ts';
 import type { ArchiveSession } from './archive-session.ts';
 import { AsyncConnect } from './async-connect.ts';
 
-/** After this much silence, the link sends a probe request. By default an archive pings its clients once a second. */
+/**
+ * After this long without a message, the link sends a probe request. By default an archive pings its clients once a
+ * second.
+ */
 const IDLE_PROBE_NS = 1_250_000_000;
-/** How long the link waits for the answer to its probe request before it opens a second session. */
+/** How long the link waits for the response to its probe request before it opens a second session. */
 const PROBE_TIMEOUT_NS = 250_000_000;
 /**
- * How long the first attempt to reconnect waits for the answer to its connect request. Each further attempt waits twice
- * as long. The wait is short because the media driver of an archive that is shutting down may accept a connect request
- * that is never answered.
+ * How long the first attempt to reconnect waits for the response to its connect request. Each further attempt waits
+ * twice as long. The wait is short because the media driver of an archive that is shutting down may accept a connect
+ * request that never gets a response.
  */
 const INITIAL_CONNECT_TIMEOUT_NS = 1_000_000_000;
 
 export interface ArchiveLinkListener {
   /** A session is open. Called before it is polled. */
   onConnected?(session: ArchiveSession): void;
-  /** An attempt to connect has failed. The next one follows by itself. */
+  /** An attempt to connect failed. The next one follows automatically. */
   onConnectError(error: Error): void;
 }
 
@@ -42,12 +45,12 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
   readonly #listener: ArchiveLinkListener;
   #session: ArchiveSession | undefined;
   /**
-   * Only sessions over the network are watched for silence. Over IPC, the media driver knows when the archive has gone.
+   * Only sessions over the network are checked for liveness. Over IPC, the media driver knows when the archive is gone.
    */
   readonly #isOverNetwork: boolean;
   /** When the archive last sent something to the session. */
   #lastContactNs = 0;
-  /** When the link sent a probe request to the silent archive; Infinity if it has sent none. */
+  /** When the link sent a probe request to the unresponsive archive; Infinity if it has sent none. */
   #probeSentNs = Number.POSITIVE_INFINITY;
   #connectTimeoutNs = Number.POSITIVE_INFINITY;
   #isClosed = false;
@@ -61,7 +64,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
 
   /** Undefined while there is no connection. */
   get session(): ArchiveSession | undefined {
-    // Check the Aeron client too, because a session learns only at its next poll that the media driver has gone.
+    // Check the Aeron client too, because a session learns only at its next poll that the media driver is gone.
     return this.#session?.state === 'CONNECTED' && !this.#session.aeron.isClosed ? this.#session : undefined;
   }
 
@@ -134,7 +137,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     } else if (nowNs >= this.#probeSentNs + PROBE_TIMEOUT_NS) {
       return this.connect();
     } else if (this.#probeSentNs === Number.POSITIVE_INFINITY && nowNs >= this.#lastContactNs + IDLE_PROBE_NS) {
-      // The archive may just be configured to ping less often, so send a probe request. Any answer shows that the
+      // The archive may just be configured to ping less often, so send a probe request. Any response shows that the
       // archive still has the session. The oldest archives don't know `ArchiveIdRequest`, so they get
       // `StopPositionRequest` instead.
       if (session.archiveId === -1n) {

@@ -21,7 +21,7 @@ import { type RetentionOptions, type RetentionResult, retentionFields } from './
 
 /** The timeout and the abort signal of a call that waits for the archive. */
 export interface ArchiveWaitOptions {
-  /** Ends the wait. The promise rejects with the reason of the signal. */
+  /** Aborts the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
   /** The default is the message timeout of the client. */
   readonly timeoutMs?: Duration | undefined;
@@ -32,8 +32,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Makes a request of the control protocol and waits for its result.
    *
    * @param fields the fields of the request message, without the ids that the client sets.
-   * @throws ArchiveError if the archive refuses; AeronError TIMEOUT or ARCHIVE_DISCONNECTED, after which it is unknown
-   * whether the archive has carried out the request; INVALID_ARGUMENT, before anything is sent; CLOSED; the signal's
+   * @throws ArchiveError if the archive rejects it; AeronError TIMEOUT or ARCHIVE_DISCONNECTED, after which it is
+   * unknown whether the archive executed the request; INVALID_ARGUMENT, before anything is sent; CLOSED; the signal's
    * reason.
    */
   abstract request<Name extends ArchiveRequestName>(
@@ -84,7 +84,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * Up to `recordCount` recordings in the order of their ids, which may have gaps. `Infinity` lists all.
+   * Up to `recordCount` recordings sorted by id, with possible gaps. `Infinity` lists all.
    *
    * @throws as `request`.
    */
@@ -97,7 +97,9 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ListRecordingsRequest', fields, options)).descriptors;
   }
 
-  /** Like `listRecordings`, but only for one stream, and for channels that contain a text. @throws as `request`. */
+  /**
+   * Like `listRecordings`, but only for one stream, and for channels that contain a substring. @throws as `request`.
+   */
   async listRecordingsForUri(
     fromRecordingId: number,
     recordCount: number,
@@ -120,7 +122,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * The subscriptions by which the archive records at the moment.
+   * The subscriptions that the archive currently records.
    *
    * @param pseudoIndex the number of subscriptions to skip, whether they match or not.
    * @param streamId undefined for all streams.
@@ -241,7 +243,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   async applyRetention(retention: RetentionOptions, options?: ArchiveWaitOptions): Promise<readonly RetentionResult[]> {
     const fields = retentionFields(retention);
     // First find out whether the archive supports retention. A request without limits serves as the probe, because an
-    // archive that supports it answers at once.
+    // archive that supports it responds immediately.
     const withoutLimits = { ...fields, maxAgeMs: NULL_VALUE, maxBytes: NULL_VALUE, maxCount: NULL_VALUE };
     await this.#extension('RetentionRequest', withoutLimits, options);
     return (await this.request('RetentionRequest', fields, options)).descriptors;
@@ -265,7 +267,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * Deletes segments at the start of a recording.
    *
-   * @param newStartPosition the position at which the recording is to begin. It must be the start of a segment.
+   * @param newStartPosition the position at which the recording is to start. It must be the start of a segment.
    * @returns the number of deleted segments.
    * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
    */
@@ -337,7 +339,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
 
   /**
    * Makes a request that not all archives support. An archive ignores a request that it does not know, so a standard
-   * request is sent right after this one. If the standard request is answered first, the archive has ignored this
+   * request is sent right after this one. If the standard request gets its response first, the archive has ignored this
    * request, and the call fails.
    */
   async #extension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(

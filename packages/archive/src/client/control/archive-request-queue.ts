@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The requests of a session that are not done yet. This class sends them in order, and fails those that time out. Only
- * one listing is under way at a time. If a request can't be offered at the moment, it stays first in line. A poll
- * spends no time on requests that only wait for their response.
+ * one listing is in progress at a time. If a request can't be offered at the moment, it stays at the head of the queue.
+ * A poll spends no time on requests that only wait for their response.
  */
 import { errorString, isRetryable } from '@aeron/client';
 import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';
@@ -78,7 +78,7 @@ export class ArchiveRequestQueue {
     this.#unsent.add(entry);
   }
 
-  /** The request that a message of the archive answers, if any. */
+  /** The request that a message of the archive responds to, if any. */
   find(correlationId: number | bigint): QueuedArchiveRequest | undefined {
     return this.#entries.get(correlationId);
   }
@@ -91,7 +91,7 @@ export class ArchiveRequestQueue {
     }
   }
 
-  /** Forgets a request, so that its response is ignored. */
+  /** Removes a request, so that its response is ignored. */
   remove(correlationId: number | bigint): void {
     this.#entries.take(correlationId);
   }

@@ -13,7 +13,7 @@ import type { RecordingSignalEvent } from './recording-descriptor.ts';
 export interface RequestObserver {
   /** A recording or replication that the request started has changed its state. */
   readonly onSignal?: ((signal: RecordingSignalEvent) => void) | undefined;
-  /** The operation that the request started has failed. */
+  /** The operation that the request started failed. */
   readonly onAsyncError?: ((error: ArchiveError) => void) | undefined;
   /** The control session is lost, so no further signal or error will arrive. */
   readonly onDisconnected?: (() => void) | undefined;
@@ -64,7 +64,7 @@ export class ArchiveRequest<Descriptor = never> {
     this.onDone = onDone;
   }
 
-  /** The name of the operation in error texts, such as `startRecording`. */
+  /** The name of the operation in error messages, such as `startRecording`. */
   get operation(): string {
     const name = this.name.replace(/Request2?$/, '');
     return name.charAt(0).toLowerCase() + name.slice(1);

@@ -38,15 +38,15 @@ import { type DescriptorOf, maxDescriptorCount } from './listing-requests.ts';
 import { copyDescriptor, type RecordingSignalEvent, signalEventOf } from './recording-descriptor.ts';
 import { retentionResultOf } from './retention.ts';
 
-/** Receives what the archive sends without being asked. */
+/** Receives the archive's unsolicited messages. */
 export interface ArchiveSessionListener {
-  /** Something has happened to a recording that this client has asked for. */
+  /** The state of a recording that this client requested has changed. */
   onRecordingSignal?(signal: RecordingSignalEvent): void;
   /** An operation failed after the archive had accepted its request. `error.correlationId` identifies the request. */
   onError?(error: ArchiveError): void;
-  /** The archive's disk is almost full, a recording has ended for lack of space, or there is space again. */
+  /** The archive's disk is almost full, a recording stopped for lack of space, or there is space again. */
   onStorageSpace?(space: StorageSpace): void;
-  /** The archive has gone or has closed the session. */
+  /** The connection was lost, or the archive closed the session. */
   onDisconnected?(): void;
 }
 
@@ -63,8 +63,8 @@ export class ArchiveSession {
   readonly #stream: ControlStream;
   readonly #pending: ArchiveRequestQueue;
   /**
-   * Maps a replication id to the correlation id of the request that started the replication, if that request has a
-   * follower. The signals and late errors of a replication carry only the replication id.
+   * Maps a replication id to the correlation id of the request that started the replication, if that request has an
+   * observer. The signals and late errors of a replication carry only the replication id.
    */
   readonly #replications = new Map<number | bigint, number | bigint>();
   /** Keyed by correlation id. */
@@ -114,7 +114,9 @@ export class ArchiveSession {
     return this.proxy.controlSessionId;
   }
 
-  /** DISCONNECTED when the archive has gone or has closed the session, CLOSED after `close`. Both are final. */
+  /**
+   * DISCONNECTED when the connection is lost or the archive closes the session, CLOSED after `close`. Both are final.
+   */
   get state(): 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' {
     return this.#state;
   }
@@ -153,7 +155,7 @@ export class ArchiveSession {
   }
 
   /**
-   * Makes a request. It is sent at once if possible, and otherwise by `poll`.
+   * Makes a request. It is sent immediately if possible, and otherwise by `poll`.
    *
    * @returns the request, which is done after some call of `poll`.
    * @throws AeronError INVALID_ARGUMENT for a field that the request can't hold.
@@ -178,7 +180,7 @@ export class ArchiveSession {
     } else if (this.archiveVersion < requiredVersion(name, fields)) {
       emulateForLegacyArchive(this, request, fields, options.timeoutNs);
     } else if (remainingCount === 0) {
-      request.succeed(0n); // an archive never answers a request to list zero entries
+      request.succeed(0n); // an archive never responds to a request to list zero entries
     } else {
       this.#pending.add({
         request: request as ArchiveRequest<unknown>,
@@ -232,7 +234,7 @@ export class ArchiveSession {
     this.listener.onDisconnected?.();
   }
 
-  /** Tells the archive that the session ends, and closes the request and response streams. Idempotent. */
+  /** Asks the archive to close the session, and closes the request and response streams. Idempotent. */
   close(): void {
     if (this.#state === 'CLOSED') {
       return;
@@ -272,7 +274,7 @@ export class ArchiveSession {
         );
         (this.#observerFor(correlationId)?.onAsyncError ?? this.listener.onError)?.(error);
       }
-      return; // anything else is ignored, such as a repeated response to the connect request
+      return; // anything else is ignored, such as a duplicate response to the connect request
     }
     const { request, remainingCount } = pending;
     this.#pending.remove(correlationId);
@@ -284,7 +286,7 @@ export class ArchiveSession {
     } else if (code === ControlResponseCode.ERROR) {
       request.fail(toArchiveError(message, archiveErrorCode(message.relevantId), request.operation));
     } else if (Number.isFinite(remainingCount)) {
-      request.succeed(0n); // the end of a listing that found fewer than were asked for
+      request.succeed(0n); // the end of a listing that found fewer than were requested
     } else {
       const isRecording = code === ControlResponseCode.RECORDING_UNKNOWN;
       request.fail(

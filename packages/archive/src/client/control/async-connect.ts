@@ -50,7 +50,7 @@ export class AsyncConnect {
   #archiveId: ArchiveRequest | undefined;
   #isDone = false;
 
-  /** @param connectResponseTimeoutNs shortens the wait for the answer to the connect request. */
+  /** @param connectResponseTimeoutNs shortens the wait for the response to the connect request. */
   constructor(aeron: Aeron, config: ArchiveClientConfig, connectResponseTimeoutNs = Number.POSITIVE_INFINITY) {
     checkArgument('aeron', aeron, ExpectObject.aeron);
     checkArgument('config', config, ExpectObject.clientConfig);
@@ -83,8 +83,8 @@ export class AsyncConnect {
    * One step.
    *
    * @returns the session once it is open; undefined until then.
-   * @throws ArchiveError if the archive refuses; RegistrationError if the media driver does; AeronError TIMEOUT if one
-   * step takes longer than the message timeout. Everything is closed then.
+   * @throws ArchiveError if the archive rejects it; RegistrationError if the media driver does; AeronError TIMEOUT if
+   * one step takes longer than the message timeout. Everything is closed then.
    */
   poll(): ArchiveSession | undefined {
     try {
@@ -104,7 +104,7 @@ export class AsyncConnect {
     return this.#isDone ? this.#session : undefined;
   }
 
-  /** Gives up connecting. If the session has already been opened, it stays open. */
+  /** Aborts the connection attempt. If the session has already been opened, it stays open. */
   close(): void {
     if (!this.#isDone) {
       this.#session?.close();
@@ -165,7 +165,7 @@ export class AsyncConnect {
       withFields`controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId}`,
       withFields`controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`,
     ]);
-    // An archive that can't call the client gives up first, so the advice belongs to a rejection too.
+    // An archive that can't reach the client times out first, so the advice applies to a rejection too.
     const hasResponseEndpoint = ChannelUri.parse(channels.response).containsKey('endpoint');
     const natAdvice = step === 'AWAIT_CONNECT_RESPONSE' && hasResponseEndpoint ? NAT_ADVICE : '';
     const rejection = this.#streams.publication?.rejection;
@@ -187,8 +187,8 @@ export class AsyncConnect {
   }
 }
 
-// The steps of connecting to an archive. Each step has a text for its timeout error, which says what is wrong and what
-// to check.
+// The steps of connecting to an archive. Each step has a message for its timeout error, which says what is wrong and
+// what to check.
 
 /**
  * The steps to a control session, with the numbers that Java Aeron gives them.
@@ -219,7 +219,7 @@ export type ConnectStep = keyof typeof CONNECT_STEPS;
 // Normally the request publication is added first. The driver gives it a session id that is unique on its stream. The
 // response channel carries the same id, so clients that share a response channel get only their own responses.
 //
-// With `control-mode=response`, the archive answers at the address that the requests come from. In that mode the
+// With `control-mode=response`, the archive responds to the address that the requests come from. In that mode the
 // subscription is added first, because the request channel refers to it.
 
 class ControlStreams {
@@ -245,7 +245,7 @@ class ControlStreams {
     return this.#subscription;
   }
 
-  /** Asks for the second stream as soon as the first is there. @throws RegistrationError if the driver refuses one. */
+  /** Requests the second stream as soon as the first is added. @throws RegistrationError if the driver rejects one. */
   poll(): void {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (this.#isResponseMode) {
@@ -290,7 +290,7 @@ class ControlStreams {
   }
 }
 
-// Asks an archive for a control session, and answers its challenges.
+// Asks an archive for a control session, and responds to its challenges.
 
 class Handshake {
   step: ConnectStep = 'AWAIT_PUBLICATION_CONNECTED';
@@ -318,7 +318,7 @@ class Handshake {
    *
    * @param nextCorrelationId gives an id for a request.
    * @returns whether the session is open. If it is, the proxy holds the session's id.
-   * @throws ArchiveError if the archive refuses.
+   * @throws ArchiveError if the archive rejects the session.
    */
   poll(nextCorrelationId: () => number): boolean {
     switch (this.step) {

@@ -22,7 +22,7 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
   const request = ChannelUri.parse(settings.controlRequestChannel);
   const response = ChannelUri.parse(settings.controlResponseChannel ?? chooseResponseChannel(request));
   if (!response.hasControlModeResponse) {
-    // Remove any session id from the channels. Each client needs a session id of its own, and the application may have
+    // Remove any session id from the channels. Each client needs its own session id, and the application may have
     // passed a channel that still has the id of another client.
     request.remove('session-id');
     response.remove('session-id');

@@ -32,8 +32,8 @@ const FIRST_VERSION_WITH_REPLAY_AND_STOP = composeVersion(1, 12, 0);
 
 /**
  * The index of the last of the four steps that emulate `MaxRecordedPositionRequest`. An active recording has a
- * recording position, and a stopped recording has a stop position, so the steps ask for these two in turn. Each is
- * asked for twice, because the recording can be extended or stop between two requests. If no step finds a position, the
+ * recording position, and a stopped recording has a stop position, so the steps query these two alternately. Each is
+ * queried twice, because the recording can be extended or stop between two requests. If no step finds a position, the
  * result is -1, as in newer archives.
  */
 const LAST_POSITION_STEP = 3;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Defines which requests count as listings. An archive answers most listings with one descriptor per match. While it is
- * sending one listing, it refuses any other listing.
+ * Defines which requests count as listings. An archive responds to most listings with one descriptor per match. While
+ * it is sending one listing, it rejects any other listing.
  */
 
 import type { PositionReport } from '../../common/position-report.ts';
@@ -11,7 +11,7 @@ import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './rec
 import type { RetentionResult } from './retention.ts';
 
 interface Descriptors {
-  /** This request is not a listing. Its whole answer is one report. */
+  /** This request is not a listing. Its whole response is one report. */
   AwaitPositionRequest: PositionReport;
   ReadFileRequest: Uint8Array;
   ReadTimesRequest: Uint8Array;
@@ -44,7 +44,7 @@ const MAX_DESCRIPTORS: {
 };
 
 /**
- * The maximum number of descriptors in the answer to a request. Undefined means that the request is not a listing, so
+ * The maximum number of descriptors in the response to a request. Undefined means that the request is not a listing, so
  * it can be sent while a listing is in progress.
  */
 export function maxDescriptorCount<Name extends ArchiveRequestName>(

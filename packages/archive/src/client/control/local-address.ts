@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the address at which an archive on another machine can answer this client. */
+/** Finds the address at which an archive on another machine can reach this client. */
 import { delay } from '@aeron/client/internal';
 import {
   ConfigurationError,

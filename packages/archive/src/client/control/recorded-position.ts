@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Asks an archive for the position of a recording. While the archive reports no position, the request is repeated with
- * growing pauses.
+ * Asks an archive for the position of a recording. While the archive reports no position, the request is retried with
+ * exponential backoff.
  */
 import { NULL_VALUE } from '@aeron/client/low-level';
 import type { ArchiveRequest } from './archive-request.ts';
@@ -11,7 +11,7 @@ const INITIAL_BACKOFF_NS = 8_000_000;
 const MAX_BACKOFF_NS = 500_000_000;
 
 export class RecordedPosition {
-  /** The archive's last answer; -1 before the first one. */
+  /** The archive's last response; -1 before the first one. */
   position = NULL_VALUE;
   readonly #session: ArchiveSession;
   readonly #recordingId: number;
@@ -25,7 +25,7 @@ export class RecordedPosition {
   }
 
   /**
-   * Sends the next request when it is due, or checks whether the pending request has been answered.
+   * Sends the next request when it is due, or checks whether the pending request has a response.
    *
    * @returns whether `position` is new.
    * @throws the error of the request.

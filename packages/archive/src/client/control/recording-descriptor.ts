@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Descriptions of recordings and recording subscriptions, as a client gets them. The catalog has a RecordingDescriptor
- * type of its own, which also holds the state of the recording.
+ * Descriptions of recordings and recording subscriptions, as a client gets them. The catalog has its own
+ * RecordingDescriptor type, which also holds the state of the recording.
  */
 import {
   type RecordingDescriptorFields,

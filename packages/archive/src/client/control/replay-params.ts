@@ -6,9 +6,9 @@ import type { ArchiveRequestFields } from './archive-proxy.ts';
 
 /** Start position: the oldest message that the recording has. */
 export const FROM_START = -1;
-/** Length of a replay that goes on while the recording grows. */
+/** Length of a replay that continues while the recording grows. */
 export const REPLAY_ALL_AND_FOLLOW = -1;
-/** Length of a replay that ends where the recording ends at the moment. */
+/** Length of a replay that ends at the current end of the recording. */
 export const REPLAY_ALL_AND_STOP = -2;
 
 /**
@@ -23,7 +23,7 @@ export interface ReplayParams {
   readonly length?: number | undefined;
   /** The id of a counter in the archive's media driver. The replay never goes beyond the position in that counter. */
   readonly boundingLimitCounterId?: number | undefined;
-  /** The most bytes that the archive reads at once. By default the archive uses its own setting. */
+  /** The maximum size of one read by the archive. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: Size | undefined;
   /** The token for a replay over a response channel, as returned for a `ReplayTokenRequest`. By default none. */
   readonly replayToken?: bigint | undefined;
@@ -48,7 +48,7 @@ export interface ReplicationParams {
   /** Tags of the copying archive's subscription. By default that archive chooses them. */
   readonly channelTagId?: bigint | number | undefined;
   readonly subscriptionTagId?: bigint | number | undefined;
-  /** The most bytes that the source archive reads at once. By default that archive uses its own setting. */
+  /** The maximum size of one read by the source archive. By default that archive uses its own setting. */
   readonly fileIoMaxLength?: Size | undefined;
   /**
    * The session id of the stream that carries the copy. By default it is the session id of the source recording. It
@@ -58,13 +58,13 @@ export interface ReplicationParams {
   /** The credentials for the source archive. */
   readonly encodedCredentials?: Uint8Array | undefined;
   /**
-   * The channel on which the source archive answers. By default, the archive that makes the copy takes it from its own
+   * The channel on which the source archive responds. By default, the archive that makes the copy takes it from its own
    * settings.
    */
   readonly srcResponseChannel?: string | undefined;
 }
 
-/** -1 is Java Aeron's word for "not set". */
+/** -1 is Java Aeron's value for "not set". */
 export const OPTIONAL_POSITION = Expect.integer(NULL_VALUE, MAX_POSITION);
 const FILE_IO_LENGTH = Expect.size(NULL_VALUE, INT32_MAX);
 

@@ -15,11 +15,11 @@ import {
 } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 
-/** The limits of an archive's data. Give at least one. */
+/** The limits of an archive's data. Set at least one. */
 export interface RetentionOptions {
   /** Segments whose last write is older than this are deleted. */
   readonly maxAgeMs?: Duration | undefined;
-  /** The oldest segments are deleted until all recordings together have at most this many bytes. */
+  /** The oldest segments are deleted until all recordings together are at most this many bytes. */
   readonly maxBytes?: Size | undefined;
   /** While there are more recordings than this, the stopped ones with the oldest last write are deleted. */
   readonly maxCount?: number | undefined;

@@ -73,7 +73,7 @@ export class CheckpointFile {
   }
 
   /**
-   * Locks the consumer's name until the returned file is closed, or the process ends. The lock has a file of its own,
+   * Locks the consumer's name until the returned file is closed, or the process exits. The lock has a separate file,
    * because each save replaces the checkpoint file.
    *
    * @param warn is called if the file system does not support locks.
@@ -140,9 +140,9 @@ export class CheckpointFile {
 }
 
 /**
- * Limits the saves that are under way at a time. A save blocks the thread while it writes and renames its file. Without
- * a limit, many saves can make a turn of the event loop as long as the save interval. Then every consumer saves in
- * every turn, and hardly reads.
+ * Limits the number of concurrent saves. A save blocks the thread while it writes and renames its file. Without a
+ * limit, many saves can make an event loop iteration as long as the save interval. Then every consumer saves in every
+ * iteration, and hardly reads.
  */
 export class SaveQueue {
   readonly #waiting: (() => void)[] = [];

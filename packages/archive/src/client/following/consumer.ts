@@ -48,7 +48,7 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
    */
   readonly name: string;
   /**
-   * A new consumer begins with the oldest message (`start`, the default), with what is recorded from now on (`now`), or
+   * A new consumer starts with the oldest message (`start`, the default), with what is recorded from now on (`now`), or
    * with what was recorded since a point in time.
    */
   readonly from?: 'start' | 'now' | Date | undefined;
@@ -60,8 +60,8 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
    */
   readonly loadCheckpoint?: (() => Checkpoint | undefined | Promise<Checkpoint | undefined>) | undefined;
   /**
-   * The interval at which the checkpoint is saved. After a crash, the messages since the last save are delivered again.
-   * A client saves at most 16 checkpoints at a time, so with many consumers a save can be late. Default 1000.
+   * The interval at which the checkpoint is saved. After a crash, the messages since the last save are redelivered. A
+   * client saves at most 16 checkpoints at a time, so with many consumers a save can be late. Default 1000.
    */
   readonly saveIntervalMs?: Duration | undefined;
   /**
@@ -74,7 +74,7 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
    * Default false.
    */
   readonly copy?: boolean | undefined;
-  /** Ends the iteration, which then rejects with the reason of the signal. */
+  /** Aborts the iteration, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -89,7 +89,7 @@ const CONSUME_OPTIONS: OptionKinds<ConsumeOptions> = {
 
 /**
  * A named reader of a recording, for use with `for await`. A message counts as processed when the next message is
- * requested. If the loop ends by a break or an error, the current message is delivered again at the next start.
+ * requested. If the loop ends by a break or an error, the current message is redelivered at the next start.
  */
 export class Consumer implements AsyncIterable<Message> {
   readonly #client: ArchiveAccess;
@@ -97,7 +97,7 @@ export class Consumer implements AsyncIterable<Message> {
   readonly #options: ConsumeOptions;
   readonly #file: CheckpointFile;
   readonly #saves: SaveQueue;
-  /** Undefined until the loop has begun. */
+  /** Undefined until the loop starts. */
   #reading: { readonly start: Checkpoint; readonly stream: MessageStream } | undefined;
   /** The latest save; undefined before the first one. */
   #saving: Promise<void> | undefined;
@@ -120,7 +120,7 @@ export class Consumer implements AsyncIterable<Message> {
    * with its results processes each message exactly once. At the next start, the option `loadCheckpoint` must return
    * the stored checkpoint.
    *
-   * @throws AeronError INVALID_ARGUMENT before the loop has begun.
+   * @throws AeronError INVALID_ARGUMENT before the loop starts.
    */
   get checkpoint(): Checkpoint {
     if (this.#reading === undefined) {
@@ -259,9 +259,9 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   /**
-   * Saves the checkpoint. Each save waits for the previous save and for its turn in the queue, and only then reads the
+   * Saves the checkpoint. Each save waits for the previous save and for a slot in the queue, and only then reads the
    * position. So even a slow disk always gets the newest position, and one waiting save is enough. The first save skips
-   * the queue, because a consumer that begins at `now` would miss messages after a crash without a checkpoint.
+   * the queue, because a consumer that starts at `now` would miss messages after a crash without a checkpoint.
    */
   async #save(processed: () => Checkpoint): Promise<void> {
     const { loadCheckpoint, onError = this.#client.config.errorHandler } = this.#options;

@@ -24,12 +24,12 @@ const BLOCK_LENGTH = 16 * 1024;
 const LONG_MESSAGE_LENGTH = 1024;
 const FRAGMENT_LIMIT = 1000;
 
-/** A run of consecutive messages: its start position, its end position, and the hash of its messages. */
+/** A range of consecutive messages: its start position, its end position, and the hash of its messages. */
 export type MessageSpan = readonly [start: number, end: number, hash: number];
 
 /** Identifies the last messages that were read from a recording. */
 export interface Fingerprint {
-  /** The session id of the image that has delivered the last message. */
+  /** The session id of the image that delivered the last message. */
   readonly sessionId: number;
   /** Up to two spans, oldest first. There is none before the first message. */
   readonly spans: readonly MessageSpan[];
@@ -58,7 +58,7 @@ export class RunningFingerprint {
   }
 
   /**
-   * @param readPosition the end of the previous message, or the position at which reading began.
+   * @param readPosition the end of the previous message, or the position at which reading started.
    * @param end the position after this message.
    */
   add(image: Image, readPosition: number, end: number, messageHash: number): void {
@@ -132,7 +132,7 @@ export function* compareSpans(
 }
 
 /**
- * Whether an archive has refused a replay because it begins in the middle of a frame. This checks the error's text,
+ * Whether an archive rejected a replay because it begins in the middle of a frame. This checks the error message,
  * because older Java archives have no error code for the case.
  */
 export function isWithinFrame(error: unknown): boolean {

@@ -33,7 +33,7 @@ const REASONS: { readonly [Code in ArchiveErrorCode]?: FollowFailure } = {
   UNKNOWN_RECORDING: 'RECORDING_NOT_FOUND',
 };
 
-/** Refusals that are temporary. */
+/** Transient rejections. */
 const TEMPORARY: readonly ArchiveErrorCode[] = ['MAX_REPLAYS', 'ACTIVE_LISTING'];
 
 /**
@@ -66,9 +66,9 @@ export function recordingNotFound(recordingId: number, advice?: string): FollowE
 }
 
 /**
- * Decides whether an error ends the reading for good.
+ * Decides whether an error ends the reading permanently.
  *
- * @param advice tells the user how to go on if data is missing.
+ * @param advice tells the user how to continue if data is missing.
  * @returns the error as a FollowError; undefined if another attempt may help.
  */
 export function fatalFailure(error: unknown, advice?: string): FollowError | undefined {

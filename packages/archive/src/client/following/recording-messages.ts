@@ -51,7 +51,7 @@ export interface RecordingMessagesOptions extends FollowListener, ReplayAddress 
    * Default false.
    */
   readonly copy?: boolean | undefined;
-  /** Ends the iteration, which then rejects with the reason of the signal. */
+  /** Aborts the iteration, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -56,7 +56,7 @@ export interface ReplayMergeOptions {
   readonly recordingId: number;
   /** First position to read, or `FROM_START`. */
   readonly startPosition: number;
-  /** The most bytes that the archive reads at once. By default the archive uses its own setting. */
+  /** The maximum size of one read by the archive. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: number | undefined;
   /** The merge fails if it makes no progress for so long, or if the live stream does not arrive. Default 5000. */
   readonly mergeProgressTimeoutMs?: number | undefined;
