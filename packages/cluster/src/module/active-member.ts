@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member that takes part in the cluster: it passes inputs to the consensus rules, and carries out their effects.
+ * A member that takes part in the cluster: it passes inputs to the consensus rules, and executes their effects.
  *
  *     members, log, archive, services, operators ──▶ inputs ──▶ rules ──▶ effects ──▶ the parts of this class
  *
@@ -233,8 +233,7 @@ export class ActiveMember {
       trySnapshot,
       releaseResponses: (serviceId, logPosition) => {
         if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseResponses', { serviceId, logPosition })) {
-          // The send has failed, which can happen when the stream is full of queries. So the message is queued for
-          // later.
+          // The send failed, which can happen when the stream is full of queries. So the message is queued for later.
           serviceLink.post('ReleaseResponses', { serviceId, logPosition });
         }
       },
@@ -252,7 +251,7 @@ export class ActiveMember {
     });
   }
 
-  /** Names the part that gets each kind of message from the other members. */
+  /** Maps each kind of message from the other members to the part that handles it. */
   #createInboxHandlers(
     { memberPositions }: MemberDependencies,
     { inbox, recoveryProbe }: StartedMember,
@@ -297,7 +296,8 @@ export class ActiveMember {
     const { config, serviceLink } = this.#logDependencies;
     const { schedule } = this;
     const pollInbox = (): number => {
-      // Only in an election can each message bring a vote or a term. Otherwise reading them in a batch is faster.
+      // Only during an election can each message require storing a vote or a term. Otherwise reading them in a batch is
+      // faster.
       const mustPause = this.view.electionState === 'CLOSED' ? undefined : this.#hasBlocked;
       const count = this.#hasBlocked() ? 0 : inbox.poll(this.#inboxHandlers, mustPause);
       if (this.#hasBlocked()) {
@@ -315,8 +315,8 @@ export class ActiveMember {
   }
 
   /**
-   * Whether a change of the member's files has blocked this duty cycle. Messages, ticks and tasks then wait for the
-   * next cycle, because each of them could block for another vote or term.
+   * Whether a change of the member's files blocked this duty cycle. Messages, ticks and tasks then wait for the next
+   * cycle, because each of them could block for another vote or term.
    */
   readonly #hasBlocked = (): boolean => {
     const { blockingCount } = this.#logDependencies.memberFiles;
@@ -327,7 +327,7 @@ export class ActiveMember {
     return this.#now.ns <= this.#blockedCycleNs;
   };
 
-  /** Carries out one effect of the rules. The parts that only observe effects see it first. */
+  /** Executes one effect of the rules. The parts that only observe effects see it first. */
   #onEffect(effect: Effect): void {
     this.#events.onEffect(effect);
     this.#clockSync.onEffect(effect);
@@ -339,7 +339,7 @@ export class ActiveMember {
     this.#actions.carryOut(effect);
   }
 
-  /** Does what follows from the inputs: appends or reads entries, and reports positions. @returns the work count. */
+  /** Acts on the inputs: appends or reads entries, and reports positions. @returns the work count. */
   #advance(): number {
     const nowNs = this.#now.ns;
     const { reader, extension, submit } = this.#logDependencies;
@@ -368,8 +368,8 @@ export class ActiveMember {
       this.#ingressJob.wake();
     }
     const sentCount = this.#links.sendDue(nowNs);
-    // The job runs again if it has done work. On a follower, it also runs again if the new recorded position lets the
-    // follower read entries that were committed meanwhile.
+    // The job runs again if it did work. On a follower, it also runs again if the new recorded position lets the
+    // follower read entries that were committed in the meantime.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
       this.schedule.advanceJob.wake();
     }
@@ -414,7 +414,9 @@ export class ActiveMember {
     }
   }
 
-  /** Tells the other members that the coming silence is no crash. A removed member is no longer missed. */
+  /**
+   * Notifies the other members that this is a graceful shutdown, not a crash. That is unnecessary for a removed member.
+   */
   announceStop(): void {
     const { memberId, members, others } = this.#logDependencies.membership;
     for (const { id } of members.some(({ id }) => id === memberId) ? others : []) {
@@ -422,7 +424,7 @@ export class ActiveMember {
     }
   }
 
-  /** Ends the member and its services without notifying the cluster. */
+  /** Stops the member and its services without notifying the cluster. */
   close(): void {
     const { archive, catchupReplays, serviceLink, streams } = this.#logDependencies;
     const logPosition = this.view.commitPosition;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Assembles a consensus module for the calling thread. Each step needs the steps before it. If a step fails, the
- * earlier steps are undone:
+ * earlier steps are rolled back:
  *
  *     mark file ─▶ record ─▶ Aeron client ─▶ streams to services and members ─▶ a new member's id ─▶ counters ─▶ agent
  */
@@ -70,7 +70,9 @@ interface Resources {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
   readonly memberFiles: MemberFiles;
-  /** The member's id and configuration. It is undefined if the member must first ask a running cluster for them. */
+  /**
+   * The member's id and configuration. It is undefined if the member must first request them from a running cluster.
+   */
   readonly storedMembership: StoredMembership | undefined;
 }
 
@@ -134,8 +136,8 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
 }
 
 /**
- * Runs steps that block, and lets a driver in this thread work between them. On a slow disk, they together outlast the
- * timeouts of its clients.
+ * Runs blocking steps, and lets a driver in this thread work between them. On a slow disk, their total time would
+ * exceed the timeouts of the driver's clients.
  */
 async function runInSlices(steps: Iterable<string>, { clock, scheduler }: Platform, markFile: MarkFile): Promise<void> {
   let startNs = clock.nanoTime();
@@ -189,7 +191,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     const { incarnationId, repairCause, latestTermId, memberId } = memberFiles.record;
     // The record's member id must match the id from the cluster, except in two cases. A record that is marked as lost
     // proves nothing, and the repair replaces all of it. A record without an incarnation or a term was never used, so
-    // the member has promised nothing.
+    // the member has neither voted nor acknowledged anything.
     const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
     const rejection = ownerRejection(isOwned ? memberId : undefined, storedMembership.memberId);
     if (rejection !== undefined) {

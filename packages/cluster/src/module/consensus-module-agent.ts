@@ -90,7 +90,7 @@ export class ConsensusModuleAgent implements Agent {
     }
   }
 
-  /** Keeps the coming close from being announced as an orderly stop. */
+  /** Prevents the upcoming close from being announced as a graceful shutdown. */
   onServiceFailed(): void {
     this.#hasFailed = true;
   }
@@ -104,7 +104,7 @@ export class ConsensusModuleAgent implements Agent {
     this.#member?.close();
   }
 
-  /** Runs after an event of the driver, and after a signal on any wait queue that has no job of its own. */
+  /** Runs after an event of the driver, and after a signal on any wait queue that has no dedicated job. */
   #onSignal(): number {
     const { hasDriverEvents } = this.#dependencies.shared.aeron;
     const workCount = hasDriverEvents ? this.#invokeClient() : 0;
@@ -145,7 +145,7 @@ export class ConsensusModuleAgent implements Agent {
     return workCount;
   }
 
-  /** Runs the start task. A member that can't start ends. */
+  /** Runs the start task. A member that can't start terminates. */
   #start(): number {
     const { shared, serviceLink } = this.#dependencies;
     this.#starting ??= this.#newStart();
@@ -170,7 +170,7 @@ export class ConsensusModuleAgent implements Agent {
 
   *#newStart(): Task<StartedMember> {
     const { counters, memberFiles } = this.#dependencies.shared;
-    // Tools group members by this id, and a start that includes a repair can be long.
+    // Tools group members by this id, and a startup that includes a repair can take long.
     counters.incarnationId.set(memberFiles.record.incarnationId ?? NO_INCARNATION);
     yield* pauseAfterDivergence(this.#dependencies.shared);
     const connecting = new AsyncConnect(this.#dependencies.shared.aeron, this.#archiveConfig);

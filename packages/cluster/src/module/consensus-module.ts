@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The part of a cluster's member that elects a leader and replicates the log. It needs a media driver and an archive on
- * the same machine, and as many services as its settings say.
+ * The part of a cluster member that elects a leader and replicates the log. It needs a media driver and an archive on
+ * the same machine, and as many services as its settings specify.
  *
  * @source aeron-cluster/ConsensusModule
  */
@@ -39,7 +39,7 @@ export class ConsensusModule implements AsyncDisposable {
   /** Every setting as resolved. */
   readonly config: ConsensusModuleConfig;
   /**
-   * Settles when the module has ended. It resolves after `close` or a shutdown of the cluster, and rejects after a
+   * Settles when the module has stopped. It resolves after `close` or a shutdown of the cluster, and rejects after a
    * failure. The application need not attach a rejection handler.
    */
   readonly closed: Promise<void>;
@@ -54,12 +54,12 @@ export class ConsensusModule implements AsyncDisposable {
   }
 
   /**
-   * Launches a consensus module. It takes part in the cluster as soon as its archive answers and its services have
+   * Launches a consensus module. It takes part in the cluster as soon as its archive responds and its services have
    * started. A member that joins a cluster first waits for its id.
    *
-   * @throws ConfigurationError with everything that is wrong with the settings; AeronError ACTIVE_MARK_FILE when
-   * another member uses the directory; DRIVER_TIMEOUT without a media driver; REGISTRATION when the driver refuses a
-   * channel; CLUSTER when the cluster refuses a new member; or what the file system reports.
+   * @throws ConfigurationError that lists all invalid settings; AeronError ACTIVE_MARK_FILE when another member uses
+   * the directory; DRIVER_TIMEOUT without a media driver; REGISTRATION when the driver rejects a channel; CLUSTER when
+   * the cluster rejects a new member; or what the file system reports.
    */
   static async launch(options: ConsensusModuleOptions = {}): Promise<ConsensusModule> {
     return await ConsensusModule.launchPlanned(await planConsensusModule(options));
@@ -83,7 +83,7 @@ export class ConsensusModule implements AsyncDisposable {
     return new ConsensusModule(server.config, running, server.agent);
   }
 
-  /** Whether this member leads. */
+  /** Whether this member is the leader. */
   get isLeader(): boolean {
     return this.#agent.operator.isLeader;
   }
@@ -97,7 +97,7 @@ export class ConsensusModule implements AsyncDisposable {
    * Transfers leadership to another member, and waits until this member follows it.
    *
    * @returns the id of the new leader. It differs from `to` if another member wins the election.
-   * @throws AeronError CLUSTER if the member does not lead or finds no transferee; TIMEOUT after
+   * @throws AeronError CLUSTER if the member is not the leader or finds no transferee; TIMEOUT after
    * `leadershipTransferTimeoutNs`; CLOSED.
    */
   async transferLeadership(options: TransferLeadershipOptions = {}): Promise<number> {
@@ -109,7 +109,7 @@ export class ConsensusModule implements AsyncDisposable {
    * Deletes old snapshots of this member, and the part of its log that no member needs.
    *
    * @throws ConfigurationError without a number of snapshot sets; AeronError ARCHIVE if a recording is being replayed;
-   * CLUSTER during the start; CLOSED.
+   * CLUSTER during startup; CLOSED.
    */
   async purge(options: PurgeOptions = {}): Promise<PurgeResult> {
     checkOptions('options', options, { snapshotCount: Expect.integer(1), isDryRun: Expect.boolean });
@@ -129,15 +129,15 @@ export class ConsensusModule implements AsyncDisposable {
     return invoker;
   }
 
-  /** @internal Keeps the coming `close` from being announced as an orderly stop. */
+  /** @internal Prevents the upcoming `close` from being announced as a graceful shutdown. */
   onServiceFailed(): void {
     this.#agent.onServiceFailed();
   }
 
   /**
-   * Ends the module and its services. The other members go on. Idempotent.
+   * Stops the module and its services. The other members keep running. Idempotent.
    *
-   * @throws the error with which the module has failed, as `closed` does.
+   * @throws the error that made the module fail, as `closed` does.
    */
   close(): Promise<void> {
     return this.#running.close();

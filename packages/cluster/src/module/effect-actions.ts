@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Steps the consensus rules, and carries out their effects, each through the responsible part of the module. */
+/** Steps the consensus rules, and executes their effects, each through the responsible part of the module. */
 
 import { AgentTerminationError } from '@aeron/core';
 import {
@@ -44,7 +44,7 @@ const REJECTION_ADVICE = 'its directories may hold the last copy. To give those 
 /** If more time than this passes between two duty cycles, the member counts as stalled. */
 const MAX_CYCLE_NS = 250_000_000;
 
-/** Passes inputs to the rules one at a time, with a clock that leaves out the stalls of this member. */
+/** Passes inputs to the rules one at a time, with a clock that excludes the stalls of this member. */
 export class RuleRunner {
   readonly #view: ConsensusView;
   readonly #now: CycleTime;
@@ -61,12 +61,12 @@ export class RuleRunner {
   }
 
   /**
-   * Passes an input to the consensus rules, and carries out their effects. Inputs that are submitted meanwhile are
+   * Passes an input to the consensus rules, and executes their effects. Inputs that are submitted in the meantime are
    * queued.
    *
    * @returns the number of effects. They count as work, because a driver in this thread may have messages to send.
    * @throws AgentTerminationError for any error. After an error, the state of the consensus rules may disagree with the
-   * disk, or with what this member has promised to other members.
+   * disk, or with what this member has already acknowledged to other members.
    */
   readonly submit = (input: Input): number => {
     if (this.#isStepping) {
@@ -112,7 +112,7 @@ export class EffectActions {
   readonly #dependencies: LogDependencies;
   readonly #targets: EffectTargets;
   readonly #operations: LogOperations;
-  /** The tasks that run beside a log operation. None of them cancels another. */
+  /** The tasks that run alongside a log operation. None of them cancels another. */
   readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminateServices' | 'terminate', Task<void>>();
   #snapshotCount = 0;
   #hasShutdownSnapshotFailed = false;
@@ -134,7 +134,7 @@ export class EffectActions {
     return this.#snapshotCount > 0;
   }
 
-  /** Advances the running tasks. @returns the result of a log operation that has ended. */
+  /** Advances the running tasks. @returns the result of a log operation that has completed. */
   poll(): Input | undefined {
     this.#storeVote();
     for (const [type, task] of this.#tasks) {
@@ -164,7 +164,7 @@ export class EffectActions {
         break;
       case 'storeCandidateTerm':
         this.#vote = effect;
-        // A single voter wins at once, so its vote may wait for the term that follows, and share that term's sync.
+        // A single voter wins immediately, so its vote may wait for the term that follows, and share that term's sync.
         if (this.#dependencies.membership.voters.otherIds.length > 0) {
           this.#storeVote();
         }
@@ -229,7 +229,7 @@ export class EffectActions {
         this.#onTruncationRejected(effect);
         break;
       case 'quorumLagging': {
-        // Keep this wording: programs written for Java Aeron look for it in the error.
+        // Keep this wording: applications written for Java Aeron look for it in the error.
         const details = withFields`leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
         const text = withFields`quorum position went backwards: ${details}; commits wait until a follower has caught up`;
         this.#dependencies.onError(new AeronError('QUORUM_LAGGING', text));
@@ -287,11 +287,11 @@ export class EffectActions {
   }
 
   /**
-   * Reports that this member has refused to truncate entries that it knows to be committed.
+   * Reports that this member refused to truncate entries that it knows to be committed.
    *
    * If the archives do not sync, a majority can really lose committed entries, and the leader's log must then win. So a
-   * member that does not sync forgets its commit position, and removes its snapshots beyond the common position. After
-   * a restart it can follow the leader. Until then, its log still has the disputed entries.
+   * member that does not sync discards its commit position, and removes its snapshots beyond the common position. After
+   * a restart it can follow the leader. Until then, its log still has the conflicting entries.
    */
   #onTruncationRejected({ commonPosition, reason }: TruncationRejected): void {
     const { memberFiles, onError, recordingLog, syncLevel } = this.#dependencies;
@@ -374,7 +374,7 @@ export class EffectActions {
 
   /**
    * Tells the services to terminate, once no snapshot is being stored. A follower may still be storing one, because it
-   * can learn of the shutdown after it has copied its state. The consensus rules limit this wait.
+   * can be notified of the shutdown after it has copied its state. The consensus rules limit this wait.
    */
   *#terminateServices(logPosition: number): Task<void> {
     yield* until('AWAIT_SNAPSHOT', () => !this.isStoringSnapshot || undefined);

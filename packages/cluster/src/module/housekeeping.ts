@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The work that a member does only every few milliseconds: timeouts, requests of operators, and status reports. */
+/** The work that a member does only every few milliseconds: timeouts, operator requests, and status reports. */
 
 import { AgentTerminationError, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
@@ -78,12 +78,12 @@ export class Housekeeping {
     parts.metrics.publish(nowNs);
   }
 
-  /** Notes an error that has ended a duty cycle. */
+  /** Records an error that aborted a duty cycle. */
   onFailure(error: Error): void {
     this.#parts.status.onFailure(error, this.#dependencies.platform.clock.nanoTime());
   }
 
-  /** A member without a leader keeps timing its disk, because the waits of an election depend on that. */
+  /** A member without a leader keeps measuring its disk latency, because the election timeouts depend on it. */
   #pollMemberFiles(nowNs: number): void {
     const { config, memberFiles } = this.#dependencies;
     try {
@@ -104,7 +104,8 @@ export class Housekeeping {
       started.hangDetector?.check(nowNs);
     }
     const { publication } = this.#dependencies.streams;
-    // The check ends a leader whose service is stuck. A single voter skips it, because no other member could take over.
+    // The check terminates a leader whose service is stuck. A single voter skips it, because no other member could take
+    // over.
     if (view.isAppending && publication !== undefined && view.voters.quorum > 1) {
       started.serviceProgress?.check(nowNs, publication, view.commitPosition);
     }

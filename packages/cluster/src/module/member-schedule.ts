@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides when the parts of an active member run. Each source of inputs is a job. When one of these jobs has done work,
- * the member advances in the same pass. A member that is in the middle of something, such as an election, polls all
- * jobs instead of waiting for them to be woken.
+ * Decides when the parts of an active member run. Each source of inputs is a job. When one of these jobs did work, the
+ * member advances in the same pass. A member that is in the middle of something, such as an election, polls all jobs
+ * instead of waiting for them to be woken.
  */
 import type { CycleTime, Job } from '@aeron/core/internal';
 
 /** The interval at which the consensus rules get a tick. */
 export const RULES_TICK_NS = 1_000_000;
 /**
- * How long the member keeps polling after an event of the driver. Such an event is one step of a handshake, and each
- * following step would be slow if the thread slept for long in between.
+ * How long the member keeps polling after an driver event. Such an event is one step of a handshake, and each following
+ * step would be slow if the thread slept for long in between.
  */
 const BUSY_POLL_NS = 100_000_000;
 /** The member's stages in the schedule. The client's conductor and the signals of images run in an earlier stage. */
@@ -86,7 +86,7 @@ export class MemberSchedule {
   }
 
   /**
-   * Decides whether the next pass polls all jobs. Call it whenever the member has advanced.
+   * Decides whether the next pass polls all jobs. Call it whenever the member advances.
    *
    * @param isSettled true if no part of the member needs to be polled.
    */

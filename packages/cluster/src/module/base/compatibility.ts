@@ -29,7 +29,7 @@ export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: Fou
   return undefined;
 }
 
-/** @throws AgentTerminationError if this member would misunderstand the log or a snapshot. */
+/** @throws AgentTerminationError if this member would misinterpret the log or a snapshot. */
 export function checkCompatible(own: EntryFormat, found: FoundFormat): void {
   const difference = formatDifference(own, found);
   if (difference !== undefined) {

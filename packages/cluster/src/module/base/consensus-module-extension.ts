@@ -14,7 +14,7 @@ import type { ClusterRole, SessionCloseReason } from '../../state/service-log-st
  * log, and the extensions of all members apply what is committed. An extension's messages begin with an SBE message
  * header whose schema id is not the cluster's (111). Buffers are valid only during a call.
  *
- * No callback may wait. An error ends the member, except in `onIngressMessage` and `onTakeSnapshot`.
+ * No callback may block. An error terminates the member, except in `onIngressMessage` and `onTakeSnapshot`.
  *
  * @source aeron-cluster/ConsensusModuleExtension
  */
@@ -22,9 +22,9 @@ export interface ConsensusModuleExtension {
   /** As `ClusteredService.minReaderVersion`. */
   readonly minReaderVersion?: string | (() => string) | undefined;
   /**
-   * The member starts.
+   * Called when the member starts.
    *
-   * @param snapshot the messages of `onTakeSnapshot`, and the version that has written them, such as `1.0.1`; undefined
+   * @param snapshot the messages of `onTakeSnapshot`, and the version that wrote them, such as `1.0.1`; undefined
    * without a snapshot.
    */
   onStart?(
@@ -32,10 +32,10 @@ export interface ConsensusModuleExtension {
     snapshot: (readonly Buffer[] & { readonly version: string }) | undefined,
   ): void;
   /**
-   * The leader has received a message. The authenticator does not guard this call, so anybody who reaches the ingress
-   * channel can send such a message. Check the message, and do not change the replicated state here.
+   * Called when the leader receives a message. The authenticator does not guard this call, so any sender that can reach
+   * the ingress channel can send such a message. Check the message, and do not change the replicated state here.
    *
-   * @returns false to get the same message again, for example when `append` has no room.
+   * @returns false to get the same message again, for example when `append` is back pressured.
    */
   onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean;
   /**
@@ -43,17 +43,17 @@ export interface ConsensusModuleExtension {
    * leader.
    */
   onLogMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): void;
-  /** The log opens a session. */
+  /** Called when a session is opened in the log. */
   onSessionOpened?(clusterSessionId: number): void;
-  /** The log closes a session. */
+  /** Called when a session is closed in the log. */
   onSessionClosed?(clusterSessionId: number, reason: SessionCloseReason): void;
-  /** A term begins in the log. */
+  /** Called when a new leadership term starts in the log. */
   onNewLeadershipTerm?(leadershipTermId: number): void;
-  /** This member leads or follows from now on. */
+  /** Called when an election completes. This member is now the leader or a follower. */
   onElectionComplete?(role: ClusterRole): void;
-  /** An election begins. Messages that have not reached `onLogMessage` may be lost. */
+  /** Called when an election starts. Messages that have not reached `onLogMessage` may be lost. */
   onPrepareForNewLeadership?(): void;
-  /** Writes a snapshot. @returns the state as messages. The log waits until they are stored. */
+  /** Writes a snapshot. @returns the state as messages. The log is paused until they are stored. */
   onTakeSnapshot?(): Iterable<Uint8Array>;
   /** Called in each duty cycle. @returns the work count. */
   doWork?(nowNs: number): number;
@@ -61,7 +61,7 @@ export interface ConsensusModuleExtension {
   consensusWork?(nowNs: number): number;
   /** Called about every 10 ms. */
   slowTickWork?(nowNs: number): void;
-  /** The member ends. */
+  /** Called when the member stops. */
   close?(): void;
 }
 
@@ -83,27 +83,27 @@ export interface ConsensusModuleControl {
   /**
    * Appends a message to the log.
    *
-   * @returns false if the log has no room now, or this member is not an active leader.
+   * @returns false if the log is back pressured, or this member is not an active leader.
    * @throws AeronError INVALID_ARGUMENT unless the message begins with an SBE header whose schema is not the cluster's.
    */
   append(message: Uint8Array): boolean;
   /**
    * Sends a message to a client, which receives it in `onForeignMessage`.
    *
-   * @returns false if the client can't take the message now, or if this member does not lead.
+   * @returns false if the client is back pressured, or if this member is not the leader.
    * @throws as `append`.
    */
   send(clusterSessionId: number, message: Uint8Array): boolean;
   /**
    * The principal of an open session, or undefined if there is no such session. The principal is empty if the module
-   * has an authenticator and has loaded the session from a snapshot.
+   * has an authenticator and loaded the session from a snapshot.
    */
   principalOf(clusterSessionId: number): Uint8Array | undefined;
   /** Closes a session. `onSessionClosed` follows, through the log. */
   closeSession(clusterSessionId: number): void;
 }
 
-/** Whether a message has an SBE header of another schema than the cluster's. */
+/** Whether a message has an SBE header whose schema is not the cluster's. */
 export function isForeignMessage(buffer: AtomicBuffer, offset: number, length: number): boolean {
   const { header, id } = CLUSTER_SCHEMA;
   return length >= header.length && header.schemaId(buffer, offset) !== id;

@@ -48,7 +48,7 @@ export interface ConsensusModuleDependencies extends ServerDependencies {
   readonly authenticator?: Authenticator;
   /** Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. */
   readonly authorisationService?: AuthorisationService;
-  /** Gives the timestamps of entries, and lets timers expire. Replaces the setting `clusterClockSupplier`. */
+  /** Supplies the timestamps of entries, and drives timer expiry. Replaces the setting `clusterClockSupplier`. */
   readonly clusterClock?: ClusterClock;
   /** Runs inside the module in place of services. Replaces the setting `extensionModule`. */
   readonly extension?: ConsensusModuleExtension;

@@ -31,7 +31,7 @@ export class ControlToggle {
   readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
 
   #isHeld = false;
-  /** The present request, if it is the member's own, or was returned by `takeOperatorRequest`. */
+  /** The current request, if it is the member's own, or was returned by `takeOperatorRequest`. */
   #known: ControlAction | undefined;
 
   constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
@@ -51,7 +51,8 @@ export class ControlToggle {
   }
 
   /**
-   * Makes the counter ready for the next request. Call it when the member begins to lead, and when a request is done.
+   * Makes the counter ready for the next request. Call it when the member becomes the leader, and when a request is
+   * done.
    */
   reset(): void {
     if (!this.#isHeld) {
@@ -60,7 +61,9 @@ export class ControlToggle {
     }
   }
 
-  /** Keeps a snapshot request in the counter until `release`, so that tools see when the snapshot really ends. */
+  /**
+   * Keeps a snapshot request in the counter until `release`, so that tools see when the snapshot actually completes.
+   */
   hold(): void {
     this.#isHeld = this.#counter.get() === ACTIONS.SNAPSHOT;
   }
@@ -72,7 +75,7 @@ export class ControlToggle {
     }
   }
 
-  /** Refuses requests, because the member does not lead. */
+  /** Rejects requests, because the member is not the leader. */
   deactivate(): void {
     this.#isHeld = false;
     this.#counter.set(INACTIVE);
@@ -80,7 +83,7 @@ export class ControlToggle {
 
   /**
    * Requests an action in the same way as a tool does.
-   * @returns false if the member does not lead, or is busy with another request.
+   * @returns false if the member is not the leader, or is busy with another request.
    */
   tryRequest(action: ControlAction): boolean {
     const isAccepted = this.#counter.compareAndSet(NEUTRAL, ACTIONS[action]);

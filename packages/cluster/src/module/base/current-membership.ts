@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The members of the cluster as this member has stored them. All parts of the consensus module take them from here. A
+ * The members of the cluster as this member stored them. All parts of the consensus module get them from here. A
  * service has its own view of them, in `service/membership.ts`.
  */
 
@@ -41,13 +41,13 @@ export class CurrentMembership {
 
   /**
    * The members among which a repair counts its quorums: the other voters and this member. Even a standby counts
-   * itself, because it may have been promoted and have voted before it lost its disk.
+   * itself, because it may have been promoted and voted before it lost its disk.
    */
   get repairIds(): readonly number[] {
     return [...this.voters.otherIds, this.memberId].sort((left, right) => left - right);
   }
 
-  /** Returns the member with this id. @throws AeronError CLUSTER if that member has been removed meanwhile. */
+  /** Returns the member with this id. @throws AeronError CLUSTER if that member was removed in the meantime. */
   get(memberId: number): ClusterMember {
     const member = this.members.find(({ id }) => id === memberId);
     if (member === undefined) {
@@ -57,7 +57,8 @@ export class CurrentMembership {
   }
 
   /**
-   * Adds a listener for changes of members, roles or addresses. Listeners are called in the order of their addition.
+   * Adds a listener for changes of members, roles or addresses. Listeners are called in the order in which they were
+   * added.
    *
    * @returns a function that removes the listener.
    */
@@ -69,7 +70,7 @@ export class CurrentMembership {
   }
 
   /**
-   * Stores a configuration. Addresses that are newer in the present configuration are kept; see `mergeAddresses`.
+   * Stores a configuration. Addresses that are newer in the current configuration are kept; see `mergeAddresses`.
    *
    * @param addTerm adds a term to the recording log in the same step. That step blocks for one sync.
    */
@@ -80,7 +81,7 @@ export class CurrentMembership {
       JSON.stringify([changeTermId, members]);
     const hasChanged = configurationKey(configuration) !== configurationKey(old);
     if (hasChanged || configuration.termId !== old.termId || addTerm !== undefined) {
-      // Ending an earlier change blocks for a sync too, so two more would make a chain.
+      // Completing an earlier change also blocks for a sync, so two more syncs would block for too long.
       if (addTerm === undefined && !this.#memberFiles.isStoring) {
         this.#memberFiles.change({ configuration });
       } else {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Hosts an extension. The host also gives the consensus rules the answers that the services would otherwise give.
+ * Hosts an extension. The host also gives the consensus rules the responses that the services would otherwise give.
  *
  * The extension sees the committed log. A follower reads the log anyway, and passes each entry to the extension. A
  * leader does not read its own log, so on a leader this host subscribes to the log.
@@ -51,9 +51,9 @@ interface ExtensionHostDependencies {
 }
 
 export class ExtensionHost {
-  /** Takes each fragment of the committed log once. */
+  /** Receives each fragment of the committed log once. */
   readonly onLogFragment: FragmentHandler;
-  /** The snapshot that the member has loaded for `start`. */
+  /** The snapshot that the member loaded for `start`. */
   #snapshot: (readonly Buffer[] & { readonly version: string }) | undefined;
   readonly #extension: ConsensusModuleExtension;
   readonly #dependencies: ExtensionHostDependencies;
@@ -152,7 +152,7 @@ export class ExtensionHost {
     }
   }
 
-  /** Call it before the effect is carried out. */
+  /** Call it before the effect is executed. */
   onEffect(effect: Effect): void {
     if (effect.type === 'electionCompleted') {
       requireSyncResult('onElectionComplete', this.#extension.onElectionComplete?.(effect.role));
@@ -176,7 +176,7 @@ export class ExtensionHost {
 
   /**
    * Passes a client's message to the extension. An error is reported and affects only this message, because a client
-   * must not be able to end the leader.
+   * must not be able to crash the leader.
    */
   onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     try {
@@ -240,7 +240,7 @@ export class ExtensionHost {
 }
 
 /**
- * Builds the error that ends the member after its extension has failed. The extension's state may now differ from its
+ * Builds the error that terminates the member after its extension fails. The extension's state may now differ from its
  * state on other members.
  */
 function failure(cause: unknown): AgentTerminationError {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Appends entries to the leader's log. Each method returns the entry's end position. It returns undefined on back
- * pressure, and the caller tries again later.
+ * pressure, and the caller retries later.
  *
  * @source aeron-cluster/LogPublisher
  */
@@ -34,13 +34,13 @@ export interface NewTermEntry {
 }
 
 export class LogPublisher {
-  /** Undefined while the member does not lead. */
+  /** Undefined while the member is not the leader. */
   publication: ExclusivePublication | undefined;
   /** End of the last entry that was appended. */
   endPosition = 0;
-  /** The number of entries that were appended since this member's start. */
+  /** The number of entries that were appended since this member started. */
   entryCount = 0;
-  /** How many of these entries are not messages, such as timer events and the events of sessions. */
+  /** How many of these entries are not messages, such as timer events and session events. */
   eventCount = 0;
   readonly #batch = new SessionBatch();
   readonly #claim = new BufferClaim();
@@ -71,9 +71,10 @@ export class LogPublisher {
   }
 
   /**
-   * Appends the run of ingress that follows the message of the last `appendMessage`, with that message's header.
+   * Appends the batch of ingress messages that follows the message of the last `appendMessage`, with that message's
+   * header.
    *
-   * @returns how many of the first `count` messages the log has taken.
+   * @returns how many of the first `count` messages the log accepted.
    */
   appendBatch(buffer: AtomicBuffer, { offsets, lengths }: MessageBatchScanner, count: number): number {
     const { publication } = this;
@@ -171,7 +172,7 @@ export class LogPublisher {
     return this.#onResult(result);
   }
 
-  /** A closed publication counts as back pressure. The log watch notices it, and ends the leadership. */
+  /** A closed publication counts as back pressure. The log monitor detects it, and ends the leadership. */
   #onResult(result: number): number | undefined {
     if (result === MAX_POSITION_EXCEEDED) {
       throwUnusable();

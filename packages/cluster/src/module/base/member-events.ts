@@ -90,7 +90,7 @@ interface RuleEventDependencies extends EventOrigin {
   readonly recording: { readonly position: number };
 }
 
-/** Logs what the consensus rules decide. The rules themselves know nothing of the event log. */
+/** Logs what the consensus rules decide. The rules themselves don't depend on the event log. */
 export class RuleEvents {
   readonly #dependencies: RuleEventDependencies;
   readonly #view: ConsensusView;
@@ -115,7 +115,7 @@ export class RuleEvents {
     logReceived(this.#dependencies, message);
   }
 
-  /** Call it before the effect is carried out. */
+  /** Call it before the effect is executed. */
   onEffect(effect: Effect): void {
     const dependencies = this.#dependencies;
     switch (effect.type) {

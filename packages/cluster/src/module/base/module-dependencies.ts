@@ -40,7 +40,7 @@ export interface ModuleDependencies {
   readonly logger: ComponentLogger;
 }
 
-/** The free bytes for the archive or for the files of the services, whichever are fewer. */
+/** The free bytes for the archive or for the files of the services, whichever is less. */
 export function usableDiskBytes({ config, platform: { files } }: ModuleDependencies): number {
   const filesRoot = serviceFilesRoot(config.servicesDirectoryName);
   return Math.min(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the authorisation service is asked about each request on the ingress. The handler of a new request does not
+ * The actions that the authorisation service checks for each ingress request. The handler of a new request does not
  * compile until the request has a row here.
  */
 import type { AuthorisationService } from '@aeron/client/low-level';
@@ -15,8 +15,9 @@ type Action = readonly [message: MessageName, type?: number];
 const SNAPSHOT: Action = ['AdminRequest', AdminRequestType.SNAPSHOT];
 
 /**
- * A request of our own needs the nearest action of Java Aeron, so that a deny-list that was written for Java can't miss
- * it. A change of the members also needs an action of its own, because a right to snapshots must not grant that.
+ * A request that is specific to this implementation needs the closest Java Aeron action, so that a deny-list written
+ * for Java can't miss it. A membership change also needs a separate action, because the permission to take snapshots
+ * must not grant it.
  */
 const ACTIONS = {
   // As in Java Aeron, only the authenticator decides about sessions.

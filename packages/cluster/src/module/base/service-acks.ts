@@ -19,7 +19,7 @@ export interface ServiceAck {
   readonly relevantId: number;
 }
 
-/** An acknowledgement that all services have given. */
+/** An acknowledgement that all services have sent. */
 export interface CommonAck {
   readonly logPosition: number;
   /** Indexed by service id. */
@@ -29,12 +29,12 @@ export interface CommonAck {
 export interface WrittenSnapshot {
   readonly serviceId: number;
   readonly logPosition: number;
-  /** The recording of the snapshot, or -1 if the snapshot has failed. */
+  /** The recording of the snapshot, or -1 if the snapshot failed. */
   readonly recordingId: number;
 }
 
 /**
- * The number of written snapshots to remember for each service. A service begins a snapshot only when its previous one
+ * The number of written snapshots to remember for each service. A service starts a snapshot only when its previous one
  * is written, so it is at most two snapshots ahead of another service.
  */
 const KEPT_SNAPSHOTS = 4;
@@ -44,9 +44,9 @@ export class ServiceAcks {
   readonly #written: readonly WrittenSnapshot[][];
   readonly #queues: readonly ServiceAck[][];
   #nextAckId = 0;
-  /** The number of expected acknowledgements that nobody waits for any more. */
+  /** The number of expected acknowledgements that are no longer awaited. */
   #abandonedCount = 0;
-  /** Whether a task is waiting for the next acknowledgement. Nobody else may take it then. */
+  /** Whether a task is waiting for the next acknowledgement. No other caller may take it then. */
   isAwaited = false;
 
   constructor(serviceCount: number) {
@@ -69,7 +69,7 @@ export class ServiceAcks {
   /**
    * Looks up a snapshot that a service writes in the background.
    *
-   * @returns its recording id; -1 if it has failed, and undefined while it is still being written.
+   * @returns its recording id; -1 if it failed, and undefined while it is still being written.
    */
   writtenSnapshot(serviceId: number, logPosition: number): number | undefined {
     return this.#written[serviceId]?.find((each) => each.logPosition === logPosition)?.recordingId;
@@ -88,13 +88,13 @@ export class ServiceAcks {
     queue.push(ack);
   }
 
-  /** Gives up waiting for the next acknowledgement. It still arrives, and is dropped. */
+  /** Stops waiting for the next acknowledgement. It still arrives, and is dropped. */
   abandon(): void {
     this.#abandonedCount++;
   }
 
   /**
-   * The next acknowledgement that all services have given; undefined until then.
+   * The next acknowledgement that all services have sent; undefined until then.
    *
    * @throws AgentTerminationError if their positions differ.
    */
@@ -131,7 +131,7 @@ export class ServiceAcks {
 
 /**
  * Builds the error for an unexpected acknowledgement. The state of the services is then unknown, so the member must
- * end.
+ * terminate.
  */
 function invalid({ serviceId, ackId, logPosition }: ServiceAck, problem: MessageText): AgentTerminationError {
   const details = withFields`serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;

@@ -27,10 +27,10 @@ import { isReaderId } from '../../state/session-owner.ts';
 
 const FRAGMENT_LIMIT = 25;
 /**
- * Long payloads are split into chunks of this length, which fit into a message even with the shortest term length.
+ * Large payloads are split into chunks of this length, which fit into a message even with the minimum term length.
  *
- * On a standby, the queries of clients also leave about this much of the stream free. That room lets the standby always
- * tell its services to join the log of the next leader.
+ * On a standby, the queries of clients also leave about this much of the stream free. That free space lets the standby
+ * always tell its services to join the log of the next leader.
  */
 const CHUNK_LENGTH = 4096;
 
@@ -46,7 +46,7 @@ export type ServiceRequestHandlers = Pick<
   | 'SnapshotWritten'
   | 'ClusterMembersQuery'
 > & {
-  /** A service sends a message to the cluster. */
+  /** Called when a service sends a message to the cluster. */
   readonly onServiceMessage: (serviceId: number, buffer: AtomicBuffer, offset: number, length: number) => void;
 };
 
@@ -79,17 +79,17 @@ export class ServiceLink {
   reportsCosts = false;
   /**
    * The capabilities of the service. If there are several services, both stay false, because a client's message does
-   * not say which service it is for.
+   * not indicate which service it is for.
    */
   capabilities = { validates: false, hasTypedCalls: false };
-  /** What each kind of typed call has cost lately, in ns. */
+  /** The recent cost of each kind of typed call, in ns. */
   readonly callCosts = new Map<number, number>();
   /**
    * For each service id, the log position of the oldest deletion whose file stays on the disk until the module sends
    * `ReleaseFiles`.
    */
   readonly deletedFilePositions = new Map<number, number>();
-  /** The requests to rewrite files that are not answered yet. */
+  /** The pending requests to rewrite files. */
   readonly rewriteRequests: RewriteRequestFields[] = [];
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
@@ -179,7 +179,7 @@ export class ServiceLink {
     });
   }
 
-  /** The longest message to the services, in bytes. */
+  /** The maximum length of a message to the services, in bytes. */
   get maxMessageLength(): number {
     return this.#publication.maxMessageLength;
   }
@@ -194,13 +194,13 @@ export class ServiceLink {
 
   /**
    * Sends a query, unless posted messages are still waiting.
-   * @returns false if the services do not take the query now.
+   * @returns false if the services are back pressured.
    */
   sendQuery(query: SessionQueryFields): boolean {
     return this.#unsent.length === 0 && this.send('SessionQuery', query);
   }
 
-  /** Like `sendQuery`. A long message goes in chunks. */
+  /** Like `sendQuery`. A large message is sent in chunks. */
   sendValidation(request: Omit<ValidationRequestFields, 'isLast'>): boolean {
     if (request.payload.length <= CHUNK_LENGTH || !this.isFlushed) {
       return this.isFlushed && this.send('ValidationRequest', { ...request, isLast: true });
@@ -216,7 +216,7 @@ export class ServiceLink {
     return this.#serviceCount > 0 && this.#readerServiceIds.size === this.#serviceCount;
   }
 
-  /** Like `send`, but it fails while posted messages are waiting, and it leaves some room in the stream free. */
+  /** Like `send`, but it fails while posted messages are waiting, and it leaves some free space in the stream. */
   sendForReader<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
     return this.#hasCapacityForReader() && this.send(name, fields);
   }
@@ -225,7 +225,7 @@ export class ServiceLink {
     return this.isFlushed && this.#publication.availableWindow >= 2 * CHUNK_LENGTH;
   }
 
-  /** Like `sendForReader`. A long query is sent in chunks, because a standby can't send it through the log instead. */
+  /** Like `sendForReader`. A large query is sent in chunks, because a standby can't send it through the log instead. */
   sendReaderQuery(query: Omit<ReaderQueryFields, 'isLast'>): boolean {
     if (query.payload.length <= CHUNK_LENGTH) {
       return this.sendForReader('ReaderQuery', { ...query, isLast: true });
@@ -258,12 +258,12 @@ export class ServiceLink {
     return this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
   }
 
-  /** Queues a message. `poll` sends the queued messages in order, as soon as the services take them. */
+  /** Queues a message. `poll` sends the queued messages in order, as soon as the services accept them. */
   post<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): void {
     this.#unsent.push(() => this.send(name, fields));
   }
 
-  /** @returns false if the services do not take the message now. */
+  /** @returns false if the services are back pressured. */
   send<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
     return this.#writer.send(this.#publication, name, fields);
   }
@@ -298,7 +298,7 @@ export interface ServiceLog {
   readonly channel: string;
   readonly streamId: number;
   readonly sessionId: number;
-  /** The position at which the services begin. They have applied everything before it. */
+  /** The position at which the services start. They have applied everything before it. */
   readonly position: number;
   readonly maxPosition: number;
   readonly isStartup: boolean;

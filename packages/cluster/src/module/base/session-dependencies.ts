@@ -61,8 +61,8 @@ export function ownIncarnationId({ memberFiles }: Pick<HostDependencies, 'member
 }
 
 /**
- * The text that tells a client the ingress endpoints of the voters, and the incarnation id. A Java client gets only the
- * endpoints, because it can't parse more.
+ * The string that gives a client the ingress endpoints of the voters, and the incarnation id. A Java client gets only
+ * the endpoints, because it can't parse more.
  */
 export function clusterInfo(dependencies: HostDependencies, correlationId: number | bigint): string {
   const endpoints = formatIngressEndpoints(dependencies.membership.votingMembers);
@@ -71,13 +71,13 @@ export function clusterInfo(dependencies: HostDependencies, correlationId: numbe
 
 /**
  * The limits for a peer are computed for at least this many sessions, because even a cluster with few sessions has to
- * turn away or replace many clients.
+ * reject or replace many clients.
  */
 const MIN_PLANNED_SESSIONS = 100;
 
 /**
- * How many images one peer may have, and how many connect requests it may send at once. The allowance is two for each
- * session, because a client that has gone still counts for some seconds after its successor has connected.
+ * How many images one peer may have, and how many connect requests it may send concurrently. The allowance is two for
+ * each session, because a departed client still counts for some seconds after its successor has connected.
  */
 export function peerLimits({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
   return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);

@@ -27,7 +27,7 @@ export class TaskQueue {
     }
   }
 
-  /** @throws AgentTerminationError of a task. Other errors only end the task. */
+  /** @throws AgentTerminationError of a task. Other errors only fail the task. */
   poll(): void {
     const job = this.#jobs[0];
     if (job === undefined) {

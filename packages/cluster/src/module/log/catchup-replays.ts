@@ -19,10 +19,10 @@ export class CatchupReplays {
   readonly #inbox: Contacts;
   readonly #onFailed: (memberId: number) => void;
   readonly #requests = new Map<number, ArchiveRequest>();
-  /** The last stopped request for each follower. Until the archive answers it, its publication may yet appear. */
+  /** The last stopped request for each follower. Until the archive responds, its publication may still appear. */
   readonly #stoppedRequests = new Map<number, ArchiveRequest>();
 
-  /** @param onFailed called when a replay can't begin yet, or has ended with an error. */
+  /** @param onFailed called when a replay can't start yet, or fails. */
   constructor(
     dependencies: ModuleDependencies,
     { archive, inbox }: { readonly archive: ArchiveSession; readonly inbox: Contacts },
@@ -41,14 +41,14 @@ export class CatchupReplays {
   ): void {
     this.stop(memberId);
     if (this.#stoppedRequests.get(memberId)?.isDone === false || this.#isDraining(catchupEndpoint, log.logSessionId)) {
-      this.#onFailed(memberId); // the follower repeats its request
+      this.#onFailed(memberId); // the follower retries its request
       return;
     }
     const { config, onError } = this.#dependencies;
     const onFailure = (error: unknown): void => {
       if (this.#requests.get(memberId) === request) {
         this.#requests.delete(memberId);
-        // A follower that stops just after asking leaves a replay that never connects, which is no fault.
+        // A follower that stops just after its request leaves a replay that never connects, which is not an error.
         if (this.#inbox.lastContact(memberId)?.hasStopped !== true) {
           onError(toError(error));
         }
@@ -95,7 +95,7 @@ export class CatchupReplays {
 
   /**
    * Whether the driver still has the publication of an earlier replay to this endpoint. All replays of a term use the
-   * log's session id, so the driver would refuse a second replay to the same endpoint.
+   * log's session id, so the driver would reject a second replay to the same endpoint.
    */
   #isDraining(endpoint: string, sessionId: number): boolean {
     const counters = this.#dependencies.aeron.countersReader;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The steps by which a new leader opens its log, in their order. */
+/** The steps by which a new leader opens its log, in order. */
 import { addPublication } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { assert, type Task, until } from '@aeron/core/internal';

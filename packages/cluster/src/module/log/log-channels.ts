@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Builds the channels of the log. The module's publication or subscription has a tag. The member's archive and services
- * name that tag to share the same socket.
+ * use that tag to share the same socket.
  *
  * @source aeron-cluster/ConsensusModuleAgent, aeron-cluster/Election
  */
@@ -21,7 +21,7 @@ const RETRY_LIMIT_NS = 1_000_000_000;
 
 /**
  * The default `rcv-backlog` of a follower: how much unread log it accepts. A service reads an entry only when the entry
- * is committed. More log must be able to arrive meanwhile, or each commit could cover only one receiver window.
+ * is committed. More log must be able to arrive in the meantime, or each commit could cover only one receiver window.
  */
 const LOG_BACKLOG = '4m';
 
@@ -61,7 +61,7 @@ export function publicationChannel(
   const uri = ChannelUri.parse(config.logChannel);
   uri.put('alias', 'log');
   uri.put('tags', tags.join());
-  uri.remove('session-id'); // A backup tells terms apart by the id that the driver chooses.
+  uri.remove('session-id'); // A backup distinguishes terms by the id that the driver chooses.
   if (uri.isUdp) {
     uri.put('ssc', String(membership.voters.quorum === 1));
     if (hasDestinations(config)) {
@@ -145,7 +145,7 @@ export class LogDestinations {
   #subscription: Subscription | undefined;
   /**
    * The channels of the destinations. The set includes destinations that the driver is still adding, because a term can
-   * end meanwhile and they must then be removed too.
+   * end in the meantime and they must then be removed too.
    */
   readonly #channels = new Set<string>();
   readonly #closedAtNs = new Map<string, number>();
@@ -155,7 +155,7 @@ export class LogDestinations {
   }
 
   /**
-   * Adds a destination, and ends when the driver has opened its socket.
+   * Adds a destination, and completes when the driver has opened its socket.
    *
    * @throws RegistrationError if the driver still can't open the socket after one second.
    */

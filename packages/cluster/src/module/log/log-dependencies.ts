@@ -27,8 +27,8 @@ export interface LogDependencies extends ModuleDependencies {
   readonly archive: ArchiveSession;
   readonly recording: LogRecording;
   /**
-   * The archive's sync level. Above 0, the archive confirms only durable entries. Undefined for a Java archive, which
-   * does not report its level.
+   * The archive's sync level. Above 0, the archive acknowledges only durable entries. Undefined for a Java archive,
+   * which does not report its level.
    */
   readonly syncLevel: number | undefined;
   readonly streams: LogStreams;

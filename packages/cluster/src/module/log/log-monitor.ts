@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Watches how far the log is recorded and applied, and whether it has failed. Also publishes the commit position. */
+/** Monitors how far the log is recorded and applied, and whether it has failed. Also publishes the commit position. */
 
 import type { Image } from '@aeron/client';
 import { CounterWatch } from '@aeron/client/internal';
@@ -10,7 +10,7 @@ import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../con
 import type { LogDependencies } from './log-dependencies.ts';
 
 /**
- * The shortest time between two checks for a gap. A sleeping driver updates the receiver position only with its next
+ * The minimum time between two checks for a gap. A sleeping driver updates the receiver position only with its next
  * status message, so a quicker check could mistake an outdated position for a gap.
  */
 const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
@@ -44,7 +44,7 @@ export class LogMonitor {
     this.#polledPosition = polledPosition;
   }
 
-  /** @returns the recorded and the applied position, if either has changed. */
+  /** @returns the recorded and the applied position, if either changed. */
   poll(): LogProgress | undefined {
     const { reader, recording } = this.#dependencies;
     if (recording.counterId !== this.#counterWatch.counterId) {
@@ -99,7 +99,7 @@ export class LogMonitor {
     const { position } = recording;
     if (position !== this.#checkedPosition) {
       this.#checkedPosition = position;
-      return undefined; // returning early also avoids `image.lag`, which walks over the frames of the image
+      return undefined; // returning early also avoids `image.lag`, which iterates over the frames of the image
     }
     const endPosition = streams.publication?.position ?? (image === undefined ? 0 : image.position + image.lag);
     this.#isLagging = position < endPosition;
@@ -120,7 +120,7 @@ export class LogMonitor {
     const { reader, recording, streams } = this.#dependencies;
     const { image } = reader;
     if (recording.failure !== undefined) {
-      // The end of the stream also stops its recording. That is no fault of the archive or the disk.
+      // The end of the stream also stops its recording. That is not a fault of the archive or the disk.
       const hasEnded = streams.subscription !== undefined && (image?.isClosed || image?.isEndOfStream);
       return { type: 'logFailed', reason: hasEnded ? LOG_ENDED : recording.failure, isEndOfStream: false };
     }
@@ -146,8 +146,8 @@ export class LogMonitor {
 
   /**
    * Whether the image has a gap that the leader does not fill, because the data has left the leader's log buffer. Such
-   * an image never times out, because heartbeats still arrive. The follower must give it up, and catch up from the
-   * leader's archive.
+   * an image never times out, because heartbeats still arrive. The follower must abandon the image, and catch up from
+   * the leader's archive.
    */
   #hasPersistentGap(image: Image, nowNs: number, view: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
@@ -170,8 +170,8 @@ export class LogMonitor {
   }
 
   /**
-   * Whether the archive and the services have read all that they can. A catch-up would fail while any of these readers
-   * is blocked.
+   * Whether the archive and the services have read everything that they can. A catch-up would fail while any of these
+   * readers is blocked.
    */
   #areReadersWaiting(image: Image, { commitPosition }: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
@@ -204,7 +204,7 @@ export function publishCommitPosition(dependencies: LogDependencies, view: Conse
   if (view.commitPosition > counters.commitPosition.get()) {
     if (syncLevel > 0) {
       // The position is stored before the services see it. After a restart, the member then knows that every entry
-      // which a service has answered is committed.
+      // which a service responded to is committed.
       memberFiles.recordCommit(view.commitPosition);
     }
     counters.commitPosition.set(view.commitPosition);

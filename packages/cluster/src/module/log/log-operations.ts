@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The long-running effects of the consensus rules, one task each. At most one runs; beginning another ends it.
+ * The long-running effects of the consensus rules, one task each. At most one runs; starting another cancels it.
  *
- * | operation | ends with |
+ * | operation | completes with |
  * | --- | --- |
  * | closeLog | logClosed |
  * | openLogPublication | logPublicationOpened |
@@ -32,14 +32,14 @@ import { appendTermEvent, joinLogAsLeader, openLogPublication } from './leader-l
 import { catchupDestination, followerChannel, liveDestination } from './log-channels.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
-// The steps by which a follower gets the leader's log, in their order.
+// The steps by which a follower gets the leader's log, in order.
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
-/** A replay that has data left sends a heartbeat every 100 ms, so it gives an image within this time. */
+/** A replay that has data left sends a heartbeat every 100 ms, so it produces an image within this time. */
 const REPLAY_IMAGE_WAIT_NS = 350_000_000;
-/** A replay that has sent everything gives no image. Java's driver keeps it for two ticks of a timer of 1 s. */
+/** A replay that has sent everything produces no image. Java's driver keeps it for two ticks of a 1 s timer. */
 const REPLAY_LINGER_NS = 2_300_000_000;
-/** Only a replay that the follower has received this recently is likely to have sent everything and to linger. */
+/** Only a replay that the follower received this recently is likely to have sent everything and to linger. */
 const REPLAY_RECENT_NS = 10_000_000_000;
 const DISCARD_FRAGMENT_LIMIT = 10_000;
 
@@ -159,9 +159,10 @@ function stopListening({ streams }: LogDependencies): void {
 }
 
 /**
- * As `listen`, but ends only when no earlier replay sends to the destination. All replays of a term have the log's
- * session id, and the leader's driver keeps a stopped one for some seconds. A Java leader would try to start the next
- * replay meanwhile, and log errors. The follower discards what arrives, because the driver first sends the rest.
+ * As `listen`, but completes only when no earlier replay sends to the destination. All replays of a term have the log's
+ * session id, and the leader's driver keeps a stopped replay for some seconds. A Java leader would try to start the
+ * next replay in the meantime, and log errors. The follower discards what arrives, because the driver first sends the
+ * rest.
  */
 function* listenAfterEarlierReplay(
   dependencies: LogDependencies,
@@ -207,8 +208,8 @@ function* subscribe({ aeron, config, platform }: LogDependencies, logSessionId: 
 }
 
 /**
- * Returns the endpoint. If its port is 0, the result has the port that the driver has chosen, and is undefined until
- * that port is known.
+ * Returns the endpoint. If its port is 0, the result has the port that the driver chose, and is undefined until that
+ * port is known.
  */
 function boundEndpoint(endpoint: string, { resolvedEndpoint }: Subscription): string | undefined {
   if (!endpoint.endsWith(':0')) {
@@ -247,7 +248,7 @@ export class LogOperations {
     this.#task = operation(this.#dependencies, effect);
   }
 
-  /** Ends the running operation without a result. */
+  /** Cancels the running operation without a result. */
   cancel(): void {
     const task = this.#task;
     this.#task = undefined;
@@ -257,9 +258,9 @@ export class LogOperations {
   /**
    * Advances the running operation by one step.
    *
-   * @returns the result of the operation when it ends; undefined until then.
-   * @throws AgentTerminationError if the log can't be closed. The member must end then, because it does not know what
-   * is on its disk.
+   * @returns the result of the operation when it completes; undefined until then.
+   * @throws AgentTerminationError if the log can't be closed. The member must terminate then, because it does not know
+   * what is on its disk.
    */
   poll(): Input | undefined {
     const task = this.#task;
@@ -284,7 +285,7 @@ export class LogOperations {
   }
 }
 
-/** Stops all writes to the recording, and truncates what the next leader lacks. */
+/** Stops all writes to the recording, and truncates the entries that the next leader does not have. */
 function* closeLog(dependencies: LogDependencies, effect: CloseLog): Task<LogClosed> {
   const { catchupReplays, publisher, reader, recording, recordingLog, rollBack, streams } = dependencies;
   const { commitPosition, truncatePosition, truncateTermId } = effect;

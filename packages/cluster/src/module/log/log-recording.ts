@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The recording of the log in the archive of this member. The member uses one recording for its whole life, and extends
- * it with the log of each new leader.
+ * The recording of the log in the archive of this member. The member uses one recording for its whole lifetime, and
+ * extends it with the log of each new leader.
  */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
@@ -55,7 +55,7 @@ export class LogRecording {
     yield* this.#extension.started();
   }
 
-  /** Stops recording, and ends when nothing writes to the recording any more. */
+  /** Stops recording, and completes when nothing writes to the recording any more. */
   *stop(): Task<void> {
     if (this.#extension !== undefined) {
       yield* this.#extension.stopped();
@@ -64,7 +64,7 @@ export class LogRecording {
     this.#extension = undefined;
   }
 
-  /** Removes a suffix that the leader lacks. Call it only while nothing is recorded. */
+  /** Removes a suffix that the leader does not have. Call it only while nothing is recorded. */
   *truncate(position: number): Task<void> {
     yield* truncateRecording(this.#archive, this.recordingId, position);
     this.#position = position;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Applies the log to the state of a module that does not lead, or that replays its own log.
+ * Applies the log to the state of a module that is not the leader, or that replays its own log.
  *
  * @source aeron-cluster/LogAdapter
  */
@@ -34,7 +34,7 @@ export type LogEntryHandlers = SbeHandlers<typeof CLUSTER_SCHEMA.messages, numbe
 export class ModuleLogReader {
   /** The image of the log. Its position shows how far the log is applied. */
   image: Image | undefined;
-  /** Whether the last poll has stopped before its limit. */
+  /** Whether the last poll stopped before its limit. */
   isBehind = false;
   readonly #fragmentLimit: number;
   readonly #onFragment: ControlledFragmentHandler;
@@ -42,7 +42,7 @@ export class ModuleLogReader {
   /**
    * @param onRemaining called with the end position of an entry if only its last fragments were read. That happens if
    * this member appended the first fragments itself, as leader.
-   * @param toExtension the extension's assembler, which also gets each fragment. Entries of other schemas than the
+   * @param toExtension the extension's assembler, which also gets each fragment. Entries whose schema is not the
    * cluster's are handled only by that assembler.
    */
   constructor(

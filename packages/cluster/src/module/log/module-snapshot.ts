@@ -38,7 +38,7 @@ interface ServiceMessages {
   readonly messages: PendingServiceMessage[];
 }
 
-/** Copies the state as it is now, so the log may go on while the entries are written. */
+/** Copies the state as it is now, so the log may continue while the entries are written. */
 export function moduleEntries(state: ReplicatedState, leadershipTermId: number, logPosition: number): SnapshotEntry[] {
   const { nextSessionId, sessions } = state.sessions.snapshot(logPosition);
   const serviceMessages = state.serviceMessages.map((messages) => messages.snapshot());
@@ -65,7 +65,7 @@ export function moduleEntries(state: ReplicatedState, leadershipTermId: number, 
 /**
  * Loads the snapshot into a new state.
  *
- * @returns the messages that an extension has written to the snapshot, and the snapshot's versions.
+ * @returns the messages that an extension wrote to the snapshot, and the snapshot's versions.
  * @throws AeronError if the snapshot is incomplete, or is another kind of snapshot.
  */
 export function* loadModuleSnapshot(
@@ -119,8 +119,8 @@ export function* loadModuleSnapshot(
   return { body, versions: label };
 }
 
-// The code below tells a slow snapshot from a stuck snapshot. It watches the positions of the streams that record the
-// snapshot and read it back.
+// The code below distinguishes a slow snapshot from a stuck one. It monitors the positions of the streams that record
+// the snapshot and read it back.
 
 /**
  * The default snapshot stream id of the service containers. If the user sets `snapshotStreamId`, the module and the
@@ -144,7 +144,7 @@ export class SnapshotProgress {
   }
 
   /**
-   * Whether a snapshot or replay stream has begun or advanced since the last check. Between two checks, which are
+   * Whether a snapshot or replay stream has started or advanced since the last check. Between two checks, which are
    * `CHECK_INTERVAL_NS` apart, it returns false.
    */
   hasAdvanced(nowNs: number): boolean {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Notices a service that has died or hangs. */
+/** Detects a service that has died or hangs. */
 
 import { findHeartbeatCounterId, isHeartbeatActive } from '@aeron/client/low-level';
 import { CLUSTER_COUNTERS, DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
@@ -23,13 +23,13 @@ interface ServiceClient {
 
 type TimeCounter = 'CONTAINER_REPLAY_TIME' | 'CONTAINER_SNAPSHOT_TIME';
 
-/** Notices the death of a service, by seeing that the media driver has removed the service's Aeron client. */
+/** Detects that a service died, because the media driver removed the service's Aeron client. */
 export class ServiceMonitor {
   readonly #counters: CountersReader;
   readonly #clients: readonly ServiceClient[];
   readonly #timeCounterIds: Readonly<Record<TimeCounter, readonly number[]>>;
 
-  /** @param clientIds the Aeron client id of each service, indexed by service id; -1 if its start has failed. */
+  /** @param clientIds the Aeron client id of each service, indexed by service id; -1 if it failed to start. */
   constructor(counters: CountersReader, clientIds: readonly number[]) {
     const failed = clientIds.indexOf(-1);
     if (failed !== -1) {
@@ -53,7 +53,7 @@ export class ServiceMonitor {
     };
   }
 
-  /** Adds up a counter of all services. A Java service has neither of them. */
+  /** Sums a counter over all services. A Java service has neither counter. */
   totalNs(name: TimeCounter): number {
     return this.#timeCounterIds[name].reduce((sum, id) => sum + this.#counters.getCounterValue(id), 0);
   }
@@ -62,7 +62,7 @@ export class ServiceMonitor {
   check(): void {
     for (const { serviceId, clientId, counterId } of this.#clients) {
       if (counterId === -1 || !isHeartbeatActive(this.#counters, counterId, clientId)) {
-        // Keep this wording and the category WARN: programs written for Java Aeron look for both.
+        // Keep this wording and the category WARN: applications written for Java Aeron look for both.
         const problem = withFields`Aeron client in service closed unexpectedly: serviceId=${serviceId} clientId=${clientId}`;
         const cause = 'the service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout';
         throw new AgentTerminationError(withFields`${problem}; ${cause}`, { category: 'WARN' });
@@ -133,7 +133,7 @@ interface LogStream {
 }
 
 /**
- * Notices a service of the leader that is alive but no longer reads the log. Such a service blocks the log publication,
+ * Detects a service on the leader that is alive but no longer reads the log. Such a service blocks the log publication,
  * and thus the whole cluster. The service's position is read from the counters of the media driver, so this also works
  * for Java services.
  */

@@ -156,7 +156,7 @@ export class LeaderAppender {
 /**
  * Reports each service that has sent fewer messages on this member than on the leader, and corrects the service's
  * message count. Without the correction, its next messages would be dropped as duplicates. Call it only when the
- * services have applied the whole log: at a snapshot, and when the member begins to lead.
+ * services have applied the whole log: at a snapshot, and when the member becomes the leader.
  */
 export function repairServiceMessages(
   { config, counters, logger, onError }: ModuleDependencies,

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds a leader whose log takes no entries. The consensus rules can't see that, because all that was appended is
- * committed. Pure.
+ * Detects a leader whose log accepts no entries. The consensus rules can't see that, because everything that was
+ * appended is committed. The logic is pure.
  */
 
-/** What the publication of the leader's log shows. */
+/** The state of the leader's log publication. */
 export interface LogCapacity {
   readonly position: number;
   readonly availableWindow: number;
@@ -21,8 +21,8 @@ export class BlockedLogDetector {
   }
 
   /**
-   * @param log undefined unless the member leads.
-   * @returns the reason, if the log has had no room and has not moved for the whole timeout.
+   * @param log undefined unless the member is the leader.
+   * @returns the reason, if the log was back pressured and did not advance for the whole timeout.
    */
   poll(log: LogCapacity | undefined, nowNs: number): string | undefined {
     const position = log !== undefined && (log.availableWindow <= 0 || log.isMemoryStarved) ? log.position : undefined;

@@ -2,9 +2,10 @@
 /**
  * Acts on the comparison of this member's services with those of the others. See docs/internals/recovery.md#divergence.
  *
- *     outvoted ─▶ restart from the last good snapshot ─▶ outvoted again ─▶ copy the state of the others
+ *     diverged ─▶ restart from the last good snapshot ─▶ diverged again ─▶ copy the state of the others
  *
- * The comparison can't tell a changed rule from a damaged member. So the last step is left out if the versions differ.
+ * The comparison can't distinguish changed logic from a corrupt member. So the last step is skipped if the versions
+ * differ.
  */
 import { NS_PER_MS, type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -22,13 +23,13 @@ const VOTE_TIMEOUT_NS = 30e9;
 /** The shorter wait for the vote, used if some members don't vote or if the cluster shuts down. */
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /**
- * The shortest time between two snapshots that a divergence causes. Otherwise a member that keeps diverging would keep
+ * The minimum time between two snapshots that a divergence causes. Otherwise a member that keeps diverging would keep
  * the other members busy with snapshots.
  */
 const SNAPSHOT_INTERVAL_NS = 10e9;
 /**
- * The shortest time between two sends of new digests, so that failures in quick succession leave room for heartbeats on
- * the channel.
+ * The minimum time between two sends of new digests, so that failures in quick succession leave capacity for heartbeats
+ * on the channel.
  */
 const SEND_INTERVAL_NS = 5e6;
 const MAX_PAUSE_S = 30;
@@ -45,8 +46,8 @@ interface GuardedMember {
 }
 
 /**
- * Pauses a member that has diverged, as the first step of its start. The pause grows each time that the member is
- * outvoted again. A member that now has the version of those who outvoted it has got the remedy, and starts at once.
+ * Delays a member that has diverged, as the first step of its startup. The backoff grows each time the member diverges
+ * again. A member that now has the majority's version has received the fix, and starts immediately.
  */
 export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<void> {
   const { config, logger, memberFiles, platform, readiness } = dependencies;
@@ -60,7 +61,7 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
     return;
   }
   const { code, message, fields } = divergenceError(finding, config.appVersion, otherVersion ?? config.appVersion);
-  // With equal versions the advice is left out, because this start may be the one that undoes the deployment.
+  // With equal versions the advice is omitted, because this start may be the one that rolls back the deployment.
   readiness.report(SUBJECT, code, otherVersion === undefined ? finding : { text: message, fields });
   const pauseMs = Math.min(2 ** count - 2, MAX_PAUSE_S) * 1000;
   if (pauseMs > 0) {
@@ -74,11 +75,11 @@ export class DivergenceGuard {
   readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
   /**
-   * Prevents repeated reports of one difference. For each pair of a service and another member, the map holds the start
-   * position of the hashes whose difference was reported. The start position changes only with a snapshot.
+   * Prevents repeated reports of one mismatch. For each pair of a service and another member, the map holds the start
+   * position of the hashes whose mismatch was reported. The start position changes only with a snapshot.
    */
   readonly #reported = new Map<string, number>();
-  /** The log position up to which answers were released, by service id. */
+  /** The log position up to which responses were released, by service id. */
   readonly #releasedPositions = new Map<number, number>();
   #termination: Error | undefined;
   #wantsSnapshot = false;
@@ -92,7 +93,7 @@ export class DivergenceGuard {
     member.digests.isRebuilding = dependencies.memberFiles.record.divergence !== undefined;
   }
 
-  /** @throws AgentTerminationError if this member is outvoted. */
+  /** @throws AgentTerminationError if this member has diverged. */
   onMessage(message: DigestMessage): void {
     const { digests, links } = this.#member;
     const comparison = digests.onMessage(message, links);
@@ -109,8 +110,8 @@ export class DivergenceGuard {
     this.#releaseResponses(comparison);
     for (const other of others) {
       const against = findOpposingMajority(other, all, digests.quorum);
-      // The snapshot is only for a member that will copy it. Needless ones would make retention delete the log, which
-      // the earlier version needs for the way back.
+      // The snapshot is only for a member that will copy it. Unnecessary snapshots would make retention delete the log,
+      // which the earlier version needs for a rollback.
       this.#wantsSnapshot ||=
         against !== undefined && other.isRebuilding && otherVersionIn(against.majority, other) === undefined;
       this.#report(own, other, against?.difference ?? findMismatch(own, other));
@@ -118,7 +119,7 @@ export class DivergenceGuard {
   }
 
   /**
-   * Sends new digests to the other members. Call it in each duty cycle, because answers to clients may be waiting for
+   * Sends new digests to the other members. Call it in each duty cycle, because responses to clients may be waiting for
    * the vote on a new digest.
    */
   sendDigests(nowNs: number): void {
@@ -146,7 +147,7 @@ export class DivergenceGuard {
       divergedPosition !== undefined &&
       digests.logPosition >= divergedPosition &&
       // During the election, the rebuilt state counts as good only if the comparisons of digests confirm it. After the
-      // election, it is enough that the comparisons are decided, because the other members may have forgotten the
+      // election, it is enough that the comparisons are decided, because the other members may have discarded the
       // digests that a long replay produces.
       current.every((each) => (view.electionState === 'CLOSED' ? each.isDecided : each.isConfirmed))
     ) {
@@ -154,8 +155,8 @@ export class DivergenceGuard {
       digests.isRebuilding = false;
       this.#dependencies.readiness.clear(SUBJECT);
     }
-    // The members disagree, and no majority decides who is right. This leader was wrong last time, so it transfers its
-    // leadership.
+    // The members disagree, and no majority decides which is correct. This leader diverged last time, so it transfers
+    // its leadership.
     if (
       digests.isRebuilding &&
       view.isAppending &&
@@ -175,7 +176,7 @@ export class DivergenceGuard {
   /**
    * Waits for the vote on the snapshots of the services.
    *
-   * @param isLast returns whether the member ends after this snapshot. The answer can change during the vote.
+   * @param isLast returns whether the member stops after this snapshot. The result can change during the vote.
    * @returns whether the snapshots may be used.
    */
   *approves(logPosition: number, isLast: () => boolean): Task<boolean> {
@@ -185,7 +186,7 @@ export class DivergenceGuard {
     const needsNoVote = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
       !isMismatched && !digests.isRebuilding && (isLast() || hasInconclusive || this.#member.hasJavaPeer());
     // The timeout does not apply if the vote only waits for slow members, because a running quorum will reach this
-    // position eventually. If this member gave up its snapshots whenever it was ahead of the others, its disk would
+    // position eventually. If this member discarded its snapshots whenever it was ahead of the others, its disk would
     // fill up.
     const awaitsSlowMember = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
       !isMismatched && !hasInconclusive && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
@@ -204,8 +205,8 @@ export class DivergenceGuard {
   }
 
   /**
-   * Lets the leader's service send the answers that waited for this vote. In a cluster with Java members, the answers
-   * are released at once, because the vote may never reach a majority.
+   * Lets the leader's service send the responses that waited for this vote. In a cluster with Java members, the
+   * responses are released immediately, because the vote may never reach a majority.
    */
   #releaseResponses({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
     const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
@@ -243,8 +244,8 @@ export class DivergenceGuard {
         this.#dependencies.logger.log('DATA_DISCARDED', text);
       }
       memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));
-      // A member that is outvoted again discards its log and copies the state of the others. It does so only if none of
-      // the members that outvoted it is rebuilding too. A majority of the members must never discard their logs
+      // A member that diverges again discards its log and copies the state of the others. It does so only if none of
+      // the members in the majority is rebuilding too. A majority of the members must never discard their logs
       // together. Only votes among members of one version count for this.
       const isCorrupt = digests.isRebuilding && otherVersion === undefined && previous?.otherVersion === undefined;
       if (isCorrupt && !majority.some(({ isRebuilding }) => isRebuilding)) {
@@ -257,7 +258,7 @@ export class DivergenceGuard {
   }
 }
 
-/** @returns an application version in the majority that differs from that of the outvoted member, if there is one. */
+/** @returns an application version in the majority that differs from that of the diverged member, if there is one. */
 function otherVersionIn(majority: readonly MemberDigest[], outvoted: MemberDigest): number | undefined {
   return majority.find(({ appVersion }) => appVersion !== outvoted.appVersion)?.appVersion;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Collects what `explainElection` needs, from the moment at which a member has last led or followed. */
+/** Collects what `explainElection` needs, since the member was last leader or follower. */
 import { type MessageText, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { type ElectionWait, explainElection } from '../../consensus/explain-election.ts';
@@ -7,11 +7,11 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
 
 /**
- * A wait or a silence is reported only after this time. A normal election is shorter. Followers talk only to their
- * leader, but they respond to the recovery probes that a member without a leader sends about every 2 s.
+ * A wait or an unreachable member is reported only after this time. A normal election is shorter. Followers talk only
+ * to their leader, but they respond to the recovery probes that a member without a leader sends about every 2 s.
  */
 const REPORT_DELAY_MS = 5000;
-/** A new cause replaces the reported one only after this time, so that the short steps of a retry do not. */
+/** A new cause replaces the reported one only after this time, so that the short steps of a retry are not reported. */
 const SETTLE_MS = 1500;
 const POLL_INTERVAL_MS = 100;
 /** A longer time between two polls is a pause of this member, which must not count against the others. */
@@ -25,7 +25,9 @@ export class ElectionMonitor {
   readonly #inbox: MemberInbox;
   readonly #peers = new Map<number, { readonly contact: Contact | undefined; readonly lastContactMs: number }>();
   #polledNs: number | undefined;
-  /** The time since the member has last led or followed, without its own pauses. The other times use this clock. */
+  /**
+   * The time since the member was last leader or follower, excluding its own pauses. The other times use this clock.
+   */
   #waitedMs = 0;
   #leader = { messageCount: 0, lastContactMs: 0 };
   #rejection: { readonly reason: MessageText; readonly lastContactMs: number } | undefined;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides when the files that the services have deleted are removed from the disk. A file can be removed once no
- * retained snapshot names it. The leader takes the snapshots that are needed for that, even in an idle cluster. See
+ * retained snapshot lists it. The leader takes the snapshots that are needed for that, even in an idle cluster. See
  * docs/internals/recovery.md#service-files.
  */
 
@@ -13,8 +13,8 @@ const CHECK_INTERVAL_NS = 250e6;
 /** While deleted files await removal, the leader takes a snapshot if there has been none for this long. */
 const SNAPSHOT_INTERVAL_NS = 300e9;
 /**
- * When disk space is low, the leader normally takes the snapshots at once. It waits this long in two cases: after a
- * snapshot has failed, and when only a minority of the members lacks space.
+ * When disk space is low, the leader normally takes the snapshots immediately. It waits this long in two cases: after a
+ * snapshot fails, and when only a minority of the members is low on space.
  */
 const LOW_DISK_RETRY_NS = 5e9;
 
@@ -24,23 +24,23 @@ export class FileRetention {
   #checkAtNs = Number.NEGATIVE_INFINITY;
   /**
    * The current wait for a snapshot. `snapshotPosition` is the position of the newest snapshot. `sinceNs` is when this
-   * member first saw deleted files that need a later snapshot, or when it last asked for such a snapshot.
+   * member first saw deleted files that need a later snapshot, or when it last requested such a snapshot.
    */
   #waiting: { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasRequested: boolean } | undefined;
 
-  /** @param trySnapshot returns false if the member does not lead, or is busy. */
+  /** @param trySnapshot returns false if the member is not the leader, or is busy. */
   constructor(dependencies: LogDependencies, trySnapshot: () => boolean) {
     this.#dependencies = dependencies;
     this.#trySnapshot = trySnapshot;
   }
 
   /**
-   * Releases deleted files or asks for a snapshot. Call it while files that a service has deleted are still on disk.
+   * Releases deleted files or requests a snapshot. Call it while files that a service has deleted are still on disk.
    */
   poll(nowNs: number, reserve: StorageReserve): void {
     const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
-    // No service file is released while a change of the recording log is still being synced. Until then, a power cut
-    // could bring back a purged snapshot that needs the service file.
+    // No service file is released while a change of the recording log is still being synced. Until then, a power
+    // failure could bring back a purged snapshot that needs the service file.
     if (nowNs < this.#checkAtNs || memberFiles.isStoring) {
       return;
     }
@@ -49,7 +49,7 @@ export class FileRetention {
     const positions = [...new Set(recordingLog.snapshots.map(({ logPosition }) => logPosition))];
     const oldestPosition = Math.min(...positions);
     if (positions.length > 0 && oldestPosition >= deletedPosition) {
-      serviceLink.send('ReleaseFiles', { logPosition: oldestPosition }); // if the send fails, the next check repeats it
+      serviceLink.send('ReleaseFiles', { logPosition: oldestPosition }); // if the send fails, the next check retries it
     } else if (positions.filter((position) => position >= deletedPosition).length < config.retentionSnapshotCount) {
       this.#requestSnapshot(nowNs, Math.max(0, ...positions), reserve);
     }

@@ -14,7 +14,7 @@ const PUBLISH_INTERVAL_NS = 250 * NS_PER_MS;
 interface FollowerCounters {
   readonly lag: PendingResource<Counter>;
   readonly contactAge: PendingResource<Counter>;
-  /** When and where this leader began to watch the follower. They stand in until the follower is heard. */
+  /** The time and position at which this leader started to monitor the follower. They apply until the first contact. */
   readonly sinceMs: number;
   readonly sincePosition: number;
 }
@@ -54,7 +54,7 @@ export class LeaderMetrics {
     this.#endPosition = publisher.endPosition;
   }
 
-  /** Forgets the timed entry, which the next leader may discard. */
+  /** Discards the timed entry, which the next leader may discard. */
   onElection(): void {
     this.#timedPosition = 0;
     this.#endPosition = this.#dependencies.publisher.endPosition;

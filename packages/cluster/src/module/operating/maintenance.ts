@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The work of a running member beside consensus: it ends its term on request, and purges old data. */
+/** The work of a running member besides consensus: it ends its term on request, and purges old data. */
 
 import { settled } from '@aeron/archive/internal';
 import {
@@ -34,10 +34,10 @@ import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.
  * read.
  */
 const COPY_PAUSE_MS = 5000;
-/** The longest time for which retention waits for copies. Otherwise a series of copies could block it for ever. */
+/** The maximum time for which retention waits for copies. Otherwise a series of copies could block it indefinitely. */
 const MAX_COPY_HOLD_NS = 600e9;
 const LOW_DISK_RETENTION_INTERVAL_NS = 1e9;
-/** The most syncs in a row between a request for a transfer and the new term. */
+/** The maximum number of consecutive syncs between a transfer request and the new term. */
 const TRANSFER_SYNC_COUNT = 12;
 
 export class Maintenance {
@@ -51,7 +51,7 @@ export class Maintenance {
   readonly #diskTasks = new TaskQueue();
   #transferFailure: MessageText | undefined;
   #retainedNs = Number.NEGATIVE_INFINITY;
-  /** Since when retention has waited for a copy. */
+  /** The time at which retention started to wait for a copy. */
   #heldSinceNs: number | undefined;
   /** The value of the snapshot counter at the last retention run that finished without waiting for another member. */
   #purgedSnapshotCount = -1;
@@ -75,14 +75,14 @@ export class Maintenance {
     return this.#view.voters.otherIds.length > 0;
   }
 
-  /** Whether a leadership transfer or a change of the members is under way. */
+  /** Whether a leadership transfer or a membership change is in progress. */
   get isEndingTerm(): boolean {
     return !this.#transfers.isEmpty;
   }
 
   /**
    * Makes one immediate attempt to change the members. It does not retry, because the safety checks of a change are
-   * valid only at this moment. The caller looks at the current membership to learn whether the change has happened.
+   * valid only at this moment. The caller checks the current membership to find out whether the change happened.
    */
   changeMembers(configuration: Configuration): void {
     this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });
@@ -158,7 +158,7 @@ export class Maintenance {
     return view.leaderMemberId;
   }
 
-  /** Waits for one step of a transfer. The timeout leaves out the time that the syncs of an election take. */
+  /** Waits for one step of a transfer. The timeout excludes the time that the syncs of an election take. */
   *#awaitTransfer(startNs: number, step: string, isDone: () => boolean): Task<void> {
     const { config, memberFiles, platform } = this.#dependencies;
     while (!isDone()) {
@@ -252,7 +252,7 @@ interface RunningMember {
   };
 }
 
-/** Takes requests to transfer leadership, to purge or to change the members, from the application and from tools. */
+/** Accepts requests to transfer leadership, to purge or to change the members, from the application and from tools. */
 export class OperatorRequests {
   readonly #member: () => RunningMember | undefined;
 

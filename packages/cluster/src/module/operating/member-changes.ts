@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Serves the requests to change the members, and promotes the learners that have caught up. See
+ * Serves membership change requests, and promotes the learners that have caught up. See
  * docs/internals/consensus.md#membership-changes.
  *
  *     tool, new member ─▶ any member ─▶ leader ◀─ client
  *
- * The leader does not store requests. For each request it takes one step towards the goal, and the sender asks again
- * until the goal is reached. So a sender withdraws a request by no longer asking. That is not enough if a leader has
- * already begun the change, or has yet to answer.
+ * The leader does not store requests. For each request it takes one step towards the goal, and the sender retries until
+ * the goal is reached. So a sender withdraws a request by no longer retrying. That is not enough if a leader has
+ * already started the change, or has yet to respond.
  */
 
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
@@ -45,19 +45,22 @@ import { type ChangePlan, findMember, MAX_MEMBER_COUNT, planChange } from './pla
 
 const RETRY_INTERVAL_NS = 100_000_000;
 /**
- * How long a member repeats the request of a tool. It is shorter than the tool's own timeout, so that the tool still
- * learns why the request has failed.
+ * How long a member retries a tool's request. It is shorter than the tool's own timeout, so that the tool still
+ * receives the reason for the failure.
  */
 const TOOL_TIMEOUT_NS = 25e9;
-/** If the leader has not answered a `list` request after this time, the member answers from its own view. */
+/** If the leader has not responded to a `list` request after this time, the member responds from its own view. */
 const LIST_TIMEOUT_NS = 1e9;
-/** After a member has stopped repeating a tool's request, it waits this long to learn the outcome. */
+/** After a member stops retrying a tool's request, it waits this long for the outcome. */
 const OUTCOME_TIMEOUT_NS = 3e9;
-/** How long a member repeats the request of a new member. It can be short, because the new member asks again. */
+/** How long a member retries a new member's request. It can be short, because the new member retries too. */
 const JOIN_TIMEOUT_NS = 2e9;
-/** A follower may be late for a moment. So a change is refused only if it stays unsafe for this time. */
+/** A follower may lag briefly. So a change is rejected only if it stays unsafe for this time. */
 const UNSAFE_LIMIT_NS = 3e9;
-/** The interval at which a follower tells the leader its build. It repeats the message because one can be lost. */
+/**
+ * The interval at which a follower reports its build to the leader. It resends the message because a message can be
+ * lost.
+ */
 const BUILD_INTERVAL_NS = 5e9;
 const BUILD_PATTERN = /^[\w.+-]{1,64}$/;
 const UNKNOWN_BUILD = { build: '', newestLevel: 0, appVersion: 0 };
@@ -74,12 +77,12 @@ interface PendingChange {
   readonly toolId: number | undefined;
   lastText: string;
   /**
-   * The number of times that the request was sent to a leader without an answer. Each of these messages can still begin
-   * the change.
+   * The number of times that the request was sent to a leader without a response. Each of these messages can still
+   * start the change.
    */
   unackedCount: number;
   isStarted: boolean;
-  /** Set when this member has stopped asking. */
+  /** Set when this member has stopped retrying. */
   stop?: { readonly cause: string; readonly untilNs: number };
 }
 
@@ -87,7 +90,7 @@ interface Attempt {
   /** When the leader first received the request, and when it last did. */
   readonly firstNs: number;
   readonly lastNs: number;
-  /** The latest time at which the leader had heard from a follower before the request first arrived. */
+  /** The leader's last contact with a follower before the request first arrived. */
   readonly lastContactMs: number;
 }
 
@@ -100,12 +103,12 @@ export class MemberChanges {
   readonly #peers: ChangePeers;
   readonly #maintenance: Maintenance;
   readonly #progresses: MemberPositions;
-  /** The requests that this member repeats for tools and new members, by correlation id. */
+  /** The requests that this member retries for tools and new members, by correlation id. */
   readonly #pending = new Map<number, PendingChange>();
-  /** The requests that the leader can't carry out yet, because it is waiting for followers. */
+  /** The requests that the leader can't execute yet, because it is waiting for followers. */
   readonly #attempts = new Map<string, Attempt>();
   readonly #builds = new Map<number, typeof UNKNOWN_BUILD>();
-  /** When this member last told a leader its build. */
+  /** When this member last reported its build to a leader. */
   #buildSent = { leadershipTermId: NULL_VALUE, atNs: 0 };
   #retryAtNs = 0;
 
@@ -152,7 +155,9 @@ export class MemberChanges {
     }
   }
 
-  /** Repeats the request of a tool until it is done, refused or withdrawn. The text of the answer to `list` is JSON. */
+  /**
+   * Retries a tool's request until it succeeds, is rejected or is withdrawn. The response to `list` is a JSON string.
+   */
   runForTool(request: MemberRequest, toolId: number, onEnd: PendingChange['onEnd']): void {
     if (request.action === 'withdraw') {
       for (const pending of this.#pending.values()) {
@@ -250,8 +255,7 @@ export class MemberChanges {
   }
 
   /**
-   * Begins to repeat a request. After a timeout or a withdrawal, `onEnd` gets the code RETRY unless the change was
-   * made.
+   * Starts to retry a request. After a timeout or a withdrawal, `onEnd` gets the code RETRY unless the change was made.
    */
   #run(request: MemberRequest, onEnd: PendingChange['onEnd'], timeoutNs: number, toolId?: number): PendingChange {
     const { aeron, platform } = this.#dependencies;
@@ -289,8 +293,8 @@ export class MemberChanges {
   }
 
   /**
-   * Returns the outcome of a request that this member has stopped repeating. Undefined while the member still waits to
-   * learn the outcome.
+   * Returns the outcome of a request that this member has stopped retrying. Undefined while the member still waits for
+   * the outcome.
    */
   #outcome(pending: PendingChange, stop: NonNullable<PendingChange['stop']>, nowNs: number): MemberResult | undefined {
     const { membership, view } = this.#dependencies;
@@ -310,7 +314,7 @@ export class MemberChanges {
     return nowNs >= stop.untilNs ? { code: 'RETRY', text } : undefined;
   }
 
-  /** On a follower, tells the leader which build this member runs: once in each new term, and then periodically. */
+  /** On a follower, reports this member's build to the leader: once in each new term, and then periodically. */
   #sendBuild(nowNs: number): void {
     const { membership, view } = this.#dependencies;
     const { leadershipTermId } = view;
@@ -341,9 +345,9 @@ export class MemberChanges {
       const isLeader = id === leaderMemberId;
       const lastContactAgeMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastContactMs(id)));
       const isReachable = inSyncFollowerIds.includes(id) || lastContactAgeMs <= maxContactAgeMs;
-      // A member's `lastContactAgeMs` is reported only if the value is up to date. A new leader may have last heard a
-      // member in an old election, although the previous leader heard that member much later. A follower hears only its
-      // leader, so it reports no value for the members that it does not hear.
+      // A member's `lastContactAgeMs` is reported only if the value is up to date. A new leader's last contact with a
+      // member may date from an old election, although the previous leader had contact much later. A follower receives
+      // messages only from its leader, so it reports no value for members that it has no contact with.
       const isCurrent = isReachable || (role === 'LEADER' && lastContactAgeMs <= view.settledMs + maxContactAgeMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInSync = isLeader || inSyncFollowerIds.includes(id);
@@ -382,7 +386,7 @@ export class MemberChanges {
       return this.decide(request);
     }
     if (this.#peers.inbox.hasJavaPeer) {
-      // The leader may be a Java member, which would not answer.
+      // The leader may be a Java member, which would not respond.
       return { code: 'REFUSED', text: this.#unsupportedReason() ?? '' };
     }
     const fields = memberRequestFields(request, correlationId, membership.memberId);
@@ -418,8 +422,8 @@ export class MemberChanges {
     if (plan.type === 'unsafe') {
       return { code: nowNs - firstNs >= UNSAFE_LIMIT_NS ? 'REFUSED' : 'RETRY', text: plan.text };
     }
-    // A follower that was stopped just before the request still counts as in step. So only the followers that were
-    // heard after the request are counted here.
+    // A follower that was stopped just before the request still counts as in sync. So only the followers that made
+    // contact after the request are counted here.
     const inSyncIds = view.inSyncFollowerIds.filter((id) => view.lastContactMs(id) > lastContactMs);
     if (planChange(membership.configuration, request, { leaderId: membership.memberId, inSyncIds }).type === 'unsafe') {
       return { code: 'RETRY', text: 'the leader waits to hear the other members' };
@@ -429,7 +433,7 @@ export class MemberChanges {
       logger.log('MEMBERSHIP', `member ${membership.memberId} ${plan.text}`);
       this.#maintenance.changeMembers(plan.configuration);
     } else {
-      this.#maintenance.transferLeadership(NULL_VALUE, { reject: () => undefined }); // the next request tries again
+      this.#maintenance.transferLeadership(NULL_VALUE, { reject: () => undefined }); // the next request retries
     }
     return { code: plan.type === 'change' ? 'STARTED' : 'RETRY', text: plan.text };
   }
@@ -453,7 +457,7 @@ export class MemberChanges {
     if (this.#peers.inbox.hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION) {
       return "a cluster with Java members can't change its members. Replace those, and then restart the others";
     }
-    // A change gives every member the leader's member list. A member would end if it found itself at a different
+    // A change gives every member the leader's member list. A member would stop if it found itself at a different
     // address in that list.
     if (config.membersCheck === 'ids') {
       return "a cluster whose member lists may differ can't change its members: give all the same list, and unset aeron.cluster.members.check";
@@ -483,7 +487,7 @@ export class MemberChanges {
    * Returns the reason why a new member may not add itself; undefined if it may. A member gets all data and a vote, so
    * a mistaken `join` setting must not be enough to become a member.
    *
-   * In a cluster without security keys, any authenticator rules the request out, because the new member can't show
+   * In a cluster without security keys, any authenticator rules the request out, because the new member can't present
    * credentials. In a cluster with security keys, the new member needs a member's key, because an ingress may still be
    * open to senders without a key.
    */

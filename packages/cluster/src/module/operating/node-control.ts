@@ -30,7 +30,7 @@ export class NodeControl {
     this.#archive = archive;
   }
 
-  /** Begins to accept requests. Call it when an election has ended. */
+  /** Starts to accept requests. Call it when an election has ended. */
   activate(): void {
     this.#dependencies.counters.nodeControlToggle.set(NEUTRAL);
   }

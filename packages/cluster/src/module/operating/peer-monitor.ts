@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Logs when another member stops, goes silent, or returns. Only a leader can notice silence, because followers talk
- * only to it.
+ * Logs when another member stops, becomes unreachable, or returns. Only a leader can detect an unreachable member,
+ * because followers talk only to it.
  */
 import { NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -19,14 +19,14 @@ const MAX_GRACE_COUNT = 2;
 
 class PeerLiveness {
   contact: Contact | undefined;
-  /** For how long it should have been heard, and was not. */
+  /** How long the member has been out of contact while contact was expected. */
   lastContactAgeMs = 0;
-  /** For how much longer its stop or its start explains silence. */
+  /** The remaining grace period after the member stopped or started. */
   graceMs = EXPECTED_WAIT_MS;
   state: 'REACHABLE' | 'STOPPED' | 'UNREACHABLE' = 'REACHABLE';
   unreachableSinceMs = 0;
   startMs = 0;
-  /** Its stops and starts under this leader, since it was last in step or had run for `EXPECTED_WAIT_MS`. */
+  /** The member's stops and starts under this leader, since it was last in sync or had run for `EXPECTED_WAIT_MS`. */
   graceCount = 0;
 }
 
@@ -82,7 +82,7 @@ export class PeerMonitor {
       const details = withFields`peerId=${id} durationMs=${Math.round(this.#nowMs - peer.unreachableSinceMs)}`;
       this.#dependencies.logger.log('MEMBER_REACHABLE', withFields`member ${id} is heard again: ${details}`);
     }
-    // A member that has just started is silent while it loads its snapshot.
+    // A member that has just started sends nothing while it loads its snapshot.
     if (imageId !== peer.contact?.imageId) {
       peer.startMs = this.#nowMs;
       this.#startGrace(peer);

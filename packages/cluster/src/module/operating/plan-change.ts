@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Decides what a leader does with a request to change the members. See docs/internals/consensus.md#membership-changes.
- */
+/** Decides what a leader does with a membership change request. See docs/internals/consensus.md#membership-changes. */
 import { isAeronError, isLoopbackEndpoint } from '@aeron/core/internal';
 import {
   addressOf,
@@ -23,8 +21,7 @@ import type { MemberRequest } from '../../protocol/member-request.ts';
 
 export const MAX_MEMBER_COUNT = 32;
 /**
- * The limit for the endpoints of all members together. A configuration must fit one message at the shortest term
- * length.
+ * The limit for the endpoints of all members together. A configuration must fit one message at the minimum term length.
  */
 const MAX_ENDPOINTS_LENGTH = 7000;
 /** The maximum length, in characters, of the member list in an error message. */
@@ -32,7 +29,7 @@ const MAX_LIST_LENGTH = 1000;
 
 export interface LeaderInfo {
   readonly leaderId: number;
-  /** The other members that the leader hears, and that have caught up. */
+  /** The other members that are in contact with the leader and have caught up. */
   readonly inSyncIds: readonly number[];
 }
 
@@ -73,7 +70,7 @@ function planGoal(
     return planAddition(current, target, action === 'add' ? 'learner' : 'standby');
   }
   const moved = action === 'move' ? memberFromAddress(0, address) : undefined;
-  // After a move, no member has the old address. So a repeated request finds the member by its new address.
+  // After a move, no member has the old address. So a retried request finds the member by its new address.
   const member =
     findMember(current, target) ?? (isId(target) ? undefined : moved && findByEndpoint(current.members, moved));
   if (member === undefined) {
@@ -178,7 +175,7 @@ function checkSafety(
   if (ids.length === 0) {
     return { type: 'invalid', text: `the last voter can't be removed: memberId=${leaderId}` };
   }
-  // A moved member does not count as ready, because it ends and stays down until it is started at its new address.
+  // A moved member does not count as ready, because it stops and stays down until it is started at its new address.
   const readyIds = ids.filter((id) => (id === leaderId || inSyncIds.includes(id)) && keepsAddress(id));
   if (readyIds.length < quorum) {
     const counts = `voterIds=${ids} readyIds=${readyIds} quorum=${quorum}`;
@@ -201,7 +198,7 @@ function addressProblem(member: ClusterMember, others: readonly ClusterMember[])
   const taken = others.flatMap(boundEndpoints).map(socketOf);
   const mayBeLoopback = taken.length === 0 || taken.some(isLoopbackEndpoint);
   // Only the catch-up endpoint may have port 0, because only for that endpoint does a member tell the others which port
-  // it has got.
+  // it got.
   const { archiveEndpoint, consensusEndpoint, ingressEndpoint, logEndpoint } = member;
   const portless = [ingressEndpoint, consensusEndpoint, logEndpoint, archiveEndpoint].filter((each) =>
     each.endsWith(':0'),
@@ -230,7 +227,7 @@ function isId(target: string): boolean {
   return /^\d{1,9}$/.test(target);
 }
 
-/** Finds a member by its id, its address or its ingress endpoint. @throws ConfigurationError for any other text. */
+/** Finds a member by its id, its address or its ingress endpoint. @throws ConfigurationError for any other string. */
 export function findMember({ members }: MemberConfiguration, target: string): ListedMember | undefined {
   if (isId(target)) {
     return members.find(({ id }) => id === Number(target));

@@ -23,7 +23,7 @@ export interface PurgeOptions {
   readonly isDryRun?: boolean | undefined;
 }
 
-/** The data that a purge has deleted, or would delete in a dry run. */
+/** The data that a purge deleted, or would delete in a dry run. */
 export interface PurgeResult {
   /** Log positions of the deleted snapshot sets. */
   readonly deletedSnapshotPositions: readonly number[];
@@ -33,7 +33,7 @@ export interface PurgeResult {
   readonly deletedLogBytes: number;
   /** The position at which the log begins afterwards. */
   readonly logStartPosition: number;
-  /** The members for whose sake more of the log is kept. They are catching up, or can't install a snapshot. */
+  /** The members for which more of the log is kept. They are catching up, or can't install a snapshot. */
   readonly awaitedMemberIds: readonly number[];
 }
 
@@ -43,7 +43,7 @@ interface PurgeRequest {
   readonly hasJavaPeer: boolean;
 }
 
-/** The most items that a list in the result text shows, because the answer to a tool must fit one message. */
+/** The maximum number of items in a list in the result message, because the response to a tool must fit one message. */
 const LISTED_MAX = 20;
 
 export function* purge(
@@ -58,8 +58,8 @@ export function* purge(
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
   const reports = yield* recoveryProbe.queryMembers(membership.others.map(({ id }) => id));
-  // A Java member does not answer the recovery probe, and can't install a snapshot. So a mixed cluster keeps its whole
-  // log while a voter is silent.
+  // A Java member does not respond to the recovery probe, and can't install a snapshot. So a mixed cluster keeps its
+  // whole log while a voter is unreachable.
   const isMixed =
     hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION || reports.some((each) => each.hasJavaPeer);
   const unreachableIds = membership.voters.otherIds.filter(
@@ -72,8 +72,8 @@ export function* purge(
   const plan = planRetention(positions, snapshotCount, needed, log.startPosition);
   const [wanted = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
-  // While the log begins at 0, the seed snapshots at position 0 are kept. They are the only sign that the cluster began
-  // with a state that its log does not contain.
+  // While the log begins at 0, the seed snapshots at position 0 are kept. They are the only indication that the cluster
+  // began with a state that its log does not contain.
   const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
   const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
   if (!isDryRun) {
@@ -132,8 +132,8 @@ function* usablePositions(
 }
 
 /**
- * Invalidates the entries first, and then deletes their recordings. After a crash in between, no valid entry lacks its
- * recording, and the next purge deletes the rest.
+ * Invalidates the entries first, and then deletes their recordings. After a crash in between, no valid entry is missing
+ * its recording, and the next purge deletes the rest.
  */
 function* deleteSnapshots(dependencies: LogDependencies, old: readonly RecordingLogEntry[]): Task<void> {
   const { archive, memberFiles, recordingLog } = dependencies;

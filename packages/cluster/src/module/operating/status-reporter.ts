@@ -22,10 +22,10 @@ import { PeerMonitor } from './peer-monitor.ts';
  */
 const WARN_FRACTION = 0.9;
 const CLEAR_FRACTION = 0.8;
-/** Single clients time out all the time. This many within one period point to the network, or to overload. */
+/** Individual clients time out all the time. This many within one period point to the network, or to overload. */
 const TIMEOUT_WARN_COUNT = 20;
 const TIMEOUT_PERIOD_NS = 10e9;
-/** Errors count as one series until none has come for `FAILURE_GAP_NS`. A series is reported after `FAILING_NS`. */
+/** Errors count as one series until none occurs for `FAILURE_GAP_NS`. A series is reported after `FAILING_NS`. */
 const FAILURE_GAP_NS = 15e9;
 const FAILING_NS = 1e9;
 
@@ -47,7 +47,7 @@ export class StatusReporter {
   #reportedAtNs: number | undefined;
   #catchupPosition: number | undefined;
   #endSessionWarning: ((message: string) => void) | undefined;
-  /** The count of client timeouts before the present period. A period begins with the first timeout after that. */
+  /** The count of client timeouts before the current period. A period starts with the first timeout after that. */
   #timeoutCount: number;
   #timeoutsSinceNs: number | undefined;
   #failures: { readonly message: string; readonly firstNs: number; readonly lastNs: number } | undefined;
@@ -78,8 +78,7 @@ export class StatusReporter {
    */
   reportPauses(nowNs: number, watch: LogMonitor): void {
     const { config, pauses, syncLevel } = this.#dependencies;
-    // Detects a thread that has woken up late. That delay is outside any duty cycle, so the cycle time does not show
-    // it.
+    // Detects a thread that woke up late. That delay is outside any duty cycle, so the cycle time does not show it.
     const lateNs = nowNs - Math.max(this.#reportedAtNs ?? nowNs, pauses.stallEndNs) - maxParkNs(config);
     if (lateNs > config.cycleThresholdNs) {
       pauses.onStall(lateNs);
@@ -103,11 +102,11 @@ export class StatusReporter {
     this.#laggingSinceNs = nowNs;
   }
 
-  /** Notes an error that has ended a duty cycle. */
+  /** Records an error that aborted a duty cycle. */
   onFailure(error: Error, nowNs: number): void {
     const { message = error.message, firstNs = nowNs } = this.#failures ?? {};
     this.#failures = { message, firstNs, lastNs: nowNs };
-    // The error may keep the regular call from being reached.
+    // The error may prevent the regular call from running.
     this.reportProblem(nowNs);
   }
 
@@ -123,7 +122,7 @@ export class StatusReporter {
     const failures = this.#failures;
     const log = electionState === 'CLOSED' ? this.#dependencies.publisher.publication : undefined;
     const blockage = this.#blockedLog.poll(log, nowNs);
-    // A member that fails to handle messages hears nobody, and must not blame the others for that.
+    // A member that fails to handle messages has no contact with any member, and must not blame the others for that.
     if (
       failures !== undefined &&
       failures.lastNs - failures.firstNs >= FAILING_NS &&
@@ -136,7 +135,7 @@ export class StatusReporter {
     } else if (blockage !== undefined) {
       readiness.report(CONSENSUS_SUBJECT, 'LOG_STALLED', blockage);
     } else if (electionState === 'CLOSED') {
-      // A problem that has led to an election is not over before that election is.
+      // A problem that caused an election is not resolved until that election completes.
       readiness.clear(CONSENSUS_SUBJECT);
     }
   }
@@ -167,7 +166,7 @@ export class StatusReporter {
     }
   }
 
-  /** Sums up the timeouts of clients, because a record for each would flood the log. */
+  /** Summarises client timeouts, because a log message for each would flood the log. */
   reportTimeouts(nowNs: number, sessionCount: number): void {
     const { counters, logger } = this.#dependencies;
     const count = counters.clientTimeouts.get() - this.#timeoutCount;
@@ -207,13 +206,14 @@ export class StatusReporter {
     }
   }
 
-  /** Whether the members that this one has relied on have stopped in order: its leader, or else a majority. */
+  /** Whether the members that this member relied on shut down gracefully: its leader, or else a majority. */
   #isExplainedByStops(): boolean {
     const leader = this.#inbox.lastContact(this.#leaderId);
     if (leader === undefined) {
       return this.#inbox.isQuorumUnreachable(this.#view.voters);
     }
-    // Followers talk only to their leader. So the silence of another follower does not show that it has stopped.
+    // Followers talk only to their leader. So a lack of messages from another follower does not show that it has
+    // stopped.
     return leader.hasStopped || this.#inbox.isQuorumStopped(this.#view.voters);
   }
 
@@ -244,7 +244,7 @@ export class StatusReporter {
 
   #logModuleState({ to }: ModuleStateChanged): void {
     const { logger } = this.#dependencies;
-    // During an election, the member replays suspensions that are long over.
+    // During an election, the member replays suspensions that ended long ago.
     if (to === 'SUSPENDED' && this.#suspensionMs === undefined && this.#view.electionState === 'CLOSED') {
       this.#suspensionMs = logger.startTimer();
       logger.log('SUSPENDED', 'the cluster is suspended, and takes no messages');

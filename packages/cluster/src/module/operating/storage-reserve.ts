@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Each member measures its free disk space. The leader stops all growth of the data unless a majority of the members
- * have at least the disk reserve free. A service with typed calls learns of the stop from an entry of the log, and
- * continues to run the calls that need no space. Any other service gets no messages meanwhile. See
+ * have at least the disk reserve free. A service with typed calls is notified of the stop by a log entry, and continues
+ * to run the calls that need no space. Any other service gets no messages during that time. See
  * docs/internals/recovery.md#low-disks.
  */
 import { ActiveProblems, AeronError, withFields } from '@aeron/core/internal';
@@ -30,13 +30,13 @@ const NEAR_CHECK_INTERVAL_NS = 10e6;
 /** The member warns when the free space is less than this multiple of the disk reserve. */
 const WARNING_FACTOR = 2;
 /**
- * While the other members have room, a leader keeps appending until only this fraction of its disk reserve is free.
- * That gives it time for a leadership transfer.
+ * While the other members have free space, a leader keeps appending until only this fraction of its disk reserve is
+ * free. That gives it time for a leadership transfer.
  */
 const LEADER_FRACTION = 3 / 4;
 /**
- * How long a member's report of a low disk stays valid. A member that has no room for the log repeats its report before
- * this time is over.
+ * How long a member's report of a low disk stays valid. A member that has no space for the log resends its report
+ * before this time expires.
  */
 const REPORT_TTL_NS = 5e9;
 /**
@@ -46,7 +46,7 @@ const REPORT_TTL_NS = 5e9;
 const SNAPSHOT_FRACTION = 1 / 64;
 /**
  * While the disks are low, the leader also takes a snapshot after this time, which doubles with each such snapshot. A
- * follower that has missed a snapshot can free no space until further snapshots are taken.
+ * follower that missed a snapshot can free no space until further snapshots are taken.
  */
 const FIRST_SNAPSHOT_WAIT_NS = 10e9;
 const SUBJECT = 'disks';
@@ -54,7 +54,7 @@ const SUBJECT = 'disks';
 interface ReserveDependencies {
   readonly view: ConsensusView;
   readonly admission: { isDiskFull: boolean; validatesCalls(): boolean };
-  /** @returns false if the member does not lead, or is busy. */
+  /** @returns false if the member is not the leader, or is busy. */
   readonly trySnapshot: () => boolean;
 }
 
@@ -73,7 +73,7 @@ export class StorageReserve {
   readonly #dependencies: LogDependencies;
   readonly #parts: ReserveDependencies;
   readonly #label: string;
-  /** When each member has last said in a recovery probe that it lacks room. */
+  /** When each member last reported in a recovery probe that it is low on disk space. */
   readonly #reportedNsById = new Map<number, number>();
   readonly #problems = new ActiveProblems<'member' | 'cluster'>();
   #usableBytes = Number.POSITIVE_INFINITY;
@@ -103,16 +103,16 @@ export class StorageReserve {
   }
 
   /**
-   * Call it when a follower has reported that it is low on disk space. If the leader did not know that yet, it must
-   * call `decide` again at once, without waiting for the next check.
+   * Call it when a follower reports that it is low on disk space. If the leader did not know that yet, it must call
+   * `decide` again immediately, without waiting for the next check.
    */
   onLowFollower(memberId: number): void {
     this.isUndecided ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);
   }
 
   /**
-   * Notes whether the sender of a recovery probe lacks disk space. Only voters count: a standby may have the key of a
-   * replica, and such a key must not be able to make all members take snapshots.
+   * Records whether the sender of a recovery probe is low on disk space. Only voters count: a standby may have the key
+   * of a replica, and such a key must not be able to make all members take snapshots.
    */
   onLogStateQuery({ memberId, isStorageLow }: LogStateQuery, nowNs: number): void {
     const isLow = isStorageLow && this.#parts.view.voters.ids.includes(memberId);
@@ -120,14 +120,14 @@ export class StorageReserve {
   }
 
   /**
-   * Resets the disk level at an election. The services assume at the start of each term that the disks have room, so a
-   * new leader need not know which level was last logged.
+   * Resets the disk level at an election. The services assume at the start of each term that the disks have free space,
+   * so a new leader need not know which level was last logged.
    */
   onElection(): void {
     this.#loggedLevel = DISK_OK;
     this.isUndecided = true;
     this.isClosed = false;
-    // Only the end of the election shows whether the problem is over.
+    // Only the end of the election shows whether the problem is resolved.
     this.#dependencies.readiness.transfer(SUBJECT, CONSENSUS_SUBJECT);
     this.#show(DISK_OK, []);
   }
@@ -229,7 +229,7 @@ export class StorageReserve {
     this.lowMemberIds = lowIds;
   }
 
-  /** Appends the disk level to the log if it has changed. @returns false if the log has no room now. */
+  /** Appends the disk level to the log if it has changed. @returns false if the log is back pressured. */
   #tryLog(level: DiskLevel): boolean {
     if (level !== this.#loggedLevel) {
       const { clusterClock, publisher } = this.#dependencies;
@@ -240,7 +240,7 @@ export class StorageReserve {
     return level === this.#loggedLevel;
   }
 
-  /** Asks for a snapshot if disk space is short, because retention can delete only the log before a snapshot. */
+  /** Requests a snapshot if disk space is low, because retention can delete only the log before a snapshot. */
   #requestSnapshot(nowNs: number): void {
     const { config } = this.#dependencies;
     const { trySnapshot, view } = this.#parts;

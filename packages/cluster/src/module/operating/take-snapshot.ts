@@ -26,13 +26,13 @@ import { repairServiceMessages } from '../log/service-requests.ts';
 import type { DivergenceGuard } from './divergence-guard.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
-/** The services work this many times as long on the log as on snapshots, however large their state is. */
+/** The services spend this many times as much time on the log as on snapshots, however large their state is. */
 const REPLAY_TIME_PER_SNAPSHOT_TIME = 3;
 
 export interface SetDependencies {
   readonly state: ReplicatedState;
   readonly divergence: DivergenceGuard;
-  /** Whether the member ends after this snapshot. */
+  /** Whether the member stops after this snapshot. */
   readonly isLast: () => boolean;
 }
 
@@ -108,7 +108,8 @@ function* storeSet(
     }
     yield* makeSnapshotDurable(archive, recordingId);
   }
-  // The log is made durable first. Otherwise a power cut could leave a snapshot of log entries that no longer exist.
+  // The log is made durable first. Otherwise a power failure could leave a snapshot of log entries that no longer
+  // exist.
   yield* makeDurable(archive, dependencies.recording.recordingId, logPosition);
   if (!(yield* divergence.approves(logPosition, isLast))) {
     for (const recordingId of recordingIds) {
@@ -152,7 +153,10 @@ export class SnapshotSchedule {
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
   #storingSinceNs: number | undefined;
-  /** A slow disk rests for as long as it has stored the last snapshot, before the replay time asks for another. */
+  /**
+   * After a snapshot, a slow disk gets a cool-down as long as storing that snapshot took, before the replay time can
+   * trigger another.
+   */
   #cooldownUntilNs = Number.NEGATIVE_INFINITY;
   /** The position and time of the last attempt, so that a failed snapshot is retried only after another full period. */
   #lastAttempt = { logPosition: 0, timestamp: 0 };

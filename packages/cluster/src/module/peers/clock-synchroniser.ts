@@ -16,15 +16,15 @@ import type { LogPublisher } from '../base/log-publisher.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Origin } from './member-inbox.ts';
 
-/** Cluster time is slowed only until it is ahead by half of `MAX_SKEW_MS`, so this limit lies above that. */
+/** Cluster time is slowed only until it is ahead by half of `MAX_SKEW_MS`, so this limit is above that. */
 const CLOCK_RECOVERED_MS = 0.75 * MAX_SKEW_MS;
-/** The services learn of a change of the difference to the wall clocks once it is this large. */
+/** The services are notified when the offset from the wall clocks changes by this much. */
 const AHEAD_PRECISION_MS = 500;
 const AHEAD_ADVICE =
   'If that clock is right, the cluster has once run with a clock that was ahead, and cluster time never goes back. ' +
   'To correct it, stop all members for that long, or restore a backup from before. Otherwise check the time service';
 
-/** Lets the leader's cluster time follow the wall clocks of a quorum, and reports the clocks that are wrong. */
+/** Lets the leader's cluster time follow the wall clocks of a quorum, and reports skewed clocks. */
 export class ClockSynchroniser {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
@@ -57,7 +57,7 @@ export class ClockSynchroniser {
     }
   }
 
-  /** Updates cluster time before a term is stored, because a new leader needs the time for that term at once. */
+  /** Updates cluster time before a term is stored, because a new leader needs the time for that term immediately. */
   onEffect(effect: Effect): void {
     if (effect.type === 'storeTerm') {
       this.poll();
@@ -74,7 +74,7 @@ export class ClockSynchroniser {
     const nowMs = elapsedNs(platform.clock) / NS_PER_MS;
     this.#clocks.onReading(config.clusterMemberId, wallMs, nowMs);
     const isLeader = this.#view.role === 'LEADER';
-    // At a start, cluster time must jump over the downtime before the first entry is appended. A later jump would make
+    // At startup, cluster time must jump over the downtime before the first entry is appended. A later jump would make
     // new timers and idempotency keys expire early.
     const wasStarting = this.#isStarting;
     const beforeMs = clusterClock.timeMs();
@@ -97,8 +97,8 @@ export class ClockSynchroniser {
   }
 
   /**
-   * Tells the services how far cluster time is ahead of the wall clocks, so that they can keep times that a user has
-   * read from a right clock. Call it only on a leader that is appending, and whose service has typed calls.
+   * Tells the services how far cluster time is ahead of the wall clocks, so that they can honour times that a user read
+   * from a correct clock. Call it only on a leader that is appending, and whose service has typed calls.
    */
   logTimeAhead(publisher: LogPublisher): void {
     const { clusterClock } = this.#dependencies;
@@ -123,7 +123,9 @@ export class ClockSynchroniser {
     }
   }
 
-  /** Stores when cluster time begins and ceases to be ahead. A backup must learn of it, even after it has ended. */
+  /**
+   * Stores when cluster time starts and stops being ahead. A backup must detect that period, even after it has ended.
+   */
   #storeTimeAhead(aheadMs: number): void {
     const { memberFiles } = this.#dependencies;
     if (memberFiles.isStoring) {
@@ -157,16 +159,16 @@ export class ClockSynchroniser {
 }
 
 /**
- * The clock of the consensus rules, which leaves out the member's own stalls. A member that waits for its disk or a
- * processor can't receive messages, so it must not conclude that the other members were silent. Leaving out that time
- * is safe, because no safety rule of the consensus depends on time.
+ * The clock of the consensus rules, which excludes the member's own stalls. A member that waits for its disk or a CPU
+ * can't receive messages, so it must not conclude that the other members were unreachable. Excluding that time is safe,
+ * because no safety rule of the consensus depends on time.
  */
 export class StallFreeClock {
   readonly #maxStepNs: number;
   #lastNs: number;
   #stalledNs = 0;
 
-  /** @param maxStepNs the most that the clock advances between two readings. */
+  /** @param maxStepNs the maximum by which the clock advances between two readings. */
   constructor(nowNs: number, maxStepNs: number) {
     this.#lastNs = nowNs;
     this.#maxStepNs = maxStepNs;

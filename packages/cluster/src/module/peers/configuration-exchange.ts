@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Brings all members to the newest configuration, and tells a removed member that it must end. See
+ * Brings all members to the newest configuration, and tells a removed member that it must stop. See
  * docs/internals/consensus.md#membership-changes.
  *
  * A member sends its configuration in three cases: when the configuration changes, when the trailer of another member
- * shows a different configuration, and repeatedly to members that it has lost touch with. The receiver answers if it
+ * shows a different configuration, and repeatedly to members that it has lost contact with. The receiver responds if it
  * has newer information.
  */
 import { AeronError, AgentTerminationError, withFields } from '@aeron/core/internal';
@@ -26,11 +26,11 @@ import { configurationHashes } from './peer-gate.ts';
 
 const RETRY_INTERVAL_NS = 250_000_000;
 /**
- * The shortest time between two answers to one member. The limit is needed because messages that show a different
+ * The minimum time between two responses to one member. The limit is needed because messages that show a different
  * configuration come in bursts.
  */
 const MIN_INTERVAL_NS = 20_000_000;
-/** A member that must end waits this long, so that it can answer the tool that has asked for the change. */
+/** A member that must stop waits this long, so that it can respond to the tool that requested the change. */
 const STOP_DELAY_NS = 200_000_000;
 /** A member that has moved warns if it has reached no other member after this time. */
 const NOTICE_DELAY_NS = 5e9;
@@ -41,7 +41,7 @@ const MOVED_SUBJECT = 'moved';
  * is the consensus rules.
  */
 export interface ConfigurationOwner {
-  /** Stores a configuration that replaces the present one. */
+  /** Stores a configuration that replaces the current one. */
   adopt(configuration: MemberConfiguration): void;
   isCommitted(): boolean;
   /** Returns the ids of the members that may not know the address of this member. */
@@ -51,26 +51,26 @@ export interface ConfigurationOwner {
 interface PendingStop {
   readonly reason: string;
   readonly configuration: MemberConfiguration;
-  /** True if the operator has asked for this end, so that it is not a failure. False for a refusal to start. */
+  /** True if the operator requested this stop, so that it is not a failure. False if the member refuses to start. */
   readonly isExpected: boolean;
   readonly atNs: number;
 }
 
 /**
- * What the exchange remembers. A member uses one exchange while it starts and another once it is active, and both share
+ * The state of the exchange. A member uses one exchange while it starts and another once it is active, and both share
  * this state.
  */
 export class ExchangeState {
   /** Set when the cluster has removed this member, or has moved it to another address. */
   pendingStop: PendingStop | undefined;
-  /** Set when the log of this member has turned out to differ from that of the cluster. */
+  /** Set when the log of this member turns out to differ from that of the cluster. */
   fork: { readonly configuration: MemberConfiguration; readonly repairCause: RepairCause } | undefined;
   /** When the configuration was last sent to each member. */
   readonly sentAtNs = new Map<number, number>();
   retryAtNs: number;
-  /** Whether the member has been in a term since its start. */
+  /** Whether the member has been in a term since it started. */
   hasServed = false;
-  /** The time at which a moved member warns that it reaches no other member. Infinity once it has heard from one. */
+  /** The time at which a moved member warns that it reaches no other member. Infinity once it has contact with one. */
   noticeAtNs: number;
 
   constructor(nowNs: number) {
@@ -100,12 +100,12 @@ export class ConfigurationExchange {
     });
   }
 
-  /** See `ExchangeState.ending`. */
+  /** See `ExchangeState.pendingStop`. */
   get pendingStop(): PendingStop | undefined {
     return this.#state.pendingStop;
   }
 
-  /** Call it every few milliseconds. @throws AgentTerminationError if the member must end or restart. */
+  /** Call it every few milliseconds. @throws AgentTerminationError if the member must stop or restart. */
   poll(nowNs: number): void {
     if (this.#state.fork !== undefined) {
       this.#dependencies.memberFiles.change(this.#state.fork);
@@ -134,7 +134,7 @@ export class ConfigurationExchange {
     }
   }
 
-  /** @param joinId the id of the join request that this message answers, if any. */
+  /** @param joinId the id of the join request that this message responds to, if any. */
   sendTo(memberId: number, joinId = NULL_VALUE): void {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     const isMember = this.#dependencies.membership.members.some(({ id }) => id === memberId);
@@ -148,8 +148,7 @@ export class ConfigurationExchange {
   onMessage(message: ConfigurationMessage, { hasIncarnation, identity }: Origin): void {
     const { config, memberFiles, membership } = this.#dependencies;
     const heard = decodeConfiguration(message);
-    // A restored member keeps the configuration that the operator's command has given it, until it has an incarnation
-    // id.
+    // A restored member keeps the configuration that the operator's command gave it, until it has an incarnation id.
     if (
       awaitsIncarnation(memberFiles.record) ||
       this.#state.pendingStop !== undefined ||
@@ -157,8 +156,8 @@ export class ConfigurationExchange {
     ) {
       return;
     }
-    // A replica may learn the configuration, but not change it. A replica can claim any address as its own, so an
-    // answer to an unknown address is sent in a way that only the replica's key can read.
+    // A replica may receive the configuration, but not change it. A replica can claim any address as its own, so a
+    // response to an unknown address is sent in a way that only the replica's key can read.
     if (identity.startsWith('replica:')) {
       if (
         !message.isResponse &&
@@ -210,7 +209,7 @@ export class ConfigurationExchange {
   }
 
   /**
-   * Sends this member's configuration as an answer. It goes to the address that the sender names, because a removed or
+   * Sends this member's configuration as a response. It goes to the address that the sender names, because a removed or
    * moved member must get it too.
    */
   #respond(sender: ClusterMember, owner?: Origin['identity']): void {
@@ -225,7 +224,7 @@ export class ConfigurationExchange {
 
   /**
    * If this member has moved, sends the configuration to the addresses that are in its settings but not in the
-   * configuration. If all members have moved at once, only their settings say where the other members are.
+   * configuration. If all members moved at the same time, only their settings show where the other members are.
    */
   #notifyConfiguredMembers(nowNs: number): void {
     const { config, onError, membership, readiness } = this.#dependencies;
@@ -251,7 +250,7 @@ export class ConfigurationExchange {
   }
 
   /**
-   * Schedules the end of this member.
+   * Schedules this member's stop.
    *
    * @param configuration the new configuration, which omits this member or lists it at another address.
    */

@@ -38,10 +38,10 @@ interface JoinDependencies {
 }
 
 /**
- * Asks the cluster to add this member. It waits without a time limit, because the cluster may start later. If the
- * cluster already knows the member's address, the member gets its old id.
+ * Asks the cluster to add this member. It waits without a timeout, because the cluster may start later. If the cluster
+ * already knows the member's address, the member gets its old id.
  *
- * @throws AeronError CLUSTER if the cluster refuses. If the signal aborts, its reason is thrown.
+ * @throws AeronError CLUSTER if the cluster rejects the request. If the signal aborts, its reason is thrown.
  */
 export async function joinCluster(
   plan: ConsensusModulePlan,
@@ -111,7 +111,7 @@ export async function joinCluster(
   }
 }
 
-/** @returns a function that reads the consensus channel, and that throws if the cluster has refused. */
+/** @returns a function that reads the consensus channel, and that throws if the cluster rejected the request. */
 function responseReader(
   { config, platform, policy }: ConsensusModulePlan,
   { consensusSubscription, onError }: JoinDependencies,
@@ -129,9 +129,9 @@ function responseReader(
       const fields = message.toObject();
       const configuration = decodeConfiguration(fields);
       const sender = senderOf(fields);
-      // A configuration that answers this join request is accepted from any sender. During an election, a member does
-      // not answer, but sends its configuration unasked. Such a configuration is accepted only if the setting `join`
-      // names the sender.
+      // A configuration that responds to this join request is accepted from any sender. During an election, a member
+      // does not respond, but sends its configuration unsolicited. Such a configuration is accepted only if the setting
+      // `join` names the sender.
       if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
         if (platform.clock.nanoTime() >= foreignNoticeAtNs) {
           foreignNoticeAtNs = Number.POSITIVE_INFINITY;
@@ -145,7 +145,7 @@ function responseReader(
       // The id is final only when the configuration is committed; until then another member may get it. The id of a
       // voter is final already, because it dates from an earlier change.
       if (fits && own !== undefined && (message.isCommitted || own.role === 'voter')) {
-        // A member that is set up as a standby refuses the role of learner, because a learner becomes a voter
+        // A member that is set up as a standby rejects the role of learner, because a learner becomes a voter
         // automatically. It accepts the role of voter, because it may have been promoted on purpose.
         if (config.isStandby && own.role === 'learner') {
           const advice = 'Remove it, and add it as a standby, or unset aeron.cluster.standby';

@@ -77,7 +77,7 @@ interface OwnedMessages {
   readonly digests: DigestMessage;
   readonly configurations: ConfigurationMessage;
   readonly changes: ChangeMessage;
-  /** The inbox notes this message itself. */
+  /** The inbox handles this message itself. */
   readonly inbox: { readonly type: 'MemberStopping'; readonly memberId: number };
   readonly backups: BackupMessage;
 }
@@ -190,7 +190,7 @@ function decodeLogStateReport(flyweight: LogStateReportFlyweight): LogStateRepor
 }
 
 /**
- * An empty member creates its log with the reported format, and would end if its driver refused that format.
+ * An empty member creates its log with the reported format, and would terminate if its driver rejected that format.
  *
  * @throws AeronError INVALID_MESSAGE.
  */
@@ -208,13 +208,13 @@ function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: Lo
   }
 }
 
-/** What was last heard from another member. */
+/** The last contact with another member. */
 export interface Contact {
   /** It changes with each start of that member. */
   readonly imageId: number;
-  /** Whether the message has announced an orderly stop. */
+  /** Whether the message announced a graceful shutdown. */
   readonly hasStopped: boolean;
-  /** Whether its last response to a recovery probe has said that it is starting, or has lost its data. */
+  /** Whether the member's last reply to a recovery probe reported that it is starting, or has lost its data. */
   readonly isRejoining: boolean;
 }
 
@@ -244,7 +244,7 @@ export class MemberInbox {
     this.replicas = new ReplicaGate(dependencies);
     /**
      * The images that were reported for a message in a newer format. Each image is reported only once, because a newer
-     * member may repeat such a message with each heartbeat.
+     * member may resend such a message with each heartbeat.
      */
     const newerSenders = new WeakSet<object>();
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
@@ -258,7 +258,7 @@ export class MemberInbox {
         routeRequest(isAdmitted ? router : listRouter, buffer, offset, length, header);
       } catch (error) {
         if (isAeronError(error, 'INVALID_MESSAGE')) {
-          // The error is not thrown. If it ended the duty cycle, invalid messages could delay the heartbeats.
+          // The error is not thrown. If it aborted the duty cycle, invalid messages could delay the heartbeats.
           dependencies.onError(error);
         } else if (!isAeronError(error, 'FORMAT_TOO_NEW')) {
           throw error;
@@ -283,7 +283,7 @@ export class MemberInbox {
     return aeron.addSubscription(withSecurity(aeron, uri.toString(), 'replicas'), consensusStreamId);
   }
 
-  /** See `PeerGate.stranger`. */
+  /** See `PeerGate.foreignMemberAddress`. */
   get foreignMemberAddress(): string | undefined {
     return this.#gate.foreignMemberAddress;
   }
@@ -293,17 +293,17 @@ export class MemberInbox {
     return this.#gate.takeRejection();
   }
 
-  /** Each message of the member makes a new object. Undefined if it has not been heard. */
+  /** Each message from the member creates a new object. Undefined if there has been no contact. */
   lastContact(memberId: number): Contact | undefined {
     return this.#contacts.get(memberId);
   }
 
-  /** Whether so many voters have said that they stop in order that the rest is no quorum. */
+  /** Whether so many voters announced a graceful shutdown that the rest are not a quorum. */
   isQuorumStopped(voters: Voters): boolean {
     return losesQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped === true);
   }
 
-  /** As `isQuorumStopped`, but a voter that has not been heard yet counts as stopped too. */
+  /** As `isQuorumStopped`, but a voter without any contact so far counts as stopped too. */
   isQuorumUnreachable(voters: Voters): boolean {
     return losesQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped ?? true);
   }
@@ -314,7 +314,7 @@ export class MemberInbox {
   }
 
   /**
-   * @param mustPause is asked before each fragment, so that the rest can wait for a later duty cycle.
+   * @param mustPause is called before each fragment, so that the rest can wait for a later duty cycle.
    * @returns the number of fragments read.
    */
   poll(handlers: InboxHandlers, mustPause?: () => boolean): number {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Publications to the other members. A member that can't be reached, or whose name is unknown, is retried without a
- * limit.
+ * Publications to the other members. A member that can't be reached, or whose name is unknown, is retried indefinitely.
  */
 
 import type { ExclusivePublication } from '@aeron/client';
@@ -15,12 +14,12 @@ import type { PeerMessage } from './member-inbox.ts';
 import { ClusterTrailer } from './peer-gate.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
-/** A commit position is held back for at most this time, and at most this fraction of the heartbeat interval. */
+/** A commit position is deferred for at most this time, and at most this fraction of the heartbeat interval. */
 const HOLD_NS = 50_000_000;
 const HOLD_FRACTION = 1 / 4;
 /**
- * A commit position that has advanced by more than this many bytes is sent at once. The follower can't apply entries
- * before it gets their commit position, and meanwhile they fill its receiver window.
+ * A commit position that has advanced by more than this many bytes is sent immediately. The follower can't apply
+ * entries before it gets their commit position, and until then they fill its receiver window.
  */
 const MAX_HELD_LENGTH = 4096;
 /**
@@ -81,10 +80,10 @@ export class MemberLinks {
 
   /**
    * Like `send`, but to any consensus endpoint. The first message only opens the link and is lost, so the other side
-   * must ask again.
+   * must retry.
    *
-   * @param requester the identity of the peer that has named the endpoint. If it is a replica, only the holder of its
-   * key can receive the message.
+   * @param requester the identity of the peer that named the endpoint. If it is a replica, only the holder of its key
+   * can receive the message.
    */
   sendToUnknownPeer(endpoint: string, message: PeerMessage, requester?: Identity): void {
     const owner = requester?.startsWith('replica:') ? requester : undefined;
@@ -100,7 +99,7 @@ export class MemberLinks {
 
   /**
    * Sends a message without waiting. Messages keep their order, and a message that can't be sent is dropped. A commit
-   * position may be held back until `sendDue` is called.
+   * position may be deferred until `sendDue` is called.
    */
   send(memberId: number, message: PeerMessage): void {
     const link = this.#links.get(memberId);
@@ -119,7 +118,7 @@ export class MemberLinks {
     this.#updateDue();
   }
 
-  /** Sends the commit positions that were held long enough. @returns the work count. */
+  /** Sends the commit positions that were deferred long enough. @returns the work count. */
   sendDue(nowNs: number): number {
     if (nowNs < this.dueNs) {
       return 0;
@@ -225,12 +224,12 @@ function channelTo({ config }: ModuleDependencies, consensusEndpoint: string, ow
 }
 
 /**
- * Coalesces the commit positions that the leader sends to one follower (ADR 133). No answer to a client depends on
+ * Coalesces the commit positions that the leader sends to one follower (ADR 133). No response to a client depends on
  * these messages. Each message wakes the follower and its services, which may then take a CPU core from the work that
- * produces the answer. To the consensus rules, coalescing looks like a network that delays or drops a message.
+ * produces the response. To the consensus rules, coalescing looks like a network that delays or drops a message.
  */
 export class CommitCoalescer {
-  /** The time at which `flush` must be called; Infinity while nothing is held. */
+  /** The time at which `flush` must be called; Infinity while nothing is deferred. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #send: (message: CommitPosition) => void;
   readonly #holdNs: number;
@@ -242,7 +241,7 @@ export class CommitCoalescer {
     this.#holdNs = holdNs;
   }
 
-  /** Sends the message, or holds it back. It replaces any message that was held before. */
+  /** Sends the message, or defers it. It replaces any previously deferred message. */
   offer(message: CommitPosition, nowNs: number): void {
     const sent = this.#sent;
     const length = sent?.leadershipTermId === message.leadershipTermId ? message.logPosition - sent.logPosition : 0;
@@ -253,7 +252,7 @@ export class CommitCoalescer {
     }
   }
 
-  /** Sends the held message, if there is one. */
+  /** Sends the deferred message, if there is one. */
   flush(): void {
     const message = this.#held;
     if (message !== undefined) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Drops messages from peers that do not fit this cluster, before they reach the consensus rules. It tells the operator
- * why.
+ * Drops messages from peers that do not match this cluster, before they reach the consensus rules. It tells the
+ * operator why.
  */
 
 import type { Header, Image } from '@aeron/client';
@@ -31,7 +31,7 @@ export interface GateDependencies {
 
 /**
  * The messages of the recovery probe, which are the only ones accepted from another incarnation. A member without an
- * incarnation id uses these messages to ask the other members for their incarnation id.
+ * incarnation id uses these messages to query the other members for their incarnation id.
  */
 const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.LogStateQuery.templateId,
@@ -41,7 +41,7 @@ const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
 const OTHER_IDS = 'other ids in its member list (aeron.cluster.members); a running cluster grows by aeron.cluster.join';
 const OTHER_ENDPOINTS =
   'other consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
-/** A counter's label has room for about this many differing entries of each member list. */
+/** A counter's label can hold about this many differing entries of each member list. */
 const SHOWN_ENTRY_COUNT = 3;
 
 /** The fields that are checked in each message that has them. */
@@ -63,7 +63,7 @@ export class PeerGate {
   hasOtherConfiguration = false;
   /**
    * The address of the last sender that belongs to another cluster. Such a sender either has an incarnation and differs
-   * from this member in its members or settings, or is about to begin an incarnation with different members.
+   * from this member in its members or settings, or is about to start an incarnation with different members.
    */
   foreignMemberAddress: string | undefined;
   #rejection: MessageText | undefined;
@@ -76,11 +76,11 @@ export class PeerGate {
   #hasChangedMembers = false;
   readonly #onError: ErrorHandler;
   /**
-   * The images of refused peers. A refusal applies to the whole image, because only some messages of Java Aeron carry
-   * its versions. A restarted peer has a new image.
+   * The images of rejected peers. A rejection applies to the whole image, because only some messages of Java Aeron
+   * carry its versions. A restarted peer has a new image.
    */
   readonly #rejected = new WeakMap<Image, MessageText>();
-  /** The peers that were refused for the hash of their member list, until they have sent the list itself. */
+  /** The peers that were rejected for the hash of their member list, until they have sent the list itself. */
   readonly #unlisted = new WeakSet<Image>();
 
   /** The peers of another incarnation that were reported. */
@@ -104,7 +104,7 @@ export class PeerGate {
     membership.onChange(update);
   }
 
-  /** Whether a message may pass, judging by its image and its trailer. Call it before the message is decoded. */
+  /** Whether a message may pass, based on its image and its trailer. Call it before the message is decoded. */
   admitsSender(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
     if (this.#rejected.has(header.context as Image)) {
       this.#recordRejection(this.#rejected.get(header.context as Image));
@@ -137,12 +137,12 @@ export class PeerGate {
     }
   }
 
-  /** Whether the sender was refused for its member list, and `onMemberList` has not been called for it yet. */
+  /** Whether the sender was rejected for its member list, and `onMemberList` has not been called for it yet. */
   awaitsMemberList(header: Header): boolean {
     return this.#unlisted.has(header.context as Image);
   }
 
-  /** Reports the entries in which the list of a refused peer differs. Its trailer has only a hash of them. */
+  /** Reports the entries in which the list of a rejected peer differs. Its trailer has only a hash of them. */
   onMemberList({ members }: MemberConfiguration, header: Header): void {
     const [found, own] = [members, this.#membership.configuration.members].map((list) =>
       list.map((member) => `${member.id},${memberFromEndpoints(member).consensusEndpoint}`),
@@ -176,7 +176,7 @@ export class PeerGate {
 
   /**
    * Whether a sender that differs from this member belongs to another cluster. A restored sender with the same member
-   * list does not belong to another cluster. It has no incarnation yet, so it can begin one together with this member
+   * list does not belong to another cluster. It has no incarnation yet, so it can start one together with this member
    * once the operator has corrected the settings.
    */
   #isFromForeignMember(buffer: AtomicBuffer, offset: number, length: number): boolean {
@@ -187,7 +187,7 @@ export class PeerGate {
   }
 
   /**
-   * Returns the reason to refuse a sender whose policy differs, or undefined. The sender is refused only if it or this
+   * Returns the reason to reject a sender whose policy differs, or undefined. The sender is rejected only if it or this
    * member is new. Between established members, a difference only causes a warning, because otherwise a rolling restart
    * could not change any setting.
    */
@@ -310,7 +310,7 @@ const TRAILER_LENGTH = 64;
 const MARKER = -0x2c51a3e7;
 /** Stands in for the hash of the endpoints if the sender accepts any endpoints. */
 const ANY = 0;
-/** The result of `difference` if only the configurations differ, and the members can settle that themselves. */
+/** The result of `difference` if only the configurations differ, and the members can resolve that themselves. */
 export const OTHER_CONFIGURATION = 'another configuration';
 /**
  * A restored member sends this value in place of an incarnation id. It keeps the members that receive it from
@@ -320,8 +320,8 @@ const AWAITED_INCARNATION = -1;
 const SIGN_BIT = 1 << 31;
 
 /**
- * Says to which cluster the sender of a message belongs. Aeron's protocol has no field for that, so the trailer
- * follows each message between members. Java Aeron neither reads nor sends it. See
+ * Identifies the cluster of a message's sender. Aeron's protocol has no field for that, so the trailer follows each
+ * message between members. Java Aeron neither reads nor sends it. See
  * docs/internals/consensus.md#messages-between-members.
  */
 export class ClusterTrailer {
@@ -357,9 +357,7 @@ export class ClusterTrailer {
     this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
   }
 
-  /**
-   * Sets the incarnation id, and whether the member is new. It is new until it has learnt its cluster's incarnation.
-   */
+  /** Sets the incarnation id, and whether the member is new. It is new until it knows its cluster's incarnation. */
   setIncarnation(record: StartRecord): void {
     this.buffer.view.setInt32(OFFSETS.isNew, record.incarnationId === undefined ? 1 : 0, true);
     this.buffer.putInt64Unaligned(
@@ -444,7 +442,7 @@ export function settingsDifference(
 }
 
 /**
- * Returns the two fields of the trailer that tell configurations apart.
+ * Returns the two fields of the trailer that distinguish configurations.
  *
  * The configuration of a fixed cluster comes from settings, which may be wrong. Its first field is a negative hash of
  * the member ids, and its second field is a hash of the endpoints. For any other cluster, the first field is the exact

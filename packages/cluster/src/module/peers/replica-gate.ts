@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides which messages on the consensus channel are accepted from a sender that has the key of a replica. Such a
- * sender may make a backup, and follow the log as a standby. It can't vote, lead, speak for a voter or change the
+ * sender may make a backup, and follow the log as a standby. It can't vote, lead, act for a voter or change the
  * members. See docs/internals/transport.md#keys-and-identities.
  */
 
@@ -17,7 +17,7 @@ interface Message {
   readonly leadershipTermId?: number;
 }
 
-/** Any replica may send these. They change nothing, and only the holder of the replica's key can read the answer. */
+/** Any replica may send these. They change nothing, and only the holder of the replica's key can read the response. */
 const OPEN_MESSAGES: ReadonlySet<string> = new Set([
   'BackupQuery',
   'HeartbeatRequest',
@@ -59,8 +59,8 @@ export class ReplicaGate {
 
   /**
    * @param senderId undefined if the message does not name its sender.
-   * @param knownTermId returns the latest term that this member knows. A standby learns its terms from the voters, so
-   * its message is dropped if it names a later term.
+   * @param knownTermId returns the latest term that this member knows. A standby gets its terms from the voters, so its
+   * message is dropped if it names a later term.
    */
   admits(
     message: Message,
@@ -78,7 +78,7 @@ export class ReplicaGate {
     const { type, logLeadershipTermId = -1, leadershipTermId = -1 } = message;
     if (OPEN_MESSAGES.has(type)) {
       // A configuration without a trailer is dropped. Its sender would count as a Java member, which would block all
-      // changes of the members.
+      // membership changes.
       return hasTrailer || type !== 'MemberConfiguration';
     }
     const sender = this.#dependencies.membership.configuration.members.find(({ id }) => id === senderId);

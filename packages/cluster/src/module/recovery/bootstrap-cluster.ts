@@ -3,7 +3,7 @@
  * A member's part in bootstrapping a cluster. `planStart` decides whether that happens, from the information kept here.
  *
  * A member with an empty directory may have belonged to a cluster that still runs, and must not bootstrap a second one.
- * So it first listens for such a cluster, and withholds its disk id meanwhile. See
+ * So it first listens for such a cluster, and withholds its disk id until then. See
  * docs/internals/recovery.md#incarnations.
  */
 
@@ -20,7 +20,7 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 const MAX_POLL_GAP_NS = 200_000_000;
 /**
  * For how many election timeouts another voter counts as running after its last `LogStateQuery`. If that voter has
- * chosen an incarnation id and still runs, it is heard again within this time.
+ * chosen an incarnation id and still runs, it makes contact again within this time.
  */
 const PEER_LIVENESS_TIMEOUTS = 10;
 
@@ -29,7 +29,7 @@ export class ClusterBootstrap {
   /** How much longer the member listens for a cluster that it may have belonged to. */
   #listenNs: number;
   #polledNs: number;
-  /** When each of the other voters last asked what is on this member's disk. */
+  /** When each of the other voters last queried this member's log state. */
   readonly #probedNsById = new Map<number, number>();
 
   constructor(dependencies: ModuleDependencies) {
@@ -38,7 +38,7 @@ export class ClusterBootstrap {
     this.#polledNs = dependencies.platform.clock.nanoTime();
   }
 
-  /** Whether the member has listened long enough to have heard from any cluster that lists its address. */
+  /** Whether the member has listened long enough to be contacted by any cluster that lists its address. */
   get hasListened(): boolean {
     return this.#listenNs <= 0;
   }
@@ -56,18 +56,18 @@ export class ClusterBootstrap {
   }
 
   /**
-   * Decides how this member answers a `LogStateQuery`. A member that is still listening for an existing cluster does
-   * not answer, because the other members would use its disk id to bootstrap a cluster that includes it. It answers
-   * afterwards. A restored member does answer while it listens, but without its disk id. Members with a higher member
-   * id then leave the bootstrap to the restored member.
+   * Decides how this member responds to a `LogStateQuery`. A member that is still listening for an existing cluster
+   * does not respond, because the other members would use its disk id to bootstrap a cluster that includes it. It
+   * responds afterwards. A restored member does respond while it listens, but without its disk id. Members with a
+   * higher member id then leave the bootstrap to the restored member.
    *
-   * @returns the disk id for the answer: 0 to withhold the id, and undefined to send no answer.
+   * @returns the disk id for the response: 0 to withhold the id, and undefined to send no response.
    */
   diskIdForResponse(): number | undefined {
     const { memberFiles, membership } = this.#dependencies;
     const { record } = memberFiles;
-    // A cluster's only voter does not answer either while it listens for other members. If it answered, a learner would
-    // conclude that there is nothing to copy.
+    // A cluster's only voter does not respond either while it listens for other members. If it responded, a learner
+    // would conclude that there is nothing to copy.
     const isListening =
       !this.hasListened && (record.incarnationId === undefined || membership.voters.otherIds.length === 0);
     if (isListening) {

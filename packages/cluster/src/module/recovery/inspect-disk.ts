@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gathers the details for `assessDisk`, without writing anything. It verifies all data that the member would load: one
+ * Collects the details for `assessDisk`, without writing anything. It verifies all data that the member would load: one
  * set of snapshots, and the log after it. Files can be intact and still not belong together, so it also reads what the
  * member's record says about them.
  */
@@ -51,7 +51,7 @@ interface Disk {
 
 export interface InspectedDisk extends DiskInfo {
   /**
-   * The service files that the newest intact snapshots name. Such a file is complete, unless it is too short or marked
+   * The service files that the newest intact snapshots list. Such a file is complete, unless it is too short or marked
    * as unverified.
    */
   readonly intactFiles: FileLists;
@@ -103,7 +103,7 @@ export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
 }
 
 /**
- * Returns a text that identifies a recording: its creation time, and the random session id of its first stream.
+ * Returns a string that identifies a recording: its creation time, and the random session id of its first stream.
  * Extending the recording changes neither.
  */
 export function recordingIdentity({ originalChannel, startTimestamp }: RecordingDescriptor): string {
@@ -112,8 +112,8 @@ export function recordingIdentity({ originalChannel, startTimestamp }: Recording
 
 /**
  * Verifies a set of snapshots.
- * @returns a text that describes the first problem. If there is no problem, it returns the files that the snapshots
- * name.
+ * @returns a message that describes the first problem. If there is no problem, it returns the files that the snapshots
+ * list.
  */
 export function* checkSnapshots(
   { archive, config }: Disk,

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Replaces the data of a member by a set of snapshots from another member. See
+ * Replaces the data of a member with a set of snapshots from another member. See
  * docs/internals/recovery.md#repairing-a-member.
  *
  *     copy the snapshots ─▶ create an empty log that begins at their position ─▶ switch to both
  *
- * The switch is one change of the member's record. If the member restarts before it, the repair begins again. After it,
+ * The switch is one change of the member's record. If the member restarts before it, the repair starts over. After it,
  * the member starts as usual, and gets the rest of the log from the leader. The old recordings stay until it has caught
- * up, if there is room for them.
+ * up, if there is enough disk space for them.
  */
 
 import { RegistrationError } from '@aeron/client';
@@ -31,7 +31,7 @@ import type { StartupFileRepair } from './startup-file-repair.ts';
 interface SnapshotInstall {
   readonly repairCause: RepairCause;
   readonly plan: RejoinPlan;
-  /** What the other members of this incarnation have on their disks. */
+  /** The log states that the other members of this incarnation reported. */
   readonly probeReplies: readonly LogStateReport[];
   readonly incarnationId: number;
   readonly files: StartupFileRepair;
@@ -46,7 +46,7 @@ interface InstalledSnapshots {
   readonly logRecordingId?: number;
 }
 
-/** @returns false if no member has delivered the snapshots. */
+/** @returns false if no member delivered the snapshots. */
 export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Task<boolean> {
   const { memberFiles, platform, recordingLog } = disk;
   const { repairCause, plan, incarnationId, space, mayDiscard } = installation;
@@ -96,7 +96,7 @@ export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Tas
  * Copies the planned snapshots from the first member that delivers them. If the plan begins at position 0, there is
  * usually nothing to copy: that position has snapshots only if the log was seeded with them.
  *
- * @returns undefined if the copy has failed, or does not fit on the disk.
+ * @returns undefined if the copy failed, or does not fit on the disk.
  */
 function* fetchSnapshots(
   disk: Disk,
@@ -123,8 +123,8 @@ function* fetchSnapshots(
       );
       lists = yield* readFileLists(archive, config, snapshots);
     } catch (cause) {
-      // A format that is too new is fatal only if all sources show it, because damage in a recording without checksums
-      // can look like a newer format.
+      // A format that is too new is fatal only if all sources show it, because corruption in a recording without
+      // checksums can look like a newer format.
       if (isAeronError(cause, 'FORMAT_TOO_NEW') && ++newerCount === sources.length) {
         throw cause;
       }
@@ -196,7 +196,7 @@ function namedRecordings({ recordingLog }: Disk): number[] {
 }
 
 /**
- * Filters the ids down to the cluster's own recordings. An id from a damaged file may name a recording of the
+ * Filters the ids down to the cluster's own recordings. An id from a corrupt file may name a recording of the
  * application, or a recording that the archive will create later.
  */
 function* filterClusterRecordings({ archive, config }: Disk, recordingIds: readonly number[]): Task<number[]> {

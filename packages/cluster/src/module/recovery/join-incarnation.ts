@@ -19,9 +19,9 @@ const NO_PROBE_RESULT: ProbeResult<LogStateReport> = {
 };
 
 /**
- * Finds the incarnation of a member that keeps the data on its disk. The task ends at once if the member's record names
- * an incarnation. Otherwise it asks the other members until this member can join their incarnation, or bootstrap a new
- * one with them.
+ * Finds the incarnation of a member that keeps the data on its disk. The task completes immediately if the member's
+ * record names an incarnation. Otherwise it probes the other members until this member can join their incarnation, or
+ * bootstrap a new one with them.
  *
  * @returns false if the member needs a repair after all.
  * @throws ConfigurationError if the member refuses to start.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the record of a running member up to date, and watches for missing data. Data is missing if the archive has
- * found it damaged, or if the other members have deleted log that this member still needs. The next start then installs
+ * Keeps a running member's record up to date, and watches for missing data. Data is missing if the archive found it
+ * corrupt, or if the other members deleted a part of the log that this member still needs. The next start then installs
  * a snapshot. See docs/internals/recovery.md#repairing-a-member.
  */
 
@@ -45,8 +45,8 @@ import { otherArchives } from './startup-file-repair.ts';
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const SCRUB_INTERVAL_NS = 10_000_000_000;
 /**
- * The most archives that are listed in the greeting to the services. The greeting must fit one message, even at the
- * shortest term length.
+ * The maximum number of archives in the hello message to the services. The hello must fit one message, even at the
+ * minimum term length.
  */
 const MAX_ARCHIVE_COUNT = 10;
 
@@ -64,7 +64,7 @@ export function* invalidateSnapshots(dependencies: ModuleDependencies, unusable:
 }
 
 /**
- * Sends the greeting to services of this implementation. The greeting tells the services which messages they may use.
+ * Sends the hello message to services of this implementation. The hello tells the services which messages they may use.
  * It also names the incarnation id, the voters, and the archives that have copies of the services' files.
  */
 export function sendServiceHello({ archive, config, memberFiles, membership, serviceLink }: HelloDependencies): void {
@@ -82,8 +82,8 @@ type HelloDependencies = Pick<LogDependencies, 'archive' | 'config' | 'memberFil
 
 export class RecoveryMonitor {
   /**
-   * Whether the leader lacks entries that this member knows to be committed. If so, no installed snapshot may replace
-   * those entries.
+   * Whether the leader is missing entries that this member knows to be committed. If so, no installed snapshot may
+   * replace those entries.
    */
   hasRejectedLeader = false;
   readonly #dependencies: LogDependencies;
@@ -98,7 +98,7 @@ export class RecoveryMonitor {
   /** End of the log at the last check, if the member was in an election. */
   #electionPosition: number | undefined;
   #lastReason = '';
-  /** The last rewrite request of a service that `poll` has seen. A new request triggers a check at once. */
+  /** The last rewrite request of a service that `poll` has seen. A new request triggers a check immediately. */
   #seenRequest: object | undefined;
 
   /** @param isHelloSent whether the services understand `sendServiceHello`. */
@@ -181,8 +181,8 @@ export class RecoveryMonitor {
   }
 
   /**
-   * Checks whether the other members have deleted log that this member needs. The sign of that is an election during
-   * which the log does not grow.
+   * Checks whether the other members deleted a part of the log that this member needs. The symptom is an election
+   * during which the log does not grow.
    */
   *#checkPurgedGap(): Task<void> {
     const { onError, recording, recordingLog } = this.#dependencies;
@@ -276,10 +276,10 @@ export class RecoveryMonitor {
   }
 
   /**
-   * Reacts to damage in the member's recordings.
+   * Reacts to corruption in the member's recordings.
    *
-   * @param isNeeded whether the next start needs the damaged data. If not, the data matters only to other members that
-   * may ask for it.
+   * @param isNeeded whether the next start needs the corrupt data. If not, the data matters only to other members that
+   * may request it.
    */
   *#repair(reason: MessageText, isNeeded: boolean): Task<void> {
     const { clusterClock, counters, onError, readiness, membership } = this.#dependencies;
@@ -306,13 +306,13 @@ export class RecoveryMonitor {
     } else {
       readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', reason);
       yield* this.#transferLeadership();
-      throw restartRequest(reason); // the next start finds the damage again, and repairs it
+      throw restartRequest(reason); // the next start finds the corruption again, and repairs it
     }
   }
 
   /**
-   * Transfers leadership if this member leads. The other members then need not wait for a timeout when this member
-   * leaves.
+   * Transfers leadership if this member is the leader. The other members then need not wait for a timeout when this
+   * member leaves.
    */
   *#transferLeadership(): Task<void> {
     const { config, platform, streams, submit } = this.#dependencies;

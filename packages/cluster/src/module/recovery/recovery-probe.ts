@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks the other members what they have on their disks, and tells them what this member has. */
+/** Queries the other members' log states, and reports this member's log state to them. */
 
 import { isAeronError, type Task } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
@@ -14,10 +14,10 @@ import type { MemberLinks } from '../peers/member-links.ts';
 
 /**
  * How many of the newest snapshot sets a report lists. With this limit, a report for ten services fits one message at
- * the shortest term length.
+ * the minimum term length.
  */
 const NEWEST_SETS = 10;
-/** The longest wait for answers, in election timeouts. The wait doubles up to this limit, like the wait of a ballot. */
+/** The maximum wait for replies, in election timeouts. The wait doubles up to this limit, like the wait of a ballot. */
 const MAX_WAIT_TIMEOUTS = 2 ** MAX_BALLOT_DOUBLINGS;
 
 const EMPTY_LOG_STATE: Omit<LogStateReport, 'correlationId' | 'memberId'> = {
@@ -54,10 +54,10 @@ export class RecoveryProbe {
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
   /**
-   * For each running probe, the members that it has asked, and their answers. Answers from other members do not count.
+   * For each running probe, the members that it queried, and their replies. Replies from other members do not count.
    */
   readonly #probes = new Map<number, { probedIds: readonly number[]; reports: Map<number, LogStateReport> }>();
-  /** The latest probes that have ended without all answers, and how long they have waited. */
+  /** The latest probes that timed out with replies missing, and how long they waited. */
   #expired: { correlationId: number; reports: ReadonlyMap<number, LogStateReport>; waitNs: number }[] = [];
   #waitNs: number;
 
@@ -68,17 +68,17 @@ export class RecoveryProbe {
   }
 
   /**
-   * Asks members what they have on their disks.
+   * Queries the log states of members.
    *
-   * @param memberIds the members to ask; by default the other voters.
-   * @returns the answers from members of this cluster, when all have arrived or the wait is over. Late answers make the
-   * next wait longer.
+   * @param memberIds the members to query; by default the other voters.
+   * @returns the replies from members of this cluster, when all have arrived or the wait times out. Late replies make
+   * the next wait longer.
    */
   *queryMembers(memberIds?: readonly number[]): Task<readonly LogStateReport[]> {
     const { membership } = this.#dependencies;
     for (;;) {
-      // The probe is repeated if the configuration changes meanwhile, because a majority of the old voters may not be a
-      // majority of the new voters.
+      // The probe is repeated if the configuration changes in the meantime, because a majority of the old voters may
+      // not be a majority of the new voters.
       const { changeTermId } = membership.configuration;
       const reports = yield* this.#probeOnce(memberIds ?? membership.voters.otherIds);
       if (membership.configuration.changeTermId === changeTermId) {
@@ -91,7 +91,7 @@ export class RecoveryProbe {
     const { config, memberFiles, platform, membership } = this.#dependencies;
     const { clusterMemberId: memberId, electionStatusIntervalNs } = config;
     const { changeTermId } = membership.configuration;
-    // The id is random, so that an answer meant for an earlier process of this member does not match.
+    // The id is random, so that a reply meant for an earlier process of this member does not match.
     const correlationId = platform.host.randomInt32() >>> 0;
     const isStorageLow = this.#dependencies.counters.diskLevel.get() !== DISK_OK;
     const reports = new Map<number, LogStateReport>();
@@ -131,7 +131,7 @@ export class RecoveryProbe {
         this.#waitNs = Math.min(Math.max(this.#waitNs, 2 * expired.waitNs), maxWaitNs);
       }
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
-      // A Java member does not answer the probe, so its `CanvassPosition` stands in for the answer.
+      // A Java member does not reply to the probe, so its `CanvassPosition` stands in for the reply.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
       for (const correlationId of this.#probes.keys()) {
         this.#take({ ...EMPTY_LOG_STATE, correlationId, memberId, candidateTermId, logPosition });
@@ -147,8 +147,8 @@ export class RecoveryProbe {
   }
 
   /**
-   * Answers a query from the member's record. By default the answer says that the member has no data that others can
-   * rely on; `info` can override that.
+   * Replies to a query from the member's record. By default the reply reports that the member has no data that others
+   * can rely on; `info` can override that.
    */
   respond({ correlationId, memberId }: LogStateQuery, info: Partial<LogStateReport>): void {
     const { config, memberFiles, recordingLog } = this.#dependencies;
@@ -166,8 +166,8 @@ export class RecoveryProbe {
   }
 
   /**
-   * Answers a query on behalf of a running member. If the archive fails, no answer is sent and the asking member
-   * repeats its query.
+   * Replies to a query on behalf of a running member. If the archive fails, no reply is sent and the requesting member
+   * retries its query.
    */
   report(query: LogStateQuery, { archive, recording }: LogDependencies, hasJavaPeer: boolean): void {
     const { config, memberFiles, onError, recordingLog } = this.#dependencies;
@@ -189,8 +189,8 @@ export class RecoveryProbe {
         hasJavaPeer,
       });
     };
-    // The start of the log is asked from the archive, because only the archive knows whether somebody has purged the
-    // log by hand.
+    // The start of the log is queried from the archive, because only the archive knows whether an operator purged the
+    // log manually.
     archive.request(
       'StartPositionRequest',
       { recordingId: recording.recordingId },
@@ -199,7 +199,7 @@ export class RecoveryProbe {
           if (error === undefined) {
             send(relevantId);
           } else if (!isAeronError(error, 'CLOSED')) {
-            onError(error); // CLOSED is no error: a member that closes ends its own requests
+            onError(error); // CLOSED is not an error: a member that closes cancels its own requests
           }
         },
       },

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Repairs a member whose disk is empty, damaged or outdated. All causes have the same remedy. See
+ * Repairs a member whose disk is empty, corrupt or outdated. All causes have the same fix. See
  * docs/internals/recovery.md#repairing-a-member.
  *
- * The member asks the others until `planRejoin` finds a set of snapshots, which `install-snapshot.ts` then copies. A
+ * The member probes the others until `planRejoin` finds a set of snapshots, which `install-snapshot.ts` then copies. A
  * new member gets its data in the same way. If the cluster has no snapshots yet, the member copies nothing.
  */
 
@@ -60,9 +60,9 @@ export function requestInstall(dependencies: ModuleDependencies, repairCause: Re
 }
 
 /**
- * Asks the other members for their data, and installs it.
+ * Requests the other members' data, and installs it.
  *
- * @param logEnd a log position at or beyond all that the member has acknowledged. Undefined if that is unknown.
+ * @param logEnd a log position at or beyond everything that the member has acknowledged. Undefined if that is unknown.
  * @returns false if the disk is only outdated and no repair is possible; the member then uses that disk after all. For
  * any other cause, the task waits until it can repair the member.
  */
@@ -82,8 +82,8 @@ export function* repairMember(
     checkDirectory(disk, repairCause);
     const probeResult = yield* nextProbe();
     checkHasSource(disk, repairCause);
-    // A member that lacks only service files tries to copy just those files. That works even if all members wait for
-    // repairs: none of them offers snapshots then, but their archives still serve the files.
+    // A member that is missing only service files tries to copy just those files. That works even if all members wait
+    // for repairs: none of them offers snapshots then, but their archives still serve the files.
     const isMissingOnlyFiles =
       incompleteFiles !== undefined && memberFiles.record.repairCause === undefined && repairCause.kind !== 'LOST';
     if (
@@ -120,7 +120,7 @@ export function* repairMember(
   }
 }
 
-/** Ends the member if the directory of its archive is gone. Only a restart of the archive creates it again. */
+/** Terminates the member if the directory of its archive is gone. Only a restart of the archive creates it again. */
 function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void {
   const path = config.storageDirectoryName;
   if (kind !== 'EMPTY' && path !== undefined && platform.files.kind(path) === 'none') {
@@ -130,8 +130,8 @@ function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void
 }
 
 /**
- * Refuses to start a member that lacks its data, if it is the only voter of a cluster that once had other members. No
- * other member could repair it.
+ * Refuses to start a member that is missing its data, if it is the only voter of a cluster that once had other members.
+ * No other member could repair it.
  */
 export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCause): void {
   const { membership } = dependencies;

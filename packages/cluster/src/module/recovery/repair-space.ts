@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Frees disk space for an installation of snapshots. If a member has room for both the old and the new data, it keeps
+ * Frees disk space for an installation of snapshots. If a member has space for both the old and the new data, it keeps
  * the old data until it switches to the new. Otherwise it deletes the old data first. Even then it remembers its votes
- * and where its log ended, so it is like a member whose snapshots are damaged. See
+ * and where its log ended, so it is like a member whose snapshots are corrupt. See
  * docs/internals/recovery.md#low-disks.
  */
 import { ArchiveError } from '@aeron/archive';
@@ -42,7 +42,7 @@ export class RepairSpace {
   /**
    * Frees space for the snapshots at this position.
    *
-   * @returns false if an earlier attempt has shown that their service files don't fit, and the files still don't fit.
+   * @returns false if an earlier attempt showed that their service files don't fit, and the files still don't fit.
    */
   *freeForSnapshots(logPosition: number): Task<boolean> {
     if (this.#tooLarge?.logPosition === logPosition) {
@@ -57,9 +57,9 @@ export class RepairSpace {
   }
 
   /**
-   * Frees space after copying snapshots has failed on a full disk. After the first failure, it deletes the old
-   * recordings. After a further failure, it shortens the longest service file, whose end is copied again later. It
-   * never deletes a whole service file, because only the snapshots can tell which files are still needed.
+   * Frees space after copying snapshots failed on a full disk. After the first failure, it deletes the old recordings.
+   * After a further failure, it truncates the largest service file, whose end is copied again later. It never deletes a
+   * whole service file, because only the snapshots can tell which files are still needed.
    */
   *onFailedCopy(error: unknown): Task<void> {
     if (error instanceof ArchiveError && error.errorCode === 'STORAGE_SPACE' && this.spareRecordingIds !== undefined) {
@@ -70,7 +70,7 @@ export class RepairSpace {
     }
   }
 
-  /** Frees space for the service files that the snapshots name. @returns whether the files fit. */
+  /** Frees space for the service files that the snapshots list. @returns whether the files fit. */
   *freeForFiles(logPosition: number, lists: FileLists): Task<boolean> {
     const disk = this.#disk;
     const { storageReserveBytes } = disk.config;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Repairs damaged file blocks from the member's own log, as a last resort. When a member starts, it truncates the files
+ * Repairs corrupt file blocks from the member's own log, as a last resort. When a member starts, it truncates the files
  * to the lengths that its loaded snapshots list. The replay of the log then writes the rest again. See
  * docs/internals/recovery.md#service-files.
  */
@@ -46,7 +46,7 @@ export function* snapshotsToSkip(disk: Disk, log: LogExtent, incomplete: CopiedF
 }
 
 /**
- * Handles the requests of running services to rewrite a file. A request is refused if the log does not reach back far
+ * Handles the requests of running services to rewrite a file. A request is rejected if the log does not reach back far
  * enough.
  *
  * @returns the reason for a restart, if a replay of the log can rewrite one of the files. Otherwise undefined.

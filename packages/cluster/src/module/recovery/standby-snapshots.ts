@@ -42,7 +42,7 @@ export class StandbyNotifications {
     this.#dependencies = dependencies;
   }
 
-  /** @returns the reason for a refusal; undefined if the notification is accepted. */
+  /** @returns the reason for a rejection; undefined if the notification is accepted. */
   add(snapshots: readonly StandbySnapshot[]): string | undefined {
     if (!this.#dependencies.config.acceptStandbySnapshots) {
       return 'Not configured to accept StandbySnapshot';
@@ -87,8 +87,8 @@ function isWellFormed(snapshot: StandbySnapshot): boolean {
 }
 
 /**
- * Copies the newest snapshots that a standby has announced, and makes them snapshots of this member. A standby that
- * fails is reported and skipped.
+ * Copies the newest snapshots that a standby announced, and makes them snapshots of this member. A standby that fails
+ * is reported and skipped.
  *
  * @param isStarting whether the services have yet to load their snapshots.
  * @source aeron-cluster/StandbySnapshotReplicator
@@ -121,7 +121,7 @@ export function* fetchStandbySnapshots(
 }
 
 /**
- * Makes sure that the member has the service files that a set of snapshots names.
+ * Makes sure that the member has the service files that a set of snapshots lists.
  *
  * @param source where to copy the files from; undefined while the services run. Running services write the same bytes
  * themselves, so the member only waits for those bytes and syncs them.

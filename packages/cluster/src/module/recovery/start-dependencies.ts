@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the parts that start or repair a member have in common. */
+/** The dependencies shared by the parts that start or repair a member. */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -13,12 +13,12 @@ import type { RecoveryProbe } from './recovery-probe.ts';
  */
 export const REPAIR_SUBJECT = 'repair';
 
-/** The reason of a repair whose cause is a full disk. No data is corrupt then, and waiting may not help. */
+/** The reason for a repair whose cause is a full disk. No data is corrupt then, and waiting may not help. */
 export const DISK_FULL_REASON = "the member can't catch up: its disk is full";
 
 export type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
 
-/** The parts through which a member talks to the other members. They last from its start to its end. */
+/** The parts through which a member talks to the other members. They exist for the member's whole lifetime. */
 export interface Peers {
   readonly inbox: MemberInbox;
   readonly links: MemberLinks;

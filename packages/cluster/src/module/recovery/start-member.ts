@@ -71,8 +71,8 @@ import { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
 
 /**
- * How many times a member may install another member's snapshots during one start. Without a limit, a disk that damages
- * each new copy would fill up with copies.
+ * How many times a member may install another member's snapshots during one start. Without a limit, a disk that
+ * corrupts each new copy would fill up with copies.
  */
 const MAX_INSTALL_COUNT = 3;
 const UNPROTECTED_WARNING =
@@ -89,7 +89,7 @@ export interface StartedMember extends Peers {
   /** A member that runs an extension has neither `hangDetector` nor `serviceProgress`. */
   readonly hangDetector?: HangDetector;
   readonly serviceProgress?: ServiceProgress;
-  /** Whether the services are of this implementation, and so understand the greeting of `sendServiceHello`. */
+  /** Whether the services are of this implementation, and so understand the hello message of `sendServiceHello`. */
   readonly isHelloSent: boolean;
 }
 
@@ -191,7 +191,9 @@ export function* startMember(
   }
 }
 
-/** Ends when the member has a verified log and snapshots. @throws AeronError if nothing can repair its damage. */
+/**
+ * Completes when the member has a verified log and snapshots. @throws AeronError if nothing can repair its corruption.
+ */
 function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
   const { archive, memberFiles, onError, readiness, recordingLog } = disk;
   for (let installCount = 0; ; installCount++) {
@@ -202,11 +204,11 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
     const { repairCause } = assessment;
     if (repairCause !== undefined && installCount === 0) {
       if (disk.membership.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
-        yield* withPolling(member, member.listen()); // by listening, it may learn of other voters that can repair it
+        yield* withPolling(member, member.listen()); // by listening, it may discover other voters that can repair it
       }
       checkHasSource(disk, repairCause);
     }
-    // A member that is still empty after one repair does not try again, because the others have no snapshots.
+    // A member that is still empty after one repair does not retry, because the others have no snapshots.
     const mayInstall = canRepair(disk) && installCount < (repairCause?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
     if (repairCause !== undefined && mayInstall) {
       if (repairCause.reason === DISK_FULL_REASON) {
@@ -281,8 +283,8 @@ function checkServiceCount({ config, logger }: Disk, { entries, base }: Inspecte
 }
 
 /**
- * Repairs damaged files of the services from the other members, or arranges that the log rewrites them. The services
- * start even if some damage remains, and go on asking for those parts.
+ * Repairs corrupt files of the services from the other members, or arranges that the log rewrites them. The services
+ * start even if some corruption remains, and keep requesting those parts.
  */
 function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: InspectedDisk): Task<void> {
   const reason = incompleteFiles === undefined ? yield* findFileCorruption(disk, lists) : undefined;
@@ -327,7 +329,7 @@ function* findFileCorruption(
 
 /**
  * Inspects the disk, and copies missing files of the services. That repair needs no quorum, because the member keeps
- * its snapshots and its log, and so forgets nothing that it has acknowledged.
+ * its snapshots and its log, and so loses nothing that it has acknowledged.
  */
 function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<InspectedDisk> {
   const { archive, memberFiles, onError, readiness, membership } = disk;
@@ -347,8 +349,8 @@ function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<Insp
 }
 
 /**
- * Stops the recordings of the log and the snapshots that a killed module has left active. A recording has an end
- * position only when it has stopped.
+ * Stops the recordings of the log and the snapshots that a killed module left active. A recording has an end position
+ * only when it has stopped.
  */
 function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
   for (const { recordingId } of [...recordingLog.terms.slice(-1), ...recordingLog.snapshots]) {
@@ -358,7 +360,7 @@ function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
   }
 }
 
-/** Updates the member's files according to the verdict, once the member has decided to use the data on its disk. */
+/** Updates the member's files according to the assessment, once the member has decided to use the data on its disk. */
 function* acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnverified, unstoredTerm }: DiskAssessment): Task<void> {
   const { memberFiles, platform } = disk;
   const isRejoining = memberFiles.record.isRejoining || (isUnverified === true && canRepair(disk));
@@ -416,8 +418,8 @@ function explainOtherFormat({ config, logger }: ModuleDependencies, { termBuffer
 }
 
 /**
- * Invalidates the snapshots beyond the end of the log. They reflect entries that the log has lost, and the log may
- * continue with different entries.
+ * Invalidates the snapshots beyond the end of the log. They reflect entries that the log lost, and the log may continue
+ * with different entries.
  */
 function* invalidateLostSnapshots(
   { logger, memberFiles, recordingLog }: ModuleDependencies,

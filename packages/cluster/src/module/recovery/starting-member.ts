@@ -2,8 +2,8 @@
 /**
  * A member that has not started yet. It talks to the other members, but neither votes nor follows a leader.
  *
- * It asks them what is on their disks, answers the same question, and lets `planStart` decide how to go on.
- * `join-incarnation.ts` and `repair-member.ts` carry out that decision.
+ * It queries their log states, replies to their queries, and lets `planStart` decide how to continue.
+ * `join-incarnation.ts` and `repair-member.ts` execute that decision.
  */
 
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
@@ -28,31 +28,31 @@ import { filterByIncarnation } from './recovery-probe.ts';
 import type { Disk, Peers } from './start-dependencies.ts';
 import { WaitReporter } from './wait-reporter.ts';
 
-/** After this many election timeouts, all running voters are assumed to have answered. */
+/** After this many election timeouts, all running voters are assumed to have replied. */
 const PROBE_TIMEOUTS = 2;
 
 type Decision = Extract<StartPlan, { readonly incarnationId: number }>;
 
-/** What the member tells the others about itself, besides what its record says. */
+/** What the member reports about itself, in addition to its record. */
 type LocalReport = Partial<Pick<LogStateReport, 'isBootstrapping' | 'hasLostData'>>;
 
-/** Returns a task that asks the other voters what is on their disks. */
+/** Returns a task that queries the other voters' log states. */
 type NextProbe = () => Task<ProbeResult<LogStateReport>>;
 
 export class StartingMember {
-  /** Whether a voter has left the last recovery probe unanswered. */
+  /** Whether a voter did not reply to the last recovery probe. */
   hasAwaitedMembers = false;
   readonly #disk: Disk;
   readonly #peers: Peers;
   readonly #configurations: ConfigurationExchange;
   readonly #bootstrap: ClusterBootstrap;
   readonly #waitReporter: WaitReporter;
-  /** The last query of each member that waits for an answer, because this member is still listening. */
+  /** The last query of each member that waits for a reply, because this member is still listening. */
   readonly #openQueries = new Map<number, LogStateQuery>();
   #localReport: LocalReport = {};
-  /** The answers to the last recovery probe. */
+  /** The replies to the last recovery probe. */
   #reports: readonly LogStateReport[] = [];
-  /** The latest term in which a leader was heard. */
+  /** The latest term in which there was contact with a leader. */
   #leadershipTermId = NULL_VALUE;
   #leaderContactNs = Number.NEGATIVE_INFINITY;
   /** The row of `planStart` that made the last decision. */
@@ -72,8 +72,8 @@ export class StartingMember {
   }
 
   /**
-   * The format of the newest log that another member has reported. An empty log does not count, because it may only
-   * reflect the settings of its member. Java members report no format.
+   * The format of the newest log that another member reported. An empty log does not count, because it may only reflect
+   * the settings of its member. Java members report no format.
    */
   get logFormat(): LogFormat | undefined {
     return filterByIncarnation(this.#reports, this.#disk.memberFiles.record.incarnationId)
@@ -104,14 +104,14 @@ export class StartingMember {
     this.endWait();
   }
 
-  /** Call it when the answers suffice. A copy that fails afterwards reports its own cause. */
+  /** Call it when the replies suffice. A copy that fails afterwards reports its own cause. */
   endWait(): void {
     this.#waitReporter.clear();
   }
 
   /**
-   * Ends when the member has listened long enough to have heard from any cluster that lists its address. The task never
-   * ends if the member has learnt that it must terminate.
+   * Completes when the member has listened long enough to be contacted by any cluster that lists its address. The task
+   * never completes if the member was notified that it must terminate.
    */
   *listen(): Task<void> {
     const { exchangeState } = this.#peers;
@@ -119,10 +119,11 @@ export class StartingMember {
   }
 
   /**
-   * Begins a series of recovery probes, with at most one probe in each election timeout. If the series lasts long, the
+   * Starts a series of recovery probes, with at most one probe in each election timeout. If the series lasts long, the
    * member reports to the operator what it is waiting for.
    *
-   * @param localReport what this member says about itself from now on, when it answers the probes of other members.
+   * @param localReport what this member reports about itself from now on, when it replies to the probes of other
+   * members.
    */
   beginProbes(localReport: LocalReport, repairCause: RepairCause | undefined): NextProbe {
     const { config, counters, memberFiles, platform, membership } = this.#disk;
@@ -132,8 +133,8 @@ export class StartingMember {
     let requestedNs = Number.NEGATIVE_INFINITY;
     let probeReplies: readonly LogStateReport[] = [];
     return function* (this: StartingMember) {
-      // A restored member withholds its disk id while it listens. It may decide only on answers that it gets
-      // afterwards, so it finishes listening before it asks.
+      // A restored member withholds its disk id while it listens. It may decide only on replies that it gets
+      // afterwards, so it finishes listening before it probes.
       if (awaitsIncarnation(memberFiles.record) || membership.voters.otherIds.length === 0) {
         yield* this.listen();
       }
@@ -227,9 +228,9 @@ export class StartingMember {
   }
 
   /**
-   * Stores that a member of another cluster has contacted this member. The resulting refusal to start must outlast the
-   * process: a supervisor restarts the member again and again, and during one of those starts the other cluster may be
-   * silent.
+   * Stores that a member of another cluster contacted this member. The resulting refusal to start must survive a
+   * restart: a supervisor restarts the member repeatedly, and during one of those starts the other cluster may be
+   * unreachable.
    */
   #storeForeignMember(): void {
     const { memberFiles } = this.#disk;

@@ -32,7 +32,7 @@ export class StartupFileRepair {
   #lastFailure = '';
   /**
    * The data that was still missing after the last attempt. It is set only if the member that has the snapshots
-   * answered throughout that attempt.
+   * responded throughout that attempt.
    */
   #lastMissingData: string | undefined;
 
@@ -44,9 +44,9 @@ export class StartupFileRepair {
 
   /**
    * Copies as much of the wanted files as the other members have. Any member can serve as a source, even one that waits
-   * for a repair itself, because the snapshot says what each file must contain.
+   * for a repair itself, because the snapshot specifies what each file must contain.
    *
-   * @param firstId the member to ask first.
+   * @param firstId the member to try first.
    * @throws Error if the disk of this member fails.
    */
   *copy(
@@ -75,7 +75,7 @@ export class StartupFileRepair {
 
   /**
    * Copies the wanted files, and decides whether the result is good enough. Missing blocks are accepted only if the
-   * services can run without them, and if the member `firstId` has twice shown that it lacks them too. Once is not
+   * services can run without them, and if the member `firstId` has twice shown that it is missing them too. Once is not
    * enough, because that member's retention may just have deleted the snapshots with their files.
    *
    * @returns whether the member may use the snapshots.
@@ -88,7 +88,7 @@ export class StartupFileRepair {
       ({ directory, file }) => platform.files.kind(filePath(directory, file.name, 'needed')) !== 'none',
     );
     const first = needed ?? incomplete[0];
-    // This text is compared with the text of the last attempt. It leaves out where each missing range ends, because a
+    // This message is compared with the message of the last attempt. It omits where each missing range ends, because a
     // growing file has a different length in each snapshot.
     const missingData = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
     if (first === undefined || (needed === undefined && hasFirstResponded && missingData === this.#lastMissingData)) {
