@@ -3,7 +3,7 @@
  * Aeron Archive for Node: it records streams and replays them. The classes in the style of Java Aeron are in
  * `./low-level`.
  *
- * A program that is only a client loads less if it imports `./client`.
+ * An application that is only a client loads less if it imports `./client`.
  *
  * @packageDocumentation
  */

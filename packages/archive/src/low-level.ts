@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The layer below `ArchiveClient`, with Java Aeron's classes. It is for code that is ported from Java, and for
- * programs with their own duty cycle. Applications begin with `ArchiveClient` in the main entry.
+ * applications with their own duty cycle. Applications start with `ArchiveClient` in the main entry.
  *
  * @packageDocumentation
  */

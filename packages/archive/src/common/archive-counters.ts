@@ -85,7 +85,7 @@ export function hasControlSessionCounter(
   }).includes(true);
 }
 
-/** Appends the archive id to a label. If the result would be too long, the text is shortened, but never the id. */
+/** Appends the archive id to a label. If the result would be too long, the label is truncated, but never the id. */
 function labelWithArchiveId(text: string, archiveId: bigint): string {
   const suffix = ` - archiveId=${archiveId}`;
   return text.slice(0, MAX_COUNTER_LABEL_LENGTH - suffix.length) + suffix;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The reasons why an archive refuses or fails a request. The server throws these errors, and its clients get them back.
+ * The reasons why an archive rejects or fails a request. The server throws these errors, and its clients get them back.
  */
 import { AeronError, type AeronErrorOptions, type MessageText, widenStrings } from '@aeron/core/internal';
 
@@ -14,7 +14,7 @@ interface ArchiveErrorRow {
 }
 
 /**
- * Reasons for which an archive refuses a request, with their numbers in the protocol.
+ * Reasons for which an archive rejects a request, with their numbers in the protocol.
  *
  * @source aeron-archive/ArchiveException
  */
@@ -121,7 +121,7 @@ export interface ArchiveErrorOptions extends AeronErrorOptions {
 }
 
 /**
- * The archive refused or failed a request.
+ * The archive rejected or failed a request.
  *
  * @source aeron-archive/ArchiveException
  */

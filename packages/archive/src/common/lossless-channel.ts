@@ -4,7 +4,7 @@ import { ChannelUri } from '@aeron/codecs/internal';
 /**
  * The channel for a subscription that must get every message, such as one to a log or a replay. Without these
  * parameters, `aeron.reliable.stream=false` fills lost data with padding, and `aeron.tether.subscriptions=false` drops
- * a slow reader. Parameters that the channel has already stay.
+ * a slow reader. Existing channel parameters are kept.
  */
 export function losslessChannel(channel: string): string {
   const uri = ChannelUri.parse(channel);

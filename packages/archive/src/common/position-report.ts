@@ -4,7 +4,7 @@
  * same moment.
  */
 export interface PositionReport {
-  /** The recorded or the durable position, whichever the client asked for. */
+  /** The recorded or the durable position, whichever the client requested. */
   readonly position: number;
   /** -1 while the recording is active. */
   readonly stopPosition: number;
@@ -14,5 +14,5 @@ export interface PositionReport {
   readonly sessionId: number;
 }
 
-/** The text of the error for a wait during which the recording was truncated. */
+/** The error message for a wait during which the recording was truncated. */
 export const TRUNCATED = 'the recording was truncated, so the position may hold other data';

@@ -35,9 +35,9 @@ export interface SegmentName {
   readonly basePosition: number;
 }
 
-/** Ends the name of a segment file. */
+/** The suffix of a segment file. */
 export const SEGMENT_SUFFIX = '.rec';
-/** Ends the name of a segment file that is about to be deleted. */
+/** The suffix of a segment file that is about to be deleted. */
 export const DELETED_SEGMENT_SUFFIX = '.rec.del';
 
 /** The suffix of a file that is prepared in advance. It becomes the next segment once the current segment is full. */

@@ -3,12 +3,12 @@
 export interface StorageSpace {
   /** Whether the disk is almost full. The archive then starts no recordings. */
   readonly isLow: boolean;
-  /** Free space when this state began. */
+  /** The free space when the disk entered this state. */
   readonly usableBytes: number;
   /** The setting `aeron.archive.low.storage.space.threshold`. */
   readonly thresholdBytes: number;
   /**
-   * The number of recordings that have ended because the disk was full, since the archive started. Their publishers may
+   * The number of recordings that stopped because the disk was full, since the archive started. Their publishers may
    * still be sending.
    */
   readonly failedRecordingCount: number;

@@ -84,7 +84,7 @@ export function resolveArchiveConfig(
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
   const anyPort = withAnyPort(settings);
-  // Elsewhere than on Linux, only a checksum tells an acknowledged message of zeros from a page that was lost.
+  // Except on Linux, only a checksum distinguishes an acknowledged message of zeros from a page that was lost.
   const needsChecksums =
     host.operatingSystem !== 'linux' && (settings.fileSyncLevel ?? 0) > 0 && settings.recordChecksum === undefined;
   const { protectRecordings = needsChecksums, fileSyncLevel = Number(protectRecordings) } = settings;

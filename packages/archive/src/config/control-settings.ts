@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings rows: how clients reach the archive, and how it answers them. */
+/** Settings rows: how clients reach the archive, and how it responds to them. */
 import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
 import { boolean, duration, integer, list, settingsTable, size, text } from '@aeron/core/internal';
 

@@ -19,7 +19,7 @@ export interface Grant {
 const NAME = String.raw`[\w.@-]{1,40}|\(keyless\)`;
 const GRANT = new RegExp(String.raw`^(${NAME}):(read|change):(?:all|owner=(${NAME})|stream=(-?\d{1,10}))$`);
 
-/** @returns undefined if the text is no grant. */
+/** @returns undefined if the string is not a grant. */
 export function parseGrant(text: string): Grant | undefined {
   const [, keyName, permission, owner, stream] = GRANT.exec(text) ?? [];
   const streamId = stream === undefined ? undefined : Number(stream);

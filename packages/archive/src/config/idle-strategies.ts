@@ -40,7 +40,7 @@ const WOKEN_PARK_NS = 100_000_000;
 /** Java and C drivers send no wake-up signals. */
 const UNWOKEN_PARK_NS = 20_000_000;
 
-/** The longest time for which an idle conductor parks. Its timers may be late by that much, but no sync is. */
+/** The maximum time for which an idle conductor parks. Its timers may be late by that much, but no sync is. */
 export function maxParkNs(isWoken: boolean): number {
   return isWoken ? WOKEN_PARK_NS : UNWOKEN_PARK_NS;
 }

@@ -142,7 +142,7 @@ export const recordingSettings = settingsTable(
   'Recording, replay and replication',
 );
 
-// Settings rows: limits beyond which the archive deletes data by itself. By default there are none.
+// Settings rows: limits beyond which the archive deletes data automatically. By default there are none.
 
 export const retentionSettings = settingsTable(
   {

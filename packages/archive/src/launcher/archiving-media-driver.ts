@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A media driver and an archive that are launched and closed together. The archive ends first: it is a client of the
+ * A media driver and an archive that are launched and closed together. The archive stops first: it is a client of the
  * driver.
  *
  * @source aeron-archive/ArchivingMediaDriver
@@ -94,9 +94,9 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Stops all recordings and replays, and ends the archive and then the driver. Idempotent.
+   * Stops all recordings and replays, and closes the archive and then the driver. Idempotent.
    *
-   * @throws the error with which the archive or the driver has failed.
+   * @throws the error with which the archive or the driver failed.
    */
   async close(): Promise<void> {
     try {
@@ -159,7 +159,7 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   }
 }
 
-// The settings that the program aeron-archive accepts in addition to those of the archive and of the media driver.
+// The settings that the aeron-archive command accepts in addition to those of the archive and of the media driver.
 
 export const launcherSettings = settingsTable(
   {

@@ -9,7 +9,7 @@ import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../common/segment-files
 
 const STEP_LENGTH = 1024 * 1024;
 /**
- * Limits the steps per call, so that a recording that begins near the end of a long segment does not wait until the
+ * Limits the steps per call, so that a recording that starts near the end of a large segment does not wait until the
  * whole next segment is reserved.
  */
 const STEPS_PER_CALL = 8;
@@ -27,7 +27,7 @@ const MAX_CONSECUTIVE_SLOW_STEPS = 3;
 const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'STORAGE_SPACE']);
 
 export class NextSegment {
-  /** Whether the disk had no room for the file. */
+  /** Whether the disk had no space for the file. */
   isDiskNearlyFull = false;
   readonly #files: Files;
   readonly #clock: Pick<Clock, 'nanoTime'>;
@@ -47,12 +47,12 @@ export class NextSegment {
     this.#file.truncate(0); // a file may be left over from a crash
   }
 
-  /** Whether somebody has deleted the file. */
+  /** Whether the file was deleted externally. */
   get isDeleted(): boolean {
     return this.#file.linkCount() === 0;
   }
 
-  /** Reserves up to `length` bytes in total. Stops if the disk has no room, takes too long, or can't reserve. */
+  /** Reserves up to `length` bytes in total. Stops if the disk has no space, takes too long, or can't reserve. */
   reserve(length: number, segmentFileLength: number): void {
     const end = Math.min(length, segmentFileLength);
     for (let steps = STEPS_PER_CALL; steps > 0 && this.#isReserving && this.#reservedLength < end; steps--) {
@@ -63,7 +63,7 @@ export class NextSegment {
         const startNs = this.#clock.nanoTime();
         this.#file.allocate(Math.min(this.#reservedLength + STEP_LENGTH, segmentFileLength), this.#reservedLength);
         if (this.#reservedLength === 0 && this.#file.nextData(0) === 0) {
-          // The system has written zeros instead. Recovery could not tell them from a page that a power failure lost.
+          // The system wrote zeros instead. Recovery could not distinguish them from a page that a power failure lost.
           this.#isReserving = false;
           this.#file.truncate(0);
           return;
@@ -103,7 +103,7 @@ export class NextSegment {
   }
 
   /**
-   * Whether the disk has room for another step. One segment's worth of space is always left for other recordings, such
+   * Whether the disk has space for another step. One segment's worth of space is always left for other recordings, such
    * as the snapshot that lets a cluster delete its log.
    */
   #hasSpaceForStep(segmentFileLength: number): boolean {

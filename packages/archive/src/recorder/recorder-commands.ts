@@ -14,7 +14,7 @@ import type { SyncMarker } from '../storage/commit-file.ts';
 export interface SyncedRecording extends RecordingGeometry {
   /** Everything before this position is on the disk already. */
   readonly durablePosition: number;
-  /** Counts the truncations. A sync that began before a truncation says nothing about the current data. */
+  /** Counts the truncations. A sync that started before a truncation says nothing about the current data. */
   readonly revision: number;
 }
 
@@ -24,7 +24,7 @@ export interface SyncPolicy {
    * the join position must already be durable.
    */
   readonly syncLevel: number;
-  /** What the recorder writes into each confirmation besides the position. Only a protected recording has it. */
+  /** What the recorder writes into each sync marker besides the position. Only a protected recording has it. */
   readonly protection?: Omit<SyncMarker, 'position'> | undefined;
 }
 
@@ -110,7 +110,7 @@ export interface SyncFailedReply {
   readonly recordingId: number;
 }
 
-/** A problem that operators must know about, although recordings go on. */
+/** A problem that operators must know about, although recordings continue. */
 export type RecordingWarning =
   /**
    * The usable space of the archive directory has fallen below the threshold or, if `isLow` is false, has risen above
@@ -122,7 +122,7 @@ export type RecordingWarning =
       readonly thresholdBytes: number;
       readonly isLow: boolean;
     }
-  /** Somebody deleted a segment file while it was written. The recorder has written it again. */
+  /** A segment file was deleted while it was being written. The recorder restored it. */
   | { readonly kind: 'segmentRestored'; readonly recordingId: number; readonly segmentFile: string };
 
 export interface RecordingWarningReply {
@@ -130,7 +130,7 @@ export interface RecordingWarningReply {
   readonly warning: RecordingWarning;
 }
 
-/** The text of a warning in logs. */
+/** The message for a warning in logs. */
 export function warningText(warning: RecordingWarning): MessageText {
   if (warning.kind === 'segmentRestored') {
     const { recordingId, segmentFile } = warning;

@@ -39,14 +39,14 @@ const WATCH_INTERVAL_NS = 100_000_000;
 /** The interval for checking disk space and segment files while nothing is written. */
 const IDLE_WATCH_INTERVAL_NS = 500_000_000;
 /**
- * While frames keep coming, one duty cycle goes on writing for this long. The other work of a duty cycle takes half as
- * long as a short write. So ending the cycle after every write would noticeably delay the next write.
+ * While frames keep coming, one duty cycle keeps writing for this long. The other work of a duty cycle takes half as
+ * long as a small write. So ending the cycle after every write would noticeably delay the next write.
  */
 const BUSY_CYCLE_NS = 500_000;
 /**
  * After a write, the recorder polls up to this many times for another frame before it ends its duty cycle. That takes a
  * few microseconds. It is long enough for a publisher that awaits each message to send the next message, which is then
- * written at once.
+ * written immediately.
  */
 const EMPTY_POLLS_MAX = 400;
 
@@ -99,10 +99,10 @@ export class Recorder implements Agent {
   #lastWatchNs = 0;
   #nextWatchNs = 0;
   #isSpaceLow = false;
-  /** The free space at which a recording lacked room for its next segment; 0 while the disk is not low. */
+  /** The free space at which a recording had no space for its next segment; 0 while the disk is not low. */
   #lowUsableBytes = 0;
 
-  /** @param onError takes errors that concern no client. */
+  /** @param onError receives errors that concern no client. */
   constructor(dependencies: RecorderDependencies, queues: RecorderQueues, onError: ErrorHandler) {
     const { archiveDirectoryName, fileIoMaxLength } = dependencies.config;
     const store = new SegmentStore(dependencies.files, archiveDirectoryName);
@@ -201,7 +201,7 @@ export class Recorder implements Agent {
     }
   }
 
-  /** Writes new frames, and goes on with the syncs. @returns the work count, which includes the bytes recorded. */
+  /** Writes new frames, and advances the syncs. @returns the work count, which includes the bytes recorded. */
   #pollRecording(recording: RecordingEntry, nowNs: number): number {
     const { session, sync, job } = recording;
     const length = session === undefined ? 0 : this.#recordAll(session, nowNs);
@@ -388,7 +388,7 @@ export class Recorder implements Agent {
       this.#lastWatchNs = nowNs;
       this.#nextWatchNs = nowNs + IDLE_WATCH_INTERVAL_NS;
       this.#checkDisk();
-      // No wake-up announces that an image has gone, so wake each recording to let it check.
+      // No wake-up announces that an image is gone, so wake each recording to let it check.
       for (const { job } of this.#recordings.values()) {
         job.wake();
       }
@@ -415,7 +415,7 @@ export class Recorder implements Agent {
   }
 
   /**
-   * Warns at once if a recording has failed for lack of space, because the disk may have filled up since the last
+   * Warns immediately if a recording has failed for lack of space, because the disk may have filled up since the last
    * check. It also postpones the next check, which could otherwise report free space again before the warning has been
    * sent.
    */
@@ -430,15 +430,15 @@ export class Recorder implements Agent {
 
   /**
    * Reports when disk space has become low, and again when there is enough space. `isLowOnSpace` is true if a recording
-   * lacks room for its next segment.
+   * has no space for its next segment.
    */
   #watchSpace({ isLowOnSpace = false, hasWriteFailed = false }): void {
     const { config, files } = this.#dependencies;
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
-      // Remember the free space at which a recording lacked room. The disk counts as low until it has more free space
-      // than that. `isLowOnSpace` alone is not enough, because it turns false whenever a recording begins a segment,
+      // Remember the free space at which a recording ran short. The disk counts as low until it has more free space
+      // than that. `isLowOnSpace` alone is not enough, because it turns false whenever a recording starts a segment,
       // even if no space was freed.
       const lowBytes = Math.max(this.#lowUsableBytes, isLowOnSpace ? usableBytes : 0);
       const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, lowBytes);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The recorder's half of an active recording: writes one image into segment files. It maps the log by itself, since the
+ * The recorder's half of an active recording: writes one image into segment files. It maps the log itself, since the
  * Image belongs to another thread. It publishes its position only after a block is written, so that the publisher can't
  * overwrite data that is being read. The conductor's half is server/recording/active-recording.ts.
  *
@@ -49,7 +49,7 @@ import type { ArchiveFailure, StartRecordingCommand } from './recorder-commands.
 import type { OpenSegment, RecordingSync } from './recording-sync.ts';
 
 /**
- * The shortest interval between checks for the end of the stream. A check is costly while the stream is open: it
+ * The minimum interval between checks for the end of the stream. A check is costly while the stream is open: it
  * allocates, and takes a cache line from the publisher.
  */
 const END_CHECK_INTERVAL_NS = 50_000;
@@ -59,8 +59,8 @@ const END_CHECK_INTERVAL_NS = 50_000;
  */
 const IMAGE_CHECK_DELAY_NS = 20_000_000;
 /**
- * The most bytes that may be written but not yet synced, for a recording that waits for its syncs. Beyond this limit,
- * the recording holds back the publisher.
+ * The maximum number of bytes that may be written but not yet synced, for a recording that waits for its syncs. Beyond
+ * this limit, the recording back pressures the publisher.
  */
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 
@@ -78,7 +78,7 @@ export class RecordingSession {
   readonly writer: Readonly<SegmentWriter>;
   /** Whether data counts as recorded only once it is durable. */
   readonly awaitsSync: boolean;
-  /** Whether the stream has ended or the image has gone. */
+  /** Whether the stream has ended or the image is gone. */
   isEnded = false;
   /** Whether the image is unavailable, so that the recording ends with the last frame that its log has. */
   isDraining = false;
@@ -251,10 +251,10 @@ export interface SegmentDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly store: SegmentStore;
-  /** Java Aeron's payload checksum. A built-in one takes the place of the frame checksum in data frames. */
+  /** Java Aeron's payload checksum. A built-in one replaces the frame checksum in data frames. */
   readonly checksum: Checksum | undefined;
   /**
-   * Returns a buffer that is large enough for the longest write. Checksums are stored in a copy of the frames, because
+   * Returns a buffer that is large enough for the largest write. Checksums are stored in a copy of the frames, because
    * term memory must not be changed.
    */
   readonly copyBuffer: () => AtomicBuffer;
@@ -286,7 +286,7 @@ class SegmentWriter implements OpenSegment {
     this.file = this.#openFirst();
   }
 
-  /** Whether the disk has no room for the next segment. */
+  /** Whether the disk has no space for the next segment. */
   get isDiskNearlyFull(): boolean {
     return this.#next?.isDiskNearlyFull === true;
   }
@@ -308,14 +308,14 @@ class SegmentWriter implements OpenSegment {
       try {
         this.#rollOver(); // as in Java Aeron, an empty segment follows a full one
       } catch {
-        // The new file is not needed until the next block. The append of that block tries again, and reports the error.
+        // The new file is not needed until the next block. The append of that block retries, and reports the error.
       }
     }
   }
 
   /**
-   * Writes the current segment again if somebody has deleted its file. The content can be read as long as the old file
-   * is open. The copy is synced, because a part of it may already count as durable.
+   * Writes the current segment again if its file was deleted. The content can be read as long as the old file is open.
+   * The copy is synced, because a part of it may already count as durable.
    *
    * @returns the path of the restored segment; undefined if the file was not deleted.
    */

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Group commit: forces one recording to disk in the background, while the recorder goes on writing. One sync covers all
- * that was written to a segment before it. At sync level 1 or 2 the next sync follows at once. At level 0 it waits for
- * the interval, a request or the end of the recording.
+ * Group commit: forces one recording to disk in the background, while the recorder keeps writing. One sync covers all
+ * that was written to a segment before it. At sync level 1 or 2 the next sync follows immediately. At level 0 it waits
+ * for the interval, a request or the end of the recording.
  *
  * A protected recording writes each synced position to its commit file before any client learns that position. This
- * entry is called a confirmation. The confirmation itself is synced a little later, so a commit waits for only one sync
+ * entry is called a sync marker. The marker itself is synced a little later, so a commit waits for only one sync
  * instead of two (ADR 133).
  *
  * ```
  *   storedPosition   ≤   durablePosition   ≤   syncedPosition   ≤   writtenPosition
- *   confirmation         confirmation          frames               frames
+ *   sync marker          sync marker           frames               frames
  *   on the disk          written               on the disk          written
  * ```
  */
@@ -22,12 +22,12 @@ import { commitFilePath, putSyncMarker, SECTOR_LENGTH } from '../storage/commit-
 import type { SegmentStore } from '../storage/segment-store.ts';
 import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 
-/** The shortest interval between two updates of the catalog while commits follow each other. */
+/** The minimum interval between two updates of the catalog while commits follow each other. */
 const CHECKPOINT_INTERVAL_NS = 50_000_000;
-/** The time from the write of a confirmation to its sync. One sync covers all commits of that time. */
+/** The time from the write of a sync marker to its sync. One sync covers all commits of that time. */
 const SYNC_MARKER_DELAY_NS = 100_000_000;
 
-/** Fragments that complete no message wait this long for the rest, before they get a sync of their own. */
+/** Fragments that complete no message wait this long for the rest, before they get their own sync. */
 const FRAGMENT_DELAY_NS = 5_000_000;
 
 const sector = new Uint8Array(SECTOR_LENGTH);
@@ -60,11 +60,11 @@ export class RecordingSync {
   segment: OpenSegment | undefined;
   /**
    * The position from which on only fragments of an incomplete message were written, up to `writtenPosition`. No
-   * message ends in that range, so nobody waits for a sync of those bytes.
+   * message ends in that range, so no client waits for a sync of those bytes.
    */
   partialMessagePosition = Number.POSITIVE_INFINITY;
   readonly #dependencies: SyncDependencies;
-  /** The commit file. It stays open from the write of a confirmation until the sync of that confirmation. */
+  /** The commit file. It stays open from the write of a sync marker until the sync of that marker. */
   #commitFile: OpenFile | undefined;
   #syncLevel = 0;
   #protection: SyncPolicy['protection'];
@@ -74,7 +74,7 @@ export class RecordingSync {
   #markerSync: FileSync | undefined;
   #markerEnd = 0;
   #markerDueNs = Number.POSITIVE_INFINITY;
-  /** Positions up to here become durable only when their confirmation is on the disk. */
+  /** Positions up to here become durable only when their sync marker is on the disk. */
   #awaitedEnd = 0;
   #syncedPosition: number;
   /** Up to this position, each sync starts without waiting for the interval. */
@@ -152,7 +152,7 @@ export class RecordingSync {
   onStopped(): void {
     this.isStopped = true;
     if (this.#syncLevel === 0) {
-      // write no more confirmations, because the recording may be purged before its last sync ends
+      // write no more sync markers, because the recording may be purged before its last sync ends
       this.#protection = undefined;
     }
     if (this.#syncLevel > 0 || this.#dependencies.config.fileSyncIntervalNs > 0) {
@@ -197,8 +197,8 @@ export class RecordingSync {
   }
 
   /**
-   * Sets the confirmation in the commit file back to the durable position. After a failure the recording is cut at that
-   * position, and a confirmation beyond it would make the cut look like damage.
+   * Resets the sync marker in the commit file to the durable position. After a failure the recording is truncated at
+   * that position, and a marker beyond it would make the truncation look like corruption.
    */
   resetSyncMarker(): void {
     try {
@@ -206,12 +206,12 @@ export class RecordingSync {
         this.#writeSyncMarker(this.durablePosition, (file) => file.syncData());
       }
     } catch {
-      // This error can be ignored. The caller reports the first failure, and the stop of the recording overrules the
-      // confirmation anyway.
+      // This error can be ignored. The caller reports the first failure, and the stop of the recording supersedes the
+      // sync marker anyway.
     }
   }
 
-  /** Closes the commit file. The next confirmation opens it again. */
+  /** Closes the commit file. The next sync marker opens it again. */
   close(): void {
     const file = this.#commitFile;
     this.#commitFile = undefined;
@@ -268,7 +268,7 @@ export class RecordingSync {
     this.#syncs = undefined;
     if (position > this.#syncedPosition) {
       this.#syncedPosition = position;
-      // The first confirmation in a segment must reach the disk before the position counts as durable. Without it, the
+      // The first sync marker in a segment must reach the disk before the position counts as durable. Without it, the
       // loss of the whole segment file would look like an unfinished write.
       if (position > this.#directorySyncedEnd || this.#syncLevel === 0) {
         this.#awaitedEnd = position;
@@ -306,7 +306,7 @@ export class RecordingSync {
     return this.durablePosition > durablePosition || this.#storedPosition > storedPosition ? 1 : 0;
   }
 
-  /** Writes the confirmation of a protected recording. Each sync opens the file anew, in case it was replaced. */
+  /** Writes the sync marker of a protected recording. Each sync reopens the file, in case it was replaced. */
   #writeSyncMarker<Result>(position: number, sync?: (file: OpenFile) => Result): Result | undefined {
     const protection = this.#protection;
     if (protection === undefined) {
@@ -318,7 +318,7 @@ export class RecordingSync {
     }
     this.#commitFile ??= files.open(commitFilePath(directory, this.recording.recordingId), 'open-or-create');
     try {
-      // Note the position before the write, because a write that fails halfway may still have stored it.
+      // Record the position before the write, because a write that fails halfway may still have stored it.
       this.#markerPosition = Math.max(this.#markerPosition, position);
       const { epoch, boot } = protection;
       this.#commitFile.write(0, putSyncMarker(sector, { position, epoch, boot }), 0, SECTOR_LENGTH);

@@ -42,7 +42,7 @@ export function isFrameOf(recording: Recording, position: number, buffer: Atomic
  * Searches backwards for the frame that contains an aligned position.
  *
  * @param reader a reader that has opened the segment of that position.
- * @returns the start and end position of the frame; undefined in damaged data, or deep inside long padding.
+ * @returns the start and end position of the frame; undefined in corrupt data, or deep inside long padding.
  */
 export function enclosingFrame(
   reader: SegmentReader,

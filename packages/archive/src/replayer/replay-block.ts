@@ -56,8 +56,8 @@ export function rewriteFrames(
     }
     words[index + sessionIdWord] = sessionId;
     words[index + streamIdWord] = streamId;
-    // Change the step only when the frame length changes. While all frames are equally long, the processor predicts
-    // this branch, and need not wait for each length to be loaded.
+    // Change the step only when the frame length changes. While all frames are equally long, the CPU predicts this
+    // branch, and need not wait for each length to be loaded.
     if (frameLength > step || frameLength < step - alignmentMask) {
       step = (frameLength + alignmentMask) & ~alignmentMask;
     }

@@ -14,7 +14,7 @@ export interface ReplayDependencies {
   readonly wakeFile?: WakeFile | undefined;
   readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'connectTimeoutNs' | 'replayStallTimeoutNs'>;
-  /** Room for a frame header. */
+  /** A buffer for a frame header. */
   readonly header: AtomicBuffer;
   /** Verifies each frame, if given. */
   readonly checksum?: Checksum | undefined;

@@ -71,7 +71,7 @@ export class ReplayPublication {
     return this.#limit.admits(frameLength - DATA_HEADER_BLOCK_LENGTH, this.termLength);
   }
 
-  /** The bytes for which the driver has booked memory, from the position of the last call of `hasCapacityFor`. */
+  /** The bytes for which the driver has reserved memory, from the position of the last call of `hasCapacityFor`. */
   get reservedBytes(): number {
     return this.#limit.reservation.availableBytes(this.#limit.position);
   }

@@ -69,7 +69,7 @@ export class ReplaySession {
   /** The replay ends here. */
   #replayLimit: number;
   #position: number;
-  /** The time at which the replay fails unless subscribers make room; undefined while there is room. */
+  /** The time at which the replay fails unless subscribers free capacity; undefined while there is capacity. */
   #stallDeadlineNs: number | undefined;
   #state: ReplayState = 'OPENING';
   #failure: ArchiveFailure | undefined;
@@ -160,7 +160,7 @@ export class ReplaySession {
 
   #open(): number {
     this.#refreshReadLimit();
-    // A replay that begins at the end of an active recording needs no segment file yet. That file may not exist,
+    // A replay that starts at the end of an active recording needs no segment file yet. That file may not exist,
     // because the recorder creates it only with its first frame.
     const awaitsData = this.#limitCounter !== undefined && this.#position >= this.#readLimit;
     if (!awaitsData && !this.#reader.open(this.#position)) {
@@ -285,7 +285,9 @@ export class ReplaySession {
     return 1;
   }
 
-  /** Bytes that may be read at once: up to the end of the term, of the recording, or what a client has asked for. */
+  /**
+   * The maximum size of the next read: up to the end of the term, of the recording, or the client's requested limit.
+   */
   #readableLength(): number {
     const { termBufferLength, fileIoMaxLength } = this.#command;
     const termRemaining = termBufferLength - computeTermOffsetFromPosition(this.#position, termBufferLength);
@@ -293,7 +295,7 @@ export class ReplaySession {
   }
 
   /**
-   * The greatest length that the frame at the position can have. A longer frame is damaged, and waiting for the rest of
+   * The maximum length that the frame at the position can have. A longer frame is corrupt, and waiting for the rest of
    * it would never end.
    */
   #maxFrameLength(isPadding: boolean): number {
@@ -402,7 +404,7 @@ export class PagePrefaulter {
   /** From this position on, the log reuses its pages. */
   readonly #endPosition: number;
   /**
-   * The open log file. Undefined after opening or writing it has failed. The replay then goes on, but causes page
+   * The open log file. Undefined after opening or writing it has failed. The replay then continues, but causes page
    * faults.
    */
   #file: OpenFile | undefined;

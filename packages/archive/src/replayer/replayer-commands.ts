@@ -31,7 +31,7 @@ export interface StartReplayCommand {
   readonly logFile: string;
   /** Counter with the position up to which the publication may write. */
   readonly publicationLimitId: number;
-  /** Most bytes to read at once. */
+  /** The maximum size of one read. */
   readonly fileIoMaxLength: number;
   /** The start position from the recording's descriptor. */
   readonly startPosition: number;
@@ -46,7 +46,7 @@ export interface StartReplayCommand {
   readonly spans?: readonly EpochSpan[] | undefined;
 }
 
-/** A protected recording is extended. Bounded replays may go on into the new part. */
+/** A protected recording is extended. Bounded replays may continue into the new part. */
 export interface EpochStartedCommand {
   readonly type: 'epochStarted';
   readonly recordingId: number;

@@ -21,7 +21,7 @@ import type { ReplayerCommand, ReplayerReply, StartReplayCommand } from './repla
 
 const COMMANDS_PER_CYCLE = 10;
 /**
- * An idle replay is checked at this interval, because no wake-up announces that its subscribers have gone, or have
+ * An idle replay is checked at this interval, because no wake-up announces that its subscribers are gone, or have
  * stalled for too long.
  */
 const IDLE_POLL_INTERVAL_NS = 100_000_000;
@@ -47,7 +47,7 @@ export class Replayer implements Agent {
   readonly #sessions = new Map<bigint, ReplaySession>();
   readonly #onCommand = (command: ReplayerCommand): void => this.#execute(command);
 
-  /** @param onError takes errors that concern no client. */
+  /** @param onError receives errors that concern no client. */
   constructor(dependencies: ReplayerDependencies, queues: ReplayerQueues, onError: ErrorHandler) {
     this.#dependencies = { ...dependencies, header: AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH) };
     this.#queues = queues;

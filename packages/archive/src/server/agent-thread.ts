@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Starts recorder and replayer in threads of their own, for DEDICATED mode. */
+/** Starts recorder and replayer in dedicated threads, for DEDICATED mode. */
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { CountersReader, type ErrorHandler } from '@aeron/core';
 import {
@@ -32,7 +32,7 @@ export interface AgentThreadData {
   readonly fileIoCounterIds: ServerCounters['fileIo'];
 }
 
-/** Returns the plans in the order in which the threads are closed. */
+/** Returns the specs in the order in which the threads are closed. */
 export function agentThreadSpecs(
   config: ArchiveConfig,
   queues: RingQueueMemory<ArchiveQueueContents>,
@@ -72,7 +72,7 @@ export async function startThreadAgent(
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');
   const running = runAgent({ agent, idleStrategy, errorHandler: onError }, platform, 'owner');
   // Unmap explicitly, because a mapping outlives its thread and would keep the shared memory in use until the process
-  // ends.
+  // exits.
   const unmap = (): void => {
     heartbeat.close();
     common.wakeFile?.close();

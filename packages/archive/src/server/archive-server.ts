@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assembles an archive for the calling thread: all agents, or the conductor alone with recorder and replayer in threads
- * of their own. Each step needs the ones before it, and a step that fails undoes them:
+ * Assembles an archive for the calling thread: all agents, or the conductor alone with recorder and replayer in
+ * dedicated threads. Each step needs the ones before it, and a step that fails undoes them:
  *
  *     mark file ─▶ catalog and repairs ─▶ Aeron client ─▶ counters ─▶ control channels ─▶ other agents ─▶ conductor
  */
@@ -76,7 +76,7 @@ interface Resources {
  * Assembles the archive, and resolves when it can serve clients.
  *
  * @throws AeronError ACTIVE_MARK_FILE if another archive uses the directory; DRIVER_TIMEOUT without a media driver;
- * REGISTRATION if the driver refuses the control channels; ARCHIVE if the directory has an incompatible version; or
+ * REGISTRATION if the driver rejects the control channels; ARCHIVE if the directory has an incompatible version; or
  * what the file system reports.
  */
 export async function assembleArchiveServer(setup: ArchiveSetup): Promise<ArchiveServer> {
@@ -216,7 +216,7 @@ function release({ markFile, errors, servedDirectory, storage, aeron }: Resource
   try {
     storage.catalog.close();
   } catch (error) {
-    // Only report the error and go on closing. The next start repairs whatever did not reach the disk.
+    // Only report the error and continue closing. The next start repairs whatever did not reach the disk.
     errors.onError(toError(error));
   }
   void aeron.close();
@@ -255,7 +255,7 @@ function connectToDriver(
 /**
  * Adds the subscriptions for the requests of clients.
  *
- * @throws RegistrationError if the driver refuses a channel.
+ * @throws RegistrationError if the driver rejects a channel.
  */
 function addControlSubscriptions(aeron: Aeron, config: ArchiveConfig): Promise<readonly Subscription[]> {
   const subscriptions = [aeron.addSubscription(config.localControlChannel, config.localControlStreamId)];
@@ -273,7 +273,7 @@ function addControlSubscriptions(aeron: Aeron, config: ArchiveConfig): Promise<r
 
 /**
  * @returns undefined unless recording events are enabled.
- * @throws RegistrationError if the driver refuses the channel.
+ * @throws RegistrationError if the driver rejects the channel.
  */
 async function addRecordingEvents(aeron: Aeron, config: ArchiveConfig): Promise<RecordingEvents | undefined> {
   const { recordingEventsEnabled, recordingEventsChannel, recordingEventsStreamId } = config;

@@ -45,7 +45,7 @@ export class Archive implements AsyncDisposable {
    * Launches an archive beside a media driver. It serves clients when the promise resolves.
    *
    * @throws AeronError CONFIGURATION, which names all invalid settings; ACTIVE_MARK_FILE if another archive uses the
-   * directory; DRIVER_TIMEOUT without a media driver; REGISTRATION if the driver refuses the control channels; ARCHIVE
+   * directory; DRIVER_TIMEOUT without a media driver; REGISTRATION if the driver rejects the control channels; ARCHIVE
    * if the directory has an incompatible version; errors of the file system.
    */
   static async launch(options: ArchiveOptions = {}): Promise<Archive> {

@@ -50,7 +50,7 @@ export interface SyncMarker {
 
 /** Confirmed data that is not intact any more. */
 export interface Corruption {
-  /** The position of the first frame that is known to be damaged. */
+  /** The position of the first frame that is known to be corrupt. */
   readonly position: number;
   /**
    * The state of the recording's end. `intact`: the end is not affected. `damaged`: the last frames are affected.

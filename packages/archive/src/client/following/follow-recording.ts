@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Follows a recording and its live stream without a gap. If anything is lost, the follower resumes after the last
- * message that was read. Each replay begins a little before that point, so that the follower can check the fingerprint
+ * message that was read. Each replay starts a little before that point, so that the follower can check the fingerprint
  * of the last messages.
  *
  * ```text
- *   connect ─► look at the recording ─┬─► REPLAY ─► ATTEMPT_SWITCH ─┬─► LIVE ─┐
+ *   connect ─► inspect the recording ─┬─► REPLAY ─► ATTEMPT_SWITCH ─┬─► LIVE ─┐
  *                 ▲                   └─► AWAIT_LIVE ───────────────┘         │
  *                 └──────────────── whatever was lost ◄───────────────────────┘
  * ```
@@ -29,13 +29,15 @@ import { type SplicedStream, skipTo } from './spliced-stream.ts';
 /** Start position: the next message that is published. */
 export const FROM_LIVE = -2;
 
-/** Pause after a failure that may be temporary. */
+/** Retry delay after a failure that may be temporary. */
 const RETRY_DELAY_MS = 100;
 /** Time between two checks of a stopped recording that may be extended. */
 const STOPPED_INTERVAL_MS = 1000;
-/** After this many failed replays from the same position, the recording counts as damaged. */
+/** After this many failed replays from the same position, the recording counts as corrupt. */
 const MAX_EMPTY_REPLAYS = 3;
-/** The error handler is told of at most one retry per interval, because a refusal can repeat ten times a second. */
+/**
+ * The error handler is notified of at most one retry per interval, because a rejection can repeat ten times a second.
+ */
 const REPORT_INTERVAL_NS = 10_000_000_000;
 
 /** Receives the events of a RecordingFollower. */
@@ -72,7 +74,7 @@ export class RecordingFollower {
   readonly #listener: FollowListener;
   readonly #recording: FollowedRecording;
   #trustsDriverDefaults: boolean;
-  /** Since when each attempt has failed, although the archive was connected. */
+  /** The start of the current series of failed attempts while the archive was connected. */
   #failingSinceNs: number | undefined;
   #emptyReplayCount = 0;
   #nextReportNs = Number.NEGATIVE_INFINITY;
@@ -181,7 +183,7 @@ export class RecordingFollower {
     }
   }
 
-  /** Decides whether the fingerprint must be compared again before the reader goes on. */
+  /** Decides whether the fingerprint must be compared again before the reader continues. */
   #detectChanges(session: ArchiveSession, descriptor: RecordingDescriptor): void {
     const known = this.#checked?.descriptor;
     // The recorded data can have changed only if another publication was recorded, or if the archive has restarted.
@@ -203,7 +205,7 @@ export class RecordingFollower {
   /**
    * Opens a replay, and reads it up to the end of the last whole message that the stream has delivered.
    *
-   * @returns undefined if the replay is of no use, so that the follower must begin again.
+   * @returns undefined if the replay is of no use, so that the follower must start over.
    * @throws FollowError if the replayed messages differ from the messages that were delivered.
    */
   *#openCheckedReplay(
@@ -251,8 +253,8 @@ export class RecordingFollower {
   }
 
   /**
-   * Whether the archive has rejected a replay that was planned for an earlier state of the recording. For example, a
-   * replay may start at the end of an active recording, but not once that has stopped.
+   * Whether the archive rejected a replay that was planned for an earlier state of the recording. For example, a replay
+   * may start at the end of an active recording, but not once that has stopped.
    */
   *#isRejectionStale(session: ArchiveSession, known: RecordingDescriptor, error: unknown): Task<boolean, FollowState> {
     if (!(error instanceof ArchiveError) || fatalFailure(error) === undefined) {
@@ -264,7 +266,7 @@ export class RecordingFollower {
     );
   }
 
-  /** If the recording was extended just before its replay began, the live stream has another session id by now. */
+  /** If the recording was extended just before its replay started, the live stream has another session id by now. */
   *#hasSamePublisher(session: ArchiveSession, { sessionId }: RecordingDescriptor): Task<boolean, FollowState> {
     return (
       this.#options.live === undefined || (yield* this.#recording.describe(session, 'REPLAY')).sessionId === sessionId
@@ -420,7 +422,7 @@ function replacedError({ recordingId }: RecordingDescriptor, other: Image, posit
   const problem =
     'another publisher has replaced the recorded one on the live channel, and does not extend its recording';
   const details = withFields`recordingId=${recordingId} position=${position} liveSessionId=${sessionId} livePosition=${joinPosition}`;
-  // These words are those of Java Aeron, because applications look for them.
+  // This wording is Java Aeron's, because applications match on it.
   const javaMessage = `. The live stream joined at position ${joinPosition} which is earlier than last seen position ${position}`;
   return new FollowError('GENERIC', withFields`${problem}: ${details}${joinPosition < position ? javaMessage : ''}`);
 }
@@ -447,7 +449,7 @@ export const FOLLOW_STATES = {
   AWAIT_REPLAY_TOKEN: 11,
   /** Reading the recording. */
   REPLAY: 12,
-  /** Reading the recording up to where the live stream has begun. */
+  /** Reading the recording up to the join position of the live stream. */
   ATTEMPT_SWITCH: 13,
   AWAIT_LIVE: 15,
   LIVE: 16,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whether a recording has the position of its reader. A reader can be ahead of the archive, because it has read
+ * Decides whether a recording contains its reader's position. A reader can be ahead of the archive, because it has read
  * the live stream, or because the archive has lost power. The publisher may then send the same messages again, so the
  * reader waits for a limited time. See docs/internals/archive.md#a-recorded-feed.
  */
@@ -47,7 +47,7 @@ export interface FollowOptions {
   readonly end?: number | 'stopped' | undefined;
   /** The start time that the recording must have. By default it is the start time that the follower sees first. */
   readonly startTimestamp?: number | undefined;
-  /** Text for errors, which tells the user how to go on if the recording does not have the next message. */
+  /** Advice for errors, which tells the user how to continue if the recording does not have the next message. */
   readonly advice?: string | undefined;
   /**
    * Whether the reader behaves as Java's PersistentSubscription does. It uses the replay channel as given. It fails if
@@ -102,7 +102,7 @@ export class FollowedRecording {
     return descriptor;
   }
 
-  /** Waits until the recording has the reader's position. @throws FollowError if it does not come to have it. */
+  /** Waits until the recording has the reader's position. @throws FollowError if it never does. */
   *awaitReadPosition(session: ArchiveSession): QueryTask<RecordingDescriptor> {
     const stream = this.#stream;
     let extent = yield* this.#measure(session);
@@ -127,7 +127,7 @@ export class FollowedRecording {
     return extent.descriptor;
   }
 
-  /** Waits until a stopped recording grows, whose live stream has gone on. @throws FollowError if it does not. */
+  /** Waits for a stopped recording to grow after its live stream continued. @throws FollowError if it does not. */
   *awaitExtension(session: ArchiveSession, descriptor: RecordingDescriptor, livePosition: number): QueryTask<void> {
     const { stopPosition } = descriptor;
     const extent = yield* this.#awaitGrowth(session, { descriptor, endPosition: stopPosition }, stopPosition + 1);

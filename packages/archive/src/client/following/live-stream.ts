@@ -31,7 +31,7 @@ export class LiveStream {
   /** See `findOtherImage`. */
   #allSessions: PendingResource<Subscription> | undefined;
   #otherSinceNs: number | undefined;
-  /** Since when the image has been missing. Infinite once that has been reported. */
+  /** When the image went missing. Infinite once that has been reported. */
   #missingSinceNs: number;
 
   constructor({ aeron, config }: ArchiveSession, { channel }: LiveChannel, descriptor: RecordingDescriptor) {
@@ -49,7 +49,7 @@ export class LiveStream {
     this.#recordedSession = addSubscription(aeron, uri.toString(), descriptor.streamId);
   }
 
-  /** Finds the image of the recorded publication. @throws RegistrationError if the media driver refuses the channel. */
+  /** Finds the image of the recorded publication. @throws RegistrationError if the media driver rejects the channel. */
   findImage(): Image | undefined {
     const images = this.#imagesOf(this.#recordedSession);
     const found = images.find((image) => this.#hasRecordedPositions(image));
@@ -71,8 +71,8 @@ export class LiveStream {
       image.sessionId === this.#descriptor.sessionId && this.#hasRecordedPositions(image);
     const hasOnlyOthers = images.length > 0 && !images.some(isRecorded);
     this.#otherSinceNs = hasOnlyOthers ? (this.#otherSinceNs ?? nowNs) : undefined;
-    // Another publication with the recording's initial term id may be a resuming one that is about to extend the
-    // recording. So the reader waits longer before it calls that publication a replacement.
+    // Another publication with the recording's initial term id may be a recovering publication that is about to extend
+    // the recording. So the reader waits longer before it treats it as a replacement.
     const maxWaitNs = images.some((image) => this.#hasRecordedPositions(image))
       ? this.#reconnectTimeoutNs
       : TAKEOVER_NS;
@@ -91,7 +91,7 @@ export class LiveStream {
     }
     this.#missingSinceNs = Number.POSITIVE_INFINITY;
     const { recordingId, sessionId, originalChannel } = this.#descriptor;
-    // The first words are those of Java Aeron, because applications look for them.
+    // The first words are Java Aeron's, because applications match on them.
     const problem = `No image became available on the live subscription within ${this.#timeoutNs / NS_PER_MS} ms`;
     const details = withFields`recordingId=${recordingId} sessionId=${sessionId} liveChannel=${this.#channel} recordedChannel=${originalChannel}`;
     const advice = `The recorded publisher may be down${connectionAdvice(this.#channel, 'subscription')}`;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Turns a polled source into an async iteration. Nothing is read before it is requested, so a slow application slows
- * down only the replay. Other work of the event loop gets its turn about once a millisecond.
+ * down only the replay. It yields to the event loop about once a millisecond.
  */
 import type { Image, Message } from '@aeron/client';
 import { hasInvokedAgents, MessageReader, onAbort, type ReadMode, Waiter } from '@aeron/client/internal';
@@ -10,9 +10,9 @@ import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
 
 /**
- * The first pause after which an idle loop polls its source again. Further pauses grow. The loop has to poll, because
- * the source's timers and promises don't wake it. This rarely delays messages, since the source seldom waits for a
- * timer or promise while messages arrive.
+ * The initial backoff after which an idle loop polls its source again. The backoff then grows. The loop has to poll,
+ * because the source's timers and promises don't wake it. This rarely delays messages, since the source seldom waits
+ * for a timer or promise while messages arrive.
  */
 const INITIAL_BACKOFF_NS = 1_000_000;
 const MAX_BACKOFF_NS = 20_000_000;
@@ -20,7 +20,10 @@ const MAX_BACKOFF_NS = 20_000_000;
 export interface MessageSource {
   /** Returns the next message, if there is one. The previous message then counts as processed. */
   read(): Message | undefined;
-  /** Fragments that the last `read` has taken. A long message needs several reads, and each of them is progress. */
+  /**
+   * The number of fragments that the last `read` consumed. A large message needs several reads, and each of them is
+   * progress.
+   */
   readonly fragmentsRead: number;
   /** Whether the messages come from the live stream, which needs no archive. */
   readonly isLive: boolean;
@@ -100,7 +103,7 @@ function nextIteration(waiter: Waiter, wasIdle: boolean, mustPoll: boolean): Pro
 // its beginning in the next image.
 
 export class MessageStream extends SplicedStream {
-  /** Fragments that the last `read` has taken. */
+  /** The number of fragments that the last `read` consumed. */
   fragmentsRead = 0;
   #image: Image | undefined;
   #reader: MessageReader | undefined;

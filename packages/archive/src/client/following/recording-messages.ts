@@ -15,7 +15,7 @@ import { checkReplayChannel, chooseReplayChannel } from './replay-channel.ts';
  * streams.
  */
 export const DEFAULT_REPLAY_STREAM_ID = 40;
-/** Fragments to look at before other work of the event loop gets its turn. */
+/** The number of fragments to read before yielding to the event loop. */
 export const FRAGMENT_LIMIT = 64;
 
 /**
@@ -30,20 +30,20 @@ export interface ReplayAddress {
 /** The range of a recording to read, and the way to read it. */
 export interface RecordingMessagesOptions extends FollowListener, ReplayAddress {
   /**
-   * Where to begin: `start` (the default), `live` for the next message that is published, the end position of the last
+   * Where to start: `start` (the default), `live` for the next message that is published, the end position of the last
    * message that was read, or a point in time (see `getPositionAtTime`). If you give a position, nothing checks that
    * the recording still has the same data before it. `consume` does check that for its stored position.
    */
   readonly from?: number | 'start' | 'live' | Date | undefined;
   /**
-   * Where the loop ends: at a given position, or as one of three words says. `now` ends at the current recorded
+   * Where the loop ends: at a given position, or according to one of three keywords. `now` ends at the current recorded
    * position. `stopped` ends when the recording has stopped and everything was read. `never` keeps waiting even then,
    * because the recording may be extended. The default is `never` with `live` or `from: 'live'`, and otherwise `now`.
    */
   readonly end?: number | 'now' | 'stopped' | 'never' | undefined;
   /**
    * The live stream. The loop switches to it once it has read all older data. By default everything comes from the
-   * archive. So it does if the loop ends at a position or `now`.
+   * archive. That is also the case if the loop ends at a position or `now`.
    */
   readonly live?: LiveChannel | undefined;
   /**

@@ -62,7 +62,7 @@ export class SplicedStream {
  */
 export class PolledStream extends SplicedStream {
   #handler: ControlledFragmentHandler = () => ControlledAction.ABORT;
-  /** The position at which the first read began. Later reads can begin in the middle of a message. */
+  /** The position at which the first read started. Later reads can begin in the middle of a message. */
   #firstPosition = -1;
   readonly #assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
     const hash = hashOfPayload(buffer, offset, length);

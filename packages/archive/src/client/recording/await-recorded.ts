@@ -12,15 +12,13 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 
-/** An archive answers `AwaitPositionRequest` within about a second, even if the position has not been reached. */
+/** An archive responds to `AwaitPositionRequest` within about a second, even if the position has not been reached. */
 const MAX_LONG_POLL_MS = 1200;
-/**
- * The first pause before the archive is asked again after an unsatisfying answer. It doubles up to `MAX_BACKOFF_MS`.
- */
+/** The initial backoff before the next query after an insufficient response. It doubles up to `MAX_BACKOFF_MS`. */
 const INITIAL_BACKOFF_MS = 1;
 const MAX_BACKOFF_MS = 50;
 
-/** An archive's answer about a position. A Java archive reports only `position` and `stopPosition`. */
+/** An archive's response about a position. A Java archive reports only `position` and `stopPosition`. */
 export type PositionAck = Pick<PositionReport, 'position' | 'stopPosition'> & Partial<PositionReport>;
 
 export type DurabilityLevel = 'recorded' | 'durable';
@@ -28,7 +26,9 @@ export type DurabilityLevel = 'recorded' | 'durable';
 interface Waiter extends PendingCall {
   readonly position: number;
   readonly options: ArchiveWaitOptions;
-  /** The recording's `truncationCount` in the first answer to this wait. If it changes, the recording was truncated. */
+  /**
+   * The recording's `truncationCount` in the first response to this wait. If it changes, the recording was truncated.
+   */
   truncationCount: number | undefined;
   resolve(ack: PositionAck): void;
 }
@@ -36,7 +36,10 @@ interface Waiter extends PendingCall {
 /** Whether the archive of a session knows `AwaitPositionRequest`. */
 const support = new WeakMap<ArchiveSession, boolean>();
 
-/** The last stage that an archive confirms. It is `durable` until a wait has shown that the archive can't report it. */
+/**
+ * The strongest durability level that an archive acknowledges. It is `durable` until a wait has shown that the archive
+ * can't report it.
+ */
 export function strongestStage(session: ArchiveSession | undefined): DurabilityLevel {
   return session !== undefined && support.get(session) === false ? 'recorded' : 'durable';
 }
@@ -61,9 +64,9 @@ export class QueriedRecording {
   readonly #stage: DurabilityLevel;
   readonly #onIdle: () => void;
   readonly #waiters: PendingCalls<Waiter>;
-  /** The positions of the requests that are under way, oldest first. Each position is lower than the one before it. */
+  /** The positions of the pending requests, oldest first. Each position is lower than the one before it. */
   readonly #queried: number[] = [];
-  /** Ends the requests when nobody waits any more, so that they don't keep the process alive. */
+  /** Cancels the requests when no caller waits any more, so that they don't keep the process alive. */
   readonly #idle = new AbortController();
   #session: ArchiveSession | undefined;
   #backoffMs = INITIAL_BACKOFF_MS;
@@ -89,7 +92,7 @@ export class QueriedRecording {
     this.#waiters = new PendingCalls({ clock, scheduler, timeoutError, onRemoved: () => this.#cancelIfIdle() });
   }
 
-  /** Waits until the archive confirms a position. `options.signal` must not be aborted yet. */
+  /** Waits until the archive acknowledges a position. `options.signal` must not be aborted yet. */
   wait(position: number, options: ArchiveWaitOptions): Promise<PositionAck> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
@@ -119,8 +122,8 @@ export class QueriedRecording {
   }
 
   /**
-   * Asks for a position, unless a request for the same or a lower position is under way. That request is answered first
-   * anyway, and its answer triggers the next request.
+   * Requests a position, unless a request for the same or a lower position is pending. That request completes first
+   * anyway, and its response triggers the next request.
    */
   #requestPosition(position: number): void {
     if (position < (this.#queried.at(-1) ?? Number.POSITIVE_INFINITY)) {
@@ -129,8 +132,8 @@ export class QueriedRecording {
   }
 
   /**
-   * Sends one request, and settles waits with its answer. Only waits that began before the request are settled, because
-   * the answer may describe the recording as it was before the later waits began.
+   * Sends one request, and settles waits with its response. Only waits that started before the request are settled,
+   * because the response may describe the recording as it was before the later waits started.
    */
   async #sendRequest(position: number): Promise<void> {
     const waiters = this.#waiters.all();
@@ -224,8 +227,9 @@ export class QueriedRecording {
   }
 
   /**
-   * Finds out whether the archive supports `AwaitPositionRequest`. Our archive answers a request for position 0 at
-   * once. An archive that does not know the request ignores it, and answers the `ArchiveIdRequest` that follows.
+   * Finds out whether the archive supports `AwaitPositionRequest`. This implementation responds immediately to a
+   * request for position 0. An archive that does not know the request ignores it, and responds to the
+   * `ArchiveIdRequest` that follows.
    */
   async #probe(): Promise<boolean> {
     const client = this.#client;
@@ -247,15 +251,15 @@ export class QueriedRecording {
   }
 }
 
-/** Converts a position to a whole number that a request can carry. NaN becomes a position that is never reached. */
+/** Converts a position to an integer that a request can carry. NaN becomes a position that is never reached. */
 function toWirePosition(position: number): number {
   return position < Number.MAX_SAFE_INTEGER ? Math.max(Math.ceil(position), 0) : Number.MAX_SAFE_INTEGER;
 }
 
 /**
- * Repeats a query with growing pauses, until the archive gives the wanted answer.
+ * Retries a query with exponential backoff, until the archive gives the expected response.
  *
- * @param query gets the time that is left. It returns undefined if the answer is not the wanted one yet.
+ * @param query gets the time that is left. It returns undefined if the response is not the expected one yet.
  * @param timeoutError creates the error for a timeout. Without `timeoutMs` there is no timeout.
  */
 export async function queryUntil<T>(

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tasks that a cluster member uses to ask the archive to protect its recordings with checksums and syncs, and to ask
- * about damaged recordings. The caller polls the session. A Java archive does not protect recordings and does not
- * report damage.
+ * Tasks that a cluster member uses to ask the archive to protect its recordings with checksums and syncs, and to query
+ * corrupt recordings. The caller polls the session. A Java archive does not protect recordings and does not report
+ * corruption.
  */
 import { type Task, until } from '@aeron/core/internal';
 import type { RecordingCorruption } from '../../common/recording-damage.ts';
@@ -24,7 +24,7 @@ export function* protectRecordings(session: ArchiveSession): Task<number | undef
 }
 
 /**
- * Lists the damage that the archive has found so far: at start-up, during replays, during verifications, or in its
+ * Lists the corruption that the archive has found so far: at start-up, during replays, during verifications, or in its
  * background scrub. The newest recordings come first.
  */
 export function* listCorruption(session: ArchiveSession): Task<readonly RecordingCorruption[]> {
@@ -36,7 +36,7 @@ export function* listCorruption(session: ArchiveSession): Task<readonly Recordin
 /**
  * Verifies a recording, from the frame at `fromPosition` to the end of the recording.
  *
- * @returns the first damage in that range, which may be a damaged end of the recording.
+ * @returns the first corruption in that range, which may be a corrupt end of the recording.
  * @throws ArchiveError UNKNOWN_RECORDING, INVALID_POSITION.
  */
 export function* verifyRecording(
@@ -66,9 +66,9 @@ export function* canVerify(session: ArchiveSession): Task<boolean> {
 
 /**
  * Sends a request that the archive may not know, followed by an `ArchiveIdRequest`. An archive ignores unknown
- * requests, so if only the second request is answered, the archive does not know the first.
+ * requests, so if only the second request gets a response, the archive does not know the first.
  *
- * @returns the number in the answer; undefined if the archive does not know the request.
+ * @returns the number in the response; undefined if the archive does not know the request.
  */
 function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<Descriptor>): Task<number | undefined> {
   if (session.archiveId === -1n) {

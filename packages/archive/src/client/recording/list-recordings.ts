@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Goes through the recordings of an archive, however many there are. */
+/** Iterates over the recordings of an archive, however many there are. */
 
 import { Expect, type OptionKinds, WAIT_OPTIONS } from '@aeron/core/internal';
 import type { ArchiveAccess, RecordingFilter } from '../control/archive-access.ts';

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The claims of a resuming publication. A claim reserves its frame in the log, but the application writes into the kept
- * copy, and the commit copies that to the log. So a claim outlives its log, which an interruption closes and unmaps.
+ * The claims of a recovering publication. A claim reserves its frame in the log, but the application writes into the
+ * retained copy, and the commit copies that to the log. So a claim outlives its log, which an interruption closes and
+ * unmaps.
  *
- * A media driver replaces an open claim by padding if it takes the publisher for dead. The archive may record that
- * padding, so a position behind a claim that has not reached its log proves nothing. See `unsentPosition`.
+ * A media driver replaces an open claim by padding if it considers the publisher dead. The archive may record that
+ * padding, so a position after a claim that has not reached its log proves nothing. See `unsentPosition`.
  */
 import { BufferClaim, type ExclusivePublication } from '@aeron/client/internal';
 import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_TYPE_OFFSET, PADDING_FRAME_TYPE } from '@aeron/codecs/internal';
@@ -17,7 +18,7 @@ export class OpenClaims {
   /** The start of the first message that was committed when its log was gone. */
   latePosition = NONE;
   readonly #messages: UnackedMessages;
-  /** As many as were ever open at once. They are used again, so that a claim allocates nothing. */
+  /** As many as were ever open at the same time. They are reused, so that a claim allocates nothing. */
   readonly #slots: ClaimSlot[] = [];
 
   constructor(messages: UnackedMessages) {
@@ -34,7 +35,7 @@ export class OpenClaims {
     return open.reduce((lowest, { startPosition }) => Math.min(lowest, startPosition), this.latePosition);
   }
 
-  /** As `publication.tryClaim`, at its present position. */
+  /** As `publication.tryClaim`, at its current position. */
   tryClaim(publication: ExclusivePublication, startPosition: number, length: number, claim: BufferClaim): number {
     const slot = this.#freeSlot(publication);
     const result = publication.tryClaim(length, slot.inLog);
@@ -74,7 +75,7 @@ class ClaimSlot {
   readonly inLog = new BufferClaim();
   publication: ExclusivePublication;
   copy: AtomicBuffer = this.inLog.uncheckedBuffer;
-  /** Of the frame in `copy`. */
+  /** The offset of the frame in `copy`. */
   frameOffset = 0;
   startPosition = 0;
   isOpen = false;

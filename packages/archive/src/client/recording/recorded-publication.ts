@@ -35,7 +35,7 @@ interface AddOptions extends ArchiveWaitOptions {
 /** The options of `addRecordedPublication`. */
 export interface RecordedPublicationOptions extends ArchiveWaitOptions {
   /**
-   * Extends the newest recording of this stream, and begins a recording only if there is none. A recording belongs to
+   * Extends the newest recording of this stream, and starts a recording only if there is none. A recording belongs to
    * the stream if it has the same stream id, and its channel has the same media, `endpoint`, `control` and `alias`.
    */
   readonly extendLatest?: boolean | undefined;
@@ -49,10 +49,10 @@ export interface ExtendOptions extends ArchiveWaitOptions {
 /** Parameters of a channel that belong to one publication, not to the stream. */
 const PUBLICATION_PARAMETERS = ['session-id', 'init-term-id', 'term-id', 'term-offset'] as const;
 
-/** Parameters of a channel that tell one stream from another. The others only tune it. */
+/** Parameters of a channel that distinguish streams. The others only tune it. */
 const STREAM_PARAMETERS = ['endpoint', 'control', 'alias'] as const;
 
-/** The group tag by which a publication tells the archive from its other receivers. It is "arch" in ASCII. */
+/** The group tag by which a publication distinguishes the archive from its other receivers. It is "arch" in ASCII. */
 const ARCHIVE_GROUP_TAG = 0x61726368;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 
@@ -76,8 +76,8 @@ export async function addRecordedPublication(
   options: AddOptions & { readonly recordingId?: number },
 ): Promise<AddedPublication> {
   checkNotControlStream(client.config, channel, streamId);
-  // Wait for a session before adding the publication. If there is no session, the media driver may have gone, and
-  // adding a publication needs the driver.
+  // Wait for a session before adding the publication. If there is no session, the media driver may be gone, and adding
+  // a publication needs the driver.
   const session = await client.awaitSession(options);
   checkReachable(session, channel);
   const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(session, channel), streamId);

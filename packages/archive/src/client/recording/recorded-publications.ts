@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the recorded publications of a client from going on without their recordings.
+ * Keeps a client's recorded publications from continuing without their recordings.
  *
- * It also remembers which publication this client last added to each recording. A position identifies a message
- * only together with its publication: after a crash, another publication may resume the recording at an earlier
- * position, and write other data. So a position is confirmed only if its publication is still the last one recorded.
+ * It also remembers which publication this client last added to each recording. A position identifies a message only
+ * together with its publication: after a crash, another publication may resume the recording at an earlier position,
+ * and write other data. So a position is acknowledged only if its publication is still the last one recorded.
  */
 import type { ExclusivePublication, Publication } from '@aeron/client';
 import { MAX_POSITION } from '@aeron/codecs/internal';
@@ -36,9 +36,11 @@ const DEFAULT_MAX_UNACKED_BYTES = 64 * 1024 * 1024;
 
 /** The options that make a recorded publication a {@link RecoveringPublication}. */
 export interface AutoRecoverOptions {
-  /** Continues the recording after a restart of the archive or the media driver, and sends again what was lost. */
+  /** Continues the recording after a restart of the archive or the media driver, and resends what was lost. */
   readonly autoRecover: true;
-  /** Offers are back-pressured while this much of the stream is unconfirmed, and so kept in memory. Default 64 MiB. */
+  /**
+   * Offers are back-pressured while this much of the stream is unacknowledged, and so kept in memory. Default 64 MiB.
+   */
   readonly maxUnackedBytes?: Size | undefined;
 }
 
@@ -47,7 +49,7 @@ export interface PositionWaitOptions extends ArchiveWaitOptions {
   /**
    * The publication that returned the position. By default it is the last publication that this client added to the
    * recording. If this client has added none, the wait is for the data that the recording has at that position when the
-   * wait begins, or else for the next data that is recorded there.
+   * wait starts, or else for the next data that is recorded there.
    */
   readonly publication?: Pick<Publication, 'sessionId'> | undefined;
 }
@@ -60,7 +62,7 @@ export const AUTO_RECOVER_OPTIONS: OptionKinds<ArchiveWaitOptions & AutoRecoverO
 const POSITION_WAIT_OPTIONS = { ...WAIT_OPTIONS, publication: Expect.object('a publication', 'sessionId') };
 const POSITION = Expect.integer(0, MAX_POSITION);
 
-/** @throws AeronError INVALID_ARGUMENT. A negative result of `offer` is no position, and would count as recorded. */
+/** @throws AeronError INVALID_ARGUMENT. A negative result of `offer` is not a position, and would count as recorded. */
 export function checkPositionWait(recordingId: number, position: number, options: PositionWaitOptions): void {
   checkArgument('recordingId', recordingId, Expect.safeInteger);
   checkArgument('position', position, POSITION);
@@ -70,13 +72,13 @@ export function checkPositionWait(recordingId: number, position: number, options
 interface Entry {
   readonly publication: Publication;
   readonly session: ArchiveSession | undefined;
-  /** The highest position that a wait has confirmed. */
+  /** The highest position that the archive acknowledged to a wait. */
   ackedPosition: number;
   /** Whether the client has seen the end of the recording, and so has reported any loss. */
   hasEnded: boolean;
 }
 
-/** The highest position of a publication without `autoRecover` that the archive has confirmed as durable. */
+/** The highest position of a publication without `autoRecover` that the archive acknowledged as durable. */
 interface DurableEntry {
   readonly position: number;
   /** The number of truncations that the archive had counted then. */
@@ -89,7 +91,7 @@ interface DurableEntry {
 export interface WatchedPublication {
   readonly recordingId: number;
   readonly publication: Publication;
-  /** Whether each of its messages is confirmed, or was reported as lost. */
+  /** Whether each of its messages is acknowledged, or was reported as lost. */
   isSettled(): boolean;
 }
 
@@ -134,12 +136,12 @@ export class RecordedPublications {
     return { publication, recording };
   }
 
-  /** The resuming publications that are open, or still have unconfirmed messages. */
+  /** The recovering publications that are open, or still have unacknowledged messages. */
   get recovering(): RecoveringPublication[] {
     return [...this.#recovering.values()].filter(({ hasEnded }) => !hasEnded);
   }
 
-  /** Closes the publications, because nobody would notice the end of their recordings any more. */
+  /** Closes the publications, because nothing would notice the end of their recordings any more. */
   close(): void {
     for (const { publication } of this.#last.values()) {
       publication.close();
@@ -157,7 +159,9 @@ export class RecordedPublications {
       }));
   }
 
-  /** @returns the confirmed position. @throws AeronError ARCHIVE if another publication has continued the recording. */
+  /**
+   * @returns the acknowledged position. @throws AeronError ARCHIVE if another publication has continued the recording.
+   */
   wait(stage: DurabilityLevel, recordingId: number, position: number, options: PositionWaitOptions): Promise<number> {
     const publication = options.publication ?? this.#recovering.get(recordingId);
     return publication instanceof RecoveringPublication && publication.recordingId === recordingId
@@ -217,7 +221,7 @@ export class RecordedPublications {
   }
 
   /**
-   * Repeats the confirmation of a durable position. Neither an outage nor a later publication takes it back. The
+   * Rechecks the acknowledgement of a durable position. Neither an outage nor a later publication revokes it. The
    * archive is asked only whether it has truncated or lost the data.
    */
   async #recheckDurable(durable: DurableEntry, position: number, options: PositionWaitOptions): Promise<number> {
@@ -269,7 +273,7 @@ function finalPosition(publication: Publication): number {
   return publication.isClosed ? publication.closedPosition : publication.position;
 }
 
-/** Forgets the entry of a recording, and the oldest finished entries beyond `MAX_COUNT`. */
+/** Evicts the entry of a recording, and the oldest finished entries beyond `MAX_COUNT`. */
 function evictEntries<Value>(
   entries: Map<number, Value>,
   recordingId: number,

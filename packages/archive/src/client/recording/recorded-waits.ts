@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The pending calls of `awaitRecorded` and `awaitDurable`. A call of `awaitRecorded` watches the position counter of
- * its recording, if there is such a counter. All other calls ask the archive.
+ * its recording, if there is such a counter. All other calls query the archive.
  */
 
 import { type PendingCall, PendingCalls } from '@aeron/client/internal';
@@ -21,8 +21,8 @@ export class RecordedWaits {
   /** Keyed by recording id. All belong to `#session`. */
   readonly #recordings = new Map<number, CounterRecording>();
   /**
-   * The recordings whose positions the archive is asked for, keyed by stage and recording id. All entries belong to
-   * `#session`.
+   * The recordings whose positions are queried from the archive, keyed by durability level and recording id. All
+   * entries belong to `#session`.
    */
   #queried = new Map<string, QueriedRecording>();
   #session: ArchiveSession | undefined;
@@ -33,8 +33,8 @@ export class RecordedWaits {
   }
 
   /**
-   * Waits until a recording is recorded or durable up to `position`, as `stage` says.
-   * @returns the position in the recording's counter, or the archive's answer if the archive had to be asked.
+   * Waits until a recording is recorded or durable up to `position`, depending on `stage`.
+   * @returns the position in the recording's counter, or the archive's response if the archive had to be queried.
    */
   wait(
     stage: DurabilityLevel,

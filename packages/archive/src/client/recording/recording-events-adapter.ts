@@ -18,11 +18,11 @@ import { ControlStream } from '../control/archive-proxy.ts';
  * @source aeron-archive/RecordingEventsListener
  */
 export interface RecordingEventsListener {
-  /** A recording has begun, or was extended. */
+  /** A recording started, or was extended. */
   onStart?(event: RecordingStartedFields): void;
   /** The archive has written up to a position. Events may be missing; the last one counts. */
   onProgress?(event: RecordingProgressFields): void;
-  /** A recording has ended. */
+  /** A recording stopped. */
   onStop?(event: RecordingStoppedFields): void;
 }
 

@@ -22,7 +22,7 @@ import {
 const ANY_ARCHIVE = BigInt(NULL_VALUE);
 
 /**
- * Finds the position counter of an active recording, and reads what its key says.
+ * Finds the position counter of an active recording, and reads its key.
  *
  * @source aeron-archive/RecordingPos
  */

@@ -3,7 +3,7 @@
  * A publication that outlives its recording. See docs/internals/archive.md#a-recorded-feed.
  *
  * ```text
- *   publish, keep and confirm ─► the recording ends ─► extend it ─► send again what it lacks ─┐
+ *   publish, retain, get acks ─► the recording ends ─► extend it ─► resend the missing data ──┐
  *            ▲                                                                                │
  *            └────────────────────────────────────────────────────────────────────────────────┘
  * ```
@@ -54,7 +54,7 @@ import {
 import { AckedPositions, findConflict, type InterruptedStream, PADDED_CLAIM } from './recovery-rules.ts';
 import { framedLengthOf, UnackedMessages } from './unacked-messages.ts';
 
-/** Each confirmation costs the archive a sync, so it is asked for after this time, or after this part of the bound. */
+/** Each ack costs the archive a sync, so one is requested after this time, or after this fraction of the limit. */
 const ACK_INTERVAL_MS = 500;
 const ACK_FRACTION = 1 / 4;
 const RETRY_DELAY_MS = 200;
@@ -68,17 +68,17 @@ export type PositionWait = (
 ) => Promise<number>;
 
 /**
- * A recorded publication that keeps each message until the archive has confirmed it. If the recording ends, offers are
- * refused until the publication has extended the recording, and has sent the lost messages again. Each message keeps
- * its position. The publication fails if the archive stays away for `reconnectTimeoutNs`, or if it is back for that
- * long and confirms nothing.
+ * A recorded publication that retains each message until the archive acknowledges it. If the recording ends, offers are
+ * rejected until the publication has extended the recording, and has resent the lost messages. Each message keeps its
+ * position. The publication fails if the archive is unavailable for `reconnectTimeoutNs`, or if it is back for that
+ * long and acknowledges nothing.
  */
 export class RecoveringPublication {
   readonly channel: string;
   readonly streamId: number;
-  /** Longest message in bytes. */
+  /** The maximum message length in bytes. */
   readonly maxMessageLength: number;
-  /** Longest message that fits one frame, in bytes. Upper limit for `tryClaim`. */
+  /** The maximum message length that fits one frame, in bytes. Upper limit for `tryClaim`. */
   readonly maxPayloadLength: number;
   /** @internal */
   readonly recordingId: number;
@@ -93,15 +93,15 @@ export class RecoveringPublication {
   readonly #confirmed: AckedPositions;
   readonly #sessionIds: Set<number>;
   readonly #previous: InterruptedStream['previous'];
-  /** Fires when the publication has failed, or is closed and has nothing unconfirmed. */
+  /** Fires when the publication has failed, or is closed and has nothing unacknowledged. */
   readonly #end = new AbortController();
   #publication: ExclusivePublication;
   /** Whether `#publication` is being recorded, and has caught up with `#position`. */
   #isRecorded = true;
   #position: number;
-  /** The archive's subscription for the publication that it has recorded last. */
+  /** The archive's subscription for the publication that it recorded last. */
   #recorded: { readonly sessionId: number; readonly subscriptionId: number } | undefined;
-  /** An offer that passes this position calls `#scheduleAckRequest`. It is NEVER while the archive is being asked. */
+  /** An offer that passes this position calls `#scheduleAckRequest`. It is NEVER while a request is pending. */
   #ackTriggerPosition: number;
   #ackTimer: unknown;
   /** When an interrupted publication gives up. */
@@ -163,16 +163,16 @@ export class RecoveringPublication {
   }
 
   /**
-   * Publishes a message, without waiting. Confirmations arrive only while the event loop runs, so don't spin on it.
+   * Publishes a message, without waiting. Acknowledgements arrive only while the event loop runs, so don't spin on it.
    *
    * @returns as `Publication.offer`. It is NOT_CONNECTED while the recording is interrupted, and BACK_PRESSURED also
-   * while `maxUnackedBytes` are unconfirmed.
+   * while `maxUnackedBytes` are unacknowledged.
    */
   offer(message: MessageBytes | MessageParts): number;
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
-    // The usual forms skip the general check of the arguments, which costs as much as a short message. The
-    // publication checks their ranges.
+    // The usual forms skip the general check of the arguments, which costs as much as a small message. The publication
+    // checks their ranges.
     if (this.#offerError() === 0) {
       if (typeof length === 'number' && message instanceof AtomicBuffer) {
         return this.#offerRange(message, offset as number, length);
@@ -220,7 +220,7 @@ export class RecoveringPublication {
 
   /**
    * As `Publication.tryClaim`. A claim stays valid while the recording is interrupted, and after `close`. Commit or
-   * abort it soon, because nothing behind it is recorded or sent again until then.
+   * abort it soon, because nothing after it is recorded or resent until then.
    *
    * @param length in bytes, at most `maxPayloadLength`.
    * @returns the stream position after the message, or a negative result as from `offer`.
@@ -246,7 +246,7 @@ export class RecoveringPublication {
 
   /**
    * Accepts no more messages, and rejects pending calls of `offerAsync`. The recording ends when the archive has
-   * confirmed all accepted messages. Idempotent.
+   * acknowledged all accepted messages. Idempotent.
    */
   close(): void {
     this.#isClosed = true;
@@ -267,7 +267,10 @@ export class RecoveringPublication {
     this.close();
   }
 
-  /** @internal Lets pending offers and confirmations finish within the close timeout, and then ends the publication. */
+  /**
+   * @internal Lets pending offers and acknowledgements finish within the close timeout, and then closes the
+   * publication.
+   */
   async finish(): Promise<void> {
     await this.#client.aeron.deliveries.until(() => {
       if (this.#offers.isEmpty) {
@@ -349,7 +352,7 @@ export class RecoveringPublication {
     return this.#retain(this.#publication.offer(source, offset, length), source, offset, length);
   }
 
-  /** Keeps a message if its offer has succeeded. @returns the result for the application. */
+  /** Retains a message if its offer succeeded. @returns the result for the application. */
   #retain(result: number, source: AtomicBuffer | Uint8Array, offset: number, length: number): number {
     if (result > 0) {
       this.#messages.add(source, offset, length, result);
@@ -357,14 +360,14 @@ export class RecoveringPublication {
     return this.#advance(result);
   }
 
-  /** Keeps the first `count` messages from `from` on. @returns the result for the application. */
+  /** Retains the first `count` messages from `from` on. @returns the result for the application. */
   #retainBatch(count: number, messages: MessageParts, from: number): number {
     for (let i = from; i < from + count; i++) {
       const message = messages[i] as MessageParts[number];
       if (message instanceof Uint8Array) {
         this.#retainNext(message, 0, message.length);
       } else {
-        // A batch goes by the fields of a vector, and not by its class. What it has published must not be refused here.
+        // A batch checks a vector's fields, not its class. Messages that it published must not be rejected here.
         const { buffer, offset, length } = hasVectorFields(message) ? message : toVector(message);
         this.#retainNext(buffer, offset, length);
       }
@@ -378,7 +381,7 @@ export class RecoveringPublication {
     this.#messages.add(source, offset, length, this.#position);
   }
 
-  /** Ends an offer or a claim, whose result is a position. @returns the result for the application. */
+  /** Completes an offer or a claim, whose result is a position. @returns the result for the application. */
   #advance(result: number): number {
     if (result < 0) {
       return this.#catchUp(result);
@@ -390,7 +393,7 @@ export class RecoveringPublication {
     return result;
   }
 
-  /** Ends a call that may have padded the rest of a term. @returns the result for the application. */
+  /** Completes a call that may have padded the rest of a term. @returns the result for the application. */
   #catchUp(result: number): number {
     if (result > 0 || result === ADMIN_ACTION) {
       this.#position = this.#publication.position;
@@ -398,11 +401,11 @@ export class RecoveringPublication {
     if (this.#position > this.#ackTriggerPosition) {
       this.#scheduleAckRequest();
     }
-    // The publication is closed if its media driver has gone, which only interrupts the recording.
+    // The publication is closed if its media driver is gone, which only interrupts the recording.
     return result === CLOSED ? NOT_CONNECTED : result;
   }
 
-  /** A stream that passes this position asks for a confirmation without waiting for the interval. */
+  /** A stream that passes this position requests an acknowledgement without waiting for the interval. */
   get #duePosition(): number {
     return this.#confirmed.position + Math.ceil(this.#maxUnackedBytes * ACK_FRACTION);
   }
@@ -434,8 +437,8 @@ export class RecoveringPublication {
     this.#cancelTimer();
     this.#ackTriggerPosition = NEVER;
     try {
-      // The archive syncs once it has written the position that is asked for, and confirms all that it has written by
-      // then. If a fast stream asked for its end, the disk would rest until the archive had caught up.
+      // The archive syncs once it has written the requested position, and acknowledges all that it has written by then.
+      // If a fast stream requested its end position, the disk would be idle until the archive had caught up.
       const position = Math.min(this.#position, this.#duePosition);
       await this.#waitOn(publication, stage, position, { signal: this.#end.signal });
       if (!publication.isClosed) {
@@ -445,7 +448,7 @@ export class RecoveringPublication {
       if (stage === strongestStage(session) || publication.isClosed) {
         this.#interrupt(publication, toError(error));
       } else {
-        await this.#confirm(); // The first wait has shown that this archive reports no durable positions.
+        await this.#confirm(); // The first wait showed that this archive reports no durable positions.
       }
     }
   }
@@ -496,7 +499,7 @@ export class RecoveringPublication {
   }
 
   #giveUp(publication: ExclusivePublication, cause: Error): void {
-    // After an ordinary close, the media driver would replace an open claim by padding, and go on sending.
+    // After an ordinary close, the media driver would replace an open claim by padding, and continue sending.
     if (this.#claims.hasOpen) {
       publication.revokeOnClose();
     }
@@ -504,8 +507,8 @@ export class RecoveringPublication {
   }
 
   /**
-   * Returns the time until the interrupted publication gives up. The limit begins again when the archive is lost and
-   * when it is back, so that the steps after an outage don't count as a part of it.
+   * Returns the time until the interrupted publication gives up. The timeout restarts when the archive is lost and when
+   * it is back, so that the steps after an outage don't count as a part of it.
    */
   #remainingMs(): number {
     const { config, session } = this.#client;
@@ -524,7 +527,7 @@ export class RecoveringPublication {
         await delay(config.platform.scheduler, RETRY_DELAY_MS, this.#end.signal);
         return await this.#extend();
       } catch (error) {
-        // A request that the deadline has cut short says nothing about the cause.
+        // A request that the deadline aborted says nothing about the cause.
         problem = isAeronError(error, 'TIMEOUT') && this.#remainingMs() === 0 ? problem : toError(error);
         this.#publication.fail(problem);
       }
@@ -568,8 +571,8 @@ export class RecoveringPublication {
   }
 
   /**
-   * Stops the recording if the archive still waits for the closed publication. An archive that has stood still has
-   * missed the end of that stream, and would wait for its image liveness timeout.
+   * Stops the recording if the archive still waits for the closed publication. A stalled archive missed the end of that
+   * stream, and would wait for its image liveness timeout.
    */
   async #stopOwnRecording(): Promise<void> {
     const limits = { signal: this.#end.signal, timeoutMs: this.#remainingMs() };
@@ -577,7 +580,7 @@ export class RecoveringPublication {
     const recorded = this.#recorded;
     if (recorded !== undefined && sessionId === recorded.sessionId && stopPosition < 0) {
       await this.#client.tryStopRecording(recorded.subscriptionId, limits).catch((error) => {
-        // The archive may refuse this request. That does no harm, because the recording also ends when its image times
+        // The archive may reject this request. That does no harm, because the recording also ends when its image times
         // out.
         if (!(error instanceof ArchiveError)) {
           throw error;

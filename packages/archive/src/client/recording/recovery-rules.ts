@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a resuming publication counts as confirmed, and which recording it may continue. */
+/** What a recovering publication counts as acknowledged, and which recording it may continue. */
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import type { DurabilityLevel } from './await-recorded.ts';
 
 export const PADDED_CLAIM = 'the media driver has replaced a claim by padding, because the publisher had stood still';
 
-/** An archive's answer to a wait for a position. */
+/** An archive's response to a wait for a position. */
 interface AckResult {
   readonly stage: DurabilityLevel;
   readonly position: number;
-  /** The last stage that this archive confirms. */
+  /** The strongest durability level that this archive acknowledges. */
   readonly strongestStage: DurabilityLevel;
-  /** Whether the publication that has asked was given up meanwhile. */
+  /** Whether the publication that sent the request was abandoned in the meantime. */
   readonly isInterrupted: boolean;
 }
 
 export class AckedPositions {
-  /** The messages up to here have reached the safest stage. */
+  /** The messages up to here have reached the strongest durability level. */
   position: number;
-  /** The highest positions that the archive has confirmed for good. A wait for them needs no archive. */
+  /** The highest positions that the archive acknowledged permanently. A wait for them needs no archive. */
   settled: Record<DurabilityLevel, number> = { recorded: -1, durable: -1 };
 
   constructor(startPosition: number) {
@@ -26,10 +26,10 @@ export class AckedPositions {
   }
 
   /**
-   * A power failure can undo what is only recorded. So that stage counts only if the archive knows no better one, and
-   * has not been lost since.
+   * A power failure can undo what is only recorded. So that level counts only if the archive supports no stronger one,
+   * and has not been lost since.
    *
-   * @returns whether the messages up to the position need no longer be kept.
+   * @returns whether the messages up to the position need no longer be retained.
    */
   onAck({ stage, position, strongestStage, isInterrupted }: AckResult): boolean {
     const isCurrent = !isInterrupted && stage === strongestStage;
@@ -41,7 +41,7 @@ export class AckedPositions {
     return isCurrent;
   }
 
-  /** What the archive has truncated or lost is the one exception to the rule that a confirmation stays. */
+  /** Data that the archive truncated or lost is the only exception to the rule that an acknowledgement is final. */
   onLostAfter(position: number): void {
     const { recorded, durable } = this.settled;
     this.settled = { recorded: Math.min(recorded, position), durable: Math.min(durable, position) };
@@ -55,7 +55,7 @@ export interface InterruptedStream {
   readonly sessionIds: ReadonlySet<number>;
   /** The end of the recording before the publication. Data of that session beyond it comes from a restore. */
   readonly previous: { readonly sessionId: number | undefined; readonly stopPosition: number };
-  /** The start of the kept messages. */
+  /** The start of the retained messages. */
   readonly retainedPosition: number;
   /** The start of the first claim that was committed when its log was gone. */
   readonly latePosition: number;
@@ -63,7 +63,7 @@ export interface InterruptedStream {
   readonly position: number;
 }
 
-/** @returns why the kept messages don't continue the stopped recording, or undefined if they do. */
+/** @returns why the retained messages don't continue the stopped recording, or undefined if they do. */
 export function findConflict(
   own: InterruptedStream,
   { initialTermId, sessionId, stopPosition }: Pick<RecordingDescriptor, 'initialTermId' | 'sessionId' | 'stopPosition'>,

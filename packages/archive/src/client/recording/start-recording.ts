@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Starts recordings and waits until they have begun, so that nothing that is published afterwards is missing. */
+/** Starts recordings and waits until they are active, so that nothing that is published afterwards is missing. */
 
 import { ChannelUri } from '@aeron/codecs/internal';
 import { SourceLocation } from '@aeron/codecs/internal-archive';
@@ -24,18 +24,18 @@ import type { RecordingSignalEvent } from '../control/recording-descriptor.ts';
 export interface RecordTarget {
   readonly channel: string;
   readonly streamId: number;
-  /** By default the publisher is taken to use the media driver of this client. */
+  /** By default the publisher is assumed to use the media driver of this client. */
   readonly sourceLocation?: SourceLocationName | undefined;
   /** The recording to extend. By default a new one is created. */
   readonly recordingId?: number | undefined;
 }
 
-/** A recording that has begun. */
+/** A recording that has started. */
 export interface StartedRecording {
   readonly recordingId: number;
   /** The archive's subscription, for `stopRecording`. */
   readonly subscriptionId: number;
-  /** The position at which the recording began. Everything published after this position is recorded. */
+  /** The position at which the recording started. Everything published after this position is recorded. */
   readonly position: number;
 }
 
@@ -185,7 +185,7 @@ export function recordFields(
 export const SOURCE_LOCATION = Expect.oneOf('LOCAL', 'REMOTE');
 export const RECORD_OPTIONS: OptionKinds<RecordOptions> = { ...WAIT_OPTIONS, autoStop: Expect.boolean };
 
-/** For a call that does something else before the request, whose layout would check these. */
+/** For a call that does other work before the request, whose layout would otherwise check these arguments. */
 export function checkStream(channel: string, streamId: number): void {
   checkArgument('channel', channel, Expect.ascii);
   checkArgument('streamId', streamId, Expect.int32);

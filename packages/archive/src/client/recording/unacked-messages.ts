@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copies of the messages that an archive has not confirmed yet. The log of the publication can't serve as that copy,
+ * Copies of the messages that an archive has not acknowledged yet. The log of the publication can't serve as that copy,
  * because the media driver clears what all subscribers have read.
  *
  * ```text
@@ -41,13 +41,13 @@ interface FullChunk {
 }
 
 export class UnackedMessages {
-  /** All messages after this stream position are kept. */
+  /** All messages after this stream position are retained. */
   startPosition: number;
   /** The chunk that takes the next message. */
   newestBuffer = AtomicBuffer.allocate(CHUNK_LENGTH);
   /** The bytes of `newestBuffer` that are in use. */
   #length = 0;
-  /** Of the last entry in `newestBuffer`. */
+  /** The offset of the last entry in `newestBuffer`. */
   #lastOffset = 0;
   /** Oldest first. */
   readonly #full: FullChunk[] = [];
@@ -87,8 +87,8 @@ export class UnackedMessages {
   /** Frees the chunks whose messages all end at or before a position. */
   release(position: number): void {
     const count = this.#full.findLastIndex(({ endPosition }) => endPosition <= position) + 1;
-    // A stream that has filled no chunk since the last confirmation is slow, so it gives back the memory of its last
-    // burst. Several waits can end with the same confirmation, which says nothing about the stream.
+    // A stream that has filled no chunk since the last acknowledgement is slow, so it releases the memory of its last
+    // burst. Several waits can end with the same acknowledgement, which says nothing about the stream.
     if (count === 0 && position > this.#releasedPosition) {
       this.#spare.splice(1);
     }
@@ -111,7 +111,7 @@ export class UnackedMessages {
 
   /**
    * Publishes everything from the position of `publication` up to `endPosition` again, with the same frames at the same
-   * positions. The task yields while the publication refuses. No claim may be open.
+   * positions. The task yields while the publication rejects offers. No claim may be open.
    *
    * @throws AeronError ARCHIVE if the publication does not begin at one of those frames.
    */
@@ -184,7 +184,9 @@ export function framedLengthOf(length: number, maxPayloadLength: number): number
     : computeFragmentedFrameLength(length, maxPayloadLength);
 }
 
-/** Copies flags, type, reserved value and payload of a kept frame into a claim of the same length, and commits it. */
+/**
+ * Copies flags, type, reserved value and payload of a retained frame into a claim of the same length, and commits it.
+ */
 export function commitFrame(claim: BufferClaim, source: AtomicBuffer, sourceOffset: number): void {
   const term = claim.uncheckedBuffer;
   const frameOffset = claim.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH;

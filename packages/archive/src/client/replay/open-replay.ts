@@ -4,9 +4,9 @@
  *
  * | replay channel | order |
  * | --- | --- |
- * | UDP with a free port (`endpoint=localhost:0`) | subscribe, learn the port, ask for the replay |
- * | `control-mode=response` | subscribe, open a request stream that names the subscription, get a token, ask |
- * | any other | ask for the replay, subscribe to its session only |
+ * | UDP with a free port (`endpoint=localhost:0`) | subscribe, learn the port, request the replay |
+ * | `control-mode=response` | subscribe, open a request stream that names the subscription, get a token, request |
+ * | any other | request the replay, subscribe to its session only |
  */
 
 import type { Image, Subscription } from '@aeron/client';
@@ -38,7 +38,7 @@ export interface ReplayTarget {
   readonly params: ReplayParams;
   /** Whether `reliable` and `tether` are left to the media driver. The caller must then cope with both being false. */
   readonly trustsDriverDefaults?: boolean;
-  /** Told if the replay fails after it was opened. Default: the listener of the session. */
+  /** Called if the replay fails after it was opened. Default: the listener of the session. */
   readonly onError?: (error: ArchiveError) => void;
 }
 
@@ -46,7 +46,8 @@ export interface ReplayTarget {
  * The task that opens a replay. It ends when the replay's image is available. If the caller ends the task earlier, the
  * task closes everything that it has opened.
  *
- * @throws ArchiveError if the archive refuses; RegistrationError; AeronError TIMEOUT if the replay does not arrive.
+ * @throws ArchiveError if the archive rejects the replay; RegistrationError; AeronError TIMEOUT if the replay does not
+ * arrive.
  */
 export function* openReplay(session: ArchiveSession, target: ReplayTarget): Task<Replay, OpenReplayStep> {
   const opening = new ReplayOpening(session, target);
@@ -183,7 +184,7 @@ function sessionIdOf({ relevantIdExact }: ArchiveRequest): number {
   return Number(BigInt.asIntN(32, relevantIdExact));
 }
 
-// A replay over a response channel is requested on a request stream of its own.
+// A replay over a response channel is requested on a separate request stream.
 
 /**
  * Opens the separate request stream for a replay over a response channel. The archive identifies the subscription by

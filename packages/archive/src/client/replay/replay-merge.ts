@@ -58,7 +58,7 @@ export interface ReplayMergeOptions {
   readonly startPosition: number;
   /** The maximum size of one read by the archive. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: number | undefined;
-  /** The merge fails if it makes no progress for so long, or if the live stream does not arrive. Default 5000. */
+  /** The merge fails if it makes no progress for this long, or if the live stream does not arrive. Default 5000. */
   readonly mergeProgressTimeoutMs?: number | undefined;
 }
 
@@ -182,7 +182,7 @@ export class ReplayMerge {
     }
   }
 
-  /** Ends the merge without waiting. A merged subscription goes on with the live stream. Idempotent. */
+  /** Ends the merge without waiting. A merged subscription continues with the live stream. Idempotent. */
   close(): void {
     if (this.state === 'CLOSED') {
       return;
@@ -199,7 +199,7 @@ export class ReplayMerge {
     this.close();
   }
 
-  /** Text for logs: the state and the positions. */
+  /** A string for logs: the state and the positions. */
   toString(): string {
     return `ReplayMerge{${this.#details}}`;
   }
@@ -406,13 +406,13 @@ function checkChannels(options: ReplayMergeOptions): void {
 const MERGE_STATES = {
   /** Waiting to learn which free port the replay destination has been bound to. */
   RESOLVE_REPLAY_PORT: ['GET_RECORDING_POSITION', 'FAILED', 'CLOSED'],
-  /** Asking for the recorded position. */
+  /** Requesting the recorded position. */
   GET_RECORDING_POSITION: ['REPLAY', 'FAILED', 'CLOSED'],
-  /** Asking for the replay. */
+  /** Requesting the replay. */
   REPLAY: ['CATCHUP', 'FAILED', 'CLOSED'],
   /** Reading the replay up to the recorded position that the archive last reported. */
   CATCHUP: ['ATTEMPT_LIVE_JOIN', 'MERGED', 'FAILED', 'CLOSED'],
-  /** Asking for the recorded position again, and adding or using the live stream if the replay is near it. */
+  /** Requesting the recorded position again, and adding or using the live stream if the replay is near it. */
   ATTEMPT_LIVE_JOIN: ['CATCHUP', 'FAILED', 'CLOSED'],
   /** Only the live stream is left. */
   MERGED: ['CLOSED'],

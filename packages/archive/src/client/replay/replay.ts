@@ -34,8 +34,8 @@ export class Replay {
 }
 
 /**
- * Stops a replay without waiting. The replay may have ended already. If the archive has not yet answered the replay
- * request, the replay is stopped when the answer arrives.
+ * Stops a replay without waiting. The replay may have ended already. If the archive has not yet responded to the replay
+ * request, the replay is stopped when the response arrives.
  */
 export function stopReplay(session: ArchiveSession, request: ArchiveRequest): void {
   if (session.state !== 'CONNECTED' || session.aeron.isClosed || request.error !== undefined) {

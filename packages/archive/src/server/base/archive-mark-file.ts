@@ -37,7 +37,10 @@ export const MARK_LINK_NAME = 'archive-mark.lnk';
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-/** The offset of our lock mark. It lies behind all fields that Java Aeron has, so Java Aeron ignores it. */
+/**
+ * The offset of this implementation's lock mark. It lies after all fields that Java Aeron has, so Java Aeron ignores
+ * it.
+ */
 const LOCK_MARK_OFFSET = 120;
 
 /** The layout that Java Aeron wrote before release 1.48. The mark file had no message header then. */
@@ -50,7 +53,7 @@ type Launch = Pick<MarkFileOptions, 'logger' | 'signal'>;
  * The options for opening the archive's mark file.
  *
  * @param isOwnVersion whether other files show that the directory has our version. If so, a different version in the
- * mark file counts as damage, not as an incompatible directory.
+ * mark file counts as corruption, not as an incompatible directory.
  */
 export function markFileOptions(config: ArchiveConfig, launch: Launch, isOwnVersion = false): MarkFileOptions {
   const { markFileDirectoryName, errorBufferLength } = config;

@@ -30,7 +30,7 @@ export class Durability {
    */
   readonly #failed = new Set<number>();
   /**
-   * The position that `poll` has last returned for each recording. It remains the answer while a change of the catalog
+   * The position that `poll` last returned for each recording. It remains the result while a change of the catalog
    * entry is not durable yet.
    */
   readonly #confirmed = new Map<number, number>();
@@ -74,7 +74,7 @@ export class Durability {
    * Returns the position up to which both the data and the catalog entry are durable. It starts a sync of the catalog
    * entry if one is needed.
    *
-   * @throws ArchiveError if the wanted position can't become durable.
+   * @throws ArchiveError if the requested position can't become durable.
    */
   poll(recording: RecordingDescriptor, wantedPosition: number): number {
     const { catalog } = this.#dependencies;
@@ -94,7 +94,7 @@ export class Durability {
     return this.lastResult(recording);
   }
 
-  /** The position that `poll` has last returned. */
+  /** The position that `poll` last returned. */
   lastResult({ recordingId, startPosition }: RecordingDescriptor): number {
     return Math.max(startPosition, this.#confirmed.get(recordingId) ?? 0);
   }
@@ -134,8 +134,8 @@ export class Durability {
 
   /**
    * Makes a recording durable before it is extended, if one of its syncs has failed. Otherwise new data would follow
-   * data that may never reach the disk. It also makes a truncation durable in the segment files, because recovery takes
-   * all frames that it finds in an active recording.
+   * data that may never reach the disk. It also makes a truncation durable in the segment files, because recovery
+   * accepts all frames that it finds in an active recording.
    *
    * @returns whether the recording may be extended now. If not, call it again in a later duty cycle.
    * @throws as `pollRewritten`.

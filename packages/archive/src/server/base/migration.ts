@@ -68,7 +68,7 @@ export function checkFiles({ renames }: PendingMigration, { files, directory }: 
 }
 
 /**
- * Carries out a planned migration, but does not sync the catalog. It skips files that are already renamed, so it can
+ * Executes a planned migration, but does not sync the catalog. It skips files that are already renamed, so it can
  * finish an interrupted one.
  */
 export function applyMigration(
@@ -81,8 +81,8 @@ export function applyMigration(
       files.rename(`${directory}/${from}`, `${directory}/${to}`);
     }
   }
-  // No power cut needs this sync, because the next start repeats a pending migration. It lets a failing directory show
-  // before the catalog has changed.
+  // This sync is not needed for power failures, because the next start repeats a pending migration. It reveals a
+  // failing directory before the catalog has changed.
   files.syncDirectory(directory);
   for (const { recordingId, after } of recordings) {
     const { startPosition, stopPosition } = after;
@@ -103,7 +103,7 @@ export function undoMigration(
   applyMigration(undo, dependencies);
 }
 
-/** Finishes a migration that a kill has interrupted. @returns a description of the action, for the operator. */
+/** Finishes a migration that a kill interrupted. @returns a description of the action, for the operator. */
 export function finishMigration(migration: PendingMigration, dependencies: MigrationDependencies): MessageText {
   const ids = migration.recordings.map(({ recordingId }) => recordingId).join(', ');
   const isExpected = migration.recordings.every(({ recordingId, before, after }) => {
@@ -124,7 +124,7 @@ export function finishMigration(migration: PendingMigration, dependencies: Migra
   return withFields`finished a migration of segments: recordingIds=${ids}`;
 }
 
-/** A destination that was active when the migration began may have stopped since. */
+/** A destination that was active when the migration started may have stopped since. */
 function isSameRange(recording: RecordingRange, { startPosition, stopPosition }: RecordingRange): boolean {
   return recording.startPosition === startPosition && [recording.stopPosition, NULL_POSITION].includes(stopPosition);
 }

@@ -69,7 +69,7 @@ export class PendingChanges {
   }
 
   /**
-   * Adds a change to the list, which is on the disk when the task ends. If the write throws, the change is forgotten,
+   * Adds a change to the list, which is on the disk when the task ends. If the write throws, the change is discarded,
    * because its client is told that it has failed.
    */
   *add(change: PendingChange): Task<void> {
@@ -181,7 +181,7 @@ export class PendingChanges {
     if (writing.sync?.state === 'pending') {
       return;
     }
-    this.#writing = undefined; // after an error, the next task begins anew
+    this.#writing = undefined; // after an error, the next task starts over
     if (writing.sync?.error !== undefined) {
       throw writing.sync.error;
     }
@@ -204,7 +204,7 @@ function recordingIdsOf(change: PendingChange): number[] {
   return [...new Set(parts.flatMap((part) => part?.recordingId ?? []))];
 }
 
-/** @returns the text for the log; undefined if the last run had already deleted all files. */
+/** @returns the log message; undefined if the last run had already deleted all files. */
 function finishDeletion(
   { fileNames }: PendingDeletion,
   { files, directory }: SegmentStore,

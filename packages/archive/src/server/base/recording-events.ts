@@ -15,11 +15,11 @@ import { AtomicBuffer } from '@aeron/core';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { Session } from './sessions.ts';
 
-/** Room for three texts as long as a channel URI may be. */
+/** Enough for three strings of the maximum channel URI length. */
 const BUFFER_LENGTH = 16 * 1024;
 /**
- * The most memory for queued events, enough for about 10,000 ordinary events. If a subscriber reads nothing at all, the
- * events beyond this limit are lost.
+ * The memory limit for queued events, enough for about 10,000 ordinary events. If a subscriber reads nothing at all,
+ * the events beyond this limit are lost.
  */
 const MAX_WAITING_LENGTH = 4 * 1024 * 1024;
 /** The memory that a queued event takes in addition to its bytes. */
@@ -82,7 +82,7 @@ export class RecordingEvents implements Session {
     }
   }
 
-  /** @returns false if a subscriber has no room. */
+  /** @returns false if a subscriber applies back pressure. */
   #offer(message: AtomicBuffer | Uint8Array, length: number): boolean {
     return !this.#publication.isConnected || this.#publication.offer(message, 0, length) > 0;
   }

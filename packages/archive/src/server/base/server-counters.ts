@@ -26,7 +26,7 @@ export interface ServerCounters {
   readonly requests: Counter;
   readonly storageLow: Counter;
   readonly fileIo: Readonly<Record<'recorder' | 'replayer', FileIoCounterIds>>;
-  /** Recorder and replayer have counters of their own only if they have threads of their own. */
+  /** Recorder and replayer have their own counters only if they have dedicated threads. */
   readonly cycles: {
     readonly conductor: CycleCounterIds;
     readonly recorder?: CycleCounterIds;

@@ -6,7 +6,7 @@ import { isAeronError, type Job, type Task, toError, until } from '@aeron/core/i
 export interface Session {
   /** One step. If it throws, the session has failed. @returns the work count. */
   doWork(nowNs: number): number;
-  /** Whether nothing is left to do. The session is then closed and forgotten. */
+  /** Whether nothing is left to do. The session is then closed and removed. */
   readonly isDone: boolean;
   /**
    * Whether the conductor may sleep, because any work of this session either wakes the conductor or can wait for 100
@@ -26,7 +26,7 @@ export class Sessions {
   readonly #onError: ErrorHandler;
   #hasSyncPermit = true;
 
-  /** @param onError takes what a session throws. */
+  /** @param onError receives what a session throws. */
   constructor(onError: ErrorHandler) {
     this.#onError = onError;
   }
@@ -41,7 +41,7 @@ export class Sessions {
   }
 
   /**
-   * Asks for the right to block for up to two syncs. Only one session gets it in each duty cycle, so that the agents
+   * Requests a permit to block for up to two syncs. Only one session gets it in each duty cycle, so that the agents
    * that share the thread run between the syncs of a slow disk.
    */
   tryAcquireSyncPermit(): boolean {
@@ -112,7 +112,7 @@ export class Sessions {
   /**
    * Reports an error of a session.
    *
-   * @throws AgentTerminationError, which is passed on because it must end the whole archive.
+   * @throws AgentTerminationError, which is passed on because it must stop the whole archive.
    */
   #report(thrown: unknown): void {
     if (isAeronError(thrown, 'TERMINATED')) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Creates the recorder and the replayer, and their queues to and from the conductor. The two agents run in the
- * conductor's thread or in threads of their own.
+ * conductor's thread or in dedicated threads.
  */
 
 import type { Agent, CountersReader, ErrorHandler } from '@aeron/core';
@@ -52,9 +52,9 @@ export interface AgentDependencies {
   readonly fileIoCounterIds: ServerCounters['fileIo'];
   readonly queues: AgentQueues<ArchiveQueueContents>;
   readonly wakeFile: WakeFile | undefined;
-  /** For an agent with a thread of its own. */
+  /** For an agent with a dedicated thread. */
   readonly tracker?: DutyCycleTracker;
-  /** Takes errors that concern no client. */
+  /** Receives errors that concern no client. */
   readonly onError: ErrorHandler;
 }
 

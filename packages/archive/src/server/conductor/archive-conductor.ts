@@ -5,7 +5,7 @@
  *     Aeron client ─▶ replies of recorder and replayer ─▶ requests of clients ─▶ sessions
  *
  * Work that takes longer than one cycle is a session. The conductor runs all sessions alike, and does not depend on
- * what they do. It rests while all of them are dormant. Recording and replaying need no visit of the conductor.
+ * what they do. It is idle while all of them are dormant. Recording and replaying do not involve the conductor.
  *
  * @source aeron-archive/ArchiveConductor
  */
@@ -29,8 +29,8 @@ export class ArchiveConductor implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule;
   /**
-   * Whether the conductor's last visit found no work. A recorder that shares the conductor's dedicated thread may then
-   * keep that thread for longer.
+   * Whether the conductor's last duty cycle found no work. A recorder that shares the conductor's dedicated thread may
+   * then keep that thread for longer.
    */
   isIdle = false;
   readonly #job: Job;
@@ -98,7 +98,7 @@ export class ArchiveConductor implements Agent {
     workCount += this.#takeReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
-    // Announce the disk space at every visit instead of in `#onTick`, because the thread may park for a long time
+    // Announce the disk space in every duty cycle instead of in `#onTick`, because the thread may park for a long time
     // before the next tick.
     this.#controlSessions.announceStorageSpace(nowNs);
     this.isIdle = workCount === 0 && this.#ownsThread;

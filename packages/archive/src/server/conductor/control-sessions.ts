@@ -47,8 +47,8 @@ const FRAGMENTS_PER_POLL = 10;
 /** Result of a request that only succeeds or fails. */
 const NO_RESULT = 0;
 /**
- * The most sessions that one request image may open. A client needs just one. It opens more if it repeats its connect
- * request, or if it tries to exhaust the archive.
+ * The maximum number of sessions that one request image may open. A client needs just one. It opens more if it retries
+ * its connect request, or if it tries to exhaust the archive.
  */
 const MAX_SESSIONS_PER_IMAGE = 10;
 /** The requests that delete, move or copy recorded data. They are logged. */
@@ -57,8 +57,8 @@ const CHANGE_REQUESTS = /Truncate|Purge|Segments|Replicate|Retention/;
 const REJECTED_SESSIONS_MAX = 16;
 
 /**
- * The length of a request is limited, because listings and replications keep the texts of their requests in memory. The
- * limit leaves room for four channels of maximum length, and for credentials.
+ * The length of a request is limited, because listings and replications keep the strings of their requests in memory.
+ * The limit allows for four channels of maximum length, and for credentials.
  */
 const MAX_REQUEST_LENGTH = 32 * 1024;
 
@@ -91,7 +91,7 @@ export class ControlSessions {
   readonly #inputs: readonly { readonly subscription: Subscription; readonly reader: PeerReader }[];
   readonly #quotas: PeerQuotas;
   /**
-   * Counts the sessions that exist only to deliver a refusal. They don't count towards the normal session limit,
+   * Counts the sessions that exist only to deliver a rejection. They don't count towards the normal session limit,
    * because otherwise a client that retries would lock itself out.
    */
   readonly #rejected: PeerQuotas;
@@ -139,7 +139,7 @@ export class ControlSessions {
 
   /**
    * Tells all clients about a change of the disk space. The event is repeated regularly, for clients that were not
-   * connected yet or had no room for it.
+   * connected yet or were back pressured.
    */
   announceStorageSpace(nowNs: number): void {
     const { recordings, dependencies } = this.#archive;
@@ -182,7 +182,7 @@ export class ControlSessions {
 
   /**
    * Handles a message that this release does not know. All our requests begin with the same fields as a keep-alive, so
-   * a request of a newer release can be read as one, and be answered with an error.
+   * a request of a newer release can be read as one, and get an error response.
    */
   #onUnknown(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
     const error = newerMessageError(ARCHIVE_SCHEMA, buffer, offset, length);
@@ -210,7 +210,7 @@ export class ControlSessions {
         ? this.#sessionOf(message, image, templateId)
         : this.#archive.replayTokens.sessionOf(token, message.recordingId ?? -1);
     if (session?.isDone === false && (session.isBlocked || session.order.isWaiting)) {
-      return ControlledAction.ABORT; // the request is delivered again
+      return ControlledAction.ABORT; // the request is redelivered
     }
     logRequest(this.#archive.dependencies.events, message);
     if (session === undefined) {
@@ -242,7 +242,7 @@ export class ControlSessions {
     } catch (error) {
       request.fail(error);
       if (!(error instanceof ArchiveError) || error.cause !== undefined) {
-        // Log the error, because it is a real failure of the archive and not just a refusal of the request.
+        // Log the error, because it is a real failure of the archive and not just a rejection of the request.
         this.#archive.dependencies.warn(image.identity, () => toError(error));
       } else if (error.errorCode === 'UNAUTHORISED_ACTION') {
         const details = withFields`action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;
@@ -431,7 +431,7 @@ const EVENTS_BY_TEMPLATE: ReadonlyMap<number, keyof Events> = new Map(
 
 const TEMPLATE_ID_OFFSET = 2;
 
-/** Logs a request as it was received, if its event is on. Credentials are blanked. */
+/** Logs a request as it was received, if its event is on. Credentials are redacted. */
 function logRequest(events: ArchiveEvents, message: SbeFlyweight): void {
   if (events.isAnyOn) {
     const { buffer, messageStart, encodedLength } = message;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * This table names the right that each archive request needs, and the details that the authorisation service gets about
- * it. A new request does not compile until it has a row here. See docs/internals/archive.md#rights.
+ * This table names the permission that each archive request needs, and the details that the authorisation service gets
+ * about it. A new request does not compile until it has a row here. See docs/internals/archive.md#rights.
  */
 
 import type { AuthorisationSubject } from '@aeron/client/low-level';
@@ -16,10 +16,10 @@ import { requireRecording } from '../rules/recording-rules.ts';
  *
  * - `session`: nothing, because the request concerns only the client's own session.
  * - `selects`: nothing here. The operation itself leaves out what the client may not read, change or stop.
- * - `read`, `change`: that right to each recording that the request names.
- * - `record`: the right to own recordings.
+ * - `read`, `change`: that permission on each recording that the request names.
+ * - `record`: the permission to own recordings.
  * - `readsAll`, `unlimited`, `local`: see `Permissions`.
- * - `readsFiles`: the same as `readsAll`. No grant gives this right.
+ * - `readsFiles`: the same as `readsAll`. No grant gives this permission.
  */
 type Requirement =
   | 'session'
@@ -51,7 +51,7 @@ export const REQUIREMENTS = {
   StopAllReplaysRequest: 'selects',
   ReplayTokenRequest: 'read',
 
-  // A client with limited rights may not replicate. The source archive would see this archive's key instead of the
+  // A client with limited permissions may not replicate. The source archive would see this archive's key instead of the
   // client's, so the client could copy everything that this archive may read.
   ReplicateRequest: 'unlimited',
   TaggedReplicateRequest: 'unlimited',
@@ -92,15 +92,15 @@ export const REQUIREMENTS = {
 type RequestName = keyof typeof REQUIREMENTS;
 type Digit = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
 type TemplateIdText<Name extends RequestName> = `${(typeof ARCHIVE_SCHEMA)['messages'][Name]['templateId']}`;
-/** The requests that Java Aeron lacks. Their template ids are from 1000 to 1999. */
+/** The requests that Java Aeron does not have. Their template ids are from 1000 to 1999. */
 type ExtensionRequestName = {
   [Name in RequestName]: TemplateIdText<Name> extends `1${Digit}${Digit}${Digit}` ? Name : never;
 }[RequestName];
 type JavaRequestName = Exclude<RequestName, ExtensionRequestName>;
 
 /**
- * A policy that was written for Java Aeron does not know our own requests, so it is asked about the nearest requests
- * that it does know. Then a deny-list can't miss ours, and an allow-list does not block them.
+ * A policy that was written for Java Aeron does not know the extension requests, so it is asked about the nearest
+ * requests that it does know. Then a deny-list can't miss the extensions, and an allow-list does not block them.
  */
 const NEAREST_JAVA_REQUESTS: Record<ExtensionRequestName, readonly [JavaRequestName, ...JavaRequestName[]]> = {
   ProtectRecordingsRequest: ['ArchiveIdRequest'], // It concerns only the session, and records nothing by itself.

@@ -34,14 +34,14 @@ import { checkIdRange, requireRecording } from '../rules/recording-rules.ts';
 import { startRetention } from './retention.ts';
 import type { ServerOperations } from './server-operations.ts';
 
-/** Answer of a search that finds nothing. */
+/** The result of a search that finds nothing. */
 const NO_RECORDING_ID = -1;
 
 type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
 
 /**
- * A handler returns this value if no response is to be sent now. The request is either answered when its work is done,
- * or needs no answer.
+ * A handler returns this value if no response is to be sent now. The request either gets its response when its work is
+ * done, or needs none.
  */
 export const DEFERRED = Symbol('answered later');
 
@@ -56,7 +56,7 @@ type RequestTable = {
 
 export type RequestName = keyof typeof REQUESTS;
 
-/** The handler of each request. request-permissions.ts says which rights each request needs. */
+/** The handler of each request. request-permissions.ts says which permissions each request needs. */
 export const REQUESTS = {
   KeepAliveRequest: deferredResponses(() => undefined),
   ArchiveIdRequest: (_message, { dependencies }) => dependencies.archiveId,
@@ -208,7 +208,7 @@ function deferredResponses<Message>(handle: RequestHandler<Message, void>): Requ
   };
 }
 
-/** Like `deferredResponses`, but the next request of the client waits for the answer. */
+/** Like `deferredResponses`, but the next request of the client waits for the response. */
 function respondInOrder<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof DEFERRED> {
   return deferredResponses((message, archive, request) => {
     handle(message, archive, request);
@@ -243,7 +243,7 @@ function requestedReplay(
   return tokenOf(message) === undefined ? requested : { ...requested, responseCorrelationId: image.correlationId };
 }
 
-/** Reads the replication request of an older client. The fields that such a request lacks get their defaults. */
+/** Reads the replication request of an older client. Its missing fields get their defaults. */
 function requestedReplication(
   message: ReplicateRequestFlyweight | TaggedReplicateRequestFlyweight,
 ): RequestedReplication {
@@ -288,7 +288,7 @@ function updateChannel(
   const stripped = strippedChannel(ChannelUri.parse(channel));
   checkDescriptorFits(stripped, channel);
   function* change(id: number): Task<void> {
-    yield* sessions.acquireSyncPermit(); // The catalog is written anew if the entry has no room for the channel.
+    yield* sessions.acquireSyncPermit(); // The catalog is rewritten if the entry has no space for the channel.
     catalog.updateWithoutSync(id, { originalChannel: channel, strippedChannel: stripped });
     yield* catalog.awaitDurable(id);
   }

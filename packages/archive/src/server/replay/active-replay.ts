@@ -42,7 +42,7 @@ export interface ActiveReplayInfo {
   readonly streamId: number;
   /** Whether the end of the replay is the end of the stream for its subscribers. */
   readonly signalsEndOfStream: boolean;
-  /** Most bytes to read at once. */
+  /** The maximum size of one read. */
   readonly fileIoMaxLength: number;
   /** Whether the recording is still starting. The replay waits meanwhile, because there is no position counter yet. */
   readonly isRecordingStarting: () => boolean;
