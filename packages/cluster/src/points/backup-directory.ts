@@ -4,8 +4,8 @@
  * docs/internals/recovery.md#backups.
  *
  *     points/ID.point        the manifests
- *     points/ID.contradicted an empty file: a run has found that the cluster lacks log of this point
- *     points/unfinished      the files that a run has copied for a point that it has not completed
+ *     points/ID.contradicted an empty file: a run found that the cluster is missing log of this point
+ *     points/unfinished      the files that a run copied for an incomplete point
  *     archive/               parts of log and snapshots
  *     service-files/ID/      parts of the files of a service
  *     locks/                 empty files that the running commands have locked
@@ -97,8 +97,8 @@ export class BackupDirectory {
         this.#lock = this.#files.open(`${this.path}/locks/reader-${slot}`, 'open-or-create');
       }
     } catch {
-      // This process can't write to the backup, so it reads without a lock. If another command prunes the point
-      // meanwhile, the read fails with an error.
+      // This process can't write to the backup, so it reads without a lock. If another command prunes the point in the
+      // meantime, the read fails with an error.
     }
     return this.load();
   }
@@ -136,7 +136,7 @@ export class BackupDirectory {
    */
   storeUnfinished(copied: PointFiles | undefined): void {
     this.unfinished = copied;
-    // No power cut needs this sync, because a lost list only makes the next run copy those files again.
+    // This sync is not needed for durability, because a lost list only makes the next run copy those files again.
     this.parts.writing(() =>
       copied === undefined
         ? deleteIfPresent(this.#files, this.#unfinishedPath)
@@ -164,7 +164,7 @@ export class BackupDirectory {
   }
 
   /**
-   * Deletes the parts that no point names.
+   * Deletes the parts that no point references.
    *
    * @param isInUse returns true for parts that the next point needs, which are kept too.
    * @returns the number of bytes deleted, or the reason why the parts must stay.
@@ -177,7 +177,8 @@ export class BackupDirectory {
     if (this.#hasReader()) {
       return 'another command is reading the backup. The next run deletes them';
     }
-    // The deletions of manifests are synced first, so that a power cut can't bring back a manifest without its parts.
+    // The deletions of manifests are synced first, so that a power failure can't bring back a manifest without its
+    // parts.
     this.parts.writing(() => this.#files.syncDirectory(`${this.path}/points`));
     const needed = new Set<string>();
     for (const point of this.points) {
@@ -246,7 +247,7 @@ export class BackupDirectory {
       try {
         return withOpenFile(this.#files, `${this.path}/locks/${name}`, 'read', (file) => file.tryLock() === 'busy');
       } catch {
-        return false; // A lock file that another user has left can't be opened. That must not block pruning for ever.
+        return false; // A lock file that another user left can't be opened. That must not block pruning indefinitely.
       }
     };
     return this.#files.list(`${this.path}/locks`).some((name) => name.startsWith('reader-') && isLocked(name));
@@ -273,7 +274,7 @@ export function fileReader(store: PartStore, files: readonly PointFile[]): ReadF
 }
 
 /**
- * Returns one source of service files for each point of a backup, newest point first. A point is left out if newer
+ * Returns one source of service files for each point of a backup, newest point first. A point is omitted if newer
  * points have all of its parts. Another incarnation may have different bytes under the same file name, so the caller
  * must verify what it reads.
  */

@@ -16,7 +16,7 @@ export interface RestoreTarget {
 export interface RetentionRules {
   readonly keepLast: number | undefined;
   readonly keepWithinMs: number | undefined;
-  /** An earlier incarnation, all of whose points are to go. */
+  /** An earlier incarnation, all of whose points will be deleted. */
   readonly droppedIncarnation: string | undefined;
 }
 
@@ -58,7 +58,7 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
   ];
   const covering = candidates.filter((point) => rangeOf(point)[0] <= wanted && wanted <= rangeOf(point)[1]);
   const textOf = position === undefined ? timeText : String;
-  // Several entries can have the same time. Only a log that reaches beyond that time is sure to have them all.
+  // Several entries can have the same time. Only a log that reaches beyond that time is guaranteed to have them all.
   const furthest = covering.toSorted((a, b) => b.log.stopPosition - a.log.stopPosition)[0];
   const found = covering.find((point) => timeMs === undefined || timeMs < point.timeMs) ?? furthest;
   if (found === undefined) {
@@ -86,7 +86,7 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
 }
 
 /**
- * Refuses a restore to a time if the backup has entries from before that time which the restore would leave out.
+ * Rejects a restore to a time if the backup has entries from before that time which the restore would omit.
  *
  * @param restored the point, ending with the position and the time of the last entry that is to be restored.
  */
@@ -151,7 +151,7 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
 
 /**
  * Returns the ids of the points that no rule keeps. The rules apply only to the incarnation of the newest point, and
- * that point always stays. Ages count back from it, so the present time plays no part.
+ * that point always stays. Ages count back from it, so the current time is irrelevant.
  *
  * @throws AeronError INVALID_ARGUMENT if the dropped incarnation is not an earlier one.
  */
@@ -171,13 +171,13 @@ export function expiredIds(
   }
   const own = points.filter(({ incarnation }) => incarnation === newest.incarnation);
   const agesMs = agesMsOf(own);
-  // The last point before the period stays too. It has the state with which the period began, and after a quiet month
+  // The last point before the period stays too. It has the state with which the period began, and after an idle month
   // it may have been taken only yesterday.
   const expired = own
     .slice(0, -(keepLast ?? 1))
     .filter((_, index) => (agesMs[index + 1] as number) >= (keepWithinMs ?? 0))
     .map(({ id }) => id);
-  // A damaged manifest does not tell its incarnation. It goes only if a point of the newest one continues it.
+  // A corrupt manifest's incarnation is unknown. It is deleted only if a point of the newest incarnation continues it.
   const isOwn = (id: number): boolean => own.some(({ continuedId }) => continuedId === id);
   return [...corruptIds.filter((id) => id < (expired.at(-1) ?? 0) && isOwn(id)), ...droppedIds, ...expired];
 }

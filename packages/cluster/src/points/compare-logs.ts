@@ -29,7 +29,7 @@ function isLeader({ response }: BackupSource): boolean {
   return response.memberId === response.leaderMemberId;
 }
 
-/** One leader has written all of a term. So a log has a point's entries if it has the point's term up to their end. */
+/** A single leader writes a whole term. So a log has a point's entries if it has the point's term up to their end. */
 function compareSummary({ log, term }: RestorePoint, { summary }: BackupSource): Continuity {
   const found = summary?.terms.find(({ leadershipTermId }) => leadershipTermId === term?.leadershipTermId);
   if (term === undefined || found === undefined) {
@@ -61,14 +61,14 @@ export class LogComparison {
     this.#endPosition = endPosition;
   }
 
-  /** A sign of a difference outweighs all agreement. @throws AeronError if a follower is behind the point. */
+  /** Any evidence of a difference overrides all matches. @throws AeronError if a follower is behind the point. */
   *compare(point: RestorePoint): Task<Continuity> {
     const byTerms = this.#compareTerms(point);
     if (byTerms === 'differs') {
       return byTerms;
     }
     const byEntries = yield* this.#compareEntries(point);
-    // The sign that an earlier run has seen may be gone by now, so only the entries can overrule that run.
+    // The evidence that an earlier run saw may be gone by now, so only the entries can override that run.
     if (byEntries !== 'unknown' || this.#dependencies.backup.isContradicted(point.id)) {
       return byEntries;
     }
@@ -79,7 +79,7 @@ export class LogComparison {
     const { log, term, termBaseLogPosition } = point;
     const source = this.#source;
     const termBase = source.response.lastTermBaseLogPosition;
-    // Each later leader begins its term behind all committed log.
+    // Each later leader starts its term after all committed entries.
     const hasTermInside = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
     if (hasTermInside || this.#endPosition < log.stopPosition) {
       if (isLeader(source)) {
@@ -112,7 +112,7 @@ export class LogComparison {
     return hasEntry === false && (yield* this.#isReadableAt(compared.stopPosition)) ? 'differs' : 'unknown';
   }
 
-  /** A member that has copied a snapshot lacks the earlier terms. Others in its present term may have them. */
+  /** A member that copied a snapshot is missing the earlier terms. Other members in its current term may have them. */
   *#compareWithOthers(point: RestorePoint): Task<Continuity> {
     const { member, response } = this.#source;
     const others = parseClusterMembers(response.clusterMembers).filter(({ id }) => id !== member.id);
@@ -134,7 +134,7 @@ export class LogComparison {
     return 'unknown';
   }
 
-  /** Tells a different log from a damaged one. It starts with a term buffer, where every log has a frame. */
+  /** Distinguishes a different log from a corrupt one. It starts at a term buffer, where every log has a frame. */
   #isReadableAt(endPosition: number): Task<boolean> {
     const { startPosition, termBufferLength } = this.#stream;
     const termStartPosition = Math.floor((endPosition - 1) / termBufferLength) * termBufferLength;
@@ -177,7 +177,7 @@ export class LogComparison {
       isFound = matches(...entry);
       return isFound;
     });
-    // The archive refuses a position at which its log has no frame, and ends a replay at a damaged frame.
+    // The archive rejects a position at which its log has no frame, and ends a replay at a corrupt frame.
     yield* ignoreErrorCode(
       'ARCHIVE',
       withTimeout(platform.clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),

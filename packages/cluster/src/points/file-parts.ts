@@ -57,7 +57,7 @@ export function* copyFiles(
 }
 
 /**
- * Copies the files of an older snapshot. Most of them are among the known files, whole or with their beginning.
+ * Copies the files of an older snapshot. Most of them are among the known files, either completely or as a prefix.
  *
  * @throws as `copyFiles`.
  */
@@ -120,9 +120,8 @@ function* copyFile(
 }
 
 /**
- * Whether the known copy could be the beginning of the file. This function compares only the lengths, and the ranges
- * that were given up. The block checksums make the final decision later, but they can't verify anything across a range
- * that was given up.
+ * Whether the known copy could be the beginning of the file. This function compares only the lengths, and the abandoned
+ * ranges. The block checksums make the final decision later, but they can't verify anything across an abandoned range.
  */
 function mayStartWith(file: ListedFile, known: ListedFile): boolean {
   const isStillAbandoned = known.abandoned.every((old) =>
@@ -161,10 +160,10 @@ class FileWriter {
   }
 
   /**
-   * Begins a file.
+   * Starts a file.
    *
-   * @param earlier the parts of an earlier copy of this file. The new copy is cut into parts at the same positions, so
-   * that it yields the same parts. That repairs the older points that name those parts.
+   * @param earlier the parts of an earlier copy of this file. The new copy is split into parts at the same positions,
+   * so that it yields the same parts. That repairs the older points that reference those parts.
    */
   begin(
     { serviceId, length }: Omit<PointFile, 'parts'>,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes a restore point from the mirror that a `ClusterBackup` has written, ours or Java Aeron's. The mirror is only
- * read.
+ * Makes a restore point from the mirror written by a `ClusterBackup` of this implementation or of Java Aeron. The
+ * mirror is only read.
  */
 import { storedRecordings } from '@aeron/archive/internal';
 import { AeronError, type Platform, type Progress, type Task, withFields } from '@aeron/core/internal';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The manifest of a restore point. See docs/internals/recovery.md#backups. Its file has two lines behind its format
+ * The manifest of a restore point. See docs/internals/recovery.md#backups. Its file has two lines after its format
  * headers:
  *
  *     CRC-32 of the JSON
@@ -24,7 +24,7 @@ import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 
 const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.restorePoint, ...REPLICATED_FORMATS);
 
-/** The folder of the parts of log and snapshots. */
+/** The directory for the parts of the log and the snapshots. */
 export const RECORDINGS_DIRECTORY = 'archive';
 /** A part is named by the first half of its SHA-256. */
 export const PART_NAME = /^(archive|service-files\/\d+)\/[\da-f]{32}\.part$/;
@@ -76,12 +76,15 @@ export interface PointFile extends ListedFile {
 
 /** The files that a run has copied. An interrupted run leaves this list for the next run. */
 export interface PointFiles {
-  /** Identifies the cluster and its incarnation. If that may have lost log, a suffix such as `.1` follows. */
+  /**
+   * Identifies the cluster and its incarnation. If the incarnation may have lost log entries, a suffix such as `.1`
+   * follows.
+   */
   readonly incarnation: string;
   readonly files: readonly PointFile[];
 }
 
-/** The end position and the time of an entry at which the cluster's time went back. */
+/** The end position and the time of an entry at which cluster time went backwards. */
 export interface ClockRegression {
   readonly position: number;
   readonly timeMs: number;
@@ -100,13 +103,13 @@ export interface SnapshotsAndLog {
 
 export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly id: number;
-  /** The cluster's time of the last entry. The point contains every command that was answered before this time. */
+  /** The cluster's time of the last entry. The point contains every command that was acknowledged before this time. */
   readonly timeMs: number;
   /** When the point was stored, by the clock of the backup's machine. */
   readonly takenAtMs?: number | undefined;
-  /** The member has found cluster time ahead of the wall clocks, up to this position. */
+  /** The member found cluster time ahead of the wall clocks, up to this position. */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition: number } | undefined;
-  /** The earlier point that this one is proven to continue. */
+  /** The earlier point that this point is proven to continue. */
   readonly continuedId?: number | undefined;
   /** The earlier points for which that proof is missing, until the operator accepts this incarnation. */
   readonly unverifiedIds?: readonly number[] | undefined;
@@ -124,8 +127,8 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
    */
   readonly bridge?: { readonly afterId: number; readonly parts: readonly BackupPart[] } | undefined;
   /**
-   * The points that this point has replaced, whose ids stay valid. A backup in follow mode replaces its point as the
-   * log grows.
+   * The points that this point replaced, whose ids stay valid. A backup in follow mode replaces its point as the log
+   * grows.
    */
   readonly replaced: readonly { readonly id: number; readonly logPosition: number }[];
 }
@@ -206,7 +209,7 @@ export function encodeManifest(content: PointFiles): Uint8Array {
   return Buffer.concat([FORMAT_HEADERS, Buffer.from(`${crc32(json)}\n${json}\n`)]);
 }
 
-/** @returns undefined if the manifest is damaged. @throws AeronError FORMAT_TOO_NEW. */
+/** @returns undefined if the manifest is corrupt. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeManifest<Content extends PointFiles>(bytes: Uint8Array, path: string): Content | undefined {
   const [checksum, json = ''] = Buffer.from(skipFormatHeaders(FORMAT_HEADERS, bytes, path) ?? [])
     .toString()
@@ -222,7 +225,7 @@ export function decodeManifest<Content extends PointFiles>(bytes: Uint8Array, pa
   }
 }
 
-/** Checks that no name in a manifest leads out of its directory, and that the parts leave no gaps. */
+/** Checks that no name in a manifest escapes its directory, and that the parts leave no gaps. */
 function isWellFormed({
   files,
   snapshots = [],

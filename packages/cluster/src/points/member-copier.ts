@@ -41,7 +41,7 @@ export interface CopyDependencies extends BackupPlan, QueryDependencies {
 
 /** What the backup has already, and need not copy again. */
 interface Copied {
-  /** These parts are proven to be of the member's log. */
+  /** These parts are proven to belong to the member's log. */
   readonly logParts: readonly BackupPart[];
   readonly files: readonly PointFile[];
 }
@@ -57,7 +57,7 @@ export class MemberCopier {
     this.#incarnation = incarnation;
   }
 
-  /** Copies the snapshots that the member's answer names. */
+  /** Copies the snapshots that the member's response lists. */
   *snapshots(source: BackupSource): Task<readonly PointSnapshot[]> {
     const { backup } = this.#dependencies;
     const known = this.#ownPoints.flatMap(withOlder).findLast((point) => hasSnapshots(point, source));
@@ -80,10 +80,10 @@ export class MemberCopier {
   }
 
   /**
-   * Copies all that the member could replay before the snapshots of `source`. A point can be restored without that, so
-   * what is damaged or has been purged meanwhile is reported and left out.
+   * Copies everything that the member could replay before the snapshots of `source`. A point can be restored without
+   * that, so data that is corrupt or was purged in the meantime is reported and omitted.
    *
-   * @param mayFail whether to throw if the member does not answer, so that another attempt can ask another member.
+   * @param mayFail whether to throw if the member does not respond, so that another attempt can try another member.
    */
   *older(source: BackupSource, copied: Copied, mayFail: boolean): Task<SnapshotsAndLog | undefined> {
     const report = (position: number, error: unknown): void =>
@@ -121,7 +121,7 @@ export class MemberCopier {
     return this.#ownPoints.slice(-1).flatMap(withOlder);
   }
 
-  /** Lists where the member could begin a replay before the snapshots of `source`, oldest first. */
+  /** Lists the positions at which the member could start a replay before the snapshots of `source`, oldest first. */
   *#olderStarts(source: BackupSource): Task<BackupSource[]> {
     const { endpoint, origin, response } = source;
     const { startPosition } = yield* requireRecording(this.#archive, response.logRecordingId);
@@ -150,7 +150,7 @@ export class MemberCopier {
     const reader = new PointReader(backup.parts, snapshots);
     yield* reader.readLog(log);
     const { fileLists, startTimeMs, clockRegressions, terms } = reader;
-    // A Java member does not say whether its log was seeded from a snapshot, but a seeded log never has term 0.
+    // A Java member does not report whether its log was seeded from a snapshot, but a seeded log never has term 0.
     if (snapshots.length === 0 && start.origin === undefined && terms[0]?.leadershipTermId !== 0) {
       return undefined;
     }
@@ -177,7 +177,7 @@ export class MemberCopier {
       part = byEnd.get(part.position);
     }
     const writer = new RecordingWriter(store, startPosition);
-    // Equal cuts give equal parts, so a part that is copied again repairs the earlier points.
+    // Equal split positions give equal parts, so a part that is copied again repairs the earlier points.
     for (const { endPosition } of this.#lastCopies.flatMap(({ log }) => log.parts)) {
       writer.splitPositions.add(endPosition);
     }

@@ -24,7 +24,9 @@ const HOLD_INTERVAL_NS = 1e9;
 /** The MTU for a member on this machine. With it, one datagram carries a whole chunk of a file. */
 const LOOPBACK_MTU = '8k';
 
-/** With this term length, the answers to both outstanding reads fit the stream, so the archive need not queue them. */
+/**
+ * With this term length, the responses to both outstanding reads fit the stream, so the archive need not queue them.
+ */
 const RESPONSE_TERM_LENGTH = '4m';
 /** The same receiver window as on the default channel for the log. */
 const WINDOW_LENGTH = '512k';
@@ -75,7 +77,7 @@ export class MemberSources {
     const serviceId = lists.findIndex(({ length }) => length > 0);
     const file = lists[serviceId]?.at(-1);
     // The member postpones its retention only while it sees reads of its files. It sees nothing while the backup reads
-    // from the local disk or checks its old parts. So the backup reads one byte from the member now and then.
+    // from the local disk or checks its old parts. So the backup reads one byte from the member periodically.
     this.#hold = () =>
       file &&
       archive.request('ReadFileRequest', {

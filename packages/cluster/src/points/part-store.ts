@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The parts of a backup. The name of a part is the hash of its bytes. So parts of different incarnations can't be
- * mistaken for each other, and a part that is copied again repairs every point that names it.
+ * mistaken for each other, and a part that is copied again repairs every point that references it.
  *
  *     NAME.part           finished and synced
  *     NAME.part.new       still being written
- *     NAME.part.damaged   an empty mark that verify-backup has left
+ *     NAME.part.damaged   an empty marker left by verify-backup
  */
 import { createHash } from 'node:crypto';
 import { readAroundBadSectors } from '@aeron/archive/internal';
@@ -25,10 +25,10 @@ import { type BackupPart, PART_NAME, RECORDINGS_DIRECTORY } from './manifest.ts'
 
 /** The usual limit for the length of a part. A whole part is held in memory while it is written or read. */
 export const PART_LENGTH = 4 * 1024 * 1024;
-/** The most parts that may be waiting for their sync while the next part is copied. */
+/** The maximum number of parts that may be waiting for their sync while the next part is copied. */
 const MAX_PENDING_COUNT = 16;
 
-/** The disk of the backup has failed. Another attempt or another source would not help. */
+/** The backup's disk failed. Another attempt or another source would not help. */
 export class BackupDiskError extends AeronError {
   constructor(directory: string, cause: unknown) {
     const isFull = ['ENOSPC', 'EDQUOT'].includes((cause as { readonly code?: string }).code ?? '');
@@ -47,7 +47,7 @@ export class PartStore {
   addedBytes = 0;
   /**
    * If true, a part of a service file counts as intact without being read, if its length is right and it is not marked
-   * as damaged.
+   * as corrupt.
    */
   isQuick = false;
   onCorruption: (problem: string) => void = () => undefined;
@@ -116,9 +116,7 @@ export class PartStore {
     }
   }
 
-  /**
-   * Syncs all folders of parts, so that their file names are durable. That includes parts that a killed run has left.
-   */
+  /** Syncs all part directories, so that their file names are durable. That includes parts that a killed run left. */
   syncDirectories(): void {
     for (const directory of [...this.#directoriesOnDisk(), 'service-files']) {
       if (this.#files.kind(this.#pathOf(directory)) === 'directory') {
@@ -128,7 +126,7 @@ export class PartStore {
     this.#files.syncDirectory(this.#directory);
   }
 
-  /** @param target gets the bytes. @throws AeronError FILE_ACCESS if the part is missing or damaged. */
+  /** @param target gets the bytes. @throws AeronError FILE_ACCESS if the part is missing or corrupt. */
   read({ name, length }: BackupPart, target: Uint8Array = new Uint8Array(length)): Uint8Array {
     const path = this.#pathOf(name);
     let problem = 'its checksum is wrong';
@@ -163,13 +161,13 @@ export class PartStore {
     return this.read(part, this.#scratch);
   }
 
-  /** Whether the part exists, has the right length and is not marked as damaged. It does not read the part. */
+  /** Whether the part exists, has the right length and is not marked as corrupt. It does not read the part. */
   quickCheck({ name, length }: BackupPart): boolean {
     const [files, path] = [this.#files, this.#pathOf(name)];
     return files.kind(path) === 'file' && files.length(path) === length && files.kind(`${path}.corrupt`) === 'none';
   }
 
-  /** Whether a part is intact. The part is read only once, unless its length changes or it is marked as damaged. */
+  /** Whether a part is intact. The part is read only once, unless its length changes or it is marked as corrupt. */
   isIntact(part: BackupPart): boolean {
     const { name } = part;
     const verdict = this.#intactByName.get(name);
@@ -189,7 +187,7 @@ export class PartStore {
     return this.#intactByName.get(name) === true;
   }
 
-  /** @param onChecked called with the length of each checked part. @returns the damaged parts. */
+  /** @param onChecked called with the length of each checked part. @returns the corrupt parts. */
   *findCorrupt(parts: readonly BackupPart[], onChecked?: (length: number) => void): Task<BackupPart[]> {
     const corrupt: BackupPart[] = [];
     for (const part of parts) {
@@ -203,7 +201,7 @@ export class PartStore {
   }
 
   /**
-   * Marks a part as damaged, or removes that mark. Later runs learn of the damage from the mark, even if they do not
+   * Marks a part as corrupt, or removes that mark. Later runs detect the corruption from the mark, even if they do not
    * read the part.
    */
   mark({ name }: BackupPart, isCorrupt: boolean): void {

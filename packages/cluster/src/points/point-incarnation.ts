@@ -17,9 +17,9 @@ export function lastPointOf(points: readonly RestorePoint[], id: string): Restor
 }
 
 /**
- * A point gets the incarnation of earlier points only on proof that it continues them. A cluster whose disks were put
- * back keeps its id, but not its history. So without proof, the id gets a new suffix, and restoring and pruning keep
- * the points before and after it apart.
+ * A point gets the incarnation of earlier points only on proof that it continues them. A cluster whose disks were
+ * reverted to an older state keeps its id, but not its history. So without proof, the id gets a new suffix, and
+ * restoring and pruning keep the points before and after it apart.
  *
  * @param continuity how the member's log compares with the last point that has its id, if there is such a point.
  * @throws OtherIncarnationError if the cluster is known not to continue the last point, and is not the accepted one.
@@ -31,7 +31,7 @@ export function nextLineage(
   accepted: string | undefined,
 ): Lineage {
   const [known, last] = [lastPointOf(points, id), points.at(-1)];
-  // Each later point whose manifest is damaged may have more log, and may have taken a suffix.
+  // Each later point whose manifest is corrupt may have more log, and may have taken a suffix.
   const unreadIds = corruptIds.filter((each) => each > (known?.id ?? 0));
   const step = unreadIds.length + Number(known !== undefined && continuity !== 'continues');
   const suffix = Number(known?.incarnation.split('.')[1] ?? 0) + step;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rules that keep a wrong clock from pruning a fresh point, and from shortening a restore. */
+/** The rules that keep a skewed clock from pruning a fresh point, and from shortening a restore. */
 import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 import { MAX_SKEW_MS } from '../state/cluster-clock.ts';
 import { type RestorePoint, timeText } from './manifest.ts';
 
-/** An interval up to this length is never taken for a jump of a clock. */
+/** An interval up to this length is never treated as a clock jump. */
 const TRUSTED_INTERVAL_MS = 60_000;
 
 type PointTimes = Pick<RestorePoint, 'takenAtMs' | 'timeMs'>;
@@ -17,8 +17,8 @@ export function agesMsOf(points: readonly PointTimes[]): number[] {
 }
 
 /**
- * Adds up the intervals between the points. The longest is cut to the trusted length, because it may be a jump of the
- * clock. If the backup runs on the machine of a single member, both clocks make the same jump.
+ * Adds up the intervals between the points. The longest is capped at the trusted length, because it may be a clock
+ * jump. If the backup runs on the machine of a single member, both clocks make the same jump.
  */
 function agesByOneClock(timesMs: readonly number[]): number[] {
   const agesMs: number[] = [];
@@ -35,12 +35,12 @@ function agesByOneClock(timesMs: readonly number[]): number[] {
 }
 
 /**
- * Checks whether a restore to a time may leave out entries only because cluster time was ahead.
+ * Checks whether a restore to a time may omit entries only because cluster time was ahead.
  *
  * @param restored the point, ending with the last entry that is to be restored.
- * @param nextTimeMs the time of the first entry that is left out.
- * @param nowMs the clock of this machine, which may be the first right one that sees the point.
- * @returns a warning if cluster time has probably jumped only later, or if the other clock may be the wrong one.
+ * @param nextTimeMs the time of the first entry that is omitted.
+ * @param nowMs the clock of this machine, which may be the first correct one that sees the point.
+ * @returns a warning if cluster time has probably jumped only later, or if the other clock may be the skewed one.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function checkClusterTime(
@@ -85,7 +85,7 @@ export function checkClusterTime(
   return withFields`warning: cluster time was found ahead of another clock, so ${text}`;
 }
 
-/** Whether cluster time is ahead of the backup's clock, which has not gone back since the two last agreed. */
+/** Whether cluster time is ahead of the backup's clock, which has not gone backwards since the two last agreed. */
 function hasClusterTimeJumped(points: readonly RestorePoint[], point: RestorePoint): boolean {
   if (!isAheadOfBackup(point)) {
     return false;

@@ -23,7 +23,7 @@ type StoredSnapshot = Omit<PointSnapshot, keyof PointRecording> & { readonly rec
 
 /** Reads a set of snapshots and the log after it, and collects the values that a member's record needs. */
 export class SnapshotAndLogReader {
-  /** The files that the snapshots name. */
+  /** The files that the snapshots list. */
   readonly fileLists: FileLists;
   /** Oldest first. */
   readonly terms: Omit<NewTerm, 'recordingId'>[] = [];
@@ -35,7 +35,7 @@ export class SnapshotAndLogReader {
   logPosition = 0;
   timeMs = 0;
   startTimeMs = 0;
-  /** The time of the entry before which `readEntries` has stopped. */
+  /** The time of the entry before which `readEntries` stopped. */
   nextTimeMs = Number.POSITIVE_INFINITY;
   /** The entries with an earlier time than their predecessor. A Java leader writes them if its clock is behind. */
   readonly clockRegressions: ClockRegression[] = [];
@@ -72,7 +72,7 @@ export class SnapshotAndLogReader {
         this.#timeUnit = timeUnit;
         if (this.#msOf(timestamp) <= untilMs) {
           this.terms.push({ leadershipTermId, termBaseLogPosition, timestamp });
-          // During a rolling restart, the leader can be older than the member that has written the snapshot.
+          // During a rolling restart, the leader can be older than the member that wrote the snapshot.
           const isOlderPatch = appVersion >> 8 === this.appVersion >> 8 && appVersion < this.appVersion;
           this.appVersion = isOlderPatch ? this.appVersion : appVersion;
         }

@@ -46,7 +46,7 @@ export class RecordingWriter {
     this.#wholePosition = position;
   }
 
-  /** Takes the next frame. */
+  /** Adds the next frame. */
   add(source: AtomicBuffer, offset: number): void {
     const frameLength = source.getInt32(offset);
     const isPadding = isPaddingFrame(source, offset);
@@ -97,7 +97,7 @@ export class RecordingWriter {
   }
 }
 
-/** @throws AeronError FILE_ACCESS if a part is damaged. */
+/** @throws AeronError FILE_ACCESS if a part is corrupt. */
 export function* readPartFrames(
   store: PartStore,
   recording: PointRecording,

@@ -34,7 +34,7 @@ export class ReplayCopy {
 
   /**
    * @returns the number of bytes that have arrived.
-   * @throws Error if the replay has ended early. Errors of `onFrame` are passed on.
+   * @throws Error if the replay ended early. Errors of `onFrame` are passed on.
    */
   poll(): number {
     const image = this.#replay?.image;
@@ -47,7 +47,7 @@ export class ReplayCopy {
     }
     this.position += length;
     if (this.position >= this.#stopPosition) {
-      this.close(); // closed at once, because the member can't purge a recording while it is replayed
+      this.close(); // closed immediately, because the member can't purge a recording while it is replayed
     } else if (length === 0 && (image.isClosed || image.isEndOfStream)) {
       throw new AeronError('CLUSTER', 'the member has stopped sending: it is down or in an election');
     }
@@ -55,9 +55,9 @@ export class ReplayCopy {
   }
 
   /**
-   * Waits until the copy has reached the position. The caller must keep polling meanwhile.
+   * Waits until the copy has reached the position. The caller must keep polling in the meantime.
    *
-   * @param problem the text of the error if nothing arrives within the timeout.
+   * @param problem the error message if nothing arrives within the timeout.
    */
   *reach(position: number, timeoutNs: number, problem: string): Task<void> {
     const checkProgress = watchProgress(this.#archive.config.platform.clock, timeoutNs, problem);

@@ -31,15 +31,18 @@ import { RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
 
 /**
- * How long a backup in follow mode waits for an answer from its member, which it asks about once a second. An election
- * takes less than this.
+ * How long a backup in follow mode waits for a response from its member, which it queries about once a second. An
+ * election takes less than this.
  */
 const STALL_TIMEOUT_NS = 3e9;
-/** The most ids of replaced points that a manifest keeps. That covers more than an hour of a backup in follow mode. */
+/**
+ * The maximum number of replaced point ids that a manifest keeps. That covers more than an hour of a backup in follow
+ * mode.
+ */
 const MAX_REPLACED_COUNT = 2000;
 /**
- * After this many failed attempts to copy the part of the log that lies between two points, the next attempt leaves
- * that part out. The member's log may be damaged there, and both points can be restored without that part.
+ * After this many failed attempts to copy the part of the log that lies between two points, the next attempt omits that
+ * part. The member's log may be corrupt there, and both points can be restored without that part.
  */
 const MAX_FAILED_BRIDGE_COUNT = 2;
 
@@ -49,7 +52,7 @@ export interface TakerDependencies extends CopyDependencies {
   readonly acceptedIncarnation: string | undefined;
 }
 
-/** What one attempt of a run leaves for the next. */
+/** The state that one attempt of a run passes to the next. */
 export interface RetryState {
   /** The id of the newest point of this run. It is the only point that the run may replace. */
   pointId: number | undefined;
@@ -240,7 +243,7 @@ export class RestorePointTaker {
     this.#writer = new RecordingWriter(backup.parts, position);
     this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
     this.#writer.splitPositions.add(this.#snapshotPosition);
-    // The log is cut at the same positions as in the newest point. If a damaged range is copied again, that gives the
+    // The log is split at the same positions as in the newest point. If a corrupt range is copied again, that gives the
     // same parts as before, which repairs the older points.
     for (const { endPosition } of backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation)?.log
       .parts ?? []) {
@@ -285,7 +288,7 @@ export class RestorePointTaker {
 
   *#withOlder(base: BaseSnapshots): Task<BaseSnapshots> {
     const previous = this.#previous;
-    // The points of a following run join without a gap, so only its first needs the older log. If the members never
+    // The points of a run in follow mode are contiguous, so only the first needs the older log. If the members never
     // purge, each further manifest would otherwise list all the small parts that the run has ever written.
     if (previous !== undefined && previous.id === this.#memory.pointId) {
       return { ...base, older: previous.log.startPosition === this.#snapshotPosition ? previous.older : undefined };
@@ -308,8 +311,8 @@ export class RestorePointTaker {
     const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
     yield* backup.parts.flush();
     yield* reader.readLog(log);
-    // No point is stored if an election has happened meanwhile, because the members may have changed between the terms.
-    // A point must never list fewer voters than the cluster had when it committed the point's log.
+    // No point is stored if an election happened in the meantime, because the members may have changed between the
+    // terms. A point must never list fewer voters than the cluster had when it committed the point's log.
     if ((reader.terms.at(-1)?.leadershipTermId ?? Number.POSITIVE_INFINITY) > response.lastLeadershipTermId) {
       throw new AeronError('CLUSTER', 'the cluster has had an election meanwhile');
     }

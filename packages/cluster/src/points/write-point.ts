@@ -16,14 +16,14 @@ import { type RestorePoint, totalBytes } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
 import { readPartFrames } from './recording-parts.ts';
 
-/** The recording id of the restored log. The snapshots get the following ids, in their order. */
+/** The recording id of the restored log. The snapshots get the following ids, in order. */
 export const LOG_RECORDING_ID = 0;
 const BLOCK_LENGTH = 4096;
-/** The extra disk space for the catalog, the commit files and the record of the member. */
+/** The extra disk space for the catalog, the commit files and the member record. */
 const SPARE_LENGTH = 128 * 1024;
 const MAX_PENDING_COUNT = 8;
 /**
- * A long file is synced each time that this many bytes have been written, so that the disk works while the rest is
+ * A large file is synced each time that this many bytes have been written, so that the disk works while the rest is
  * copied.
  */
 const SYNC_LENGTH = 32 * 1024 * 1024;
@@ -66,9 +66,10 @@ function recordingsLength({ log, snapshots }: RestorePoint): number {
 }
 
 /**
- * Writes the data of a restore point to the target directories. The task ends when all of that data is on the disk.
+ * Writes the data of a restore point to the target directories. The task completes when all of that data is on the
+ * disk.
  *
- * @throws AeronError FILE_ACCESS if a part is damaged.
+ * @throws AeronError FILE_ACCESS if a part is corrupt.
  */
 export function* writePoint(
   store: PartStore,

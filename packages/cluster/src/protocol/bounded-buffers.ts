@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The buffers that the code of an application gets in a member. Each covers exactly one message, and none is the memory
- * of a stream. So no write can damage a log: not one beyond the message, and not one after the call has returned.
+ * The buffers that application code gets in a member. Each covers exactly one message, and none is the memory of a
+ * stream. So no write can corrupt a log, even if it is out of bounds or happens after the call returns.
  */
 import { Header } from '@aeron/client/internal';
 import { computeMaxMessageLength, DATA_HEADER_BLOCK_LENGTH, TERM_MAX_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer, copyLongs, Expect } from '@aeron/core/internal';
 
 /**
- * The buffers up to this length are kept, so that short messages allocate nothing. For a longer message, a new view
- * costs little beside the work on its bytes.
+ * The buffers up to this length are kept, so that small messages allocate nothing. For a larger message, a new view
+ * costs little compared with the work on its bytes.
  */
 const MAX_KEPT_LENGTH = 2048;
 
-/** The lengths of message that a stream can take. */
+/** The message lengths that a stream accepts. */
 export const CLAIM_LENGTH = Expect.integer(0, computeMaxMessageLength(TERM_MAX_LENGTH));
 
 /** All buffers of one instance share their memory, so each is valid until the next one is taken. */
@@ -39,7 +39,7 @@ export class BoundedBuffers {
     return buffer;
   }
 
-  /** Returns a header with the same values, which leads neither to the term nor to the image. */
+  /** Returns a header with the same values, which references neither the term nor the image. */
   copyHeader(header: Header): Header {
     if (this.#headerBuffer.bytes.length === 0) {
       this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH); // see `#take`

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A driver with security keys admits only members to a channel, unless the channel says otherwise. In a cluster, only
- * ingress and egress also admit clients, and the consensus channel admits replicas. A driver without security keys is
- * not affected. See ADR 120.
+ * A driver with security keys admits only members to a channel, unless the channel specifies otherwise. In a cluster,
+ * only ingress and egress also admit clients, and the consensus channel admits replicas. A driver without security keys
+ * is not affected. See ADR 120.
  */
 import type { Aeron } from '@aeron/client';
 import { ChannelUri, hasTransportSecurity } from '@aeron/codecs/internal';
 
-/** Caches for each Aeron client whether its driver has security keys. A driver gets its keys only at its start. */
+/** Caches for each Aeron client whether its driver has security keys. A driver gets its keys only at startup. */
 const secureClients = new WeakMap<Aeron, boolean>();
 
 export function isSecure(aeron: Aeron): boolean {

@@ -6,7 +6,7 @@ import type { PayloadSource } from '@aeron/codecs/internal';
 import { checkMessageRange } from '@aeron/codecs/internal';
 import { AtomicBuffer, checkDuplicatePackage, throwInvalidArgument } from '@aeron/core/internal';
 
-/** Copies a message that has to wait, because its owner may change the bytes meanwhile. */
+/** Copies a message that has to wait, because its owner may change the bytes in the meantime. */
 export function cloneMessage(message: MessageBytes | MessageParts, offset = 0, length?: number): Uint8Array {
   const bytes = messageView(message);
   checkMessageRange(bytes, offset, length ?? bytes.length - offset);

@@ -3,7 +3,7 @@
 import type { Aeron, ConcurrentPublication } from '@aeron/client';
 import { PendingResource } from '@aeron/client/internal';
 
-/** Begins to add a publication, and does not wait. Other users of this media driver may share the publication. */
+/** Starts to add a publication, without waiting. Other users of this media driver may share the publication. */
 export function addConcurrentPublication(
   aeron: Aeron,
   channel: string,
@@ -17,7 +17,7 @@ export function addConcurrentPublication(
 }
 
 /**
- * A new leader asks for this many publications to clients at a time. The media driver runs commands in order, so
+ * A new leader requests this many publications to clients at a time. The media driver runs commands in order, so
  * without a limit the commands of the election could wait behind a thousand such requests. The same limit applies to
  * the connecting clients of one identity.
  */

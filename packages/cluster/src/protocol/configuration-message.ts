@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The message in which a member tells its configuration to other members and to backups. */
+/** The message in which a member sends its configuration to other members and to backups. */
 import type { MemberConfigurationFields } from '@aeron/codecs/internal-cluster';
 import { AeronError, type MessageText, toError, withFields } from '@aeron/core/internal';
 import { type ClusterMember, memberFromEndpoints } from '../config/cluster-members.ts';
@@ -16,7 +16,7 @@ export function configurationMessage(
   return { ...configuration, memberId, isCommitted, isResponse, joinId: NULL_VALUE, members };
 }
 
-/** Returns the member that has sent the message. @param message a message that `decodeConfiguration` has accepted. */
+/** Returns the member that sent the message. @param message a message that `decodeConfiguration` accepted. */
 export function senderOf({ memberId, members }: MemberConfigurationFields): ClusterMember {
   return memberFromEndpoints(members.find(({ id }) => id === memberId) as (typeof members)[number]);
 }

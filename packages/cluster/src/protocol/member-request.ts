@@ -9,17 +9,17 @@ import { AeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
 import type { MemberRole } from '../consensus/configuration.ts';
 
-/** The limit for the text of a request. An answer repeats parts of its request, and must fit one message. */
+/** The maximum length of a request string. A response repeats parts of its request, and must fit one message. */
 const MAX_REQUEST_LENGTH = 3000;
 
 /** In the order of their codes on the wire. */
 const MEMBER_ACTIONS = ['list', 'add', 'addStandby', 'promote', 'move', 'remove', 'find', 'withdraw'] as const;
 
 /**
- * A request to list or change the members. It names a goal, so it is safe to repeat.
+ * A request to list or change the members. It names a goal, so it is safe to retry.
  *
- * The leader does not store requests, so it can't tell a finished removal from a mistyped name. A sender that removes a
- * member therefore first asks for the member's id with `find`. A tool takes back its request with `withdraw`.
+ * The leader does not store requests, so it can't distinguish a completed removal from a mistyped name. A sender that
+ * removes a member therefore first looks up the member's id with `find`. A tool cancels its request with `withdraw`.
  */
 export interface MemberRequest {
   readonly action: (typeof MEMBER_ACTIONS)[number];
@@ -38,21 +38,21 @@ export interface MemberResult {
   readonly text: string;
   /** The id of the member that the request is about. It is set when the request is done. */
   readonly memberId?: number | undefined;
-  /** The answer to `list`. */
+  /** The response to `list`. */
   readonly states?: readonly MemberState[];
 }
 
-/** What a leader knows about a member at present. */
+/** The leader's current view of a member. */
 export interface MemberState {
   readonly id: number;
   readonly isLeader: boolean;
-  /** Whether the leader has heard the member lately. */
+  /** Whether the leader had recent contact with the member. */
   readonly isReachable: boolean;
-  /** Whether it is reachable, and has caught up. */
+  /** Whether the member is reachable, and has caught up. */
   readonly isInSync: boolean;
-  /** The time since the leader last heard the member; -1 if it has not heard the member since it became leader. */
+  /** The time since the leader's last contact with the member; -1 if there was no contact since it became leader. */
   readonly lastContactAgeMs: number;
-  /** The bytes of committed log that the member lacked when it was last heard; -1 if the leader does not know. */
+  /** The bytes of committed log that the member was missing at the last contact; -1 if the leader does not know. */
   readonly lagBytes: number;
   /**
    * The release that the member last ran, with the commit, such as `0.1.0+1a2b3c4d5e`. Empty if the leader does not

@@ -17,10 +17,10 @@ export type ClusterMessageFields<Name extends ClusterMessageName> = Parameters<
 
 /** Enough bytes for any message, not counting its groups and variable-length fields. */
 const FIXED_LENGTH = 256;
-/** Room for one element of a group, in bytes. */
+/** The space for one element of a group, in bytes. */
 const ELEMENT_LENGTH = 64;
 const INITIAL_LENGTH = 2048;
-/** How often an offer is tried. An offer fails once when the publication rotates to its next term. */
+/** The number of attempts for an offer. An offer fails once when the publication rotates to its next term. */
 const ATTEMPTS = 3;
 
 export class MessageWriter {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Accepts two kinds of request that programs written for Java Aeron send incomplete: the last field is missing, and so
- * is its length. A Java member reads zeros beyond the end of such a message, and so treats the field as empty.
+ * Accepts two kinds of request that applications written for Java Aeron send incomplete: the last field is missing, and
+ * so is its length. A Java member reads zeros beyond the end of such a message, and so treats the field as empty.
  */
 
 import { checkMessageNotNewer } from '@aeron/codecs/internal';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Collects short session messages, so that a publication takes them with one claim and wakes its readers once. */
+/** Collects small session messages, so that a publication accepts them with one claim and wakes its readers once. */
 import type { Publication } from '@aeron/client';
 import { MAX_BATCH_MESSAGES, MessageBatchScanner } from '@aeron/client/internal';
 import { DirectBufferVector } from '@aeron/client/low-level';
@@ -7,13 +7,13 @@ import { copyPayload, type PayloadSource } from '@aeron/codecs/internal';
 import { AtomicBuffer, copyLongs } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from './session-header.ts';
 
-/** A batch copies each payload twice. For a longer payload, that costs more than an offer of its own. */
+/** A batch copies each payload twice. For a larger payload, that costs more than a separate offer. */
 export const MAX_BATCHED_LENGTH = 512;
 const MAX_MESSAGE_LENGTH = SESSION_HEADER_LENGTH + MAX_BATCHED_LENGTH;
 /** Messages begin at multiples of 8, so that they are copied by words. */
 const WORD_MASK = 7;
 
-/** Returns a reader for runs of messages that have the same session header, and fit into one `SessionBatch`. */
+/** Returns a reader for consecutive messages that have the same session header, and fit into one `SessionBatch`. */
 export function newSessionBatchReader(): MessageBatchScanner {
   return new MessageBatchScanner(SESSION_HEADER_LENGTH, MAX_MESSAGE_LENGTH);
 }
@@ -40,10 +40,10 @@ export class SessionBatch {
     return this.messages.push(vector) < MAX_BATCH_MESSAGES;
   }
 
-  /** @returns how many of the messages, from the first on, the publication has taken. */
+  /** @returns how many of the messages, from the first on, the publication accepted. */
   offerTo(publication: Publication): number {
     const count = Math.max(publication.offerBatch(this.messages), 0);
-    // An offer also stops at the end of a term. The next term usually has room.
+    // An offer also stops at the end of a term. The next term usually has space.
     return count + (count < this.messages.length ? Math.max(publication.offerBatch(this.messages, count), 0) : 0);
   }
 

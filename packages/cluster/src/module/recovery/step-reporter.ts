@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Says in which step the start of a member is, if that step lasts and no other problem explains it. */
+/** Reports a member's current startup step, if that step takes long and no other problem explains it. */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
@@ -23,7 +23,7 @@ export class StepReporter {
     this.#readiness = readiness;
   }
 
-  /** @param step undefined when the start is complete. */
+  /** @param step undefined when startup is complete. */
   onStep(step: string | undefined, nowNs: number): void {
     if (step !== this.#step || this.#readiness.hasFault) {
       this.#step = step;

@@ -13,7 +13,7 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const SUBJECT = 'wait';
 /**
- * A reason is reported when this many probes in a row have given its code. The answers to a single probe come from
+ * A reason is reported when this many probes in a row produced its code. The replies to a single probe come from
  * different moments, so together they may describe a state that never existed.
  */
 const PROBE_COUNT = 3;
@@ -28,7 +28,7 @@ export class WaitReporter {
     this.#dependencies = dependencies;
   }
 
-  /** Call it after each recovery probe that has not ended the wait. */
+  /** Call it after each recovery probe that did not end the wait. */
   onProbe(info: Pick<WaitInfo, 'probeReplies' | 'hasLeader' | 'rejection' | 'repairCause' | 'row'>): void {
     const { addresses, memberFiles, membership, onError, readiness } = this.#dependencies;
     const { memberId, voters } = membership;
@@ -52,19 +52,19 @@ export class WaitReporter {
     }
   }
 
-  /** Call it when the member no longer waits for answers. */
+  /** Call it when the member no longer waits for replies. */
   clear(): void {
     this.#code = undefined;
     this.#reportedText = '';
     const { readiness } = this.#dependencies;
-    // The election may have to wait for the same members, so only its end shows that the problem is over.
+    // The election may have to wait for the same members, so only its end shows that the problem is resolved.
     if (readiness.textOf(SUBJECT) !== undefined) {
       readiness.report(SUBJECT, 'WAITING', 'it has the responses that it needs, but has not joined a leader yet');
       readiness.transfer(SUBJECT, CONSENSUS_SUBJECT);
     }
   }
 
-  /** The steps that give up nothing come first. */
+  /** The steps that lose no data come first. */
   #adviceFor(code: Wait['code'], repairCause: RepairCause | undefined): string[] {
     const { config, membership } = this.#dependencies;
     switch (code) {

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What admission remembers about each caller and each session. */
+/** The state that admission keeps for each caller and each session. */
 import { CallerAccount, SessionAccount } from './fair-scheduler.ts';
 
-/** Each byte of an invalid request in the log adds this many bytes to the debt of its caller. */
+/** Each byte of an invalid request in the log adds this many bytes to the caller's penalty. */
 const INVALID_BYTE_WEIGHT = 16;
 const PENALTY_DECAY_BYTES = 16 * 1024;
 const MAX_PENALTY_BYTES = 64 * 1024 * 1024;
 /**
- * The least debt that a caller has after a rejection. It keeps the caller's messages under validation for some seconds.
+ * The minimum penalty of a caller after a rejection. It keeps the caller's messages under validation for some seconds.
  */
 const REJECTION_PENALTY_BYTES = 64 * 1024;
 
 /**
- * A caller runs into debt when it sends invalid requests. While it has debt, its messages are validated before they
- * enter the log. It pays the debt off by sending valid messages, or by waiting.
+ * A caller incurs a penalty when it sends invalid requests. While it has a penalty, its messages are validated before
+ * they enter the log. The penalty decreases as the caller sends valid messages, or over time.
  */
 export class AdmissionCaller extends CallerAccount {
   readonly identity: string;
@@ -26,23 +26,23 @@ export class AdmissionCaller extends CallerAccount {
     this.identity = identity;
   }
 
-  /** Adds debt, when a service has found `length` bytes of invalid requests of this caller in the log. */
+  /** Increases the penalty when a service finds `length` bytes of this caller's invalid requests in the log. */
   onInvalidRequests(length: number): void {
     this.#hasNewPenalty ||= length > 0;
     this.penaltyBytes = Math.min(this.penaltyBytes + INVALID_BYTE_WEIGHT * Math.max(length, 0), MAX_PENALTY_BYTES);
   }
 
-  /** Call it when validation has kept a message of this caller out of the log. */
+  /** Call it when validation keeps a message of this caller out of the log. */
   onRejected(): void {
     this.penaltyBytes = Math.max(this.penaltyBytes, REJECTION_PENALTY_BYTES);
   }
 
-  /** Reduces the debt, when a message of this caller has entered the log. */
+  /** Reduces the penalty when a message from this caller enters the log. */
   onAppended(length: number): void {
     this.penaltyBytes = Math.max(this.penaltyBytes - length, 0);
   }
 
-  /** Call it once a second. It forgives some debt, but only if the caller has stopped sending invalid requests. */
+  /** Call it once a second. It reduces the penalty, but only if the caller has stopped sending invalid requests. */
   review(): void {
     this.penaltyBytes = Math.max(this.penaltyBytes - (this.#hasNewPenalty ? 0 : PENALTY_DECAY_BYTES), 0);
     this.#hasNewPenalty = false;
@@ -51,11 +51,11 @@ export class AdmissionCaller extends CallerAccount {
 
 /**
  * The admission account of a session. Its fields describe the session's next message, which the ingress delivers
- * repeatedly until admission has taken it.
+ * repeatedly until admission accepts it.
  */
 export class AdmissionSession extends SessionAccount {
   declare readonly caller: AdmissionCaller;
-  /** It is `early` during an early validation, and `doubtful` if that has not accepted the message. */
+  /** It is `early` during an early validation, and `doubtful` if that validation did not accept the message. */
   validation: 'none' | 'early' | 'unverified' | 'pending' | 'accepted' | 'rejected' = 'none';
   /** The query that asks the service about the message, while a validation is pending. */
   validationQueryId = 0;
@@ -65,6 +65,6 @@ export class AdmissionSession extends SessionAccount {
    */
   remainingCount = 0;
   remainingOffset = 0;
-  /** Whether the disks were full when admission began to handle the message. */
+  /** Whether the disks were full when admission started to handle the message. */
   isAtFullDisk = false;
 }

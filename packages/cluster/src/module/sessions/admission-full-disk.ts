@@ -28,8 +28,8 @@ export class FullDiskAdmission {
   /**
    * Validates a message, and appends its accepted calls.
    *
-   * @param isDiskFull whether the disks are full now. A message whose admission began at a full disk is finished by
-   * this class, even if there is room again.
+   * @param isDiskFull whether the disks are full now. A message whose admission started while the disks were full is
+   * finished by this class, even if there is free space again.
    * @returns true when each call of the message is appended or rejected. Until then the message must be delivered
    * again.
    */

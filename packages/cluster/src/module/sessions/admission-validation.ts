@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Asks the service whether a message is valid, before the message enters the log. That costs a query, so it is done
- * only for a caller that has sent invalid requests, for a long command, and while the disks are full. See
+ * only for a caller that has sent invalid requests, for a large command, and while the disks are full. See
  * docs/internals/typed-services.md#validation.
  *
- * A validation waits until the service has applied all earlier entries, so a session would get only one long command
+ * A validation waits until the service has applied all earlier entries, so a session would get only one large command
  * into each commit. Such a command therefore gets an early validation first. That does not wait, so it sees an older
- * state. It can accept the command, but only the ordinary validation can refuse it.
+ * state. It can accept the command, but only the ordinary validation can reject it.
  */
 import { needsSchemaValidation } from '@aeron/core/internal';
 import type { ServiceLink } from '../base/service-link.ts';
@@ -55,7 +55,7 @@ export class Validation {
     return validation === 'none' || validation === 'accepted';
   }
 
-  /** Sends the message to the service as a query. If it is not the session's turn, `session.validation` stays. */
+  /** Sends the message to the service as a query. If the session is throttled, `session.validation` is unchanged. */
   begin(session: AdmissionSession, incoming: IngressMessage, isDiskFull: boolean): void {
     this.#ask(session, incoming, 'validation', isDiskFull);
   }
@@ -74,7 +74,7 @@ export class Validation {
       return false;
     }
     session.validation = isAccepted ? 'accepted' : 'rejected';
-    // At a full disk the service also rejects valid calls, so the caller is not blamed.
+    // While the disks are full, the service also rejects valid calls, so the caller is not penalised.
     if (!isAccepted && !session.isAtFullDisk) {
       session.caller.onRejected();
       this.#dependencies.counters.rejectedMessages.increment();

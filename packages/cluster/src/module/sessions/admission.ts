@@ -4,10 +4,10 @@
  * its client, which causes back pressure. See docs/internals/consensus.md#admission and
  * docs/internals/typed-services.md#validation.
  *
- *     ingress ─▶ validation, if needed ─▶ the session's turn ─▶ the log, or the read barrier ─▶ services
- *                                                 ▲──────────────────── what it has cost ──────────┘
+ *     ingress ─▶ validation, if needed ─▶ fair scheduling    ─▶ the log, or the read barrier ─▶ services
+ *                                                 ▲──────────────────── cost reports ─── ──────────┘
  *
- * This file only chooses the way of a message. `FairAdmission`, `Validation`, `FullDiskAdmission` and `BatchSplitter`
+ * This file only chooses the route of a message. `FairAdmission`, `Validation`, `FullDiskAdmission` and `BatchSplitter`
  * do the work.
  */
 
@@ -26,7 +26,7 @@ import { appendToLog, type IngressMessage } from './ingress-message.ts';
 import type { DiversionListener, Queries } from './queries.ts';
 
 export class Admission implements CostListener, DiversionListener {
-  /** Whether the log says that the disks are low. The service then validates each message. */
+  /** Whether the log records that the disks are low. The service then validates each message. */
   isDiskFull = false;
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
@@ -99,8 +99,8 @@ export class Admission implements CostListener, DiversionListener {
   }
 
   /**
-   * Like `offerMessage`, but if the message is appended, the short messages of the same session that directly follow it
-   * share its checks and its turn. Messages that need a price or a validation of their own form no run.
+   * Like `offerMessage`, but if the message is appended, the small messages of the same session that directly follow it
+   * share its checks and its time slice. Messages that need a separate cost estimate or validation are not batched.
    */
   offerBatch(incoming: IngressMessage, header: Header): boolean {
     const { publisher } = this.#dependencies;
@@ -133,7 +133,7 @@ export class Admission implements CostListener, DiversionListener {
     return this.#offerQuery(incoming, true, () => this.#queries.add(incoming, 'query'));
   }
 
-  /** Like `offerQuery`, for a reader at a standby. @param send returns false if the services have no room. */
+  /** Like `offerQuery`, for a reader at a standby. @param send returns false if the services are back pressured. */
   offerReaderQuery(incoming: IngressMessage, send: (queryId: number) => boolean): boolean {
     return this.#offerQuery(incoming, false, () => {
       const queryId = this.#queries.takeId();
@@ -153,7 +153,7 @@ export class Admission implements CostListener, DiversionListener {
     }
   }
 
-  /** Handles a query that no service will answer. The query counts as done. */
+  /** Handles a query that no service will respond to. The query counts as done. */
   onDiverted(queryId: number): void {
     this.#fairness.scheduler.onDone(-1, queryId);
   }
@@ -168,14 +168,15 @@ export class Admission implements CostListener, DiversionListener {
     this.#fairness.review(nowNs, isOpen);
   }
 
-  /** @param send returns the id of the query, or undefined if there is no room. */
+  /** @param send returns the id of the query, or undefined on back pressure. */
   #offerQuery(incoming: IngressMessage, hasBarrier: boolean, send: () => number | undefined): boolean {
     const { buffer, offset, length } = incoming;
     const session = this.#fairness.sessionOf(incoming);
     if (session === undefined) {
       return send() !== undefined;
     }
-    // A query that was held back as a message may bypass the log later. Its progress must not pass to the next message.
+    // A query that was throttled as a message may bypass the log later. Its progress must not carry over to the next
+    // message.
     session.validation = 'none';
     session.remainingCount = 0;
     const { scheduler } = this.#fairness;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers backups and standby nodes. They send to the consensus endpoint of any member, and each request is
+ * Serves backups and standby nodes. They send to the consensus endpoint of any member, and each request is
  * authenticated separately.
  *
  * @source aeron-cluster/SessionManager
@@ -22,8 +22,8 @@ import { ConnectingClient } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
 
 /**
- * The most requests that may be pending, because each holds a publication even before it is authenticated. Further
- * requests are dropped, and their senders try again.
+ * The maximum number of pending requests. There is a limit because each holds a publication even before it is
+ * authenticated. Further requests are dropped, and their senders retry.
  */
 const MAX_PENDING = 16;
 
@@ -52,7 +52,7 @@ export class BackupRequests {
    * authenticator can't confuse two senders.
    */
   #nextSessionId = -2;
-  /** A backup repeats its query, and is logged only once. */
+  /** A backup resends its query, and is logged only once. */
   #lastBackupChannel: string | undefined;
 
   constructor(dependencies: SessionDependencies) {
@@ -167,7 +167,7 @@ export class BackupRequests {
       client.rejection = { code: EventCode.AUTHENTICATION_REJECTED, detail: `Not authorised for ${name}` };
       return false;
     }
-    // The answer waits for the end of an election, because the last term of this member may still be replaced.
+    // The response waits for the end of an election, because the last term of this member may still be replaced.
     return view.electionState === 'CLOSED' && serve(client);
   }
 
@@ -187,10 +187,10 @@ export class BackupRequests {
     const term = recordingLog.terms.at(-1);
     return (
       term !== undefined &&
-      // After a change of the members, the answer waits for the next term. Until then the change may be undone.
+      // After a membership change, the response waits for the next term. Until then the change may be rolled back.
       membership.configuration.changeTermId < term.leadershipTermId &&
-      // The configuration is sent too, because `BackupResponse` lacks the roles of the members. A Java backup skips
-      // this message.
+      // The configuration is sent too, because `BackupResponse` does not include the roles of the members. A Java
+      // backup skips this message.
       stream.send('MemberConfiguration', configurationMessage(membership, view.isConfigurationCommitted, true)) &&
       stream.send('BackupOrigin', {
         correlationId,
@@ -233,7 +233,7 @@ export class BackupRequests {
     };
   }
 
-  /** Runs an action for one request. If it throws, the error is reported and only this request is refused. */
+  /** Runs an action for one request. If it throws, the error is reported and only this request is rejected. */
   #guard<Result>(client: ConnectingClient, action: () => Result): Result | undefined {
     try {
       return action();

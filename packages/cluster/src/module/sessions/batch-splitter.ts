@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Appends messages to the log when it is their session's turn. It splits a long or costly batch into several entries,
+ * Appends messages to the log when the scheduler admits them. It splits a large or costly batch into several entries,
  * so that the calls of other sessions can run in between.
  */
 import {
@@ -21,18 +21,21 @@ import type { FairAdmission } from './fair-admission.ts';
 import type { WorkItem } from './fair-scheduler.ts';
 import { appendToLog, type IngressMessage, type Payload } from './ingress-message.ts';
 
-/** The price (the expected run time) of a kind of call that the service has never run. */
+/** The cost estimate (the expected run time) of a kind of call that the service has never run. */
 const UNKNOWN_COST_NS = 50 * NS_PER_MS;
 /** A batch is split so that the service needs about this long for one entry, at most. */
 const MAX_PART_NS = 25 * NS_PER_MS;
 
 /** Consecutive calls that go into one entry of the log. */
 interface Part extends WorkItem {
-  /** The offset after its last call. */
+  /** The offset after the part's last call. */
   readonly end: number;
 }
 
-/** @returns the time that the service is expected to need for the call at this offset, in ns; 0 if it has no price. */
+/**
+ * @returns the time that the service is expected to need for the call at this offset, in ns; 0 if it has no cost
+ * estimate.
+ */
 export function costAt(
   { capabilities, callCosts }: ServiceLink,
   bytes: Uint8Array,
@@ -55,7 +58,7 @@ export class BatchSplitter {
     this.#fairness = fairness;
   }
 
-  /** Appends as much of the message as the session's turn allows. @returns whether all of it is in the log. */
+  /** Appends as much of the message as the session's time slice allows. @returns whether all of it is in the log. */
   append(session: AdmissionSession, incoming: IngressMessage): boolean {
     while (!this.#fairness.scheduler.staysThrottled(session) && this.#appendPart(session, incoming)) {
       if (session.remainingCount === 0) {
@@ -97,7 +100,7 @@ export class BatchSplitter {
 
   /**
    * Chooses the calls of a batch that go into the next entry. A malformed call stays in one part with all the bytes
-   * after it, and the service then refuses that part.
+   * after it, and the service then rejects that part.
    */
   #nextPart(session: AdmissionSession, bytes: Uint8Array, start: number, end: number, count: number): Part {
     const maxCount = Math.min(

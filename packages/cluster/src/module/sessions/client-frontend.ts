@@ -85,7 +85,7 @@ export class ClientFrontend {
       this.ingress.open(isLeader);
     }
     // `onBecomeLeader` must come after the ingress is opened. The media driver runs commands in order, so the ingress
-    // then listens before any client learns of this leader and sends its SETUP frame.
+    // then listens before any client discovers this leader and sends its SETUP frame.
     if (isLeader) {
       this.#open.onBecomeLeader(nowNs / NS_PER_MS, isStartup);
     }
@@ -122,8 +122,8 @@ export class ClientFrontend {
     this.#relayed.clear();
     this.#open.clear();
     if (!this.readers.isServing) {
-      // The ingress is closed only after the clients have been forgotten, because closing it reports its images as
-      // lost. The sessions of any clients that were still known would be closed when this member leads again.
+      // The ingress is closed only after the clients are removed, because closing it reports its images as lost. The
+      // sessions of any clients that were still known would be closed when this member leads again.
       this.ingress.close();
     }
   }

@@ -37,16 +37,16 @@ import { ResponseStream } from './response-stream.ts';
 
 const NO_SESSION = -1;
 /**
- * How many clients beyond the session limit may wait for an answer. Further requests are dropped, because each waiting
+ * How many clients beyond the session limit may wait for a response. Further requests are dropped, because each waiting
  * client costs a publication.
  */
 const REJECTED_CLIENTS_MAX = 64;
-/** Like `REJECTED_CLIENTS_MAX`, but for the clients of one identity, so that other identities still get answers. */
+/** Like `REJECTED_CLIENTS_MAX`, but for the clients of one identity, so that other identities still get responses. */
 const REJECTED_CLIENTS_OF_PEER_MAX = 16;
 const MAX_DETAIL_LENGTH = 1000;
 const NOT_LOGGABLE: Rejection = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
 const SESSION_LIMIT: Rejection = { code: EventCode.ERROR, detail: 'concurrent session limit' };
-/** Longest principal that fits into the log and the snapshots of both implementations. */
+/** The maximum length of a principal that fits into the log and the snapshots of both implementations. */
 const MAX_PRINCIPAL_LENGTH = 4096;
 
 export class ConnectingClients {
@@ -96,7 +96,7 @@ export class ConnectingClients {
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const known = this.#clients.find((client) => client.isDuplicate(request));
     if (known !== undefined) {
-      // A repeated request shows that the client still waits, so its deadline is extended. The exception is a client
+      // A duplicate request shows that the client still waits, so its deadline is extended. The exception is a client
       // that was challenged. It may have missed the challenge, and can get another one only after its deadline has
       // passed.
       known.deadlineMs = known.isChallenged ? known.deadlineMs : deadlineMs;
@@ -133,7 +133,7 @@ export class ConnectingClients {
     client?.onChallengeResponse(response.correlationId, encodedCredentials, imageId);
   }
 
-  /** @returns how many clients got their answer. */
+  /** @returns how many clients got their response. */
   poll(nowNs: number): number {
     if (this.#clients.length === 0) {
       return 0;
@@ -144,14 +144,14 @@ export class ConnectingClients {
     return length - this.#clients.length;
   }
 
-  /** Drops all connecting clients, because the member no longer leads or is ending. */
+  /** Drops all connecting clients, because the member no longer leads or is stopping. */
   clear(): void {
     for (const { stream } of this.#clients.splice(0)) {
       stream.close();
     }
   }
 
-  /** @returns whether the client has got its final answer. */
+  /** @returns whether the client got its final response. */
   #advance(client: ConnectingClient, nowNs: number): boolean {
     const { counters } = this.#dependencies;
     const { stream } = client;
@@ -182,7 +182,7 @@ export class ConnectingClients {
     try {
       return client.principal !== undefined && this.#open(client, client.principal, nowMs);
     } catch (error) {
-      // Refuse the client, or the error would recur in each duty cycle. One cause is a principal that is too long.
+      // Reject the client, or the error would recur in each duty cycle. One cause is a principal that is too long.
       this.#dependencies.onError(toError(error));
       client.rejection = NOT_LOGGABLE;
       return false;
@@ -210,7 +210,7 @@ export class ConnectingClients {
     }
   }
 
-  /** Whether one more client of this identity may wait for its answer. */
+  /** Whether one more client of this identity may wait for its response. */
   #mayWait(identity: Identity): boolean {
     const ownCount = this.#clients.filter(({ request }) => request.identity === identity).length;
     return (
@@ -219,7 +219,9 @@ export class ConnectingClients {
     );
   }
 
-  /** Whether another identity has a session. If none has, the time spent on this identity's requests harms nobody. */
+  /**
+   * Whether another identity has a session. If not, the time spent on this identity's requests delays no other client.
+   */
   #hasOthers(identity: Identity): boolean {
     return [...this.#dependencies.state.sessions].some((session) => sessionOwner(session) !== identity);
   }
@@ -234,10 +236,10 @@ export class ConnectingClients {
   }
 
   /**
-   * Tries to tell a client that the media driver has refused its response channel. If the term length or a lack of
-   * memory was the cause, a stream with the shortest term length can still carry the refusal.
+   * Tries to tell a client that the media driver rejected its response channel. If the term length or a lack of memory
+   * was the cause, a stream with the minimum term length can still carry the rejection.
    *
-   * @returns whether the client has got such a stream.
+   * @returns whether the client got such a stream.
    */
   #explainFailure(client: ConnectingClient, failure: Error, nowMs: number): boolean {
     const { request } = client;
@@ -315,7 +317,7 @@ export class ConnectingClients {
   /**
    * Closes the client's previous session, but never the session of another client.
    *
-   * @returns whether there is room for the client.
+   * @returns whether there is a free session slot for the client.
    */
   #makeRoom(clientInfo: string, principal: Uint8Array): boolean {
     const { sessions } = this.#dependencies.state;
@@ -362,7 +364,7 @@ export class ConnectingClients {
   }
 }
 
-/** @returns the same channel if it is malformed, or has no room for the parameter. */
+/** @returns the same channel if it is malformed, or is too long to add the parameter. */
 function withShortestTerm(responseChannel: string): string {
   try {
     const uri = ChannelUri.parse(responseChannel);
@@ -405,15 +407,15 @@ export interface ConnectRequest {
   readonly sourceIdentity?: string;
 }
 
-/** A client that asks for a session. It is authenticated, and then gets a session or a refusal. */
+/** A client that requests a session. It is authenticated, and then gets a session or a rejection. */
 export class ConnectingClient implements SessionProxy {
   readonly request: ConnectRequest;
   readonly authentication: Authentication;
   stream: ResponseStream;
-  /** Whether `stream` replaces a stream that the media driver has refused. It is replaced only once. */
+  /** Whether `stream` replaces a stream that the media driver rejected. It is replaced only once. */
   hasRetriedStream = false;
   deadlineMs: number;
-  /** The correlation id for the next answer to the client. It changes with each response to a challenge. */
+  /** The correlation id for the next response to the client. It changes with each response to a challenge. */
   correlationId: number | bigint;
   rejection: Rejection | undefined;
   /** The client's principal, once it is authenticated. */
@@ -439,7 +441,7 @@ export class ConnectingClient implements SessionProxy {
     return this.request.clusterSessionId;
   }
 
-  /** Whether `other` repeats this client's request, which a client does while it has no answer. */
+  /** Whether `other` is a retry of this client's request. A client retries until it gets a response. */
   isDuplicate(other: Omit<ConnectRequest, 'clusterSessionId'>): boolean {
     const { imageId, responseChannel, responseStreamId } = this.request;
     return (

@@ -24,12 +24,12 @@ export class FairAdmission {
   /** The log position and the last query that each service has finished, by service id. */
   readonly #logPositions: number[];
   readonly #queryIds: number[];
-  /** The callers that have had to wait since the last review. */
+  /** The callers that had to wait since the last review. */
   readonly #waitedCallers = new Set<AdmissionCaller>();
   readonly #label: string;
   #shownNames = '';
   #reviewAtNs = 0;
-  /** Whether the services were asked for their next report of costs. */
+  /** Whether the services were asked for their next cost report. */
   #hasRequested = false;
   /** The message whose delay is being measured. */
   #probe: { readonly route: ServiceRoute; readonly place: number; readonly startNs: number } | undefined;
@@ -44,7 +44,7 @@ export class FairAdmission {
     this.#label = counters.throttledCallers.label;
   }
 
-  /** Forgets all accounts, and all messages that were on their way to the services. */
+  /** Discards all accounts, and all messages in flight to the services. */
   reset(): void {
     this.scheduler = new FairScheduler(this.#dependencies.config.admissionAheadNs);
     this.#sessions.clear();
@@ -54,9 +54,10 @@ export class FairAdmission {
   }
 
   /**
-   * Finds or opens the account of the session that has sent a message.
+   * Finds or opens the account of the session that sent a message.
    *
-   * @returns undefined if a service reports no costs, which is true of Java services. Then all messages pass at once.
+   * @returns undefined if a service reports no costs, which is true of Java services. Then all messages pass
+   * immediately.
    */
   sessionOf({ clusterSessionId, image, relayedFor }: IngressMessage): AdmissionSession | undefined {
     let session = this.#sessions.get(clusterSessionId);
@@ -74,13 +75,13 @@ export class FairAdmission {
     return this.#sessions.get(clusterSessionId);
   }
 
-  /** Counts the session's caller in the metric of callers that are held back. */
+  /** Counts the session's caller in the metric of throttled callers. */
   countAsThrottled({ caller }: AdmissionSession): void {
     this.#waitedCallers.add(caller);
   }
 
   /**
-   * Charges a session for a message that is on its way to the services.
+   * Charges a session for a message that is in flight to the services.
    *
    * @param place the log position after the message, or the id of the query.
    * @param canProbe whether `checkDelay` can see when this message reaches the services.
@@ -105,10 +106,7 @@ export class FairAdmission {
     }
   }
 
-  /**
-   * Ends a pass over the ingress. If a session is still held back, the services are asked for a report of their
-   * progress.
-   */
+  /** Ends a pass over the ingress. If a session is still throttled, the services are asked for a progress report. */
   endPass(fragmentCount: number): void {
     if (this.scheduler.throttled.size === 0) {
       return;
@@ -119,7 +117,7 @@ export class FairAdmission {
     this.#hasRequested ||= this.#serviceLink.send('CostsRequest', {});
   }
 
-  /** Books the work that a service has done. @returns whether a waiting session may be able to go on now. */
+  /** Records the work that a service completed. @returns whether a waiting session may be able to continue now. */
   onCosts({ serviceId, logPosition, queryId, sessions }: ServiceCostsFields): boolean {
     if (this.#logPositions[serviceId] === undefined) {
       return false;

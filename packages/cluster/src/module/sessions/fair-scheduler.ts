@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The rules of admission, without I/O. They decide whose message may go to the services now. Work is "ahead" if it is
+ * The admission rules, without I/O. They decide whose message may go to the services now. Work is in flight if it is
  * admitted but not yet done. See docs/internals/consensus.md#admission.
  *
- * - Room: the work that is ahead may take the services only a short time.
- * - Turns: among the waiting callers, the one that will have used the least service time goes first. The same rule
+ * - Capacity: the in-flight work may take the services only a short time.
+ * - Fairness: among the waiting callers, the one that will have used the least service time goes first. The same rule
  *   orders the sessions of one caller.
- * - Aging: a message that has waited for long may pass out of turn. Otherwise a session would wait for its cost times
- *   the number of busy sessions, even if that cost was only a pause of the service.
- * - Windows: an estimate of time can be wrong. So the number of calls ahead starts low, and grows only while the calls
+ * - Aging: a message that has waited long may skip the queue. Otherwise a session would wait for its cost times the
+ *   number of busy sessions, even if that cost was only a pause of the service.
+ * - Windows: a time estimate can be wrong. So the number of in-flight calls starts low, and grows only while the calls
  *   turn out to be cheap.
  */
 import { NS_PER_MS } from '@aeron/core/internal';
@@ -20,22 +20,22 @@ import { NS_PER_MS } from '@aeron/core/internal';
 const FAIR_SHARE_SLACK_NS = 2 * NS_PER_MS;
 /**
  * A caller gets little more than its slack in one pass over the ingress, and each waiting session makes a pass longer.
- * So the slack grows with them while the service is short of work. Otherwise a caller with hundreds of sessions would
- * leave the service idle.
+ * So the slack grows with the number of waiting sessions while the service is underutilised. Otherwise a caller with
+ * hundreds of sessions would leave the service idle.
  */
 const SLACK_PER_SESSION_NS = 0.2 * NS_PER_MS;
 const MAX_SLACK_NS = 50 * NS_PER_MS;
-/** An account is overdue when it has waited this long without any work ahead. */
+/** An account is overdue when it has waited this long without any in-flight work. */
 const OVERDUE_NS = 1000 * NS_PER_MS;
 /** The part of the service's time that aging may give to the overdue accounts of one queue together. */
 const AGING_FRACTION = 0.25;
-/** That share is saved up for this long, so that several cheap messages can use it in one pass. */
+/** That share accumulates for this long, so that several cheap messages can use it in one pass. */
 const AGING_BURST_NS = 200 * NS_PER_MS;
 /** The estimate for a session whose calls have not been measured yet. */
 const INITIAL_CALL_NS = 5 * NS_PER_MS;
 const INITIAL_WINDOW = 2;
 /**
- * The least number of calls that a session may have in flight once its calls have been timed, and the same for a
+ * The minimum number of calls that a session may have in flight once its calls have been timed, and likewise for a
  * caller. A service reports its progress only after several messages, so a smaller window would fill up and stall.
  */
 const SESSION_WINDOW = 16;
@@ -44,12 +44,12 @@ const CALLER_WINDOW = 32;
 const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
 /**
  * A window holds this much work, in service time, to keep a service busy. The work that is still passing through the
- * log comes on top of that.
+ * log is additional.
  */
 const BUSY_NS = 10 * NS_PER_MS;
 /**
- * A window holds enough work for this many times the measured delay. The measurement covers only the way to the
- * services. The way back and the wake-ups in both directions each add a similar delay.
+ * A window holds enough work for this many times the measured delay. The measurement covers only the path to the
+ * services. The return path and the wake-ups in both directions each add a similar delay.
  */
 const DELAYS_PER_WINDOW = 4;
 const PEAK_DECAY = 0.9;
@@ -69,11 +69,11 @@ class Account {
   inFlightNs = 0;
   /** The estimated time for the waiting message. For a caller, that is the message of its first waiting session. */
   pendingNs = 0;
-  /** The service time by which the account may exceed its fair share before its turn ends. */
+  /** The service time by which the account may exceed its fair share before its time slice ends. */
   slackNs = FAIR_SHARE_SLACK_NS;
   /** From this time on, aging may promote the account. Each admission resets it. */
   overdueAtNs = Number.POSITIVE_INFINITY;
-  /** Whether aging has given the account a turn for its next message. */
+  /** Whether aging promoted the account for its next message. */
   isPromoted = false;
   /** The highest value of `inFlightCount` that the account has reached, in this period and in the previous period. */
   #peakCount = 0;
@@ -81,8 +81,8 @@ class Account {
   #periodEndNs = 0;
 
   /**
-   * Returns the window that the account has earned. That is twice the highest number of unfinished calls that the
-   * account has recently had.
+   * Returns the window that the account currently qualifies for. That is twice the highest number of unfinished calls
+   * that the account has recently had.
    */
   adaptiveWindow(nowNs: number, periodNs: number): number {
     if (nowNs >= this.#periodEndNs) {
@@ -107,14 +107,16 @@ class Account {
   }
 }
 
-/** Decides the turns among callers, or among the sessions of one caller. */
+/** Schedules the callers, or among the sessions of one caller. */
 class FairQueue {
   /** The virtual time of the queue. An account in the queue counts as having used at least this much service time. */
   clockNs = 0;
   /** The lowest total time that any waiting account will have used after its next message. */
   minFinishNs = Number.POSITIVE_INFINITY;
   #lowestNs = Number.POSITIVE_INFINITY;
-  /** Until this time, aging has used up its share. Each queue has its own, so no caller can use up that of another. */
+  /**
+   * Until this time, aging has used up its share. Each queue has a separate share, so no caller can use up another's.
+   */
   #nextAgingAtNs = Number.NEGATIVE_INFINITY;
 
   clear(): void {
@@ -137,14 +139,14 @@ class FairQueue {
     return account.isPromoted || pendingNs <= this.remainingNsOf(account);
   }
 
-  /** The service time that an account may still take before its turn ends. */
+  /** The service time that an account may still use before its time slice ends. */
   remainingNsOf({ spentNs, inFlightNs, slackNs }: Account): number {
     return this.minFinishNs + slackNs - spentNs - inFlightNs;
   }
 
   /**
-   * Gives an overdue account a turn, and forgets the time that it has used beyond its share. The others keep their
-   * turns, because a pass over many sessions is costly and must be able to admit many messages.
+   * Promotes an overdue account, and discards the time that it used beyond its share. The other accounts keep their
+   * time slices, because a pass over many sessions is costly and must be able to admit many messages.
    */
   promoteIfOverdue(account: Account, nowNs: number): void {
     if (account.inFlightCount === 0) {
@@ -171,9 +173,9 @@ export class SessionAccount extends Account {
   readonly caller: CallerAccount;
   /** The average service time of the session's recent calls. */
   callNs: number;
-  /** The sum of the prices (expected run times) of the session's calls that are admitted but not yet done. */
+  /** The sum of the cost estimates (expected run times) of the session's calls that are in flight. */
   estimatedNs = 0;
-  /** The last pass in which it was held back. */
+  /** The last pass in which the session was throttled. */
   throttledPass = 0;
   /** The service time and the number of calls that were reported since the last estimate. */
   newNs = 0;
@@ -202,13 +204,15 @@ export class SessionAccount extends Account {
   }
 }
 
-/** A message or a query, as admission weighs it. */
+/** A message or a query, with the values that admission needs. */
 export interface WorkItem {
   readonly callCount: number;
-  /** The sum of the prices (expected run times) of the message's calls; 0 if the service reports no prices. */
+  /**
+   * The sum of the cost estimates (expected run times) of the message's calls; 0 if the service reports no estimates.
+   */
   readonly estimatedNs: number;
   readonly length: number;
-  /** Whether each call is an entry of its own. Then `length` is the length of all these entries in the log. */
+  /** Whether each call is a separate entry. Then `length` is the length of all these entries in the log. */
   readonly isBatch?: boolean;
 }
 
@@ -222,8 +226,8 @@ interface AdmittedItem extends WorkItem {
 }
 
 /**
- * Returns how many calls of a load are done at a place. A service can report from within a run. That counts in
- * proportion, so that the estimate rises at once if the calls turn out to be costly.
+ * Returns how many calls of a work item are done at a position. A service can report from within a batch. That counts
+ * proportionally, so that the estimate rises immediately if the calls turn out to be costly.
  */
 function doneCountOf({ callCount, isBatch, length, position: end }: AdmittedItem, position: number): number {
   if (position >= end) {
@@ -251,13 +255,13 @@ export class FairScheduler {
   #nowNs = 0;
   #pass = 0;
   /**
-   * How long a message takes to reach the services. It is added to the limit on the work ahead, because work that is
-   * still on its way does not keep the services busy.
+   * How long a message takes to reach the services. It is added to the limit on in-flight work, because work that is
+   * still in transit does not keep the services busy.
    */
   #delayNs = 0;
   #lastDelayNs = 0;
   /**
-   * The longest recent value of `#delayNs`. A window must hold enough work for this long, or a service on a busy
+   * The highest recent value of `#delayNs`. A window must hold enough work for this long, or a service on a busy
    * machine would run out of work.
    */
   #peakDelayNs = 0;
@@ -266,7 +270,7 @@ export class FairScheduler {
     this.#maxInFlightNs = maxInFlightNs;
   }
 
-  /** Call it before the ingress is read. It decides whose turn it is. */
+  /** Call it before the ingress is read. It decides which session goes next. */
   beginPass(nowNs: number): void {
     this.#nowNs = nowNs;
     this.#pass++;
@@ -277,8 +281,8 @@ export class FairScheduler {
   }
 
   /**
-   * Call it after a pass that has taken no message. A session that has offered nothing in that pass no longer waits, so
-   * it is removed from the queue, where it would block others.
+   * Call it after a pass that admitted no message. A session that offered nothing in that pass no longer waits, so it
+   * is removed from the queue, where it would block others.
    */
   removeInactive(): void {
     for (const session of this.throttled) {
@@ -304,8 +308,8 @@ export class FairScheduler {
   }
 
   /**
-   * Returns how many more calls may share the turn in which a session was just admitted. They fit into the windows and
-   * the room that are left, and into the session's and the caller's turn.
+   * Returns how many more calls may share the time slice in which a session was just admitted. They fit into the
+   * remaining windows and capacity, and into the session's and the caller's time slice.
    */
   maxBatchSize(session: SessionAccount): number {
     const { caller } = session;
@@ -317,7 +321,7 @@ export class FairScheduler {
   }
 
   /**
-   * Whether a waiting session must go on waiting, whatever its message costs. If so, the message need not be priced
+   * Whether a waiting session must keep waiting, whatever its message costs. If so, its cost need not be estimated
    * again.
    */
   staysThrottled(session: SessionAccount): boolean {
@@ -335,16 +339,16 @@ export class FairScheduler {
   mayAdmit(session: SessionAccount, { callCount, estimatedNs, length }: WorkItem): boolean {
     const { caller } = session;
     session.pendingNs = Math.max(callCount * session.callNs, estimatedNs) + length * BYTE_NS;
-    // A caller's turn is sized for the message of its first waiting session. A promoted session's message can cost more
-    // and would never fit, so its cost is left out of this check. The caller is still charged for it.
+    // A caller's time slice is sized for the message of its first waiting session. A promoted session's message can
+    // cost more and would never fit, so its cost is excluded from this check. The caller is still charged for it.
     const isCallerEligible = this.#line.isEligible(caller, session.isPromoted ? 0 : session.pendingNs);
     const isSessionEligible = caller.line.isEligible(session, session.pendingNs) && isCallerEligible;
     return (isSessionEligible && this.#hasRoom() && this.#isWithinWindows(session)) || this.throttle(session);
   }
 
   /**
-   * Marks the session as waiting. Call it if the session's message may be admitted, but the route to the services has
-   * no room.
+   * Marks the session as waiting. Call it if the session's message may be admitted, but the route to the services is
+   * back pressured.
    */
   throttle(session: SessionAccount): false {
     session.throttledPass = this.#pass;
@@ -374,7 +378,7 @@ export class FairScheduler {
     this.#updateInFlightCost(session);
   }
 
-  /** Charges the session and its caller for time that a service has spent on the session. */
+  /** Charges the session and its caller for time that a service spent on the session. */
   onCost(session: SessionAccount, durationNs: number): void {
     session.spentNs += durationNs;
     session.caller.spentNs += durationNs;
@@ -421,7 +425,7 @@ export class FairScheduler {
     );
   }
 
-  /** Rebuilds the admission queue. It skips sessions and callers at their in-flight limit, so they block nobody. */
+  /** Rebuilds the admission queue. It skips sessions and callers at their in-flight limit, so they block no others. */
   #rebuildQueue(): void {
     const callers = this.#queuedCallers;
     this.#line.clear();
@@ -483,7 +487,7 @@ export class FairScheduler {
 
   /**
    * Applies the session's new cost estimate to its calls that are admitted but not yet done. So a caller whose calls
-   * become costly is stopped at once.
+   * become costly is stopped immediately.
    */
   #updateInFlightCost(session: SessionAccount): void {
     const changeNs =

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets the commits of a busy leader grow. Each commit costs all members a write, a sync and several wake-ups, however
- * few entries it has. So while a batch of entries is being replicated, the leader lets the next batch gather in its
- * ingress, as Nagle's algorithm does. See docs/internals/consensus.md#replication.
+ * Group commit: a busy leader commits larger batches. Each commit costs all members a write, a sync and several
+ * wake-ups, however few entries it has. So while a batch of entries is being replicated, the leader lets the next batch
+ * accumulate in its ingress, as Nagle's algorithm does. See docs/internals/consensus.md#replication.
  */
 import { NS_PER_MS } from '@aeron/core/internal';
 
-/** Fewer uncommitted entries than this are no load, so nothing waits for them. */
+/** Fewer uncommitted entries than this don't count as load, so nothing waits for them. */
 const MIN_ENTRY_COUNT = 128;
-/** A batch of this length gains little from growing. The next one is replicated beside it. */
+/** A batch of this length gains little from growing. The next one is replicated concurrently. */
 const FULL_BATCH_LENGTH = 1024 ** 2;
 /**
- * The longest wait. It exceeds the time of a commit on a busy machine. With distant members or slow disks, several
- * batches are on their way at once.
+ * The maximum wait. It exceeds the commit latency on a busy machine. With distant members or slow disks, several
+ * batches are in flight at the same time.
  */
 const MAX_WAIT_NS = 25 * NS_PER_MS;
 
@@ -22,7 +22,7 @@ interface AppendedLog {
 }
 
 export class GroupCommit {
-  /** The time at which the current wait ends at the latest. */
+  /** The deadline of the current wait. */
   deadlineNs = 0;
   /** The end of the batch for whose commit the ingress waits; 0 if it does not wait. */
   #awaitedPosition = 0;
@@ -50,7 +50,7 @@ export class GroupCommit {
     return this.#awaitedPosition > 0 && commitPosition >= this.#awaitedPosition;
   }
 
-  /** Call it when the leader has appended all that its ingress had. */
+  /** Call it when the leader has appended everything from its ingress. */
   onIngressDrained(nowNs: number, commitPosition: number, { endPosition, entryCount }: AppendedLog): void {
     if (entryCount - this.#startCount >= MIN_ENTRY_COUNT) {
       this.#startPosition = endPosition;

@@ -10,15 +10,15 @@ export interface Payload {
   readonly length: number;
 }
 
-/** A message that has arrived from a client. Its bytes are valid only during the call that receives it. */
+/** A message that arrived from a client. Its bytes are valid only during the call that receives it. */
 export interface IngressMessage extends Payload {
   readonly clusterSessionId: number;
   readonly image: Image;
-  /** The identity of the original caller, if a gateway has relayed the message. */
+  /** The identity of the original caller, if a gateway relayed the message. */
   readonly relayedFor?: string;
 }
 
-/** @returns the log position after the entry; undefined if the log has no room now. */
+/** @returns the log position after the entry; undefined if the log is back pressured. */
 export function appendToLog(
   { clusterClock, publisher, view }: SessionDependencies,
   clusterSessionId: number,

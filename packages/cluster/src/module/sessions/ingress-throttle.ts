@@ -6,7 +6,7 @@
  */
 
 /**
- * The leader waits for a voter only if that voter lags by more than this many bytes. In a log with short term buffers,
+ * The leader waits for a voter only if that voter lags by more than this many bytes. In a log with small term buffers,
  * a voter falls out of the live log before it lags this far. For such a log, the leader could never wait long enough to
  * make a difference.
  */

@@ -42,7 +42,7 @@ import type { UnusedStreams } from './unused-streams.ts';
 
 /**
  * A peer may exceed its limit on reassembly memory by one message of this length. The limit for all peers together
- * leaves room for that.
+ * allows for that.
  */
 const MAX_BUFFER_BYTES = 32 * 1024 * 1024;
 const SUBJECT = 'ingress';
@@ -60,7 +60,7 @@ interface IngressStream {
   subscription: Subscription | undefined;
 }
 
-/** The subscriptions for clients. They are opened anew for each leadership term. */
+/** The subscriptions for clients. They are reopened for each leadership term. */
 export class Ingress {
   readonly #dependencies: ModuleDependencies;
   readonly #requests: ClientRequests;
@@ -155,8 +155,8 @@ export class Ingress {
         this.#dependencies.readiness.clear(SUBJECT);
       }
     } catch (error) {
-      // The subscription is retried: the port may be in use only for a moment, and a leader without ingress serves
-      // nobody.
+      // The subscription is retried: the port may be in use only for a moment, and a leader without ingress serves no
+      // client.
       stream.pending = undefined;
       stream.retryAtNs = nowNs + RETRY_DELAY_NS;
       this.#dependencies.onError(toError(error));
@@ -171,7 +171,7 @@ export class Ingress {
 
 /**
  * Returns the channels on which the member listens for clients. A follower does not listen on a multicast group: the
- * leader hears those clients too, so they must not be redirected.
+ * leader receives from those clients too, so they must not be redirected.
  */
 function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): readonly string[] {
   const uri = ChannelUri.parse(config.ingressChannel);
@@ -208,8 +208,8 @@ interface RequestTargets {
 /** Handles each message from a client. */
 export class ClientRequests {
   /**
-   * Whether the member has left one term and has not begun the next. In this state, a member reads its ingress only if
-   * it is a standby. The standby then knows no leader to which it could redirect a client.
+   * Whether the member has left one term and has not started the next. In this state, a member reads its ingress only
+   * if it is a standby. The standby then knows no leader to which it could redirect a client.
    */
   isBetweenTerms = false;
   readonly #dependencies: ClientDependencies;
@@ -223,13 +223,13 @@ export class ClientRequests {
   readonly #trySnapshot: () => boolean;
   /** Whether the request that was routed last must be delivered again. */
   #isDeferred = false;
-  /** Whether a message has had to wait in this pass. */
+  /** Whether a message had to wait in this pass. */
   #hasDeferred = false;
-  /** Whether an image that was held back may still have unread messages. */
+  /** Whether a throttled image may still have unread messages. */
   #hasBacklog = false;
 
   /**
-   * @param trySnapshot asks for a snapshot as an operator would. It returns false if another request is still pending.
+   * @param trySnapshot requests a snapshot as an operator would. It returns false if another request is still pending.
    */
   constructor(
     dependencies: ClientDependencies,
@@ -281,7 +281,7 @@ export class ClientRequests {
       ChallengeResponse: (message, header) => {
         const asked = isReaderId(message.clusterSessionId) ? readers.connecting : connecting;
         asked.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
-        // The client of an open session also uses this message to show the session's secret to a new leader.
+        // The client of an open session also uses this message to present the session's secret to a new leader.
         this.#tryBind(message.clusterSessionId, header.context as Image, message.correlationId);
       },
       RelayRequest: (message, header) => {
@@ -300,10 +300,10 @@ export class ClientRequests {
   }
 
   /**
-   * Begins a pass over the ingress, and offers the gateways' waiting messages for admission. Call it before the images
+   * Starts a pass over the ingress, and offers the gateways' waiting messages for admission. Call it before the images
    * are read.
    *
-   * @returns how many of these messages were taken.
+   * @returns how many of these messages were admitted.
    */
   beginPass(nowNs: number): number {
     this.#admission.beginPass(nowNs);
@@ -340,7 +340,7 @@ export class ClientRequests {
     try {
       routeRequest(this.#router, buffer, offset, length, header);
     } catch (error) {
-      // A bad request must not end the duty cycle, or a client could keep the member from sending its heartbeats.
+      // A bad request must not abort the duty cycle, or a client could keep the member from sending its heartbeats.
       this.#dependencies.warn((header.context as Image).identity, () => toError(error));
     }
     this.#hasDeferred ||= this.#isDeferred;
@@ -395,7 +395,7 @@ export class ClientRequests {
   }
 
   /**
-   * Refuses a message that is too long for the log. It closes the session, because the session's later messages would
+   * Rejects a message that is too large for the log. It closes the session, because the session's later messages would
    * otherwise follow a gap.
    */
   #rejectTooLong(clusterSessionId: number, length: number): void {
@@ -438,8 +438,8 @@ export class ClientRequests {
   }
 
   /**
-   * Binds a session that an earlier leader has opened to an ingress image. The first image whose sender may continue
-   * the session gets it.
+   * Binds a session that an earlier leader opened to an ingress image. The first image whose sender may continue the
+   * session gets it.
    */
   #tryBind(clusterSessionId: number, image: Image, presentedSecret?: number | bigint): boolean {
     const session = this.#dependencies.state.sessions.get(clusterSessionId);
@@ -469,7 +469,7 @@ export class ClientRequests {
   }
 
   /**
-   * Answers a client's request to list or change the members. An OK without a payload tells the client to ask again.
+   * Responds to a client's request to list or change the members. An OK without a payload tells the client to retry.
    */
   #onMemberRequest(message: MemberRequestFields, header: Header, changes: MemberChanges): void {
     const { leadershipTermId, clusterSessionId, correlationId } = message;
@@ -522,7 +522,7 @@ export class ClientRequests {
     const { authenticator, authorisationService } = this.#dependencies;
     const hasAuthenticator = authenticator !== ALLOW_ALL_AUTHENTICATOR;
     const principal = known ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
-    // An unknown principal is refused. If it were passed as an empty one, it would evade a rule that forbids something
+    // An unknown principal is rejected. If it were passed as an empty one, it would evade a rule that forbids something
     // to a specific principal.
     if (principal === undefined && authorisationService !== ALLOW_ALL) {
       return 'The leader knows this session only from a snapshot, which has no principal: connect again';

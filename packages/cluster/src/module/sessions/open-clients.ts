@@ -36,9 +36,9 @@ const MAX_LABEL_LENGTH = 380;
 const ALREADY_RESPONDED = { clusterSessionId: NULL_VALUE, code: EventCode.CLOSED, detail: 'already answered' } as const;
 
 /**
- * Roughly how long a stream takes to notice that its sender has died. A client whose event loop is blocked gets extra
- * time only if the session timeout is at least this long. With a shorter timeout, the leader could not tell a blocked
- * client from a dead one.
+ * Roughly how long a stream takes to detect that its sender has died. A client whose event loop is blocked gets extra
+ * time only if the session timeout is at least this long. With a shorter timeout, the leader could not distinguish a
+ * blocked client from a dead one.
  */
 const STREAM_TIMEOUT_NS = 10e9;
 
@@ -53,10 +53,12 @@ interface OpenClient {
   /** Unknown for a session from a snapshot. */
   readonly principal: Uint8Array | undefined;
   readonly counter: SessionCounter;
-  /** Correlation id of the client's ingress image. Undefined until this leader has heard from the client. */
+  /**
+   * Correlation id of the client's ingress image. Undefined until this leader has received a message from the client.
+   */
   imageId: number | undefined;
   readonly pendingEvent: PendingEvent;
-  /** The client as it asked for the session. Absent if the session was opened in an earlier term. */
+  /** The client as it was when it requested the session. Absent if the session was opened in an earlier term. */
   readonly opener?: Pick<ConnectingClient, 'isDuplicate'>;
 }
 
@@ -69,11 +71,11 @@ interface CloseNotice {
 
 interface Backlog {
   sinceMs: number | undefined;
-  /** Whether the image was held back in the current pass over the ingress. */
+  /** Whether the image was throttled in the current pass over the ingress. */
   isHeld: boolean;
 }
 
-/** Looks after the relayed sessions, which have no streams of their own. */
+/** Manages the relayed sessions, which have no separate streams. */
 export interface SessionWatcher {
   isKeptAlive(clusterSessionId: number): boolean;
   onClosed(session: SessionRecord): void;
@@ -93,14 +95,14 @@ export class OpenClients {
   readonly #unlinked = new Map<number, OpenClient>();
   #closeNotices: CloseNotice[] = [];
   readonly #unsentResponses: AdminResponseFields[] = [];
-  /** The ingress images in which a message has been held back since the last poll. */
+  /** The ingress images in which a message was throttled since the last poll. */
   readonly #throttledImages = new Set<Image>();
   /**
-   * The held images whose sender was seen alive. For these images, an `activeTransportCount` of 0 means that the sender
-   * has died. For other images it proves nothing, because the count is also 0 for a new image and for IPC.
+   * The throttled images whose sender was seen alive. For these images, an `activeTransportCount` of 0 means that the
+   * sender has died. For other images it proves nothing, because the count is also 0 for a new image and for IPC.
    */
   readonly #liveImages = new WeakSet<Image>();
-  /** The images that have not been read to their end since they were first held back. */
+  /** The images that have not been read to their end since they were first throttled. */
   readonly #backlogs = new Map<Image, Backlog>();
   #firstTermId: number | undefined;
 
@@ -128,7 +130,7 @@ export class OpenClients {
     return [...this.#clients].flatMap(([id, { imageId }]) => (imageId === undefined ? (sessions.get(id) ?? []) : []));
   }
 
-  /** Takes over a client that has just got its session. */
+  /** Takes over a client that just got its session. */
   add(opener: ConnectingClient): void {
     const { sessionId, stream, principal, request } = opener;
     const { clientInfo, imageId, ingressSessionId, sourceIdentity } = request;
@@ -149,7 +151,7 @@ export class OpenClients {
     for (const [clusterSessionId, { opener, stream }] of this.#clients) {
       if (opener?.isDuplicate(request)) {
         if (!this.#pendingEvents.has(clusterSessionId)) {
-          // A failed send needs no retry, because a client that still waits asks again.
+          // A failed send needs no retry, because a client that still waits retries.
           const event = { ...ALREADY_RESPONDED, correlationId: request.correlationId };
           stream.send('SessionEvent', sessionEvent(this.#dependencies, event));
         }
@@ -164,7 +166,7 @@ export class OpenClients {
     this.#firstTermId ??= this.#dependencies.view.leadershipTermId;
   }
 
-  /** Connects to the clients of the previous leader. Call it when this member begins to lead. */
+  /** Connects to the clients of the previous leader. Call it when this member becomes the leader. */
   onBecomeLeader(nowMs: number, isStartup: boolean): void {
     const { state } = this.#dependencies;
     state.sessions.refresh(nowMs, isStartup);
@@ -180,7 +182,7 @@ export class OpenClients {
     this.#link(nowMs * NS_PER_MS);
   }
 
-  /** Binds the session to the image on which the client has sent. The session ends when that image does. */
+  /** Binds the session to the image on which the client sent its message. The session closes when that image does. */
   bind(clusterSessionId: number, imageId: number): void {
     const client = this.#clients.get(clusterSessionId);
     if (client !== undefined && client.imageId === undefined) {
@@ -198,7 +200,8 @@ export class OpenClients {
   }
 
   /**
-   * Notes that the next message of an image has to wait. The keep-alives of all its sessions wait behind that message.
+   * Records that the next message of an image has to wait. The keep-alives of all its sessions wait behind that
+   * message.
    */
   onThrottled(image: Image): void {
     this.#throttledImages.add(image);
@@ -211,7 +214,7 @@ export class OpenClients {
   }
 
   /**
-   * Call it when each ingress image has been read to its end or held back.
+   * Call it when each ingress image has been read to its end or throttled.
    *
    * @returns whether any image still has a backlog.
    */
@@ -246,7 +249,7 @@ export class OpenClients {
     return this.#clients.get(clusterSessionId);
   }
 
-  /** Sends the response now, or when the client has room for it. */
+  /** Sends the response now, or when the client is no longer back pressured. */
   sendAdminResponse(response: AdminResponseFields): void {
     const isSent = this.#clients.get(response.clusterSessionId)?.stream.send('AdminResponse', response);
     if (isSent === false && this.#unsentResponses.length < MAX_UNSENT_RESPONSES) {
@@ -259,7 +262,7 @@ export class OpenClients {
    *
    * @param ingress the ingress images. If they are given, a client whose event loop is blocked keeps its session for
    * longer.
-   * @param watcher looks after relayed sessions. It is needed only if gateways relay sessions.
+   * @param watcher manages relayed sessions. It is needed only if gateways relay sessions.
    * @returns the work count.
    */
   poll(nowNs: number, ingress?: IngressImages, watcher?: SessionWatcher): number {
@@ -311,7 +314,7 @@ export class OpenClients {
     }
   }
 
-  /** Counts a silent session as active if its gateway keeps it alive. @returns whether it has done so. */
+  /** Counts an inactive session as active if its gateway keeps it alive. @returns whether it did so. */
   #keepAlive(session: SessionRecord, lastContactAgeMs: number, watcher: SessionWatcher | undefined): boolean {
     const { clusterSessionId, lastActivityMs } = session;
     if (watcher?.isKeptAlive(clusterSessionId)) {
@@ -322,8 +325,8 @@ export class OpenClients {
   }
 
   /**
-   * Whether a silent client is alive, but has blocked its event loop. Its keep-alives stop then, but its media driver
-   * still sends the heartbeats of its stream.
+   * Whether an inactive client is alive, but has blocked its event loop. Its keep-alives stop then, but its media
+   * driver still sends the heartbeats of its stream.
    */
   #isBlocked(
     { clusterSessionId, correlationId }: SessionRecord,
@@ -338,9 +341,9 @@ export class OpenClients {
   }
 
   /**
-   * Keeps the sessions of held-back images from timing out, because their keep-alives wait behind the held message.
-   * That includes sessions from which this leader has read nothing yet, if they may be using such an image. But if the
-   * sender of an image has died, its sessions are closed, because nobody waits for the answers.
+   * Keeps the sessions of throttled images from timing out, because their keep-alives wait behind the throttled
+   * message. That includes sessions from which this leader has read nothing yet, if they may be using such an image.
+   * But if the sender of an image has died, its sessions are closed, because no client waits for the responses.
    */
   #exemptThrottled(nowMs: number): void {
     if (this.#throttledImages.size === 0) {
@@ -362,14 +365,14 @@ export class OpenClients {
       if (image.activeTransportCount > 0) {
         this.#liveImages.add(image);
       } else if (this.#liveImages.has(image) && image.endOfStreamPosition > Number.MAX_SAFE_INTEGER) {
-        this.onIngressLost(image.correlationId); // its sender has fallen silent without ending the stream
+        this.onIngressLost(image.correlationId); // its sender stopped sending without ending the stream
       }
     }
   }
 
   /**
    * Whether a client's keep-alive may be waiting unread in this image. Only a backlog that has lasted long counts.
-   * Short backlogs are frequent, so counting them would keep the session of a dead client open for ever.
+   * Short backlogs are frequent, so counting them would keep the session of a dead client open indefinitely.
    */
   #mayDelayKeepAlives(image: Image, nowMs: number): boolean {
     const backlog = this.#backlogs.get(image);
@@ -382,7 +385,7 @@ export class OpenClients {
 
   /**
    * Gets the publications and counters of the sessions from the media driver. A session does not time out until its
-   * publication exists, because until then its client can't learn of this leader.
+   * publication exists, because until then its client can't discover this leader.
    */
   #link(nowNs: number): void {
     let addingCount = 0;
@@ -506,7 +509,7 @@ export class OpenClients {
 interface SessionCounterInfo {
   readonly clusterId: number;
   readonly clusterSessionId: number;
-  /** Name and version of the client; empty if an earlier leader has opened the session. */
+  /** Name and version of the client; empty if an earlier leader opened the session. */
   readonly clientInfo: string;
   /** Session id of the client's ingress. */
   readonly ingressSessionId: number | undefined;
@@ -534,7 +537,7 @@ class SessionCounter {
       });
   }
 
-  /** Asks the media driver for the counter. Idempotent. */
+  /** Requests the counter from the media driver. Idempotent. */
   start(): void {
     this.#registrationId ??= this.#add();
   }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Serves queries without appending them to the log. The rules in consensus/read-barrier.ts say when that is safe. */
+/**
+ * Serves queries without appending them to the log. The rules in consensus/read-barrier.ts decide when that is safe.
+ */
 import { SessionQueryFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer, NS_PER_MS, needsSchemaValidation } from '@aeron/core/internal';
 import type { ConsensusSettings } from '../../consensus/member-setup.ts';
@@ -53,7 +55,7 @@ export interface DiversionListener {
 export class Queries {
   /** The id of the last query that was given to the services. */
   releasedId = 0;
-  /** How many queries of clients have been queued. */
+  /** How many client queries have been queued. */
   count = 0;
   readonly rules: ReadRules<WaitingQuery>;
   readonly #dependencies: SessionDependencies;
@@ -113,7 +115,7 @@ export class Queries {
 
   /**
    * Handles another member's message about reads. A standby's request for the read position is dropped if the queue is
-   * full, because the standby asks again soon.
+   * full, because the standby retries soon.
    */
   onMessage(message: ReadMessage | ReadPositionRequest): void {
     const { publisher, view } = this.#dependencies;
@@ -149,8 +151,8 @@ export class Queries {
 
   /**
    * Takes a waiting query out of the read barrier once a Java member has appeared. Such a member acknowledges no read
-   * heartbeat, so the query might never get its quorum. A validation goes on without the quorum, because a client does
-   * not take a refusal before the log for final if it has also asked another leader.
+   * heartbeat, so the query might never get its quorum. A validation continues without the quorum, because a client
+   * does not treat a rejection before the log as final if it also sent the request to another leader.
    */
   #divert(query: WaitingQuery, listener: DiversionListener): boolean {
     const { clusterClock, publisher, state, view } = this.#dependencies;
@@ -165,7 +167,7 @@ export class Queries {
       return logPosition <= view.commitPosition && this.#release(query);
     }
     const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
-    // A long command that poses as a query is dropped, because it must not enter the log without validation.
+    // A large command that poses as a query is dropped, because it must not enter the log without validation.
     const isTaken =
       (this.#links.serviceLink.capabilities.hasTypedCalls && needsSchemaValidation(payload, 0, payload.length)) ||
       !state.sessions.isOpen(clusterSessionId) ||

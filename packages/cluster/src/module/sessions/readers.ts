@@ -3,7 +3,7 @@
  * Serves the readers: the clients that send queries to a standby. See docs/internals/consensus.md#queries.
  *
  * A standby treats its readers as a leader treats its clients, with the same code. But it keeps their sessions in a
- * table of its own, and the stream to its services takes the place of the log. So these sessions outlast elections, and
+ * separate table, and the stream to its services takes the place of the log. So these sessions survive elections, and
  * cost the rest of the cluster nothing.
  */
 import type { Image } from '@aeron/client';
@@ -20,10 +20,7 @@ import { ConnectingClients } from './connecting-clients.ts';
 import type { IngressMessage } from './ingress-message.ts';
 import { OpenClients } from './open-clients.ts';
 
-/**
- * The most requests for a read position that may be unanswered at one time. The member sends one request in each
- * heartbeat interval.
- */
+/** The maximum number of pending read position requests. The member sends one request in each heartbeat interval. */
 const MAX_OPEN_ROUNDS = 64;
 
 export interface ReaderLinks {
@@ -33,7 +30,7 @@ export interface ReaderLinks {
 }
 
 export class Readers {
-  /** Whether this member is a standby whose services answer readers. */
+  /** Whether this member is a standby whose services serve readers. */
   isServing = false;
   /** Whether a reader is connecting, waits for a session event, or has yet to be closed after a promotion. */
   isBusy = false;
@@ -46,15 +43,14 @@ export class Readers {
   /** When each recent request for a read position was sent, by its round number. */
   readonly #sentAtMs = new Map<number, number>();
   /**
-   * The number of the last request for a read position. It starts at a random value, so that a late answer meant for an
-   * earlier process matches no request.
+   * The number of the last request for a read position. It starts at a random value, so that a late response meant for
+   * an earlier process matches no request.
    */
   #round = 0;
   #requestAtNs = Number.NEGATIVE_INFINITY;
   /**
-   * The first read position that a leader has reported. It covers everything that readers may have seen before this
-   * member restarted. Sessions open only once this member has committed that position, so that no reader sees an older
-   * state.
+   * The first read position that a leader reported. It covers everything that readers may have seen before this member
+   * restarted. Sessions open only once this member has committed that position, so that no reader sees an older state.
    */
   #firstPosition = Number.POSITIVE_INFINITY;
 
@@ -69,7 +65,7 @@ export class Readers {
   }
 
   /**
-   * Begins to serve readers if this member may. Call it after each election. That is often enough, because every change
+   * Starts to serve readers if this member may. Call it after each election. That is often enough, because every change
    * of the member's role ends a term.
    */
   onElectionCompleted(): void {
@@ -109,7 +105,7 @@ export class Readers {
     }
   }
 
-  /** A service has asked to close the session of a reader. */
+  /** Called when a service requests that a reader's session be closed. */
   onServiceClose(clusterSessionId: number): void {
     this.#sessions.close(clusterSessionId, 'SERVICE_ACTION');
   }
@@ -139,7 +135,7 @@ export class Readers {
     return true;
   }
 
-  /** @returns whether the session is open, and belongs to the publication that has sent on this image. */
+  /** @returns whether the session is open, and belongs to the publication that sent on this image. */
   onActivity(clusterSessionId: number, image: Image): boolean {
     const nowMs = this.#dependencies.platform.clock.nanoTime() / NS_PER_MS;
     if (!this.#sessions.isOpen(clusterSessionId)) {
@@ -176,9 +172,9 @@ export class Readers {
 
   /**
    * Rejects the stream of a reader that this standby does not know. Readers are unknown after the standby has
-   * restarted. The rejection makes the reader connect again without waiting for a timeout.
+   * restarted. The rejection makes the reader reconnect without waiting for a timeout.
    *
-   * A voter never rejects a stream. It has no readers, so a reader's id can only come from a damaged message of an
+   * A voter never rejects a stream. It has no readers, so a reader's id can only come from a corrupt message of an
    * ordinary client.
    */
   #rejectIfUnknown(clusterSessionId: number, image: Image): void {
@@ -191,7 +187,7 @@ export class Readers {
   }
 
   /**
-   * Asks for the leader's read position. It does so even without readers, so that the first reader finds fresh state.
+   * Requests the leader's read position. It does so even without readers, so that the first reader finds fresh state.
    */
   #requestReadPosition(nowNs: number): void {
     const { config, platform, membership, view } = this.#dependencies;
@@ -200,7 +196,7 @@ export class Readers {
       const round = ++this.#round;
       this.#requestAtNs = nowNs + config.leaderHeartbeatIntervalNs;
       // The time comes from `elapsedNs`, because the age of the state must include pauses of this process, and `nowNs`
-      // leaves them out.
+      // excludes them.
       this.#sentAtMs.set(round, Math.floor(elapsedNs(platform.clock) / NS_PER_MS)).delete(round - MAX_OPEN_ROUNDS);
       const { memberId } = membership;
       this.#links.links.send(leaderMemberId, { type: 'ReadPositionRequest', leadershipTermId, round, memberId });
@@ -226,7 +222,7 @@ export class Readers {
           return mayOpen();
         },
       },
-      // The entries go straight to the services. They get position 0, so that they count as committed at once.
+      // The entries go straight to the services. They get position 0, so that they count as committed immediately.
       publisher: {
         publication: undefined,
         appendSessionOpen: (fields) => (serviceLink.sendForReader('SessionOpenEvent', fields) ? 0 : undefined),

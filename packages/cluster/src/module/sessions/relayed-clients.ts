@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The leader's side of the sessions that gateways relay. Each is an ordinary session of the log, with its own principal
- * and its own turn in admission, but it shares the two streams of its gateway. See
+ * and its own admission account, but it shares the two streams of its gateway. See
  * docs/internals/typed-services.md#the-gateway.
  *
- * A message that admission holds back can't stay in the gateway's stream, because it would block all other callers. So
+ * A message that admission throttles can't stay in the gateway's stream, because it would block all other callers. So
  * it is queued here, and the gateway is told to stop reading from its caller.
  */
 
@@ -29,14 +29,14 @@ const MAX_CALLER_SESSION_COUNT = 20_000;
 /** The heap memory that a waiting message takes in addition to its bytes. */
 const WAITING_OVERHEAD_LENGTH = 1024;
 /**
- * A gateway is told to hold a caller back when the caller's waiting messages exceed `HIGH_WATER_BYTES`, and to release
- * it when they have fallen to `LOW_WATER_BYTES`.
+ * A gateway is told to throttle a caller when the caller's waiting messages exceed `HIGH_WATER_BYTES`, and to resume it
+ * when they fall to `LOW_WATER_BYTES`.
  */
 const HIGH_WATER_BYTES = 1024 ** 2;
 const LOW_WATER_BYTES = 512 * 1024;
 /**
  * A session is closed if its caller's waiting messages exceed this length. That happens only if the gateway is slow to
- * hold the caller back.
+ * throttle the caller.
  */
 const MAX_CALLER_LENGTH = 32 * 1024 ** 2;
 /** The limit for all waiting messages together. Beyond it, messages stay in the streams of their gateways. */
@@ -57,7 +57,7 @@ interface CallerQueue {
   isHeld: boolean;
 }
 
-/** The queue that one session's messages pass between the stream of its gateway and admission. */
+/** The queue that one session's messages pass through between the stream of its gateway and admission. */
 export interface Lane {
   readonly gateway: Gateway;
   readonly caller: string;
@@ -68,8 +68,8 @@ export interface Lane {
 
 export class RelayedClients implements SessionWatcher {
   /**
-   * The lanes by session id: one for each session that a gateway has asked for in this term, and one for each gateway's
-   * own session.
+   * The lanes by session id: one for each session that a gateway requested in this term, and one for each gateway's own
+   * session.
    */
   readonly lanes = new Map<number, Lane>();
   /** The lanes in which a message waits. */
@@ -117,7 +117,7 @@ export class RelayedClients implements SessionWatcher {
       return false;
     }
     this.#addLane(relayedSessionId, gateway, caller);
-    // The answer need not wait for the commit, because the gateway asks again after a change of the leader.
+    // The response need not wait for the commit, because the gateway retries after a leader change.
     this.#send(gateway, { code: RelayCode.OPENED, connectionId, relayedSessionId });
     return true;
   }
@@ -144,7 +144,7 @@ export class RelayedClients implements SessionWatcher {
     return true;
   }
 
-  /** Offers the messages that wait. Call it in each pass over the ingress. @returns how many were taken. */
+  /** Offers the waiting messages. Call it in each pass over the ingress. @returns how many were admitted. */
   pollLanes(): number {
     let takenCount = 0;
     for (const lane of this.#dependencies.view.isAppending ? this.busyLanes : []) {
@@ -158,7 +158,7 @@ export class RelayedClients implements SessionWatcher {
     return takenCount;
   }
 
-  /** Sends the events for which the streams had no room. */
+  /** Sends the events that could not be sent because of back pressure. */
   sendUnsent(): void {
     for (const gateway of this.#gateways.values()) {
       this.#flush(gateway);
@@ -166,8 +166,8 @@ export class RelayedClients implements SessionWatcher {
   }
 
   /**
-   * Whether this is a relayed session that its gateway has asked for in this term. Such a session does not time out.
-   * Any other relayed session does, because the gateway may have closed it with a request that was lost.
+   * Whether this is a relayed session that its gateway requested in this term. Such a session does not time out. Any
+   * other relayed session does, because the gateway may have closed it with a request that was lost.
    */
   isKeptAlive(clusterSessionId: number): boolean {
     return this.lanes.has(clusterSessionId) && !this.#gateways.has(clusterSessionId);
@@ -195,9 +195,7 @@ export class RelayedClients implements SessionWatcher {
     }
   }
 
-  /**
-   * Drops all lanes, because the term has ended. The clients send their unanswered messages again to the next leader.
-   */
+  /** Drops all lanes, because the term has ended. The clients resend their pending messages to the next leader. */
   clear(): void {
     this.lanes.clear();
     this.busyLanes.clear();
@@ -228,8 +226,8 @@ export class RelayedClients implements SessionWatcher {
   }
 
   /**
-   * Whether the session belongs to a member. Undefined if the answer depends on the session's principal, and this
-   * leader does not know the principal. That happens if the leader has loaded the session from a snapshot.
+   * Whether the session belongs to a member. Undefined if the result depends on the session's principal, and this
+   * leader does not know the principal. That happens if the leader loaded the session from a snapshot.
    */
   #isMember(clusterSessionId: number, identity: Identity): boolean | undefined {
     const role = keyRoleOf(identity);
@@ -243,7 +241,10 @@ export class RelayedClients implements SessionWatcher {
     return principal && Buffer.from(principal).toString() === MEMBER_PRINCIPAL;
   }
 
-  /** Whether everybody who reaches the cluster counts as a member, because it has no security keys or authenticator. */
+  /**
+   * Whether every peer that reaches the cluster counts as a member, because the cluster has no security keys or
+   * authenticator.
+   */
   get #isOpenToAll(): boolean {
     const { aeron, authenticator } = this.#dependencies;
     return authenticator === ALLOW_ALL_AUTHENTICATOR && !isSecure(aeron);
@@ -268,7 +269,7 @@ export class RelayedClients implements SessionWatcher {
     return { code: RelayCode.FULL, text: `the cluster takes no more connections through gateways: ${details}` };
   }
 
-  /** @returns the id of the new session; undefined if the log has no room now. */
+  /** @returns the id of the new session; undefined if the log is back pressured. */
   #append(gateway: Gateway, connectionId: number, caller: string): number | undefined {
     const { clusterClock, platform, publisher, state, view } = this.#dependencies;
     if (!view.isAppending) {
@@ -329,7 +330,7 @@ export class RelayedClients implements SessionWatcher {
 
   /**
    * Adds `changeLength` to the number of bytes that the caller's waiting messages take. It also tells the gateway when
-   * to hold or release the caller.
+   * to throttle or resume the caller.
    *
    * @returns the new number of bytes.
    */

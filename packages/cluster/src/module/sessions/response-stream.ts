@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The publication by which the leader answers a client. It is added without waiting, because a client may give a host
- * name that does not resolve.
+ * The publication by which the leader responds to a client. It is added without waiting, because a client may give a
+ * host name that does not resolve.
  *
  * The services share this publication, and so do all sessions with the same channel. A client therefore has a single
- * image, on which it gets events and messages in order, and notices any loss.
+ * image, on which it gets events and messages in order, and detects any loss.
  */
 
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
@@ -28,7 +28,7 @@ const JOIN_DELAY_NS = 250_000_000;
 /**
  * The party that named the response channel. `client` is a client with a session, and `member` is a member on the
  * consensus channel. `inherited` is a client of an earlier leader, and its publication is added only at the first poll.
- * An object stands for a client that asks for a session, or for a backup with the key of a replica, which is restricted
+ * An object stands for a client that requests a session, or for a backup with the key of a replica, which is restricted
  * like a client. With `isDeferred`, its publication is also added only at the first poll.
  */
 type ChannelRequester =
@@ -50,7 +50,7 @@ const RESERVED_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER, 'ac
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
 /**
  * Nor may a remote client choose where the replies begin. The random term id is what proves that a status message comes
- * from the address that the client has named.
+ * from the address that the client named.
  */
 const POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'];
 
@@ -106,12 +106,12 @@ export class ResponseStream {
     }
   }
 
-  /** Whether the next poll will ask the media driver for the publication. */
+  /** Whether the next poll will request the publication from the media driver. */
   get isDeferred(): boolean {
     return this.#add !== undefined;
   }
 
-  /** Whether the media driver was asked for the publication, and has not answered yet. */
+  /** Whether the publication was requested from the media driver, and the response is pending. */
   get isAdding(): boolean {
     return this.#pending !== undefined;
   }
@@ -131,7 +131,7 @@ export class ResponseStream {
     return this.#publication?.registrationId;
   }
 
-  /** Whether the media driver has refused the channel. */
+  /** Whether the media driver rejected the channel. */
   get hasFailed(): boolean {
     return this.#failure !== undefined;
   }

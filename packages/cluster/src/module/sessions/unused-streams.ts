@@ -12,7 +12,10 @@ import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
 import type { Readers } from './readers.ts';
 
-/** It outlasts a connect attempt of a Java client, which opens streams to all members but uses one at a time. */
+/**
+ * The timeout is longer than a connect attempt of a Java client, which opens streams to all members but uses one at a
+ * time.
+ */
 const TIMEOUT_NS = 10e9;
 const REVIEW_INTERVAL_NS = 1e9;
 const REASON = `the stream has no cluster session, so the client must connect again: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
@@ -39,7 +42,7 @@ export class UnusedStreams {
     this.#readers = readers;
   }
 
-  /** Restarts the timeout of an image that has asked for a session, or to join the cluster. */
+  /** Restarts the timeout of an image that requested a session, or asked to join the cluster. */
   onRequest(image: Image): void {
     this.#requesting.add(image);
   }
