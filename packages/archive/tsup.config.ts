@@ -9,7 +9,7 @@ export default defineConfig(
     'low-level': 'src/low-level.ts',
     internal: 'src/internal.ts',
     tool: 'src/tool.ts',
-    // Beside the index: the entries of threads are found in the folder of who starts them.
+    // Beside the index, because a thread's entry file is resolved in the directory of the code that starts it.
     'archive-thread': 'src/bin/archive-thread.ts',
     'archive-agent-thread': 'src/bin/archive-agent-thread.ts',
     'bin/aeron-archive': 'src/bin/aeron-archive.ts',

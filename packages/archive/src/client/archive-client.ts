@@ -543,7 +543,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   #reportDisconnected({ lastContactNs }: ArchiveSession): void {
     // An application-supplied Aeron client is not replaced, and has already reported why it closed.
     if (this.config.aeron?.isClosed !== true) {
-      this.#lostAtNs = lastContactNs; // The loss of an unresponsive archive is noticed only seconds after its last message.
+      this.#lostAtNs = lastContactNs; // An unresponsive archive is detected seconds after its last message.
       const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
       const details = withFields`controlRequestChannel=${this.config.settings.controlRequestChannel}`;
       this.config.errorHandler(

@@ -98,7 +98,8 @@ export function openStorage(
 
 /**
  * Whether the files in the directory are known to have our version, even if the mark file or the catalog header says
- * otherwise. That is so if there are commit files, or if all recordings are protected and there are no segments yet.
+ * otherwise. That is the case if there are commit files, or if all recordings are protected and there are no segments
+ * yet.
  */
 export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecordings }: ArchiveConfig): boolean {
   const hasNoData = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
@@ -142,7 +143,7 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
 
 /**
  * Prepares the warnings about settings that weaken protected recordings. If all recordings are protected, it issues the
- * warnings at once.
+ * warnings immediately.
  *
  * @returns a function that issues the warnings, unless they have been issued before.
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Starts an archive in the thread that its settings ask for. */
+/** Starts an archive in the thread that its settings specify. */
 import {
   type AgentInvoker,
   invokeServer,
@@ -41,8 +41,8 @@ export async function startArchive(
 }
 
 /**
- * Runs the archive in the calling thread. If recorder and replayer have threads of their own, only the conductor runs
- * in the calling thread.
+ * Runs the archive in the calling thread. If recorder and replayer have dedicated threads, only the conductor runs in
+ * the calling thread.
  */
 export async function startInCallingThread(
   setup: ArchiveSetup,

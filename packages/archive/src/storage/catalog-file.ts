@@ -31,7 +31,7 @@ export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalo
 export type OnCatalogResize = (oldLength: number, newLength: number) => void;
 
 /**
- * When a change is forced to disk: as the sync level says (`configured`), at once (`always`), by `pollDurable`
+ * When a change is forced to disk: as the sync level says (`configured`), immediately (`always`), by `pollDurable`
  * (`later`), or only along with another change (`never`).
  */
 export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
@@ -58,7 +58,7 @@ export class CatalogFile {
   #mayHaveFailedSync = false;
   #writtenLength = 0;
 
-  /** Opens the file, or creates an empty one. @param onResize told when the file has grown. */
+  /** Opens the file, or creates an empty one. @param onResize called when the file has grown. */
   constructor(files: Files, config: CatalogConfig, onResize?: OnCatalogResize) {
     this.#files = files;
     this.#onResize = onResize;
@@ -66,7 +66,7 @@ export class CatalogFile {
     this.#path = `${config.archiveDirectoryName}/${CATALOG_FILE_NAME}`;
     if (files.kind(this.#path) === 'none') {
       // Sync the parent directories before creating the file. Later starts skip this step once the file exists, so in
-      // the other order a failed sync would never be repeated.
+      // the other order a failed sync would never be retried.
       syncParentDirectories(files, config.archiveDirectoryName);
     }
     this.#file = files.open(this.#path, 'open-or-create');
@@ -95,7 +95,7 @@ export class CatalogFile {
    * Writes the header of a new catalog, or checks the header of an existing one.
    *
    * @param isOwnVersion whether other files show that the directory has our version. If so, an unexpected header counts
-   * as damage, and is written again.
+   * as corruption, and is written again.
    * @throws ArchiveError if an incompatible version wrote the catalog.
    */
   initialiseHeader(isOwnVersion: boolean): void {
@@ -216,8 +216,8 @@ export class CatalogFile {
   }
 
   /**
-   * Computes a file length that has room for `length` bytes. The current length is increased by 50% repeatedly, until
-   * it is enough.
+   * Computes a file length that can hold `length` bytes. The current length is increased by 50% repeatedly, until it is
+   * enough.
    *
    * @throws AeronError INSUFFICIENT_CAPACITY if `length` exceeds the maximum length of the file.
    */
@@ -295,7 +295,7 @@ export class CatalogFile {
     try {
       this.#file.write(offset, this.#content.bytes, offset, length);
     } catch {
-      // The disk takes no writes at all. Ignore this error, because the caller throws the error that came first.
+      // The disk accepts no writes at all. Ignore this error, because the caller throws the error that came first.
     }
   }
 
@@ -326,8 +326,8 @@ export class CatalogFile {
   }
 }
 
-// Finds the recordings that clients may see. A search for a stream looks at that stream only, and decodes no entry of
-// the catalog.
+// Finds the recordings that clients may see. A search for a stream scans that stream only, and decodes no entry of the
+// catalog.
 
 /** Selects recordings. A field that is left out matches all of them. */
 export interface CatalogFilter {

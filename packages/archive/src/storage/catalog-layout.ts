@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes of a catalog file: a header, then an entry for each recording, in the order of their ids. Pure functions
- * over the content.
+ * The bytes of a catalog file: a header, then an entry for each recording, sorted by id. Pure functions over the
+ * content.
  *
  * ```
  * | catalog header | entry | entry | … | zeros up to the capacity
@@ -37,13 +37,13 @@ export const ENTRY_ALIGNMENT = 64;
 /** Up to version 2, the header and each entry took this many bytes, and the header did not state an alignment. */
 const OLD_ENTRY_LENGTH = 1024;
 /**
- * The highest valid recording id. A higher id can only come from damage. The limit leaves room, so that the ids
+ * The highest valid recording id. A higher id can only come from corruption. The limit leaves headroom, so that the ids
  * assigned after it are still exact JavaScript numbers.
  */
 export const MAX_RECORDING_ID: number = 2 ** 52;
 const STATES: ReadonlySet<number> = new Set(Object.values(RecordingState));
 
-/** The place of a recording's description in the file. */
+/** The location of a recording's description in the file. */
 export interface CatalogEntry {
   readonly recordingId: number;
   /** Offset of the entry header in the file. */
@@ -60,7 +60,7 @@ export interface CatalogEntry {
 export interface CatalogProblem {
   /** The id of the affected recording. Undefined if the id was lost with the rest of the entry. */
   readonly recordingId: number | undefined;
-  /** The offset in the file at which the damage starts. */
+  /** The offset in the file at which the corruption starts. */
   readonly offset: number;
   readonly reason: string;
 }
@@ -95,7 +95,7 @@ export function writeEntry(content: AtomicBuffer, entry: CatalogEntry, descripto
   flyweight.wrapWithoutHeader(content, start).set(descriptor);
 }
 
-/** Copies the entry at `sourceOffset` to the place of `target`, which may be longer. */
+/** Copies the entry at `sourceOffset` to the location of `target`, which may be longer. */
 export function copyEntry(
   source: AtomicBuffer,
   sourceOffset: number,
@@ -122,7 +122,7 @@ export function endOfEntries(entries: readonly CatalogEntry[]): number {
   return last === undefined ? CATALOG_HEADER_LENGTH : last.offset + last.length;
 }
 
-/** Finds all entries. The search continues past a damaged entry, so that the later entries are not lost. */
+/** Finds all entries. The search continues past a corrupt entry, so that the later entries are not lost. */
 export function scanCatalog(content: AtomicBuffer): CatalogScan {
   const ownAlignment = content.getInt32(CATALOG_HEADER_ALIGNMENT_OFFSET);
   const alignment = ownAlignment === 0 ? OLD_ENTRY_LENGTH : ownAlignment;
@@ -170,8 +170,8 @@ function findProblems(entries: readonly CatalogEntry[]): CatalogProblem[] {
 }
 
 /**
- * Reports the bytes between two entries, and any nonzero bytes after the last entry. They are the remains of entries
- * that were damaged or never completed.
+ * Reports the bytes between two entries, and any nonzero bytes after the last entry. They are left over from entries
+ * that were corrupted or never completed.
  */
 function findGaps(content: AtomicBuffer, start: number, entries: readonly CatalogEntry[]): CatalogProblem[] {
   const gaps: CatalogProblem[] = [];
@@ -190,8 +190,8 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
 }
 
 /**
- * Leaves out the entries whose id is damaged. Ids increase from entry to entry, so an id that breaks this order is
- * damaged. If an id is too high, only that entry is left out, and not all the entries after it.
+ * Leaves out the entries whose id is corrupt. Ids increase from entry to entry, so an id that breaks this order is
+ * corrupt. If an id is too high, only that entry is left out, and not all the entries after it.
  */
 function sortedById(entries: readonly CatalogEntry[]): CatalogEntry[] {
   let lastId = -1;

@@ -10,8 +10,8 @@ import type { RecoveryMark } from './recovery-mark.ts';
 
 /**
  * Decides when a change of an entry must be synced. A change that removes segment files from a recording, or adds files
- * to it, must be on the disk at once. Otherwise a power failure could bring back a description whose files are gone,
- * and recovery would cut the recording there.
+ * to it, must be on the disk immediately. Otherwise a power failure could bring back a description whose files are
+ * gone, and recovery would truncate the recording there.
  */
 export function chooseSyncMode(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
   const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
@@ -50,7 +50,7 @@ export function nextMark(
 }
 
 /**
- * Ends the last epoch when a recording becomes active again. Otherwise the confirmation of that epoch would count after
+ * Ends the last epoch when a recording becomes active again. Otherwise the sync marker of that epoch would count after
  * a crash, although a truncation may have removed its frames.
  */
 export function nextSpans(
@@ -63,8 +63,8 @@ export function nextSpans(
 }
 
 /**
- * Returns the damage that is left after a recording's start or stop position has changed. Damage is gone once the
- * recording is truncated before it, or starts after it.
+ * Returns the corruption that is left after a recording's start or stop position has changed. Corruption is gone once
+ * the recording is truncated before it, or starts after it.
  */
 export function remainingCorruption(
   corruption: Corruption | undefined,
@@ -79,7 +79,7 @@ export function remainingCorruption(
   return corruption.end === 'intact' ? undefined : { ...corruption, position: startPosition };
 }
 
-/** Merges two damage reports into one. The result has the earlier position, and the worse value of `end`. */
+/** Merges two corruption reports into one. The result has the earlier position, and the worse value of `end`. */
 export function mergeCorruption(known: Corruption | undefined, found: Corruption): Corruption {
   const first = known !== undefined && known.position <= found.position ? known : found;
   return {

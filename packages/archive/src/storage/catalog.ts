@@ -83,7 +83,7 @@ export interface CatalogDependencies {
 }
 
 export class Catalog {
-  /** Damage that was found when the file was opened. The other recordings are not affected. */
+  /** Corruption that was found when the file was opened. The other recordings are not affected. */
   readonly problems: readonly CatalogProblem[];
   /** The commit records of the protected recordings. `restoreCatalog` loads them. */
   readonly commitRecords: CommitRecords;
@@ -113,7 +113,7 @@ export class Catalog {
       this.problems = problems;
       this.nextRecordingId = (entries.at(-1)?.recordingId ?? -1) + 1;
       if (problems.some(({ recordingId }) => recordingId === undefined)) {
-        // Rewrite the file without gaps, because Java Aeron stops reading at the first gap that damage has left.
+        // Rewrite the file without gaps, because Java Aeron stops reading at the first gap that corruption left.
         this.#rewrite(entries);
       }
       for (const entry of this.#entries) {
@@ -156,7 +156,7 @@ export class Catalog {
     return entry && this.#read(entry);
   }
 
-  /** Yields the VALID recordings that match, in the order of their ids. The catalog may change during the iteration. */
+  /** Yields the VALID recordings that match, sorted by id. The catalog may change during the iteration. */
   *matching(filter: CatalogFilter = {}): Generator<RecordingDescriptor, void> {
     let recordingId = this.#index.first(filter);
     while (recordingId !== undefined) {
@@ -198,8 +198,8 @@ export class Catalog {
   }
 
   /**
-   * As `update`, but it starts no sync. Clients see the change at once, and a power failure may undo it until
-   * `awaitDurable` has ended.
+   * As `update`, but it starts no sync. Clients see the change immediately, and a power failure may undo it until
+   * `awaitDurable` completes.
    */
   updateWithoutSync(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
     return this.#update(recordingId, changes, 'later');
@@ -237,7 +237,7 @@ export class Catalog {
 
   /**
    * Writes the entry and the commit record of a recording, which is protected from then on. An entry that is missing or
-   * damaged is written anew.
+   * corrupt is rewritten.
    */
   putProtected(commitRecord: CommitRecord, sync: CatalogSync): void {
     const { descriptor, durablePosition } = commitRecord;
@@ -281,7 +281,7 @@ export class Catalog {
   }
 
   /**
-   * Notes that all data before `position` is on the disk. Recovery begins its search at that position. Clients may be
+   * Records that all data before `position` is on the disk. Recovery starts its search at that position. Clients may be
    * told the position once the catalog entry is on the disk too.
    *
    * @param boot identifies the boot of the machine during which the data after `position` was written.
@@ -298,8 +298,8 @@ export class Catalog {
     const mark = { durablePosition, boot, generation: commitRecord?.generation ?? 0 };
     if (!isActive && commitRecord !== undefined && durablePosition > commitRecord.durablePosition) {
       // Write the position to the commit file too, because the recorder no longer does so after the stop. Otherwise a
-      // power failure could lose the position. Recovery would then take damaged frames for unsynced ones, and cut them
-      // off.
+      // power failure could lose the position. Recovery would then mistake corrupt frames for unsynced ones, and
+      // truncate them.
       this.#write(entry, descriptor, 'later', commitRecord, mark);
     } else {
       const apply = (content: AtomicBuffer): void => writeRecoveryMark(content, entry, mark);
@@ -323,7 +323,7 @@ export class Catalog {
     this.#file.change(0, endOfEntries(this.#entries), () => undefined, 'always');
   }
 
-  /** Writes the file again if it was damaged since it was opened. @returns whether the file was damaged. */
+  /** Writes the file again if it was corrupted since it was opened. @returns whether the file was corrupted. */
   restoreFile(): boolean {
     return this.#file.restore();
   }
@@ -338,14 +338,14 @@ export class Catalog {
 
   /**
    * Whether the catalog has many entries, and at least half of them are DELETED. Compacting only then keeps the catalog
-   * from growing for ever, while compaction stays rare.
+   * from growing indefinitely, while compaction stays rare.
    */
   get needsCompaction(): boolean {
     const { length } = this.#entries;
     return length >= 2 * Math.max(MIN_COMPACTED_COUNT, this.#index.count) && this.#undeleted().length <= length / 2;
   }
 
-  /** Removes DELETED entries. Their ids are not used again. @returns how many there were. */
+  /** Removes DELETED entries. Their ids are not reused. @returns how many there were. */
   compact(): number {
     const remaining = this.#undeleted();
     const removedCount = this.#entries.length - remaining.length;
@@ -384,7 +384,7 @@ export class Catalog {
   }
 
   /**
-   * Returns a recording's entry with enough room for `descriptor`. If the entry is missing or too short, the file is
+   * Returns a recording's entry with enough space for `descriptor`. If the entry is missing or too short, the file is
    * rewritten first.
    */
   #entryWithCapacity(descriptor: RecordingDescriptor): CatalogEntry {

@@ -4,11 +4,11 @@
  *
  * ```
  * 0             64                   512      4096
- * | format header twice | confirmation twice | unused | record | record | …
+ * | format header twice | sync marker twice  | unused | record | record | …
  * ```
  *
- * The recorder writes the confirmation in place, and the catalog appends the records. Both are lines with a checksum
- * and JSON. The last intact record counts.
+ * The recorder writes the sync marker in place, and the catalog appends the records. Both are lines with a checksum and
+ * JSON. The last intact record counts.
  */
 import {
   AtomicBuffer,
@@ -25,16 +25,16 @@ import { crc32c } from '../checksum/checksum.ts';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 
-/** A disk writes this many bytes wholly or not at all. */
+/** A disk writes this many bytes atomically. */
 export const SECTOR_LENGTH = 512;
 /**
- * The offset of the first commit record. The records begin in a new disk block, so that writing a confirmation never
+ * The offset of the first commit record. The records begin in a new disk block, so that writing a sync marker never
  * touches them.
  */
 export const COMMIT_RECORDS_OFFSET = 4096;
 
 /**
- * A reused buffer for the checksums of short lines. Each commit needs the checksum of a confirmation, and creating an
+ * A reused buffer for the checksums of short lines. Each commit needs the checksum of a sync marker, and creating an
  * AtomicBuffer would cost more than computing that checksum.
  */
 const shortBuffer = AtomicBuffer.allocate(128);
@@ -48,19 +48,19 @@ export interface SyncMarker {
   readonly boot: number;
 }
 
-/** Confirmed data that is not intact any more. */
+/** Acknowledged data that is not intact any more. */
 export interface Corruption {
   /** The position of the first frame that is known to be corrupt. */
   readonly position: number;
   /**
    * The state of the recording's end. `intact`: the end is not affected. `damaged`: the last frames are affected.
-   * `unknown`: data beyond the stop position may have been confirmed.
+   * `unknown`: data beyond the stop position may have been acknowledged.
    */
   readonly end: 'intact' | 'corrupt' | 'unknown';
   readonly reason: string;
 }
 
-/** A second copy of a recording's catalog entry, plus the fields for which the catalog has no room. */
+/** A second copy of a recording's catalog entry, plus the fields for which the catalog has no space. */
 export interface CommitRecord {
   /**
    * Counts the changes of the entry. When a change starts or extends the recording, its generation becomes the epoch of
@@ -73,10 +73,10 @@ export interface CommitRecord {
   readonly corruption?: Corruption | undefined;
 }
 
-/** What was read from a commit file. Parts that are missing or damaged are undefined. */
+/** What was read from a commit file. Parts that are missing or corrupt are undefined. */
 export interface CommitFileContent {
   readonly syncMarker: SyncMarker | undefined;
-  /** Whether the confirmation has only zeros, as it may after a power cut during the creation of the file. */
+  /** Whether the sync marker has only zeros, as it may after a power failure during the creation of the file. */
   readonly isBlank: boolean;
   readonly record: CommitRecord | undefined;
 }
@@ -141,7 +141,7 @@ export function encodeCommitRecord(record: CommitRecord): Uint8Array {
 }
 
 /**
- * Writes the format headers and the confirmation to the first sector of `head`. The confirmation is written twice, so
+ * Writes the format headers and the sync marker to the first sector of `head`. The sync marker is written twice, so
  * that one flipped bit does not destroy it.
  */
 export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncMarker): Uint8Array {
@@ -154,7 +154,7 @@ export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncM
 }
 
 /**
- * Reads the commit file of a recording. A damaged format header does no harm, because each line has its own checksum.
+ * Reads the commit file of a recording. A corrupt format header does no harm, because each line has its own checksum.
  * @throws AeronError FORMAT_TOO_NEW.
  */
 export function readCommitFile(files: Files, directory: string, recordingId: number): CommitFileContent {

@@ -7,7 +7,7 @@ import type { CommitRecord, Corruption } from './commit-file.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 
 /**
- * Begins a new epoch, so that the frames recorded from `position` on are protected. No frame may be written until
+ * Starts a new epoch, so that the frames recorded from `position` on are protected. No frame may be written until
  * `Catalog.pollDurable` has returned true.
  */
 export function beginEpoch(
@@ -31,11 +31,11 @@ export function hasUnprotectedFrames(catalog: Catalog, descriptor: RecordingDesc
   return commitRecordOf(catalog, descriptor).generation === 0 && position > descriptor.startPosition;
 }
 
-/** Marks a recording as damaged, permanently. */
+/** Marks a recording as corrupt, permanently. */
 export function markCorrupt(catalog: Catalog, descriptor: RecordingDescriptor, found: Corruption): void {
   const record = commitRecordOf(catalog, descriptor);
   const corrupt = { ...record, corruption: mergeCorruption(record.corruption, found) };
-  // Note the damage in memory first, because clients must learn of it even if writes to the disk fail.
+  // Record the corruption in memory first, because clients must learn of it even if writes to the disk fail.
   catalog.commitRecords.load(corrupt);
   catalog.putProtected(corrupt, 'later');
   catalog.pollDurable(descriptor.recordingId);

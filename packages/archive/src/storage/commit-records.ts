@@ -66,8 +66,8 @@ export class CommitRecords {
         this.#append(record);
       }
     } catch {
-      // Ignore the error, so that a full disk does not prevent a purge. `pollDurable` and `restoreFile` try the write
-      // again, and report the error.
+      // Ignore the error, so that a full disk does not prevent a purge. `pollDurable` and `restoreFile` retry the
+      // write, and report the error.
     }
   }
 
@@ -109,8 +109,8 @@ export class CommitRecords {
   }
 
   /**
-   * Writes the current record to the commit file if the file lacks it.
-   * @returns true if the record had been written before, so the file was damaged. False if nothing was missing, or if
+   * Writes the current record to the commit file if it is missing there.
+   * @returns true if the record had been written before, so the file was corrupted. False if nothing was missing, or if
    * the earlier write had failed.
    */
   restoreFile(recordingId: number): boolean {
@@ -156,8 +156,8 @@ export class CommitRecords {
 }
 
 /**
- * The content of a new commit file. It has a confirmation from the beginning, so that a starting archive can treat a
- * missing confirmation as a loss.
+ * The content of a new commit file. It has a sync marker from the beginning, so that a starting archive can treat a
+ * missing sync marker as a loss.
  */
 function newFile(line: Uint8Array): Uint8Array {
   const head = putSyncMarker(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });

@@ -48,11 +48,12 @@ export class FrameCursor {
   /** Offset of the frame in the buffer. */
   offset = 0;
   /**
-   * Whether many frames are read at once. If false, the walk is slow, but it reaches every frame before a bad sector.
+   * Whether many frames are read in one call. If false, the walk is slow, but it reaches every frame before a bad
+   * sector.
    */
   readsAhead = true;
   /**
-   * Set this if the recording may grow during the walk. The cursor then asks for the next hole before each read.
+   * Set this if the recording may grow during the walk. The cursor then queries the next hole before each read.
    * Otherwise it lists a segment's holes once, which is safer: on ext4, a read can make a lost page look written.
    */
   mayGrow = false;
@@ -155,7 +156,7 @@ export class FrameCursor {
   }
 }
 
-/** Creates a read buffer for a `FrameCursor`, with room for many frames. */
+/** Creates a read buffer for a `FrameCursor`, large enough for many frames. */
 export function createFrameBuffer(): AtomicBuffer {
   return AtomicBuffer.allocate(READ_LENGTH);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes protected recordings from frames, in the directory of an archive that is new or stopped. */
+/** Creates protected recordings from frames, in the directory of an archive that is new or stopped. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_STREAM_ID_OFFSET } from '@aeron/codecs/internal';
 import { AtomicBuffer, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
 import { putFrameChecksums, spanOf } from '../checksum/frame-checksums.ts';
@@ -44,8 +44,8 @@ export function* importRecordings(
       catalog.putProtected(record, 'always');
       // Store the commit record again, because `store` throws if the write fails, and `putProtected` does not.
       catalog.commitRecords.store(catalog.commitRecords.get(descriptor.recordingId) ?? record);
-      // The catalog entry is written before the segments. After a power cut, only the entry tells which recording the
-      // segment files belong to.
+      // The catalog entry is written before the segments. After a power failure, only the entry tells which recording
+      // the segment files belong to.
       yield* writeSegments(new SegmentStore(files, directory), descriptor, frames);
     }
   } finally {

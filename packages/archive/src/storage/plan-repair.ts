@@ -2,11 +2,11 @@
 /**
  * Decides what remains of a recording after a crash, from the details that recording-end.ts has gathered. It touches no
  * file. The first row of `END_ROWS` that applies says where the recording ends. For a protected recording, each row of
- * `CORRUPTION_ROWS` that applies adds to the damage that is noted. See docs/internals/archive.md#repair-at-the-start.
+ * `CORRUPTION_ROWS` that applies adds to the recorded corruption. See docs/internals/archive.md#repair-at-the-start.
  *
- * Everything before the durable position was synced, so each flaw there is damage. A flaw after that position counts as
- * a harmless torn tail only if it looks like an unfinished write. Any other flaw is damage too, because the stored
- * confirmation may be older than the last commit.
+ * Everything before the durable position was synced, so each fault there is corruption. A fault after that position
+ * counts as a harmless torn tail only if it looks like an unfinished write. Any other fault is corruption too, because
+ * the stored sync marker may be older than the last commit.
  */
 import { assert } from '@aeron/core/internal';
 import { segmentBasePosition } from '../common/segment-files.ts';
@@ -44,7 +44,8 @@ const END_ROWS = {
 } satisfies Record<string, (info: RecordingInspection) => number | undefined>;
 
 /**
- * Each row finds one kind of damage. If two rows find damage at the same position, the earlier row gives the reason.
+ * Each row finds one kind of corruption. If two rows find corruption at the same position, the earlier row gives the
+ * reason.
  */
 const CORRUPTION_ROWS = {
   FILES_OUTDATED: ({ laterFramePosition: position }) =>
@@ -75,7 +76,7 @@ export interface UnprotectedPlan extends End {
    * The data from here to the stop position is written again and synced, because a killed archive has not synced it.
    */
   readonly rewritePosition: number | undefined;
-  /** Whether the catalog may note, after the repair, that the whole recording is on the disk. */
+  /** Whether the catalog may record, after the repair, that the whole recording is on the disk. */
   readonly isDurable: boolean;
   /** Whether the segment files may have data after the stop position. */
   readonly mayHaveTrailingData: boolean;
@@ -87,15 +88,15 @@ export interface ProtectedPlan extends End {
 }
 
 /**
- * Plans the repair of a recording without protection. Such a recording has no place to note damage, so it is cut before
- * the first flaw that was found.
+ * Plans the repair of a recording without protection. Such a recording can't store a corruption report, so it is
+ * truncated before the first fault that was found.
  */
 export function planUnprotectedRepair(info: UnprotectedInfo): UnprotectedPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideEnd(info);
   const { stopPosition } = end;
   // Assert that synced data is kept, but only if the machine may have gone down. After a mere kill, the search covers
-  // the whole last segment file. It may then find damage in synced data, and cutting there is intended.
+  // the whole last segment file. It may then find corruption in synced data, and truncating there is intended.
   if (mark !== undefined && mayHaveMissingBlocks) {
     assertNoDataLoss(info, end, mark.durablePosition);
   }
@@ -137,8 +138,8 @@ function decideEnd(info: RecordingInspection): End {
 }
 
 /**
- * Asserts that a repair neither cuts off confirmed data nor makes a stopped recording longer. Old or damaged files can
- * confirm a position beyond the end of a stopped recording. In that case the whole recording must remain.
+ * Asserts that a repair neither truncates acknowledged data nor makes a stopped recording longer. Old or corrupt files
+ * can claim a position beyond the end of a stopped recording. In that case the whole recording must remain.
  */
 function assertNoDataLoss(info: CommonInfo, { row, stopPosition }: End, durablePosition: number): void {
   const oldStopPosition = wasActive(info) ? Number.POSITIVE_INFINITY : info.descriptor.stopPosition;

@@ -35,7 +35,7 @@ export interface CommonInfo {
 export interface UnprotectedInfo extends CommonInfo {
   readonly isProtected: false;
   readonly mark: RecoveryMark | undefined;
-  /** The present boot of the machine; see `bootTag`. */
+  /** The current boot of the machine; see `bootTag`. */
   readonly boot: number;
   readonly lastSegmentPosition: number;
   /** The reason why the frame at `intactPosition` can't be used, if there is a frame. */
@@ -44,9 +44,9 @@ export interface UnprotectedInfo extends CommonInfo {
 
 /** What the catalog and the commit file say about a protected recording. */
 export interface RestartInfo extends Pick<CommonInfo, 'mayHaveMissingBlocks'> {
-  /** Whether it is certain that no data beyond the durable position was ever confirmed. */
+  /** Whether it is certain that no data beyond the durable position was ever acknowledged. */
   readonly isDurablePositionExact: boolean;
-  /** The state of the confirmation in the commit file. */
+  /** The state of the sync marker in the commit file. */
   readonly syncMarker: 'intact' | 'blank' | 'corrupt';
   /** The generation in the commit file before it was restored. */
   readonly commitFileGeneration: number;
@@ -60,14 +60,14 @@ export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecor
   readonly lastAcked: VerifiedRange | undefined;
   /** The result of verifying the frames from the durable position on. */
   readonly tail: VerifiedRange;
-  /** Whether an unfinished write explains the flaw at which the tail ends. */
+  /** Whether an unfinished write explains the fault at which the tail ends. */
   readonly isTailTorn: boolean;
   /**
    * The position of a frame that follows the end of the recording, although neither the catalog nor the commit file
    * knows it. Such a frame shows that these files are outdated.
    */
   readonly laterFramePosition: number | undefined;
-  /** The first segment file that should hold confirmed data, but is missing or too short. */
+  /** The first segment file that should hold acknowledged data, but is missing or too short. */
   readonly shortSegment: { readonly range: VerifiedRange; readonly isLast: boolean } | undefined;
 }
 
@@ -109,8 +109,8 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   const endPosition = wasActive || isTailTorn ? tail.position : descriptor.stopPosition;
   // Look for a frame after the end of the recording. Normally only a frame with an unknown, later epoch counts, because
   // a frame with a known epoch is left over from a truncation. There is one exception: the catalog and the commit file
-  // disagreed about the entry, and the overruled copy reaches past this end. That copy may be the newer one, so a frame
-  // of any epoch may have been confirmed.
+  // disagreed about the entry, and the superseded copy reaches past this end. That copy may be the newer one, so a
+  // frame of any epoch may have been acknowledged.
   const supersededStop = restart.superseded?.stopPosition ?? endPosition;
   const minEpoch = supersededStop === NULL_POSITION || supersededStop > endPosition ? 1 : generation + 1;
   const hasLaterFrame = hasEpoch(store, record, endPosition, minEpoch, generation + LATER_EPOCHS);
@@ -161,8 +161,8 @@ function hasEpoch(
 }
 
 /**
- * Finds the first confirmed segment file that is missing or too short. It checks the lengths of the files, so files of
- * sufficient length are not read.
+ * Finds the first acknowledged segment file that is missing or too short. It checks the lengths of the files, so files
+ * of sufficient length are not read.
  */
 function findShortSegment(
   store: SegmentStore,
@@ -188,12 +188,12 @@ export interface IntactEnd {
 }
 
 /**
- * Walks the frames of a recording without protection up to the first incomplete frame. The file system usually tells
+ * Walks the frames of a recording without protection up to the first incomplete frame. The file system usually reports
  * which blocks were never written. If it does not, a frame with a page of zeros counts as incomplete. If the frames
  * have checksums, the checksum decides instead of the zeros.
  *
  * @param from the position at which the walk begins, unless the recording starts later.
- * @param mayHaveMissingBlocks true after a power failure, when any frame may lack a part. After a kill, only the last
+ * @param mayHaveMissingBlocks true after a power failure, when any frame may be incomplete. After a kill, only the last
  * frame may.
  * @param checksum the checksum with which the frames were recorded, if any.
  * @param mayBeAcknowledged whether clients may have learned that these frames are on the disk. Reported holes are then

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The owner of a recording is stored as the last word of its source identity. Java Aeron only copies and displays that
- * text. So the owner is written together with the catalog entry, and survives any change that either implementation
+ * string. So the owner is written together with the catalog entry, and survives any change that either implementation
  * makes to the catalog. See docs/internals/archive.md#rights.
  */
 

@@ -25,7 +25,7 @@ const MARK_LENGTH = 12;
 const IDS_LENGTH = 16;
 const GENERATION_OFFSET = 28;
 
-/** A special value of `boot`: the data may lack blocks, even though the machine has not restarted. */
+/** A special value of `boot`: the data may be missing blocks, even though the machine has not restarted. */
 export const UNKNOWN_BOOT = 1;
 /** A special value of `boot`: a sync of the recording has failed. */
 export const FAILED_SYNC_BOOT = 2;

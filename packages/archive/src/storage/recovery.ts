@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Repairs recordings when an archive starts after a crash: finds the last whole frame, and removes what follows it.
- * Then each recording is a clean prefix of its stream, and holds at least what was confirmed as durable.
+ * Then each recording is a clean prefix of its stream, and holds at least what was acknowledged as durable.
  *
- * - The archive was killed, the machine went on: everything that was written is there. Only the last write may be
+ * - The archive was killed, the machine kept running: everything that was written is there. Only the last write may be
  *   incomplete.
- * - The machine went down: any part since the last sync may be missing, so each frame from there on is looked at.
+ * - The machine went down: any part since the last sync may be missing, so each frame from there on is checked.
  *
- * A protected recording is never cut before what it has confirmed. Its damage is noted instead.
+ * A protected recording is never truncated below its acknowledged position. Its corruption is recorded instead.
  *
  * For each recording, recording-end.ts gathers the details, the tables in plan-repair.ts decide, and this file applies
  * the plan.
@@ -56,7 +56,7 @@ export interface RecoveryDependencies {
   /** The payload checksum with which the frames were recorded, if any. */
   readonly checksum?: Checksum | undefined;
   readonly bootId?: string | undefined;
-  /** Fail instead of cutting a damaged recording or hiding it. */
+  /** Fail instead of truncating or hiding a corrupt recording. */
   readonly isStrict?: boolean;
   /** The result of `restoreCatalog`. */
   readonly commitFiles?: ReadonlyMap<number, FoundCommitFile>;
@@ -75,7 +75,7 @@ export function recoverRecordings(catalog: Catalog, dependencies: RecoveryDepend
     dependencies.files.deleteFile(`${archiveDirectoryName}/${name}`); // a prepared segment has never held any data
   }
   const segments = listSegments(names);
-  // A catalog that was not synced may have lost recordings whose segment files exist. Their ids must not be used again.
+  // A catalog that was not synced may have lost recordings whose segment files exist. Their ids must not be reused.
   catalog.nextRecordingId = [...segments.keys()].reduce((highest, id) => Math.max(highest, id), -1) + 1;
   const recovery = new Recovery(catalog, dependencies);
   const repairs = [...catalog.matching()].flatMap(
@@ -99,7 +99,7 @@ class Recovery {
   }
 
   /**
-   * Repairs one recording, and tries again after an error. If both attempts fail, the recording is hidden from clients
+   * Repairs one recording, and retries after an error. If both attempts fail, the recording is hidden from clients
    * until the archive starts again. The second attempt keeps a single transient error from having that effect.
    */
   repair(
@@ -175,7 +175,7 @@ class Recovery {
       corruption: corruption?.reason,
     });
     // Find where the intact part of the unsynced tail ends. `corruption` does not tell, because it names only the first
-    // flaw, and the tail may have another one, such as a missing file.
+    // fault, and the tail may have another one, such as a missing file.
     const intactEnd =
       corruption === undefined
         ? stopPosition
@@ -201,8 +201,8 @@ class Recovery {
       return;
     }
     // If the end is unknown, the recording may have used later epochs than its files list. So the generation skips
-    // ahead, and no epoch is used twice. The damage is stored before the stop, because the next start might not find
-    // the damage again in a stopped recording.
+    // ahead, and no epoch is used twice. The corruption is stored before the stop, because the next start might not
+    // find the corruption again in a stopped recording.
     const generation = record.generation + (corruption.end === 'unknown' ? LATER_EPOCHS : 0);
     const corrupt = { ...stopped, generation, corruption: mergeCorruption(record.corruption, corruption) };
     this.#catalog.commitRecords.store({ ...corrupt, generation: generation + 1 });
@@ -210,9 +210,9 @@ class Recovery {
   }
 
   /**
-   * Refuses, in strict mode, to repair a recording that is damaged or would be cut. Call it before the recording is
-   * changed.
-   * @throws ArchiveError if the repair is refused.
+   * Refuses, in strict mode, to repair a recording that is corrupt or would be truncated. Call it before the recording
+   * is changed.
+   * @throws ArchiveError if the repair is rejected.
    */
   #checkTruncation({ recordingId, stopPosition }: RecordingDescriptor, { position, corruption }: IntactEnd): void {
     if (this.#dependencies.isStrict && (corruption !== undefined || position < stopPosition)) {

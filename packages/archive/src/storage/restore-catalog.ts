@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Checks the catalog and the commit files against each other, and restores each from the other one. Both hold the entry
- * of a protected recording, with a checksum and a generation. The intact copy with the higher generation counts.
+ * of a protected recording, with a checksum and a generation. The intact copy with the higher generation wins.
  */
 
 import { RecordingState } from '@aeron/codecs/internal-archive';
@@ -72,8 +72,7 @@ function isSameExtension(entry: RecordingDescriptor, record: CommitRecord | unde
 
 /**
  * Whether two descriptions come from the same start or extension of a recording. The correlation id alone is not
- * enough: correlation ids begin anew with each media driver, and one request can extend a recording with several
- * images.
+ * enough: correlation ids restart with each media driver, and one request can extend a recording with several images.
  */
 function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): boolean {
   return (
@@ -85,8 +84,8 @@ function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): 
 
 /**
  * If the catalog and the commit file describe different extensions, the copy of the entry with the higher generation
- * wins. This function returns the other copy, because it may still be the newer one. Ids and generations begin anew in
- * an empty directory, so a file from before the loss of a disk can have the higher generation.
+ * wins. This function returns the other copy, because it may still be the newer one. Ids and generations restart in an
+ * empty directory, so a file from before the loss of a disk can have the higher generation.
  */
 function supersededCopy(
   catalog: Catalog,
@@ -102,7 +101,7 @@ function supersededCopy(
 }
 
 /**
- * Returns the commit record. If the recorder has confirmed a later position since the record was written, the durable
+ * Returns the commit record. If the recorder acknowledged a later position since the record was written, the durable
  * position in the result is raised to that position.
  */
 function confirmedRecord({ record, syncMarker }: CommitFileContent): CommitRecord | undefined {
@@ -160,8 +159,8 @@ function recordFromCatalog(
   old: CommitRecord | undefined,
 ): CommitRecord {
   const same = isSameExtension(descriptor, old) ? old : undefined;
-  // Keep the epochs unchanged if possible, because the stored confirmation counts only while its epoch matches the last
-  // span. The confirmation is needed again if this start of the archive is interrupted.
+  // Keep the epochs unchanged if possible, because the stored sync marker counts only while its epoch matches the last
+  // span. The sync marker is needed again if this start of the archive is interrupted.
   const hasAllEpochs = same !== undefined && descriptor.startPosition >= same.descriptor.startPosition;
   const spans = hasAllEpochs
     ? same.spans
@@ -177,8 +176,8 @@ function recordFromCatalog(
 }
 
 /**
- * Gives up a recording of which neither the catalog entry nor the commit record can be trusted. The segment files stay,
- * and the id is never used again.
+ * Invalidates a recording for which neither the catalog entry nor the commit record can be trusted. The segment files
+ * stay, and the id is never reused.
  */
 function invalidateRecording(
   catalog: Catalog,
@@ -231,7 +230,7 @@ function hasLaterEpoch(store: SegmentStore, record: CommitRecord, epoch: number)
 function readSpans(store: SegmentStore, record: CommitRecord): readonly EpochSpan[] {
   let { spans } = record;
   // An old commit file may describe frames that were replaced by longer ones. Its spans can then begin inside a frame,
-  // so each scan goes on where the last one has ended.
+  // so each scan continues where the last one ended.
   let position = record.descriptor.startPosition;
   for (const [index, span] of record.spans.entries()) {
     const to = Math.min(record.spans[index + 1]?.position ?? Number.POSITIVE_INFINITY, endPositionOf(record));
@@ -248,7 +247,7 @@ function endPositionOf({ descriptor: { stopPosition } }: CommitRecord): number {
 }
 
 /**
- * Yields the runs of consecutive frames that share an epoch. It stops at the first frame that is damaged or has no
+ * Yields the ranges of consecutive frames that share an epoch. It stops at the first frame that is corrupt or has no
  * frame checksum.
  */
 function* epochRanges(
@@ -269,7 +268,7 @@ function* epochRanges(
 }
 
 /**
- * Handles a catalog entry that fails its check. The cause is either damage or a change by Java Aeron. To tell them
+ * Handles a catalog entry that fails its check. The cause is either corruption or a change by Java Aeron. To tell them
  * apart, a change is accepted only if the segment files show it too.
  *
  * @returns the record, with the accepted changes of the entry.

@@ -12,9 +12,9 @@ import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.
 export interface RetentionLimits {
   /** Data that was last written more than this many ms ago is deleted. */
   readonly maxAgeMs?: number | undefined;
-  /** The most bytes that all recordings together may hold. */
+  /** The maximum number of bytes that all recordings together may hold. */
   readonly maxBytes?: number | undefined;
-  /** The largest number of recordings to keep. */
+  /** The maximum number of recordings to keep. */
   readonly maxCount?: number | undefined;
 }
 
@@ -67,7 +67,7 @@ interface Part {
   readonly length: number;
 }
 
-/** Decides what to delete. @returns one cut for each recording that loses data, in the order of the ids. */
+/** Decides what to delete. @returns one deletion for each recording that loses data, sorted by id. */
 export function planRetention(
   recordings: readonly RetainedRecording[],
   limits: RetentionLimits,

@@ -106,8 +106,8 @@ export class SegmentStore {
       this.remove(recordingId, each);
     }
     if (bases.length > 0) {
-      // No power cut needs this sync for our recovery, which stops at the cleared tail. But Java Aeron would look for
-      // the end of the recording in the last segment file.
+      // Our recovery does not need this sync after a power failure, because it stops at the cleared tail. But Java
+      // Aeron would look for the end of the recording in the last segment file.
       this.files.syncDirectory(this.directory);
     }
   }
@@ -139,7 +139,7 @@ export function copyRange(source: OpenFile, target: OpenFile, from: number, to: 
 }
 
 /**
- * Makes a segment file zero from `offset` on, and gives the disk space back. An interrupted write, a power failure or a
+ * Zeroes a segment file from `offset` on, and releases the disk space. An interrupted write, a power failure or a
  * truncation leaves data there, which a later recovery could mistake for new frames. The change is on the disk when the
  * call returns: else a power failure could bring old frames back after new ones.
  *
@@ -197,7 +197,7 @@ interface DataRange {
  */
 function dataRanges(file: OpenFile, from: number, to: number): DataRange[] {
   const ranges: DataRange[] = [];
-  // The length is asked for each range, so that the loop ends if another process truncates the file.
+  // The length is queried for each range, so that the loop ends if another process truncates the file.
   for (let start = file.nextData(from) ?? from; start < to && start < file.length(); ) {
     const end = Math.min(file.nextHole(start) ?? file.length(), to);
     ranges.push({ start, end });
@@ -255,8 +255,8 @@ export class SegmentReader {
   }
 
   /**
-   * Like `nextHole`, but answers from a list that the first call for a segment makes, so that later reads can't hide a
-   * hole; see `dataRanges`. The position must not decrease between calls.
+   * Like `nextHole`, but uses a list that the first call for a segment makes, so that later reads can't hide a hole;
+   * see `dataRanges`. The position must not decrease between calls.
    */
   nextListedHole(position: number): number | undefined {
     const offset = position - this.#basePosition;

@@ -19,8 +19,8 @@ import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.
 import { SegmentStore } from './segment-store.ts';
 
 /**
- * The longest frame, in bytes, in which a flipped bit is searched. The time of the search grows with the square of the
- * length.
+ * The maximum length of a frame, in bytes, that is searched for a flipped bit. The time of the search grows with the
+ * square of the length.
  */
 const MAX_CORRECTED_LENGTH = 16 * 1024;
 
@@ -48,7 +48,7 @@ export interface StoredRecording {
   /**
    * Yields the complete messages between two positions. If `to` is infinite, it reads to the end of the data.
    *
-   * @throws AeronError FILE_ACCESS if a frame is missing or damaged.
+   * @throws AeronError FILE_ACCESS if a frame is missing or corrupt.
    */
   messages(from: number, to: number): Generator<StoredMessage>;
 }
@@ -118,7 +118,7 @@ function* readFrames(
 }
 
 /**
- * Calls `frame.next()`. After a bad sector it tries again without reading ahead, so that the intact frames before that
+ * Calls `frame.next()`. After a bad sector it retries without reading ahead, so that the intact frames before that
  * sector are not lost.
  */
 function advance(frame: FrameCursor): boolean {
@@ -132,7 +132,7 @@ function advance(frame: FrameCursor): boolean {
 }
 
 /**
- * Tries to repair a frame by flipping each bit in turn until the checksum matches. Other damage is mistaken for a
+ * Tries to repair a frame by flipping each bit in turn until the checksum matches. Other corruption is mistaken for a
  * single wrong bit in at most 1 of 100,000 frames of the usual MTU.
  */
 function correctOneBit(
@@ -161,7 +161,7 @@ function correctOneBit(
   return false;
 }
 
-/** Puts fragments together, and skips padding. */
+/** Reassembles fragments, and skips padding. */
 export function* assembleMessages(frames: Iterable<StoredFrame>): Generator<StoredMessage> {
   let fragments: Uint8Array[] = [];
   for (const { buffer, offset, frameLength, isPadding, endPosition: position } of frames) {

@@ -32,8 +32,8 @@ const POSITION_OFFSET = 8;
 const FILE_TIME_ERROR_MS = 1000;
 
 /**
- * The maximum length in bytes of the index entries in one answer to another archive. An answer of this length fits into
- * one message even at the shortest term length.
+ * The maximum length in bytes of the index entries in one response to another archive. A response of this length fits
+ * into one message even at the minimum term length.
  */
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 

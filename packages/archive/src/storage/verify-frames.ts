@@ -12,7 +12,7 @@ import type { FrameInfo } from './frame-cursor.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SegmentReader } from './segment-store.ts';
 
-/** A read that fails so many times in a row is given up. */
+/** A read is abandoned after this many consecutive failures. */
 export const READ_ATTEMPTS = 3;
 
 /** The longest frame, with the rest of its last sector. */
@@ -75,7 +75,7 @@ export function termStartOf({ startPosition, termBufferLength }: FrameInfo, posi
 /**
  * Verifies the frames that one read yields.
  *
- * @returns the number of stream bytes that are intact, or the flaw if the first frame has one.
+ * @returns the number of stream bytes that are intact, or the fault if the first frame has one.
  */
 function verifyBlock(
   reader: SegmentReader,

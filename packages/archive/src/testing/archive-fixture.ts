@@ -41,13 +41,13 @@ export class ArchiveFixture {
   #options: ArchiveOptions = {};
   readonly #invoked = new Set<Invoked>();
 
-  /** Creates a stage without a media driver; see `startDriver`. */
+  /** Creates a fixture without a media driver; see `startDriver`. */
   constructor(world: SimulatedWorld, driverOptions: MediaDriverOptions = {}) {
     this.world = world;
     this.#driverOptions = driverOptions;
   }
 
-  /** Creates a stage with a running archive. */
+  /** Creates a fixture with a running archive. */
   static async open(options: ArchiveOptions = {}, seed = 1): Promise<ArchiveFixture> {
     const stage = new ArchiveFixture(new SimulatedWorld(seed));
     await stage.startDriver();
@@ -165,7 +165,7 @@ export class ArchiveFixture {
     return this.world.platform(HOST);
   }
 
-  /** An Aeron client in a process of its own. */
+  /** An Aeron client in a separate process. */
   connect(): Aeron {
     const aeron = Aeron.connectNow({
       aeronDirectoryName: AERON_DIRECTORY,
@@ -207,7 +207,7 @@ export class ArchiveFixture {
     }
   }
 
-  /** As `until`, for a condition that has to ask the archive. */
+  /** As `until`, for a condition that has to query the archive. */
   async poll(condition: () => Promise<boolean>, limitMs = DEFAULT_LIMIT_MS): Promise<void> {
     for (const endNs = this.world.nowNs + limitMs * NS_PER_MS; !(await this.settle(condition())); await this.tick()) {
       if (this.world.nowNs > endNs) {

@@ -39,7 +39,7 @@ export function randomRequest(random: SeededRandom, controlSessionId: number): A
   return new AtomicBuffer(buffer.bytes.slice(0, Math.min(message.encodedLength, MAX_MESSAGE_LENGTH)));
 }
 
-/** A request of which bytes were changed, or that is cut off. */
+/** A request with modified bytes, or a truncated request. */
 export function corruptRequest(random: SeededRandom, controlSessionId: number): AtomicBuffer {
   const request = randomRequest(random, controlSessionId);
   for (let changes = random.nextInt(4); changes > 0; changes--) {

@@ -56,7 +56,7 @@ export class ProtectedFixture {
     }
   }
 
-  /** Begins a new recording, or extends the recording `extendedId` if that is given. */
+  /** Starts a new recording, or extends the recording `extendedId` if that is given. */
   async record(extendedId?: number): Promise<{ readonly publication: Publication; readonly recordingId: number }> {
     const { client } = this;
     const adding =
@@ -84,7 +84,7 @@ export class ProtectedFixture {
     return new Map(files.list(ARCHIVE_DIRECTORY).map((name) => [name, files.read(`${ARCHIVE_DIRECTORY}/${name}`)]));
   }
 
-  /** Replaces a file for good, or deletes it. */
+  /** Replaces a file durably, or deletes it. */
   replaceFile(name: string, content: Uint8Array | undefined): void {
     const path = `${ARCHIVE_DIRECTORY}/${name}`;
     if (content === undefined) {

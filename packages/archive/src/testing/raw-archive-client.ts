@@ -150,7 +150,7 @@ export class RawArchiveClient {
     return correlationId;
   }
 
-  /** Like `send`, if there is room. @returns whether it was sent. */
+  /** Like `send`, unless back pressured. @returns whether it was sent. */
   trySend<Name extends MessageName>(name: Name, fields: Partial<FieldsOf<Name>>): boolean {
     const { encodedLength } = this.#encode(name, { correlationId: this.aeron.nextCorrelationId(), ...fields });
     return this.#requests.offer(this.#buffer, 0, encodedLength) > 0;

@@ -28,7 +28,7 @@ export function messagesFrom(first: number, count: number): string[] {
   return Array.from({ length: count }, (_, index) => messageAt(first + index));
 }
 
-/** Publishes messages, and waits for room where there is none. @returns the end position of each. */
+/** Publishes messages, and waits while back pressured. @returns the end position of each. */
 export async function publish(
   stage: ArchiveFixture,
   publication: Pick<Publication, 'offer'>,

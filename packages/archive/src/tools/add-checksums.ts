@@ -19,7 +19,7 @@ import {
 
 /** Options of `addChecksums`. */
 export interface AddChecksumsOptions {
-  /** A text is read as in the setting `recordChecksum`. */
+  /** A string is read as in the setting `recordChecksum`. */
   readonly checksum: string | Checksum;
   /** The recording to process. If this is left out, all recordings are processed. */
   readonly recordingId?: number | undefined;
@@ -84,7 +84,7 @@ function protectFrames(
         file = listSegmentFiles(call).open(recording.recordingId, basePosition, 'read-write');
         filePosition = basePosition;
       }
-      // An incomplete frame gets no checksum, so that its damage is still found.
+      // An incomplete frame gets no checksum, so that its corruption is still found.
       if (!frame.isPadding && frame.isWritten !== false) {
         const payloadLength = alignFrame(frame.frameLength) - DATA_HEADER_BLOCK_LENGTH;
         value.setInt32(0, checksum(frame.buffer, frame.offset + DATA_HEADER_BLOCK_LENGTH, payloadLength), true);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands of archive-tool. Each is also a function of its own for use as a library.
+ * The commands of archive-tool. Each is also a separate function for use as a library.
  *
  * @source aeron-archive/ArchiveTool
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells a wrong checksum from a missing one. Nothing in a recording says whether it has checksums: a frame without one
- * has its session id in that field.
+ * Distinguishes a wrong checksum from a missing one. Nothing in a recording says whether it has checksums: a frame
+ * without one has its session id in that field.
  */
 import { alignFrame, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
 import type { Checksum } from '../checksum/checksum.ts';

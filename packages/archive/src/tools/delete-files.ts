@@ -55,8 +55,8 @@ export async function deleteOrphanedSegments(call: ArchiveToolContext, recording
   }
   await whileStopped(call, () => {
     const segments = listSegmentFiles(call).list();
-    // The catalog is read after the user's answer, because an archive may have changed it meanwhile.
-    // Damaged entries are skipped, because they do not say which files are needed.
+    // The catalog is read after the user's answer, because an archive may have changed it meanwhile. Corrupt entries
+    // are skipped, because they do not say which files are needed.
     const chosen = readCatalog(call).recordings.filter(
       (each) =>
         (recordingId === undefined || each.recordingId === recordingId) && descriptorProblem(each) === undefined,

@@ -70,7 +70,7 @@ export function describe(call: ArchiveToolContext): void {
   printAbandoned(call, valid);
 }
 
-/** `describe-all`: recordings of all states, and damage of the catalog. */
+/** `describe-all`: recordings of all states, and catalog corruption. */
 export function describeAll(call: ArchiveToolContext): void {
   checkToolContext(call);
   printArchive(call);

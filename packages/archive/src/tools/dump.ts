@@ -22,8 +22,8 @@ const NO_LIMIT_TEXT = '9223372036854775807';
 /**
  * Prints each recording with its frames.
  *
- * @param limit the number of frames of each recording to print before asking whether to go on. If it is left out, all
- * frames are printed.
+ * @param limit the number of frames of each recording to print before asking whether to continue. If it is left out,
+ * all frames are printed.
  * @throws AeronError INVALID_ARGUMENT if `limit` is less than 1.
  */
 export async function dump(call: ArchiveToolContext, limit?: number): Promise<void> {

@@ -95,15 +95,15 @@ function runStep(
     replaceFile(platform.files, journal, encodeVersionedJson(FORMATS.migration, renames));
   }
   for (const [source, target] of renames) {
-    // The renames are ordered so that each target name is free when its turn comes. So if the target exists, an
+    // The renames are ordered so that each target name is free when it is needed. So if the target exists, an
     // interrupted run has already done this rename.
     if (platform.files.kind(`${directory}/${target}`) === 'none') {
       platform.files.rename(`${directory}/${source}`, `${directory}/${target}`);
       call.print(`renamed ${source} to ${target}`);
     }
   }
-  // No power cut needs this sync on a disk that stores the renames of a directory in order, as the simulated one does.
-  // Another file system could store the new catalog before the new names of the segments.
+  // A power failure does not require this sync on a disk that stores the renames of a directory in order, as the
+  // simulated one does. Another file system could store the new catalog before the new names of the segments.
   platform.files.syncDirectory(directory);
   updateCatalog(call, version, convertsCatalog === true);
   writeMarkVersion(call, version);

@@ -23,7 +23,7 @@ export interface RetainOptions extends RetentionLimits {
 /**
  * Deletes the data beyond the limits, after a confirmation. The archive must be stopped, except for a dry run.
  *
- * @returns the planned cuts, also if nothing was deleted.
+ * @returns the planned deletions, also if nothing was deleted.
  * @throws ArchiveError if the catalog has changed during the confirmation; otherwise as `verify`.
  */
 export async function retain(call: ArchiveToolContext, options: RetainOptions): Promise<readonly RetentionDeletion[]> {
@@ -79,8 +79,8 @@ function plan(
 }
 
 /**
- * Applies the cuts. The catalog is changed before the files are deleted, so an interruption leaves only unused files,
- * which do no harm.
+ * Applies the deletions. The catalog is changed before the files are deleted, so an interruption leaves only unused
+ * files, which do no harm.
  */
 function applyDeletions(call: ArchiveToolContext, deletions: readonly RetentionDeletion[]): void {
   const { files } = call.platform;

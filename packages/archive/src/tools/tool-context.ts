@@ -36,7 +36,8 @@ export interface ArchiveToolContext {
   /** The archive directory. */
   readonly directory: string;
   /**
-   * Receives each result. `text` is for people. `info` has the details for programs, and is left out for a mere remark.
+   * Receives each result. `text` is for people. `info` has the details for scripts, and is left out for a purely
+   * informational message.
    */
   readonly print: (text: string, info?: object) => void;
   /** Receives a line every few seconds while a command reads much data. */
@@ -47,7 +48,7 @@ export interface ArchiveToolContext {
   readonly promptToContinue: (question: string) => Promise<boolean>;
   /**
    * Whether to change the files even if an archive is running. That archive may overwrite the changes, and the changes
-   * may damage recordings.
+   * may corrupt recordings.
    */
   readonly isForced: boolean;
 }
@@ -86,12 +87,12 @@ export function listSegmentFiles({
   return new SegmentStore(platform.files, directory);
 }
 
-/** Whether the recording has checksums of our own, which use the same field as those of Java Aeron. */
+/** Whether the recording has this implementation's frame checksums, which use the same field as those of Java Aeron. */
 export function isProtected({ platform, directory }: ArchiveToolContext, recordingId: number): boolean {
   return platform.files.kind(commitFilePath(directory, recordingId)) === 'file';
 }
 
-/** Begins to show the progress of reading recordings. @param isComplete false if only their last segments are read. */
+/** Starts showing the progress of reading recordings. @param isComplete false if only their last segments are read. */
 export function startProgress(
   call: ArchiveToolContext,
   recordings: readonly RecordingDescriptor[],

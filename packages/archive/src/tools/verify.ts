@@ -32,9 +32,9 @@ import {
 export interface VerifyOptions {
   /** The recording to verify. If this is left out, all recordings are verified. */
   readonly recordingId?: number | undefined;
-  /** Look at all segments, not only at the last one of each recording. */
+  /** Check all segments, not only the last one of each recording. */
   readonly isComplete?: boolean;
-  /** Compare the checksums of frames and descriptions. A text is read as in the setting `recordChecksum`. */
+  /** Compare the checksums of frames and descriptions. A string is read as in the setting `recordChecksum`. */
   readonly checksum?: string | Checksum | undefined;
 }
 
@@ -163,7 +163,7 @@ class Verifier {
     );
   }
 
-  /** Verifies all confirmed frames of a protected recording. Returns the problem, or undefined if there is none. */
+  /** Verifies all acknowledged frames of a protected recording. Returns the problem, or undefined if there is none. */
   #commitFileProblemOf({ recordingId }: RecordingDescriptor): string | undefined {
     const store = listSegmentFiles(this.#call);
     if (readCommitFile(store.files, store.directory, recordingId).record === undefined) {
@@ -206,8 +206,8 @@ class Verifier {
   }
 
   /**
-   * Finds the end of the frames in the last segment. If a frame may be incomplete, it asks the user before cutting that
-   * frame off.
+   * Finds the end of the frames in the last segment. If a frame may be incomplete, it asks the user before truncating
+   * that frame.
    */
   async #computeStopPosition(recording: RecordingDescriptor, checksum: Checksum | undefined): Promise<number> {
     const { recordingId, startPosition, stopPosition } = recording;

@@ -79,7 +79,7 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   }
   const retained = [...recordings.values()];
   for (const deletion of planRetention(retained, effectiveLimits(archive, rules, retained), segmentTimes.nowMs)) {
-    // Skip a cut that is out of date. Clients were served between the steps, and one of them may have extended,
+    // Skip a deletion that is out of date. Clients were served between the steps, and one of them may have extended,
     // truncated or purged the recording.
     if (
       recordings.get(deletion.recordingId)?.descriptor.stopPosition === catalog.find(deletion.recordingId)?.stopPosition
@@ -111,8 +111,8 @@ function effectiveLimits(
 }
 
 /**
- * Deletes the data that one cut names. The generator ends when the changed catalog is on the disk. The files are
- * deleted after that, and errors in deleting them are reported to the operator.
+ * Deletes the data that one planned deletion names. The generator ends when the changed catalog is on the disk. The
+ * files are deleted after that, and errors in deleting them are reported to the operator.
  */
 function* applyDeletion(
   { segments }: ServerOperations,
@@ -298,7 +298,7 @@ export function startRetention(
 
 /**
  * Runs the retention pass that a client has requested. It pauses while a result is waiting to be sent, and stops once
- * the client has gone.
+ * the client disconnects.
  */
 class RequestedRetention implements Session {
   readonly #request: ControlRequest;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the protected recordings slowly, in a loop, so that damage is found while other copies are intact. */
+/** Reads the protected recordings slowly, in a loop, so that corruption is found while other copies are intact. */
 import { type MessageText, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ServerOperations } from './server-operations.ts';
 
 const STEP_INTERVAL_NS = 1e9;
-/** Most bytes in one duty cycle. */
+/** The maximum number of bytes to read in one duty cycle. */
 const READ_LENGTH = 256 * 1024;
 /** Opening the files of a recording counts as this many bytes. */
 const RECORDING_COST = 16 * 1024;
@@ -70,7 +70,7 @@ export class Scrubber implements Session {
   }
 
   /**
-   * Verifies one recording, up to the end that it has when this call begins. The recording may grow faster than it is
+   * Verifies one recording, up to the end that it has when this call starts. The recording may grow faster than it is
    * read, so following its end might never finish.
    */
   *#scrubRecording(recordingId: number): Generator<number, void> {

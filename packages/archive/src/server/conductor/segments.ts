@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Serves the requests that remove segments from recordings, or add segments to them. The positions in the catalog
- * change first, then the files. Each request is answered when its change of the catalog is on the disk.
+ * change first, then the files. Each request gets its response when its change of the catalog is on the disk.
  */
 
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
@@ -54,7 +54,7 @@ export class Segments {
   }
 
   /**
-   * Truncates a recording. Replays of it are stopped. The answer is the number of files that will be deleted.
+   * Truncates a recording. Replays of it are stopped. The response is the number of files that will be deleted.
    *
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, INVALID_POSITION, GENERIC.
    */
@@ -103,7 +103,7 @@ export class Segments {
   }
 
   /**
-   * Deletes a recording. The answer is the number of its segment files.
+   * Deletes a recording. The response is the number of its segment files.
    *
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC.
    */
@@ -144,7 +144,7 @@ export class Segments {
     });
   }
 
-  /** Takes the segments before a position out of the recording. Their files stay. @throws ArchiveError. */
+  /** Detaches the segments before a position from the recording. Their files stay. @throws ArchiveError. */
   detach(request: ControlRequest, recordingId: number, newStartPosition: number): void {
     this.#checkNewStart(recordingId, newStartPosition);
     this.#operations.deletions.checkNoPendingChange(recordingId);
@@ -152,7 +152,7 @@ export class Segments {
   }
 
   /**
-   * Deletes the files of detached segments. The answer is their number.
+   * Deletes the files of detached segments. The response is their number.
    *
    * @throws ArchiveError UNKNOWN_RECORDING, GENERIC.
    */
@@ -165,7 +165,7 @@ export class Segments {
   }
 
   /**
-   * Detaches the segments before a position, and deletes their files. The answer is their number.
+   * Detaches the segments before a position, and deletes their files. The response is their number.
    *
    * @throws ArchiveError.
    */
@@ -184,7 +184,7 @@ export class Segments {
   }
 
   /**
-   * Adds detached segments to the start of a recording again. The answer is their number.
+   * Adds detached segments to the start of a recording again. The response is their number.
    *
    * @throws ArchiveError.
    */
@@ -197,8 +197,8 @@ export class Segments {
   }
 
   /**
-   * Moves all segments of one recording to the start or the end of another one. The emptied recording stays. The answer
-   * is the number of files that were moved.
+   * Moves all segments of one recording to the start or the end of another one. The emptied recording stays. The
+   * response is the number of files that were moved.
    *
    * @throws ArchiveError if the recordings or their files do not fit together.
    */
@@ -243,7 +243,7 @@ export class Segments {
     yield* pendingChanges.add(migration);
     yield* sessions.acquireSyncPermit();
     try {
-      this.#checkMigration(sourceId, destinationId); // A replay may have begun meanwhile.
+      this.#checkMigration(sourceId, destinationId); // A replay may have started in the meantime.
     } catch (error) {
       yield* pendingChanges.remove(migration);
       throw error;
@@ -259,7 +259,7 @@ export class Segments {
     yield* this.#completeMigration(migration);
   }
 
-  /** If this task or the undoing before it fails, the migration stays pending, and the next start finishes it. */
+  /** If this task or the rollback before it fails, the migration stays pending, and the next start finishes it. */
   *#completeMigration(migration: PendingMigration): Task<void> {
     const { catalog, pendingChanges } = this.#dependencies;
     for (const { recordingId } of migration.recordings) {
@@ -291,9 +291,7 @@ export class Segments {
     }
   }
 
-  /**
-   * Compacts the catalog if that is worthwhile. An error does not fail the request, since a later purge tries again.
-   */
+  /** Compacts the catalog if that is worthwhile. An error does not fail the request, since a later purge retries. */
   *#compactCatalog(): Task<void> {
     const { catalog, sessions } = this.#dependencies;
     try {
@@ -334,15 +332,15 @@ function checkNotInUse(replays: readonly ActiveReplay[], problem: MessageText): 
   }
 }
 
-// Tells when segments were last written, by the monotonic clock. With that clock, a jump of the wall clock can't make
+// Tracks when segments were last written, by the monotonic clock. With that clock, a jump of the wall clock can't make
 // data look older than it is, and a file with a time in the future still ages.
 //
 // A write must have happened between two checks of its file, so the file's modification time is clamped to that range.
-// Files that were already there at the start have no earlier check. Their age rests on the wall clock alone, so it must
-// hold by the clock of the start and by the present one.
+// Files that were already there at the start have no earlier check. Their age depends on the wall clock alone, so it
+// must hold by both the clock at startup and the current clock.
 
 interface SegmentObservation {
-  /** When the file was last looked at. Any change that is not noted here has happened later. */
+  /** When the file was last checked. Any change that is not recorded here happened later. */
   seenMs: number;
   /** The time of the file by the wall clock, and the range of the monotonic clock in which it was written. */
   write?: { readonly modifiedMs: number; readonly earliestMs: number; readonly latestMs: number };
@@ -371,10 +369,10 @@ export class SegmentTimes {
   }
 
   /**
-   * Looks for a sign that the archive has started with a clock that is ahead: more than a day in which no segment was
+   * Looks for a sign that the archive started with a clock that is ahead: more than a day in which no segment was
    * written, up to the start or to the hour before it. An earlier start with that clock may have written in that hour.
    *
-   * @param writtenMs what `writtenMs` has returned for all segments.
+   * @param writtenMs what `writtenMs` returned for all segments.
    * @returns the length of that gap while deletions by age must wait, and otherwise 0.
    */
   suspectGapMs(writtenMs: readonly number[]): number {
@@ -406,8 +404,8 @@ export class SegmentTimes {
    * Finds for each recording the latest start time among it and the recordings before it. Its files can't be older, so
    * an earlier time of a file comes from a clock that was behind. A start time in the future proves nothing.
    *
-   * @param recordings in the order of their ids.
-   * @returns times of the wall clock, by recording id.
+   * @param recordings sorted by id.
+   * @returns wall-clock times, by recording id.
    */
   notBeforeMs(recordings: readonly RecordingDescriptor[]): ReadonlyMap<number, number> {
     const wallMs = Math.min(this.#clock.epochMs(), this.nowMs + this.#startOffsetMs);
@@ -421,7 +419,7 @@ export class SegmentTimes {
   }
 
   /**
-   * @param notBeforeMs what `notBeforeMs` has found for the recording.
+   * @param notBeforeMs what `notBeforeMs` returned for the recording.
    * @returns a time of the same clock as `nowMs`.
    */
   writtenMs(recordingId: number, basePosition: number, notBeforeMs = 0): number {
@@ -441,7 +439,7 @@ export class SegmentTimes {
 
 // Finds segment files that were once the beginning of a recording.
 
-/** The length of the shortest term. */
+/** The minimum term length. */
 const CHUNK_LENGTH = 64 * 1024;
 
 export interface DetachedSegments {

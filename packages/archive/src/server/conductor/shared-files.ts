@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Lets other members and backups read the files of a cluster's services. The member that uses this archive tells the
- * archive which directory holds those files. Whoever reads a file verifies the bytes against its own snapshot. See
+ * archive which directory holds those files. The reader of a file verifies the bytes against its own snapshot. See
  * docs/internals/recovery.md#service-files.
  */
 import type { ReadFileRequestFields } from '@aeron/codecs/internal-archive';
@@ -11,7 +11,7 @@ import { readAroundBadSectors } from '../../storage/bad-sectors.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
 const MAX_READ_LENGTH = 512 * 1024;
-/** A chunk of this length, with its header, fits into one message even at the shortest term length. */
+/** A chunk of this length, with its header, fits into one message even at the minimum term length. */
 const CHUNK_LENGTH = 8000;
 const MAX_SHARE_COUNT = 100;
 const MAX_REPORT_COUNT = 64;
@@ -19,8 +19,8 @@ const MAX_REPORT_COUNT = 64;
 const FILE_NAME = /^[\w.+-]{1,200}\.dat$/;
 
 /**
- * The name of a file that lies beside the files of a service. It has one line `FILE_NAME POSITION` for each damage that
- * readers have found.
+ * The name of a file that lies beside the files of a service. It has one line `FILE_NAME POSITION` for each corruption
+ * that readers found.
  */
 export const CORRUPTION_REPORTS_NAME = 'reported';
 
@@ -62,7 +62,7 @@ export class SharedFiles {
 
   /**
    * Sends as much of the range as the file has, with zeros for bad sectors. The session serves no further request until
-   * the client has taken these bytes.
+   * the client has received these bytes.
    *
    * @throws ArchiveError.
    */
@@ -108,7 +108,7 @@ export class SharedFiles {
   }
 
   /**
-   * Appends a report of damage to the report file. The cluster's service that owns the damaged file reads the report,
+   * Appends a corruption report to the report file. The cluster's service that owns the corrupt file reads the report,
    * and then verifies the file itself. See docs/internals/recovery.md#service-files.
    */
   #report(path: string, fileName: string, position: number): void {

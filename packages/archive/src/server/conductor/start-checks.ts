@@ -95,8 +95,8 @@ function hostOf(channel: string): string | undefined {
 }
 
 /**
- * Checks that the media driver can resolve and bind a host. The check uses any free port, so that it is never in the
- * way of a replication.
+ * Checks that the media driver can resolve and bind a host. The check uses any free port, so that it never conflicts
+ * with a replication.
  */
 class BindCheck implements Session {
   isDone = false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One request of a client, with the means to answer it. */
+/** One request of a client, with the means to respond to it. */
 
 import type { Image } from '@aeron/client';
 import type { Identity } from '@aeron/codecs/internal';
@@ -46,15 +46,15 @@ export class ControlRequest {
   }
 
   /**
-   * Like `ok`, but answers only once the request has taken effect. Recording signals that the request causes are sent
-   * after the answer.
+   * Like `ok`, but responds only once the request has taken effect. Recording signals that the request causes are sent
+   * after the response.
    */
   okWhen(isComplete: Completion, relevantId = 0): void {
     this.session.order.waitFor(isComplete);
     this.session.order.afterWait(() => this.ok(relevantId));
   }
 
-  /** Sends the client an error for this request. This is allowed even after the request was answered with success. */
+  /** Sends the client an error for this request. This is allowed even after a success response. */
   fail(error: unknown): void {
     this.#hasResponded = true;
     this.session.order.afterWait(() => this.session.responses.error(this.correlationId, error));

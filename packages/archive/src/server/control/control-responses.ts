@@ -21,12 +21,13 @@ import type { PositionReport } from '../../common/position-report.ts';
 import { PROTOCOL_VERSION } from '../../common/protocol-version.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 
-// Sends messages to one client, in order. `send` queues a message if the client has no room. Code that produces many
-// messages, such as a listing, uses `offer` and tries again later. Once the connection is lost, messages are dropped.
+// Sends messages to one client, in order. `send` queues a message if the client applies back pressure. Code that
+// produces many messages, such as a listing, uses `offer` and retries later. Once the connection is lost, messages are
+// dropped.
 
 /**
- * An offer is tried this many times, because the log may rotate to its next term, or the client may make room, right
- * after a failed attempt.
+ * An offer is tried this many times, because the log may rotate to its next term, or the client may free capacity,
+ * right after a failed attempt.
  */
 const SEND_ATTEMPTS = 3;
 
@@ -53,17 +54,17 @@ class ResponseChannel {
     return this.#loss;
   }
 
-  /** Whether messages wait because the client has no room. */
+  /** Whether messages wait because of back pressure from the client. */
   get isBlocked(): boolean {
     return this.#waiting.length > 0;
   }
 
-  /** Whether a quarter of the shortest term could be sent at once. */
+  /** Whether a quarter of the minimum term length could be sent immediately. */
   get hasSpareCapacity(): boolean {
     return this.#publication.availableWindow > TERM_MIN_LENGTH / 4;
   }
 
-  /** Sends the message now or, if there is no room, later. */
+  /** Sends the message now or, if back pressured, later. */
   send(message: AtomicBuffer, length: number): void {
     if (!this.offer(message, length)) {
       this.#waiting.push(message.subarray(0, length).slice());
@@ -73,7 +74,7 @@ class ResponseChannel {
   /**
    * Sends the message if that is possible now.
    *
-   * @returns false if there is no room.
+   * @returns false if back pressured.
    * @throws ArchiveError for a message that is too long for the channel.
    */
   offer(message: AtomicBuffer, length: number): boolean {
@@ -88,7 +89,7 @@ class ResponseChannel {
     return !this.isBlocked && this.#tryOffer(message, length);
   }
 
-  /** Sends queued messages while there is room. @returns the number of messages sent. */
+  /** Sends queued messages until back pressured. @returns the number of messages sent. */
   flush(): number {
     let count = 0;
     for (
@@ -114,14 +115,14 @@ class ResponseChannel {
   }
 }
 
-/** Longer texts are cut, so that an error fits every response channel. */
+/** Longer messages are truncated, so that an error fits every response channel. */
 const MAX_ERROR_MESSAGE_LENGTH = 2048;
-/** Room for the longest message: a descriptor with three texts as long as a channel URI may be. */
+/** Enough for the largest message: a descriptor with three strings of the maximum channel URI length. */
 const BUFFER_LENGTH = 16 * 1024;
 
 /** The fields of a recording signal. */
 export interface RecordingSignalInfo {
-  /** Correlation id of the request that began the recording, replication or deletion. */
+  /** Correlation id of the request that started the recording, replication or deletion. */
   readonly correlationId: number | bigint;
   readonly recordingId: number;
   /** -1: none. */
@@ -161,7 +162,7 @@ export class ControlResponses extends ResponseChannel {
     return this.offer(buffer, this.#encodeResponse(correlationId, 'OK', relevantId));
   }
 
-  /** The request failed. Errors without a reason of their own are GENERIC. */
+  /** The request failed. Errors without a specific code are GENERIC. */
   error(correlationId: number | bigint, thrown: unknown): void {
     const { message } = toError(thrown);
     const code = thrown instanceof ArchiveError ? thrown.errorCodeValue : 0;
@@ -174,7 +175,7 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /**
-   * Answers that there is no such recording, or that a listing has come to its end.
+   * Responds that there is no such recording, or that a listing is complete.
    *
    * @param recordingId the id that was not found, or the id at which the listing would continue.
    */
@@ -182,7 +183,7 @@ export class ControlResponses extends ResponseChannel {
     this.send(buffer, this.#encodeResponse(correlationId, 'RECORDING_UNKNOWN', recordingId));
   }
 
-  /** A listing of recording subscriptions has come to its end. */
+  /** Responds that a listing of recording subscriptions is complete. */
   subscriptionUnknown(correlationId: number | bigint): void {
     this.send(buffer, this.#encodeResponse(correlationId, 'SUBSCRIPTION_UNKNOWN', 0));
   }
@@ -203,7 +204,7 @@ export class ControlResponses extends ResponseChannel {
     this.send(buffer, reportMessage.encodedLength);
   }
 
-  /** @param payload at most 8,000 bytes, which fit a message at the shortest term length. */
+  /** @param payload at most 8,000 bytes, which fit a message at the minimum term length. */
   fileChunk(correlationId: number | bigint, payload: Uint8Array): void {
     chunkMessage
       .wrapAndApplyHeader(buffer, 0)

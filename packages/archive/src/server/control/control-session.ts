@@ -49,7 +49,7 @@ const ALLOWED: Transitions<State> = {
   DONE: [],
 };
 
-/** The interval at which the answer to a connect request is repeated until the client reacts. */
+/** The interval at which the response to a connect request is resent until the client reacts. */
 const RESEND_INTERVAL_NS = 200_000_000;
 const NOT_CONNECTED = 'response channel is not connected';
 const NEVER = Number.POSITIVE_INFINITY;
@@ -61,11 +61,11 @@ export class ControlSession implements Session, SessionProxy {
   readonly order: RequestOrder;
   /** The client's principal, from the authenticator. */
   encodedPrincipal: Uint8Array = NO_PRINCIPAL;
-  /** Whether the client is being sent a list. It may ask for one at a time. */
+  /** Whether the client is being sent a list. It may request one at a time. */
   isListing = false;
-  /** Whether the client has asked for frame checksums and syncs. */
+  /** Whether the client requested frame checksums and syncs. */
   protectsRecordings = false;
-  /** Whether the session has ended because the client closed the response channel after it had been accepted. */
+  /** Whether the session closed because the client closed the response channel after it had been accepted. */
   isClosedByClient = false;
   readonly #dependencies: ConductorDependencies;
   readonly #link: ClientLink;
@@ -74,7 +74,7 @@ export class ControlSession implements Session, SessionProxy {
   #responses: ControlResponses | undefined;
   /** Correlation id of the connect request, or of the last response to a challenge. */
   #correlationId: number | bigint;
-  /** The time by which the client must have connected, or must have taken a response. */
+  /** The time by which the client must have connected, or must have accepted a response. */
   #deadlineNs = NEVER;
   #nextSendNs = 0;
   #endReason: MessageText = '';
@@ -163,7 +163,7 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   /**
-   * Ends the session.
+   * Closes the session.
    *
    * @param isClientError if true, the client's requests are rejected, and the error log gets the reason.
    */
@@ -375,8 +375,9 @@ class ClientLink {
   }
 
   /**
-   * @returns undefined while the media driver has not answered.
-   * @throws RegistrationError if it refused, for example because the response channel of the client is invalid.
+   * @returns undefined while the media driver has not responded.
+   * @throws RegistrationError if it rejected the publication, for example because the response channel of the client is
+   * invalid.
    */
   open(nowNs: number): ControlResponses | undefined {
     const { aeron, events } = this.#dependencies;
@@ -390,7 +391,9 @@ class ClientLink {
     return new ControlResponses(this.#controlSessionId, this.#publication, events);
   }
 
-  /** Releases the resources. The publication is revoked, so that the client sees at once that the session has ended. */
+  /**
+   * Releases the resources. The publication is revoked, so that the client sees immediately that the session is closed.
+   */
   close(): void {
     if (this.#publication === undefined) {
       this.#pendingPublication.cancel();
@@ -402,10 +405,10 @@ class ClientLink {
 }
 
 // Keeps the requests of one client in order. Java Aeron needs no such class, because it starts and stops recordings
-// within one duty cycle. This archive has to wait for an answer of the media driver, the recorder or the replayer.
-// Until that answer comes, the client's later requests and its signals are held back.
+// within one duty cycle. This archive has to wait for a response from the media driver, the recorder or the replayer.
+// Until that response arrives, the client's later requests and its signals are deferred.
 
-/** The longest time for which requests are held back, so that a stalled disk does not make them time out. */
+/** The maximum time for which requests are deferred, so that a stalled disk does not make them time out. */
 const MAX_WAIT_NS = 3_000_000_000;
 
 /** Whether a request has taken effect. */

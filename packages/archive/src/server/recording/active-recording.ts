@@ -113,8 +113,8 @@ export class ActiveRecording implements Session {
   }
 
   /**
-   * Ends the recording if its image is unavailable, once the frames that have arrived are written. A publisher that has
-   * died marks no end of the stream, and the media driver frees the image only after another image liveness timeout.
+   * Ends the recording if its image is unavailable, once the frames that have arrived are written. A publisher that
+   * crashed marks no end of the stream, and the media driver frees the image only after another image liveness timeout.
    */
   #drainIfImageIsGone(): void {
     if (this.#state.current === 'RECORDING' && this.#info.image.isClosed && !this.#isDraining) {
@@ -201,7 +201,7 @@ export class ActiveRecording implements Session {
   }
 
   /**
-   * Begins the epoch of a protected recording, and the sync of data that was recorded without syncs.
+   * Starts the epoch of a protected recording, and the sync of data that was recorded without syncs.
    *
    * @returns undefined if that must wait for a later duty cycle.
    */
@@ -219,7 +219,7 @@ export class ActiveRecording implements Session {
     const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
     if (catalog.recoveryMark(recordingId) === undefined) {
       // Give the recording a recovery mark if it has none, as happens on a machine without a boot id. The existing data
-      // of an unmarked recording counts as durable, so the mark begins at the current position.
+      // of an unmarked recording counts as durable, so the mark starts at the current position.
       catalog.setDurablePosition(recordingId, position);
     }
     if (syncLevel > 0) {
@@ -234,7 +234,7 @@ export class ActiveRecording implements Session {
   }
 
   /**
-   * Whether the recording's position counter may be added. Clients take the counter as a promise that the recording
+   * Whether the recording's position counter may be added. Clients take the counter as a guarantee that the recording
    * exists and holds everything before its join position, so the required syncs must be done first.
    */
   #isPrepared({ syncLevel, protection }: SyncPolicy): boolean {
@@ -305,7 +305,7 @@ export class ActiveRecording implements Session {
   }
 }
 
-// Adds an entry to the time index of an active recording once a second. If the disk fails, the recording goes on
+// Adds an entry to the time index of an active recording once a second. If the disk fails, the recording continues
 // without a time index.
 
 /** The part of an active recording that its index reads. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The deletions of segment files that are under way, at most one for each recording. All deletions together delete only
- * one file at a time, in the background, so that thousands of files don't delay other clients.
+ * The deletions of segment files that are in progress, at most one for each recording. All deletions together delete
+ * only one file at a time, in the background, so that thousands of files don't delay other clients.
  */
 
 import { type FileSync, type Task, until, withFields } from '@aeron/core/internal';
@@ -11,27 +11,27 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { PendingDeletion } from '../base/pending-changes.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
-/** Receives the answer to its request, then the DELETE signal; or an error. */
+/** Receives the response to its request, then the DELETE signal; or an error. */
 export type DeletionClient = Pick<ControlRequest, 'fail' | 'ok' | 'signal'>;
 
 export interface DeletionPlan {
   readonly recordingId: number;
   /** Names in the archive directory. */
   readonly fileNames: readonly string[];
-  /** The answer to the request. */
+  /** The response to the request. */
   readonly count: number;
   /** Whether the recording loses its end, and not its beginning. */
   readonly isAtEnd?: boolean;
   /**
    * Checks that the deletion is still possible. It is called just before `apply`, because other requests have been
-   * served since the deletion began.
+   * served since the deletion started.
    *
    * @throws ArchiveError.
    */
   readonly check?: () => void;
   /** Changes the catalog entry without a sync, so that the files are not needed any more. */
   readonly apply?: () => void;
-  /** The work between the sync of the catalog entry and the answer. */
+  /** The work between the sync of the catalog entry and the response. */
   readonly finish?: () => Task<void>;
 }
 
@@ -42,7 +42,7 @@ export class Deletions {
   readonly #dependencies: ConductorDependencies;
   /** The plan by recording id. */
   readonly #active = new Map<number, DeletionPlan>();
-  /** The recordings whose end is being changed by a request that is not answered yet. */
+  /** The recordings whose end is being changed by a pending request. */
   readonly #changing = new Set<number>();
   #nowNs = 0;
   /** Duty cycle in which a file was deleted last. */
@@ -77,14 +77,14 @@ export class Deletions {
     }
   }
 
-  /** @throws ArchiveError until a truncation or a migration of the recording is answered. */
+  /** @throws ArchiveError until a truncation or a migration of the recording gets its response. */
   checkNoPendingChange(recordingId: number): void {
     if (this.#changing.has(recordingId)) {
       throw busyError(recordingId);
     }
   }
 
-  /** Refuses other changes of the recording. @returns the function that allows them again. */
+  /** Rejects other changes to the recording. @returns the function that allows them again. */
   reserve(recordingId: number): () => void {
     let isHeld = true;
     this.#changing.add(recordingId);
@@ -97,8 +97,8 @@ export class Deletions {
   }
 
   /**
-   * Starts a deletion. It changes the catalog, answers the client when that change is on the disk, and then deletes the
-   * files. The client gets a DELETE signal when they are gone. The syncs run in the background.
+   * Starts a deletion. It changes the catalog, responds to the client when that change is on the disk, and then deletes
+   * the files. The client gets a DELETE signal when they are gone. The syncs run in the background.
    */
   start(request: DeletionClient, plan: DeletionPlan): void {
     const unreserve = plan.isAtEnd ? this.reserve(plan.recordingId) : () => undefined;
@@ -124,8 +124,8 @@ export class Deletions {
   /** @returns false if the deletion is no longer possible. */
   *#changeCatalog(request: DeletionClient, plan: DeletionPlan, change: PendingDeletion): Task<boolean> {
     const { catalog, pendingChanges } = this.#dependencies;
-    // Note the deletion first, so that the files are deleted even if the archive is killed right after the catalog has
-    // changed.
+    // Record the deletion first, so that the files are deleted even if the archive is killed right after the catalog
+    // has changed.
     try {
       if (plan.fileNames.length > 0) {
         yield* pendingChanges.add(change);
@@ -137,7 +137,7 @@ export class Deletions {
       plan.check?.();
     } catch (error) {
       yield* pendingChanges.remove(change);
-      request.fail(error); // report the refusal to the client, but not to the error log
+      request.fail(error); // report the rejection to the client, but not to the error log
       return false;
     }
     try {
@@ -180,7 +180,7 @@ export class Deletions {
     }
   }
 
-  /** Reports a file that can't be deleted. The deletion goes on with the others. */
+  /** Reports a file that can't be deleted. The deletion continues with the others. */
   *#delete(request: DeletionClient, fileName: string): Task<void> {
     const { store, onError } = this.#dependencies;
     const path = `${store.directory}/${fileName}`;
@@ -203,7 +203,7 @@ function busyError(recordingId: number): ArchiveError {
 
 /**
  * Ignores the error of a full disk, and throws any other error. On a full disk, the list of pending deletions can't be
- * written. The deletion continues nevertheless, because it makes room.
+ * written. The deletion continues nevertheless, because it frees space.
  */
 function ignoreFullDisk(error: unknown): void {
   if (!isOutOfSpace(error)) {

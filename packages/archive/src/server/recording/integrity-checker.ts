@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Verifies recordings, notes their damage, and tells clients about it. Damaged data is removed only when a client asks
- * for that.
+ * Verifies recordings, records their corruption, and tells clients about it. Corrupt data is removed only when a client
+ * asks for that.
  */
 
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
@@ -19,7 +19,7 @@ import { toOwnedResource } from '../rules/permissions.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
-/** Bytes that one request verifies. That takes a few milliseconds. */
+/** The number of bytes that one request verifies. That takes a few milliseconds. */
 const REQUEST_LENGTH = 2 * 1024 * 1024;
 const MAX_REASON_LENGTH = 256;
 
@@ -37,7 +37,7 @@ export class IntegrityChecker {
     this.#recordings = recordings;
   }
 
-  /** Sends the known damage, the newest recordings first. */
+  /** Sends the known corruption, the newest recordings first. */
   list(request: ControlRequest, maxCount: number): void {
     const { catalog } = this.#dependencies;
     const corrupt = catalog.commitRecords.all
@@ -53,9 +53,9 @@ export class IntegrityChecker {
   }
 
   /**
-   * Verifies the next part of a recording for a client, and sends the client any damage.
+   * Verifies the next part of a recording for a client, and sends the client any corruption.
    *
-   * @returns the position at which to continue; -1 at the end or after damage was sent.
+   * @returns the position at which to continue; -1 at the end or after corruption was sent.
    * @throws ArchiveError.
    */
   verifyFor(request: ControlRequest, recordingId: number, position: number): number {
@@ -70,8 +70,8 @@ export class IntegrityChecker {
     }
     const known = catalog.commitRecords.get(recordingId)?.corruption;
     if (typeof outcome !== 'number') {
-      // If damage is already known in the requested range, report that damage instead, even if its frame can be read
-      // again by now. A client can truncate only at the position of the known damage.
+      // If corruption is already known in the requested range, report that corruption instead, even if its frame can be
+      // read again by now. A client can truncate only at the position of the known corruption.
       const first = known !== undefined && known.position >= position ? known : outcome;
       this.#send(request, recording, { ...first, end: known?.end ?? outcome.end });
       return NULL_POSITION;
@@ -83,9 +83,9 @@ export class IntegrityChecker {
   }
 
   /**
-   * Verifies about `length` bytes, and notes damage.
+   * Verifies about `length` bytes, and records corruption.
    *
-   * @returns the damage; else the position at which to continue, or -1 at the end. Undefined if the position lies
+   * @returns the corruption; else the position at which to continue, or -1 at the end. Undefined if the position lies
    * within an intact frame.
    */
   verify(recording: RecordingDescriptor, position: number, length: number): Corruption | number | undefined {
@@ -105,7 +105,7 @@ export class IntegrityChecker {
       : this.#note(recording, { position: range.position, end: 'intact', reason: range.problem });
   }
 
-  /** Called when a replay has failed at this position. It checks whether the recording is damaged there. */
+  /** Called when a replay fails at this position. It checks whether the recording is corrupt there. */
   onReplayFailed(recordingId: number, position: number): void {
     const recording = this.#dependencies.catalog.find(recordingId);
     if (recording !== undefined && verifiedSpans(this.#dependencies, recordingId) !== undefined) {

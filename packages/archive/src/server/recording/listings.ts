@@ -15,7 +15,7 @@ import type { Recordings } from './recordings.ts';
 export interface SubscriptionFilter {
   /** Any if undefined. */
   readonly streamId: number | undefined;
-  /** Text that the channel contains. */
+  /** A substring of the channel. */
   readonly channelFragment: string;
 }
 
@@ -32,7 +32,7 @@ export class Listings {
   }
 
   /**
-   * Sends the descriptors of up to `count` recordings, in the order of their ids.
+   * Sends the descriptors of up to `count` recordings, sorted by id.
    *
    * @throws ArchiveError ACTIVE_LISTING.
    */
@@ -129,7 +129,7 @@ function subscriptionItem(
 /** Writes one item of a list as a message with its header. @returns its length. */
 export type EncodeItem = (target: AtomicBuffer, controlSessionId: number) => number;
 
-/** The most items sent per duty cycle, so that a long list does not delay other clients. */
+/** The maximum number of items sent per duty cycle, so that a long list does not delay other clients. */
 const ITEMS_PER_CYCLE = 64;
 
 class ListingSession implements Session {
@@ -138,7 +138,7 @@ class ListingSession implements Session {
   readonly #onEnd: () => void;
   /** The number of items that the client still wants. */
   #remaining: number;
-  /** Item that the client has no room for yet. */
+  /** The item that could not be sent yet because of back pressure. */
   #waiting: EncodeItem | undefined;
   #isDone = false;
 
@@ -176,7 +176,7 @@ class ListingSession implements Session {
     this.#request.session.isListing = false;
   }
 
-  /** @returns false if the client has no room. */
+  /** @returns false if back pressured. */
   #sendNext(): boolean {
     if (this.#remaining > 0) {
       this.#waiting ??= this.#nextItem();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Delays the answer to an `AwaitPositionRequest` until the position is reached, so that clients need not poll. See
+ * Delays the response to an `AwaitPositionRequest` until the position is reached, so that clients need not poll. See
  * docs/internals/archive.md#syncs.
  */
 
@@ -17,13 +17,13 @@ import { requireRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
 /**
- * After this time all waits of a recording are answered, and clients that still wait ask again. A client that gives up
- * does not tell the archive, so this is how its wait is removed.
+ * After this time all waits of a recording get a response, and clients that still wait poll again. A client that gives
+ * up does not tell the archive, so this is how its wait is removed.
  */
 const LONG_POLL_NS = 1_000_000_000;
 /**
- * The most waits for one recording and kind of position. The limit also applies to members and local clients. Further
- * requests are answered at once.
+ * The maximum number of waits for one recording and kind of position. The limit also applies to members and local
+ * clients. Further requests get an immediate response.
  */
 const MAX_WAIT_COUNT = 10_000;
 
@@ -81,7 +81,7 @@ export class PositionWaits {
   }
 }
 
-/** @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if a durable position is asked for after a sync has failed. */
+/** @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if a durable position is requested after a sync has failed. */
 function positionReport(
   { catalog, durability }: ConductorDependencies,
   recordings: Recordings,
@@ -96,12 +96,12 @@ function positionReport(
 }
 
 /**
- * Counts the waits of each client against the client's quota. A wait still counts while its answer is queued because
- * the client's response stream is back pressured. A queued answer takes as much memory as the wait did.
+ * Counts the waits of each client against the client's quota. A wait still counts while its response is queued because
+ * the client's response stream is back pressured. A queued response takes as much memory as the wait did.
  */
 class WaitQuota {
   readonly #quotas: PeerQuotas;
-  /** For each session, the number of waits whose answers were queued because the session had no room to send them. */
+  /** For each session, the number of waits whose responses were queued because the session was back pressured. */
   readonly #unsentCounts = new Map<ControlSession, number>();
 
   constructor(quotas: PeerQuotas) {
@@ -118,7 +118,7 @@ class WaitQuota {
     return this.#quotas.tryAcquire(identity) === undefined;
   }
 
-  /** Stops counting a wait, or defers that if its answer is still queued. Call it after sending the answer. */
+  /** Stops counting a wait, or defers that if its response is still queued. Call it after sending the response. */
   release({ identity, session }: ControlRequest): void {
     if (session.isBlocked) {
       this.#unsentCounts.set(session, (this.#unsentCounts.get(session) ?? 0) + 1);
@@ -223,10 +223,10 @@ class RecordingWaits implements Session {
   }
 
   /**
-   * Answers the waits whose position has been reached, and those whose position lies beyond `endPosition`. The other
-   * waits are kept.
+   * Responds to the waits whose position has been reached, and those whose position lies beyond `endPosition`. The
+   * other waits are kept.
    *
-   * @returns the number of waits that were answered.
+   * @returns the number of waits that got a response.
    */
   #respond(report: PositionReport, endPosition: number): number {
     const waits = this.#waits;

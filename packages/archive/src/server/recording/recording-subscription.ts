@@ -23,15 +23,15 @@ export interface RecordingSubscriptionInfo {
   readonly strippedChannel: string;
   /** The channel as the client gave it. */
   readonly originalChannel: string;
-  /** The name of the security key that owns the new recordings of this subscription: see `Rights.name`. */
+  /** The name of the security key that owns the new recordings of this subscription: see `Permissions.name`. */
   readonly owner: string | undefined;
   /** Whether the first recording that stops ends the subscription. */
   readonly isAutoStop: boolean;
-  /** Recording that the image continues; undefined to begin a new one with each image. */
+  /** Recording that the image continues; undefined to start a new one with each image. */
   readonly extendedRecordingId: number | undefined;
   /**
-   * Throws while the recording is being truncated. It is called for each new image, because a truncation may have begun
-   * after the client's request.
+   * Throws while the recording is being truncated. It is called for each new image, because a truncation may have
+   * started after the client's request.
    */
   readonly checkEndIdle: (recordingId: number) => void;
 }
@@ -43,7 +43,7 @@ export class RecordingSubscription implements Session {
   readonly #onClosed: (subscription: RecordingSubscription) => void;
   readonly #pending: PendingResource<Subscription>;
   /**
-   * New images are queued here until the conductor's next visit, because an image handler must not call the Aeron
+   * New images are queued here until the conductor's next duty cycle, because an image handler must not call the Aeron
    * client.
    */
   readonly #images: Image[] = [];
@@ -106,7 +106,7 @@ export class RecordingSubscription implements Session {
     this.#isRetired = true;
   }
 
-  /** Stops its recordings, and begins no more. */
+  /** Stops its recordings, and starts no more. */
   stop(reason: string): void {
     this.#isStopped = true;
     for (const recording of this.#recordings) {

@@ -45,7 +45,7 @@ export class Recordings {
   readonly #owners = new WeakMap<RecordingSubscription, Identity>();
   readonly #quotas: PeerQuotas;
   readonly #deletions: Deletions;
-  /** The subscriptions, in the order of their requests. */
+  /** The subscriptions, in request order. */
   readonly #subscriptions = new Set<RecordingSubscription>();
 
   constructor(dependencies: ConductorDependencies, deletions: Deletions) {
@@ -74,7 +74,7 @@ export class Recordings {
   }
 
   /**
-   * Starts to record a stream. The client is answered when the media driver has added the subscription.
+   * Starts to record a stream. The client gets its response when the media driver has added the subscription.
    *
    * @throws ArchiveError MAX_RECORDINGS, STORAGE_SPACE or ACTIVE_SUBSCRIPTION. A request to extend a recording can also
    * fail with UNKNOWN_RECORDING or ACTIVE_RECORDING.
@@ -99,7 +99,7 @@ export class Recordings {
       );
     }
     const key = requested.key ?? recordingKey(streamId, uri);
-    // Refuse a second subscription to a channel only for the same owner. Otherwise one owner could block another from
+    // Reject a second subscription to a channel only for the same owner. Otherwise one owner could block another from
     // recording. Two owners don't interfere, because each gets only its own publications.
     if (this.subscriptions.some(({ info }) => info.key === key && info.owner === owner)) {
       throw new ArchiveError(
@@ -161,7 +161,7 @@ export class Recordings {
   }
 
   /**
-   * Stops a recording and ends its subscription. Other recordings of that subscription go on.
+   * Stops a recording and ends its subscription. Other recordings of that subscription continue.
    *
    * @returns whether there was a subscription to end.
    * @throws ArchiveError UNKNOWN_RECORDING.
@@ -189,7 +189,7 @@ export class Recordings {
   /**
    * Returns the position up to which a recording survives a power failure, and starts a sync of the data beyond it.
    *
-   * @param mayStartSync false if the caller has already asked for a sync of what it waits for.
+   * @param mayStartSync false if the caller has already requested a sync of what it waits for.
    * @throws ArchiveError UNKNOWN_RECORDING.
    */
   durablePosition(recordingId: number, mayStartSync = true): number {
@@ -203,7 +203,7 @@ export class Recordings {
     if (mayStartSync) {
       durability.request(recording, position);
     }
-    // If the recorder has just stopped, repeat the last answer instead of reporting a newer position. The catalog
+    // If the recorder has just stopped, repeat the last response instead of reporting a newer position. The catalog
     // learns of the stop only at the end of this duty cycle. Until then no file holds the newer durable position, so a
     // power failure would lose it.
     return active?.isDone ? durability.lastResult(recording) : durability.poll(recording, position);
@@ -294,9 +294,8 @@ export class Recordings {
   }
 
   /**
-   * Refuses a new recording if disk space is low. For a cluster the threshold is much lower. A cluster keeps a disk
-   * reserve of its own, and even on a nearly full disk it needs new recordings in order to elect a leader and to delete
-   * data.
+   * Rejects a new recording if disk space is low. For a cluster the threshold is much lower. A cluster keeps its own
+   * disk reserve, and even on a nearly full disk it needs new recordings in order to elect a leader and to delete data.
    */
   #checkSpace(isForCluster: boolean): void {
     const { platform, config } = this.#dependencies;

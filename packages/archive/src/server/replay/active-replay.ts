@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's half of a replay while it is active: its publication, and the answers to the client. The replayer's
+ * The conductor's half of a replay while it is active: its publication, and the responses to the client. The replayer's
  * half, replayer/replay-session.ts, reads the files and writes into the publication.
  *
  * @source aeron-archive/ReplaySession, aeron-archive/CreateReplayPublicationSession
@@ -152,8 +152,8 @@ export class ActiveReplay implements Session {
    * revoked, so that subscribers drop what they have not read.
    */
   close(): void {
-    // If the replay ends only because the archive closes, send no answer. The client would take an error as final,
-    // whereas it repeats the request after a lost connection.
+    // If the replay ends only because the archive closes, send no response. The client would treat an error as final,
+    // whereas it retries the request after a lost connection.
     const hasOwnEnd = this.#reason !== '' || this.#isComplete;
     if (hasOwnEnd && !this.#request.hasResponded) {
       const { recordingId } = this.info.recording;
@@ -233,8 +233,8 @@ export class ActiveReplay implements Session {
   }
 
   /**
-   * Describes the replay. The text names the replay's client, because operators see it when a running replay prevents a
-   * change to a recording.
+   * Describes the replay. The string names the replay's client, because operators see it when a running replay prevents
+   * a change to a recording.
    */
   toString(): string {
     const { channel, streamId } = this.info;

@@ -34,7 +34,7 @@ export interface RequestedReplay {
   readonly length: number;
   readonly channel: string;
   readonly streamId: number;
-  /** Most bytes to read at once; 0 or less for the setting of the archive. */
+  /** The maximum size of one read; 0 or less for the setting of the archive. */
   readonly fileIoMaxLength: number;
   /**
    * The id of the counter that bounds the replay. Without it, the replay may read as far as the recording has been
@@ -84,7 +84,7 @@ export class Replays {
   }
 
   /**
-   * Starts a replay. The client is answered when the first frame has been found.
+   * Starts a replay. The client gets its response when the first frame has been found.
    *
    * @throws ArchiveError MAX_REPLAYS, UNKNOWN_RECORDING, INVALID_POSITION, EMPTY_RECORDING, GENERIC.
    */
@@ -142,8 +142,8 @@ export class Replays {
   }
 
   /**
-   * Whether a client may stop a replay. The client that started the replay may stop it. So may any client with the
-   * right to change the recording, because it has to end the replays before it can purge the recording.
+   * Whether a client may stop a replay. The client that started the replay may stop it. So may any client with
+   * permission to change the recording, because it has to stop the replays before it can purge the recording.
    */
   #mayStop(
     { permissions, session }: ControlRequest,

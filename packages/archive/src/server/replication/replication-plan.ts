@@ -19,14 +19,14 @@ export interface RequestedReplication {
   readonly srcControlChannel: string;
   readonly srcControlStreamId: number;
   /**
-   * The channel on which the source archive answers. If it is empty, the channel in this archive's settings is used.
+   * The channel on which the source archive responds. If it is empty, the channel in this archive's settings is used.
    */
   readonly srcResponseChannel: string;
   /** The destination at which the live stream can be joined; empty if it is not joined. */
   readonly liveDestination: string;
   /** The channel on which this archive receives the replay. */
   readonly replicationChannel: string;
-  /** Most bytes that the source archive reads at once; -1 for its own setting. */
+  /** The maximum size of one read by the source archive; -1 for its own setting. */
   readonly fileIoMaxLength: number;
   /** Session id of the replay; -1 for that of the source recording. */
   readonly replicationSessionId: number;

@@ -83,7 +83,7 @@ export class ReplicationSession implements Session {
 
   /**
    * Whether the session can close, which tells the client of the end. The session first waits until the recording has
-   * stopped, unless the recording goes on with the live stream.
+   * stopped, unless the recording continues with the live stream.
    */
   get isDone(): boolean {
     return this.isEnding && (this.#merge?.isMerged === true || this.#recording?.isDone !== false);
@@ -135,7 +135,9 @@ export class ReplicationSession implements Session {
     this.#onClosed();
   }
 
-  /** Reports a failure to the client. The failure is also logged, unless it is a refusal before the copying began. */
+  /**
+   * Reports a failure to the client. The failure is also logged, unless it is a rejection before the copying started.
+   */
   #report(error: Error): void {
     if (this.#recording === undefined && error instanceof ArchiveError) {
       this.#request.fail(error);
@@ -336,8 +338,8 @@ export class ReplicationSession implements Session {
   }
 }
 
-// Orders the signals of a replication. Clients expect REPLICATE_END before STOP, so STOP is held back. The recording
-// has stopped before either signal is sent, so a client may use the recording after either of them.
+// Orders the signals of a replication. Clients expect REPLICATE_END before STOP, so STOP is deferred. The recording has
+// stopped before either signal is sent, so a client may use the recording after either of them.
 
 type Signal = Parameters<ControlRequest['signal']>;
 
@@ -345,7 +347,7 @@ class ReplicationRequest extends ControlRequest {
   #heldStop: Signal | undefined;
   #hasEnded = false;
 
-  /** Always true, because the client's request was answered at once with the replication id. */
+  /** Always true, because the client's request got an immediate response with the replication id. */
   override get hasResponded(): boolean {
     return true;
   }

@@ -87,7 +87,7 @@ export interface ReplicationReplay {
   readonly subscription: Subscription;
   /** Whether the replay has arrived. */
   readonly hasArrived: () => boolean;
-  /** Told if the replay fails after it has begun. */
+  /** Called if the replay fails after it started. */
   readonly onAsyncError: (error: AeronError) => void;
   /** Called with the replay request as soon as it is made, so that the caller can stop the replay later. */
   readonly onRequest: (request: ArchiveRequest) => void;
@@ -96,7 +96,7 @@ export interface ReplicationReplay {
 /**
  * Starts the replay, and waits until it arrives.
  *
- * @throws what the source archive says; AeronError TIMEOUT if nothing arrives.
+ * @throws the source archive's error; AeronError TIMEOUT if nothing arrives.
  */
 export function* replayFromSource(
   source: ArchiveSession,
@@ -137,7 +137,7 @@ export function* replayFromSource(
   }
 }
 
-/** Like `until`. @throws AeronError TIMEOUT with the text `problem` after the message timeout. */
+/** Like `until`. @throws AeronError TIMEOUT with the message `problem` after the message timeout. */
 function untilTimeout<Result>(
   { config }: ArchiveSession,
   state: ReplicationState,
@@ -155,7 +155,7 @@ function untilTimeout<Result>(
   });
 }
 
-/** Credentials that came with the request. They can't answer a challenge. */
+/** Credentials that came with the request. They can't respond to a challenge. */
 function fixedCredentials(encodedCredentials: Uint8Array): CredentialsSupplier {
   return {
     encodedCredentials: () => encodedCredentials,

@@ -40,7 +40,7 @@ export class TimeIndexCopier {
 
   /**
    * Starts to copy times, if the source supports that. To find out, it sends a `ReadTimesRequest` followed by an
-   * `ArchiveIdRequest`. An archive that does not know the first request ignores it, and answers only the second.
+   * `ArchiveIdRequest`. An archive that does not know the first request ignores it, and responds only to the second.
    *
    * @returns undefined if the source has no times.
    */
@@ -91,7 +91,7 @@ export class TimeIndexCopier {
     yield* until(state, () => this.poll() || undefined);
   }
 
-  /** @returns whether the answer had a new entry. */
+  /** @returns whether the response had a new entry. */
   #append({ error, descriptors: [bytes = new Uint8Array(0)] }: ArchiveRequest<Uint8Array>): boolean {
     const { store, onError } = this.#dependencies;
     const { dstRecordingId, position: copiedPosition } = this.#copy;

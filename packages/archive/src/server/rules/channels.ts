@@ -12,7 +12,7 @@ import {
 import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 
-/** Parameters that say where a stream is. All others belong to one publication or subscription and are left out. */
+/** Parameters that locate a stream. All others belong to one publication or subscription and are left out. */
 const KEPT_PARAMETERS = [
   'endpoint',
   'networkInterface',
@@ -41,18 +41,18 @@ const KEPT_PARAMETERS = [
 ] as const satisfies readonly UriParameterKey[];
 
 /**
- * The most characters that the two channels of a recording may have together. It is the longest message at the shortest
- * term length (an eighth of the term), minus room for the other fields of a RecordingDescriptor.
+ * The maximum combined length of a recording's two channels. It is the maximum message length at the minimum term
+ * length (an eighth of the term), minus space for the other fields of a RecordingDescriptor.
  */
 const MAX_CHANNELS_LENGTH = 8192 - 256;
 
-/** Parameters that tell one recorded stream from another. */
+/** Parameters that distinguish recorded streams. */
 const IDENTIFYING_PARAMETERS = ['endpoint', 'interface', 'control', 'session-id', 'tags'] as const;
 
 type Parameters = Omit<ChannelUriOptions, 'media' | 'prefix'>;
 
 /**
- * Reduces a channel to the parameters that say where the stream is.
+ * Reduces a channel to the parameters that locate the stream.
  *
  * @param own further parameters to set. They replace parameters of the same name in the channel.
  * @throws AeronError INVALID_URI for a parameter that can't be read.
@@ -72,7 +72,7 @@ export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<P
 }
 
 /**
- * Checks that the description of a recording fits into one message even at the shortest term length, so that every
+ * Checks that the description of a recording fits into one message even at the minimum term length, so that every
  * client can receive it.
  *
  * @throws ArchiveError if the two channels together are too long.

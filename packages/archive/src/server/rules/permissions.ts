@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides, without I/O, which rights a client has in an archive because of its security key. An authorisation service
- * can only take rights away, and only a grant adds rights. See docs/internals/archive.md#rights.
+ * Decides, without I/O, which permissions a client has in an archive because of its security key. An authorisation
+ * service can only remove permissions, and only a grant adds them. See docs/internals/archive.md#rights.
  */
 
 import type { AuthorisationSubject } from '@aeron/client/low-level';
@@ -27,7 +27,7 @@ export function subjectOf(recording: RecordingDescriptor, channel?: string): Aut
   return { streamId, channel, recording: { recordingId, channel: originalChannel, owner: ownerOf(recording) } };
 }
 
-/** Channel parameters that would let a channel use a socket or a stream that somebody else has opened. */
+/** Channel parameters that would let a channel use a socket or a stream that another client opened. */
 const SHARING_PARAMETERS = ['tags', 'response-correlation-id'];
 
 export class Permissions {
@@ -80,8 +80,8 @@ export class Permissions {
     this.#grants.some((grant) => grant.mayChange && covers(grant, owned));
 
   /**
-   * Whether the client may end a replay that `starter` has started. Clients without security keys are told apart by
-   * their addresses.
+   * Whether the client may stop a replay that `starter` started. Clients without security keys are told apart by their
+   * addresses.
    */
   mayStopFor(starter: Identity | undefined): boolean {
     return this.isUnlimited || starter === this.#identity;
@@ -111,7 +111,7 @@ export class Permissions {
       reject(isKeyless ? "it can't use the key of the archive" : "it can't have the archive use plain text");
     }
     // Set the channel's security to match the client. A replica gets `members`, because its subscriptions use that
-    // value and would refuse a publication with `clients`.
+    // value and would reject a publication with `clients`.
     uri.put('security', isKeyless ? 'off' : this.#isReplica ? 'members' : 'clients');
   }
 

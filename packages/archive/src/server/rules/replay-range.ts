@@ -15,7 +15,7 @@ export interface ReplayRequestRange {
   readonly position: number;
   /** Bytes, REPLAY_ALL_AND_FOLLOW or REPLAY_ALL_AND_STOP. */
   readonly length: number;
-  /** The maximum number of bytes to read at once. If it is 0 or less, the archive's own setting applies. */
+  /** The maximum size of one read. If it is 0 or less, the archive's own setting applies. */
   readonly fileIoMaxLength?: number;
 }
 

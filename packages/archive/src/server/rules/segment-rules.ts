@@ -7,7 +7,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
-/** Fields that must be equal before segments can move between two recordings, and their names in error texts. */
+/** Fields that must be equal before segments can move between two recordings, and their names in error messages. */
 const SHARED_INFO = {
   segmentFileLength: 'SegmentFileLength',
   termBufferLength: 'TermBufferLength',
