@@ -53,7 +53,7 @@ export interface Corruption {
   /** The position of the first frame that is known to be corrupt. */
   readonly position: number;
   /**
-   * The state of the recording's end. `intact`: the end is not affected. `damaged`: the last frames are affected.
+   * The state of the recording's end. `intact`: the end is not affected. `corrupt`: the last frames are affected.
    * `unknown`: data beyond the stop position may have been acknowledged.
    */
   readonly end: 'intact' | 'corrupt' | 'unknown';
