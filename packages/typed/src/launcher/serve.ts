@@ -167,7 +167,7 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
  *     await serve(ledger, { self: 'a:9000', members: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
  *
  * @throws ConfigurationError, also for a schema with a regular expression that backtracks exponentially; AeronError
- * ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory; CLUSTER if the cluster refuses to add the
+ * ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory; CLUSTER if the cluster declines to add the
  * member.
  */
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {

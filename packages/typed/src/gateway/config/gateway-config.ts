@@ -32,7 +32,7 @@ export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' 
    */
   readonly isDefaultPort: boolean;
   /**
-   * Whether the gateway opens its session with the cluster before its first client comes. The first clients of a
+   * Whether the gateway opens its session with the cluster before its first client connects. The first clients of a
    * gateway often come from a member that stops, and their calls would wait for that session. Only the default gateway
    * waits for a client, because many members never get one there, and the session costs memory and wake-ups.
    */

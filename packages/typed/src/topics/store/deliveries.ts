@@ -8,7 +8,7 @@
  *  DELAYED ──▶ BEHIND its key ──▶ READY ──▶ HELD ──▶ done
  *                                            │  ▲
  *                        it has failed, or   ▼  │ when it is due
- *                      its worker is lost   RETRY, POSSIBLE_POISON ──▶ DEAD_LETTERING, at the last failure ──▶ dead letter
+ *                      its worker is lost   RETRY, POSSIBLE_POISON ──▶ DEAD_LETTERING (last failure) ──▶ dead letter
  * ```
  *
  * 1. Of the messages with one key, a worker gets only the first, or several consecutive ones that begin with the first.
