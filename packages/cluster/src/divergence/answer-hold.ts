@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Holds back a service's answers after one of its callbacks has failed. If the callback failed only on the leader, the
- * leader's state has diverged. So later answers wait until the members have compared their digests for that entry.
- * Meanwhile the service continues with the log.
+ * Defers a service's responses after one of its callbacks fails. If the callback failed only on the leader, the
+ * leader's state has diverged. So later responses wait until the members have compared their digests for that entry. In
+ * the meantime, the service continues with the log.
  */
 
 /**
- * Answers are released after this time at the latest, because the comparison has no result while too many members are
- * down or behind.
+ * Responses are released after this time at the latest, because the comparison has no result while too many members are
+ * down or lagging.
  */
 const MAX_HOLD_NS = 2e9;
 
 export class ResponseHold {
   /**
-   * The end of the last entry whose callback failed. Each answer remembers this value when the service sends it, and
+   * The end of the last entry whose callback failed. Each response records this value when the service sends it, and
    * waits until `releasedPosition` has reached that value.
    */
   failedPosition = 0;

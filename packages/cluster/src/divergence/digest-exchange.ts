@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Collects the other members' digests, to compare them with this member's digests. Each member sends its newest digest.
- * A receiver that has already reached that position answers with its own digest. So of any two members, the one that
+ * A receiver that has already reached that position responds with its own digest. So of any two members, the one that
  * reaches a position later starts their comparison.
  */
 import type { Voters } from '../consensus/configuration.ts';
 import { findMismatch, matches, type ServiceDigest } from './service-digest.ts';
 
 /**
- * The number of recent digests to keep, which covers two minutes under load. A member that is further behind is
- * compared when it has caught up.
+ * The number of recent digests to keep, which covers two minutes under load. A member that lags further is compared
+ * when it has caught up.
  */
 const KEPT_DIGESTS = 256;
 const KEPT_SNAPSHOTS = 8;
@@ -70,8 +70,8 @@ export class DigestExchange {
   }
 
   /**
-   * The comparisons that matter now: for each service the last disputed one, the one at the last snapshot, and the
-   * newest one. Older comparisons are not needed, because a digest covers all earlier digests since the last snapshot.
+   * The comparisons that matter now: for each service the last mismatch, the one at the last snapshot, and the newest
+   * one. Older comparisons are not needed, because a digest covers all earlier digests since the last snapshot.
    */
   get current(): Comparison[] {
     const current: Comparison[] = [];
@@ -128,7 +128,7 @@ export class DigestExchange {
     }
   }
 
-  /** @returns the comparison, if it has changed. */
+  /** @returns the comparison, if it changed. */
   onMessage(message: DigestMessage, links: Links): Comparison | undefined {
     const { memberId, serviceId, logPosition } = message;
     const ofService = this.#byService.get(serviceId);
@@ -150,7 +150,7 @@ export class DigestExchange {
     return comparison;
   }
 
-  /** Asks the members that have not answered, if that is due. */
+  /** Queries the members that have not responded, if a retry is due. */
   requestMissing(comparisons: readonly Comparison[], nowNs: number, links: Links): void {
     for (const comparison of comparisons) {
       if (nowNs >= comparison.dueNs) {
@@ -192,14 +192,14 @@ export interface MemberDigest extends ServiceDigest {
 export class Comparison {
   readonly own: MemberDigest;
   others: readonly MemberDigest[] = [];
-  /** Members that have not answered. */
+  /** Members that have not responded. */
   readonly awaited = new Set<number>();
-  /** Whether a member has answered, but its answer neither confirms nor contradicts this member's digest. */
+  /** Whether a member responded, but its response neither confirms nor contradicts this member's digest. */
   hasInconclusive = false;
   isMismatched = false;
   /** Whether a majority of the voters has the same digest. */
   isConfirmed = false;
-  /** The time at which to ask the awaited members. */
+  /** The time at which to query the awaited members. */
   dueNs = Number.NEGATIVE_INFINITY;
   readonly #completedIds = new Set<number>();
   #voters!: Voters;
@@ -230,7 +230,7 @@ export class Comparison {
   }
 
   /**
-   * Records a member's answer. A new digest replaces the member's earlier digest, because the member has then applied
+   * Records a member's response. A new digest replaces the member's earlier digest, because the member has then applied
    * the log again.
    *
    * @param other the member's digest; undefined if it has none.

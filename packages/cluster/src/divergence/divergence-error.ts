@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The one form in which all differences between members are reported. */
+/** The common format in which all differences between members are reported. */
 import { formatVersion } from '@aeron/codecs/internal';
 import { AeronError, type MessageText, withFields } from '@aeron/core/internal';
 
 /**
- * Makes the report of a difference between two members. If their application versions differ, the report says that
- * first, because the release is then the likely cause. The text is short, since it must fit into a counter's label.
+ * Builds the report of a difference between two members. If their application versions differ, the report states that
+ * first, because the release is then the likely cause. The message is short, since it must fit into a counter's label.
  */
 export function divergenceError(finding: MessageText, ownVersion: number, otherVersion: number): AeronError {
   if (ownVersion === otherVersion) {

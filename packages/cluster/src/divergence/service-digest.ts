@@ -33,8 +33,8 @@ export const DIFFERENCES = {
 export type Difference = keyof typeof DIFFERENCES;
 
 /**
- * Compares two digests of the same part of the log. Answers are not compared if the roles differ and a service knows
- * its role, because such a service may answer according to its role.
+ * Compares two digests of the same part of the log. Responses are not compared if the roles differ and a service knows
+ * its role, because such a service may respond according to its role.
  */
 function compareDigests(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
   const counts: Record<Difference, boolean> = {
@@ -47,15 +47,15 @@ function compareDigests(a: ServiceDigest, b: ServiceDigest): Difference | undefi
 }
 
 /**
- * Finds a difference that raises an alarm even without a majority. Different answers do not count if a service knows
- * its member id, because answers that contain this id differ on every member.
+ * Finds a difference that raises an alarm even without a majority. Different responses do not count if a service knows
+ * its member id, because responses that contain this id differ on every member.
  */
 export function findMismatch(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
   const difference = compareDigests(a, b);
   return difference === 'responseHash' && (a.usesMemberId || b.usesMemberId) ? undefined : difference;
 }
 
-/** Whether `other` vouches for `own`, including its snapshot. */
+/** Whether `other` confirms `own`, including its snapshot. */
 export function matches(other: ServiceDigest, own: ServiceDigest): boolean {
   return findMismatch(own, other) === undefined && (!own.hasSnapshot || haveComparableSnapshots(own, other));
 }

@@ -32,8 +32,8 @@ export function* recordedPosition(archive: ArchiveSession, recordingId: number):
 export function* durablePosition(archive: ArchiveSession, recordingId: number): Task<number | undefined> {
   const request = archive.request('DurablePositionRequest', { recordingId });
   try {
-    // A Java archive ignores the first request, but answers this second one. So that answer shows whether the first
-    // request is supported.
+    // A Java archive ignores the first request, but responds to this second one. So that response shows whether the
+    // first request is supported.
     yield* settled('ASK_DURABLE', archive.request('StartPositionRequest', { recordingId }));
     return request.isDone ? (yield* settled('ASK_DURABLE', request)).relevantId : undefined;
   } finally {
@@ -42,10 +42,10 @@ export function* durablePosition(archive: ArchiveSession, recordingId: number): 
 }
 
 /**
- * Ends when a recording is on the disk up to a position, whatever the archive's sync level. A Java archive can't be
+ * Completes when a recording is durable up to a position, whatever the archive's sync level. A Java archive can't be
  * asked to sync, and follows only its own setting.
  *
- * @throws ArchiveError if a sync has failed; AeronError TIMEOUT if the disk stalls.
+ * @throws ArchiveError if a sync fails; AeronError TIMEOUT if the disk stalls.
  */
 export function* makeDurable(archive: ArchiveSession, recordingId: number, position: number): Task<void> {
   const { clock } = archive.config.platform;
@@ -100,7 +100,7 @@ export function* stopRecording(archive: ArchiveSession, recordingId: number): Ta
   return yield* stoppedPosition(archive, recordingId);
 }
 
-/** Deletes the end of a stopped recording. */
+/** Truncates a stopped recording. */
 export function* truncateRecording(archive: ArchiveSession, recordingId: number, position: number): Task<void> {
   yield* settled('TRUNCATE_RECORDING', archive.request('TruncateRecordingRequest', { recordingId, position }));
 }
@@ -117,7 +117,7 @@ export function* purgeRecording(archive: ArchiveSession, recordingId: number): T
 
 /**
  * Connects to the archive, runs a task, and closes the session, even if the task fails or is cancelled. After a success
- * it waits for outstanding answers, or the archive would log an error for them.
+ * it waits for outstanding responses, or the archive would log an error for them.
  */
 export function* withArchive<Result>(
   aeron: Aeron,
@@ -142,15 +142,15 @@ export function* withArchive<Result>(
 }
 
 /**
- * Runs a task that is a part of the member's start. If the task fails, and the archive has found new damage meanwhile,
- * the member restarts. Such damage arose after the recordings were verified.
+ * Runs a task that is part of the member's startup. If the task fails, and the archive found new corruption in the
+ * meantime, the member restarts. Such corruption occurred after the recordings were verified.
  */
 export function* restartOnCorruption<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {
   const known = JSON.stringify(yield* withPolling(archive, listCorruption(archive)));
   try {
     return yield* task;
   } catch (error) {
-    // Only new damage counts, so that restarts can't go on for ever.
+    // Only new corruption counts, so that restarts can't repeat indefinitely.
     const isNew =
       archive.state === 'CONNECTED' && JSON.stringify(yield* withPolling(archive, listCorruption(archive))) !== known;
     throw isNew ? restartRequest(toError(error).message) : error;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Fills a directory with the files that a set of snapshots names. It verifies the local bytes, and fetches the blocks
- * that are missing or damaged. Repairs, standby snapshots, backups and restores all use it. See
+ * Fills a directory with the files that a set of snapshots lists. It verifies the local bytes, and fetches the blocks
+ * that are missing or corrupt. Repairs, standby snapshots, backups and restores all use it. See
  * docs/internals/recovery.md#service-files.
  */
 import {
@@ -32,9 +32,9 @@ import { type RepairResult, repairBlocks, synced } from './repair-blocks.ts';
 
 export interface CopiedFiles {
   readonly fileCount: number;
-  /** The bytes that have come from the sources. */
+  /** The bytes that came from the sources. */
   readonly length: number;
-  /** The files with blocks that no source has delivered. They are marked as unverified. */
+  /** The files with blocks that no source delivered. They are marked as unverified. */
   readonly incomplete: readonly (Target & RepairResult)[];
 }
 
@@ -66,12 +66,11 @@ export class FileCopier {
   }
 
   /**
-   * Ends when the files are verified and durable. Without sources it changes no file, so the services may run
-   * meanwhile.
+   * Completes when the files are verified and durable. Without sources it changes no file, so the services may run
+   * concurrently.
    *
    * @param sources in the order in which to try them. They are closed at the end.
-   * @throws AeronError SNAPSHOT_UNUSABLE for the first file that no source has delivered; Error if the local disk
-   * fails.
+   * @throws AeronError SNAPSHOT_UNUSABLE for the first file that no source delivered; Error if the local disk fails.
    */
   *copy(wanted: FileLists, sources: readonly FileSource[]): Task<CopiedFiles> {
     const pool = new SourcePool(this.#platform.clock, sources);
@@ -120,7 +119,7 @@ export class FileCopier {
     });
   }
 
-  /** @returns undefined if the file is known to be whole. */
+  /** @returns undefined if the file is known to be complete. */
   *#complete(target: Target, pool: SourcePool): Task<RepairResult | undefined> {
     const { files } = this.#platform;
     const { directory, file } = target;

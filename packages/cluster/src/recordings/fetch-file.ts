@@ -16,7 +16,7 @@ import { checksumsDiffer, type FilePrefix } from '../files/file-blocks.ts';
 import { type ListedFile, neededBlockRanges } from '../files/service-file-list.ts';
 import type { FileRange, FileSource } from './file-sources.ts';
 
-/** If a source has not answered within this time, the next source is asked too. */
+/** If a source has not responded within this time, the next source is queried too. */
 const HEDGE_DELAY_NS = 500e6;
 const ZEROS_LENGTH = 512 * 1024;
 const OTHER_INCARNATION = 'its copy is from another incarnation of the cluster';
@@ -93,7 +93,7 @@ export class SourcePool {
   }
 
   /**
-   * Whether the source has answered all reads without an error. A member that is starting, for example, answers with
+   * Whether the source responded to all reads without an error. A member that is starting, for example, responds with
    * errors.
    */
   hasResponded(source: FileSource): boolean {
@@ -107,13 +107,13 @@ export class SourcePool {
   }
 }
 
-/** Receives bytes in the order of the file. The function may keep the array. */
+/** Receives bytes in file order. The function may keep the array. */
 type OnBytes = (position: number, bytes: Uint8Array) => void;
 
 export interface Fetched {
-  /** The ranges that no source has delivered. */
+  /** The ranges that no source delivered. */
   readonly missing: readonly ByteRange[];
-  /** Why each source has not delivered the missing ranges. See `problemsText`. */
+  /** Why each source did not deliver the missing ranges. See `problemsText`. */
   readonly problems: ReadonlyMap<FileSource, string>;
   /**
    * True if the sources' blocks do not continue the local prefix. The caller must drop what was delivered, and fetch
@@ -121,7 +121,7 @@ export interface Fetched {
    */
   readonly isPrefixForeign?: boolean;
   /**
-   * A source that has delivered blocks of another incarnation. The caller must drop what was delivered, and fetch again
+   * A source that delivered blocks of another incarnation. The caller must drop what was delivered, and fetch again
    * without this source.
    */
   readonly foreignSource?: FileSource | undefined;
@@ -144,7 +144,7 @@ export function problemsText(problems: Fetched['problems']): string {
 }
 
 /**
- * Delivers the bytes of a file that follow a prefix, with zeros for ranges that are given up or missing.
+ * Delivers the bytes of a file that follow a prefix, with zeros for ranges that are abandoned or missing.
  *
  * @throws only what `onBytes` throws.
  */
@@ -176,7 +176,7 @@ export function* fetchFile(pool: SourcePool, wanted: FetchedFile, prefix: FilePr
   return result;
 }
 
-/** Fetches a stretch of a file. It delivers each block of which at least one source has an intact copy. */
+/** Fetches a block range of a file. It delivers each block of which at least one source has an intact copy. */
 export function fetchBlockRange(
   pool: SourcePool,
   wanted: FetchedFile,
@@ -191,9 +191,9 @@ class BlockRangeFetch {
   readonly #wanted: FetchedFile;
   readonly #blockRange: BlockRange;
   readonly #readers = new Map<FileSource, FileBlockReader>();
-  /** The sources that were told that their copy is damaged. Each such source then verifies its whole file. */
+  /** The sources that were notified that their copy is corrupt. Each such source then verifies its whole file. */
   readonly #notified = new Set<FileSource>();
-  /** The source that delivered the last blocks. It is asked first, because its next read is already under way. */
+  /** The source that delivered the last blocks. It is tried first, because its next read is already in progress. */
   #source: FileSource | undefined;
 
   constructor(pool: SourcePool, wanted: FetchedFile, blockRange: BlockRange) {

@@ -12,11 +12,11 @@ import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '.
 import type { CopySource } from './replicate.ts';
 
 /**
- * The term length for the archive's answers. Without it, the channel would use the shortest term length, which allows
+ * The term length for the archive's responses. Without it, the channel would use the minimum term length, which allows
  * only 32 KiB in flight.
  */
 const RESPONSE_TERM_LENGTH = '1m';
-/** The most polls of the session in one step. One poll reads about one chunk. */
+/** The maximum number of polls of the session in one step. One poll reads about one chunk. */
 const POLLS_PER_STEP = 64;
 
 export interface FileRange {
@@ -32,21 +32,21 @@ export interface FileSource {
   /** The incarnation id of its files, if that is known. */
   readonly incarnation?: string;
   /**
-   * Does the work that is due. The first call begins to connect.
+   * Does the work that is due. The first call starts to connect.
    *
-   * @returns whether the source can be read now; or a text with the reason if it never can.
+   * @returns whether the source can be read now; or a string with the reason if it never can.
    */
   poll(): boolean | string;
   /**
-   * Reads a range of a file. The first step of the task sends the request. A second read may begin before the first has
-   * ended, and may be left unfinished.
+   * Reads a range of a file. The first step of the task sends the request. A second read may start before the first
+   * completes, and may be left unfinished.
    *
    * @returns unverified bytes, with zeros for what can't be read. The result is shorter than the range only where the
    * source's copy ends.
    * @throws Error if the source has nothing more of this file.
    */
   read(range: FileRange): Task<Uint8Array>;
-  /** Tells the owner of the copy that the block at this position is damaged. It never throws. */
+  /** Notifies the owner of the copy that the block at this position is corrupt. It never throws. */
   reportCorruption?(place: Omit<FileRange, 'length'>): Task<void>;
   close(): void;
 }
@@ -55,7 +55,7 @@ export interface MemberArchive extends CopySource {
   readonly memberId: number;
 }
 
-/** The archive of a member, which reads the files for us. */
+/** The archive of a member, which reads the files on this process's behalf. */
 export class ArchiveFileSource implements FileSource {
   readonly label: string;
   readonly #connect: () => AsyncConnect;
@@ -64,7 +64,7 @@ export class ArchiveFileSource implements FileSource {
   #session: ArchiveSession | undefined;
   #failure: string | undefined;
 
-  /** @param local the session with our own archive. */
+  /** @param local the session with the local archive. */
   constructor(
     { aeron, config }: Pick<ArchiveSession, 'aeron' | 'config'>,
     source: CopySource & Partial<MemberArchive> & { readonly responseTermLength?: string },
@@ -100,7 +100,7 @@ export class ArchiveFileSource implements FileSource {
         this.#session = this.#connecting.poll();
       }
       for (let count = 0; count < POLLS_PER_STEP && (this.#session?.poll() ?? 0) > 0; count++) {
-        // The session is polled repeatedly, because the answer to a read has many fragments.
+        // The session is polled repeatedly, because the response to a read has many fragments.
       }
     } catch (error) {
       this.#failure = toError(error).message;
@@ -124,7 +124,7 @@ export class ArchiveFileSource implements FileSource {
       }
       return bytes;
     } catch (error) {
-      // A Java archive never answers. So one timeout marks the source as failed, or each file would cost another
+      // A Java archive never responds. So one timeout marks the source as failed, or each file would cost another
       // timeout.
       this.#failure ??= request.error?.code === 'TIMEOUT' ? request.error.message : undefined;
       throw error;
@@ -132,8 +132,8 @@ export class ArchiveFileSource implements FileSource {
   }
 
   /**
-   * Tells the member that its copy is damaged. A failed report only delays the repair, because the scrub of that member
-   * finds the damage too.
+   * Notifies the member that its copy is corrupt. A failed report only delays the repair, because that member's scrub
+   * finds the corruption too.
    */
   *reportCorruption({ name, ...place }: Omit<FileRange, 'length'>): Task<void> {
     const fields = { ...place, length: 0, clusterId: this.#clusterId, fileName: storedName(name) };
@@ -159,7 +159,7 @@ export function directorySource(files: Files, clusterDirectory: string): FileSou
 }
 
 /**
- * Lets other members and backups read the files of this member. The archive's answer has the milliseconds since the
+ * Lets other members and backups read the files of this member. The archive's response has the milliseconds since the
  * files were last read, or -1.
  */
 export function shareFiles(

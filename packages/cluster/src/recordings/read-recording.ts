@@ -24,7 +24,7 @@ export interface RecordingRange extends ReplaySource {
   readonly stopPosition: number;
 }
 
-/** Gets a whole message, and the position at which it ends. @returns true if no further message is wanted. */
+/** Receives a whole message, and the position at which it ends. @returns true if no further message is wanted. */
 export type OnMessage = (buffer: AtomicBuffer, offset: number, length: number, position: number) => boolean;
 
 /** See `readReplay`. */

@@ -17,7 +17,7 @@ export interface RecordingSource {
   readonly sourceLocation: SourceLocationName;
 }
 
-/** The recording stops by itself when its stream ends. */
+/** The recording stops automatically when its stream ends. */
 export class Recording {
   readonly #archive: ArchiveSession;
   readonly #request: ArchiveRequest;
@@ -29,7 +29,7 @@ export class Recording {
   #hasStopped = false;
 
   /**
-   * Asks the archive to begin recording.
+   * Asks the archive to start recording.
    * @param recordingId the recording to extend. If it is not given, the archive creates a new recording.
    */
   constructor(archive: ArchiveSession, { channel, streamId, sourceLocation }: RecordingSource, recordingId?: number) {
@@ -70,7 +70,7 @@ export class Recording {
     return this.#position;
   }
 
-  /** The reason why the archive has stopped recording; undefined if it has not. */
+  /** The reason why the archive stopped recording; undefined if it has not. */
   get failure(): Error | undefined {
     const hasStopped = this.#hasStopped || (this.#counterId !== NULL_COUNTER_ID && !this.#isActive);
     if (this.#asyncError === undefined && hasStopped) {
@@ -90,12 +90,12 @@ export class Recording {
     }
   }
 
-  /** Ends when the archive has subscribed to the stream. */
+  /** Completes when the archive has subscribed to the stream. */
   *subscribed(): Task<void> {
     yield* settled('START_RECORDING', this.#request);
   }
 
-  /** Ends when the archive receives the stream. @returns the recording id. */
+  /** Completes when the archive receives the stream. @returns the recording id. */
   *started(): Task<number> {
     const { aeron, archiveId } = this.#archive;
     yield* this.subscribed();
@@ -107,7 +107,7 @@ export class Recording {
     return this.#recordingId;
   }
 
-  /** Ends when the archive has recorded up to the position. */
+  /** Completes when the archive has recorded up to the position. */
   *reached(position: number): Task<void> {
     while (this.position < position) {
       this.check();
@@ -129,12 +129,12 @@ export class Recording {
     }
   }
 
-  /** Stops, and ends when the archive has unsubscribed. */
+  /** Stops, and completes when the archive has unsubscribed. */
   *stopped(): Task<void> {
     yield* until('START_RECORDING', () => this.#request.isDone || undefined);
     this.stop();
     if (this.#stopRequest !== undefined) {
-      yield* ignoreErrorCode('ARCHIVE', settled('STOP_RECORDING', this.#stopRequest)); // it may have stopped by itself
+      yield* ignoreErrorCode('ARCHIVE', settled('STOP_RECORDING', this.#stopRequest)); // it may have stopped automatically
     }
   }
 
@@ -149,7 +149,8 @@ export class Recording {
 }
 
 /**
- * Starts a new recording of a local publication. The task ends once the archive is receiving the publication's stream.
+ * Starts a new recording of a local publication. The task completes once the archive is receiving the publication's
+ * stream.
  */
 export function* recordPublication(archive: ArchiveSession, publication: ExclusivePublication): Task<Recording> {
   const channel = ChannelUri.addSessionId(publication.channel, publication.sessionId);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes intact blocks over the damaged stretches of a file, in place. A crash leaves each block repaired or still
- * damaged. See docs/internals/recovery.md#service-files.
+ * Writes intact blocks over the corrupt block ranges of a file, in place. A crash leaves each block repaired or still
+ * corrupt. See docs/internals/recovery.md#service-files.
  */
 import { writeOverBadSectors } from '@aeron/archive/internal';
 import { type FileSync, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
@@ -11,11 +11,11 @@ import { type Fetched, type FetchedFile, fetchBlockRange, type SourcePool } from
 import type { FileSource } from './file-sources.ts';
 
 /**
- * The limit for the fetched bytes of a stretch that are held in memory. Bytes beyond this length are fetched a second
- * time.
+ * The limit for the fetched bytes of a block range that are held in memory. Bytes beyond this length are fetched a
+ * second time.
  *
- * Nothing is written until the end of the stretch has shown that its blocks are from this incarnation, because wrong
- * blocks would look intact once written.
+ * Nothing is written until the end of the block range has shown that its blocks are from this incarnation, because
+ * wrong blocks would look intact once written.
  */
 const MAX_BUFFERED_BYTES = 48 * 1024 ** 2;
 /** How long a member waits for a source to connect, if the member can run without the blocks that it is repairing. */
@@ -26,7 +26,7 @@ interface RepairTarget extends FetchedFile {
   readonly directory: string;
   /** True if the sources may be from any incarnation. Then only blocks that lead to a known checksum are accepted. */
   readonly needsVerification?: boolean;
-  /** Called if a write has hit a bad sector. That sector may also have held a part of a block outside the stretch. */
+  /** Called if a write hits a bad sector. That sector may also have held a part of a block outside the block range. */
   readonly onBadSector?: () => void;
 }
 
@@ -35,7 +35,7 @@ export interface RepairResult extends Pick<Fetched, 'missing' | 'problems'> {
 }
 
 /**
- * Repairs the damaged stretches of a file. The task ends when the written blocks are durable.
+ * Repairs the corrupt block ranges of a file. The task completes when the written blocks are durable.
  *
  * @throws Error if the local disk fails.
  */
@@ -58,7 +58,7 @@ export function* repairBlocks(
   }
   if (result.writtenLength > 0) {
     yield* synced(startFileSync(files, path));
-    // The `needed` mark is removed. The service's next read shows whether it still lacks something.
+    // The `needed` mark is removed. The service's next read shows whether it is still missing data.
     deleteIfPresent(files, filePath(directory, file.name, 'needed'));
     if (isNew) {
       yield* synced(files.startDirectorySync(directory));
@@ -70,9 +70,9 @@ export function* repairBlocks(
 function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: BlockRange): Task<RepairResult> {
   const { held, bufferedEnd, without, ...fetched } = yield* fetchToMemory(pool, target, blockRange);
   if (fetched.isPrefixForeign) {
-    // The fetched blocks do not continue the local blocks before the stretch, so one of the two is from another
-    // incarnation. The repair begins again further back, and accepts only blocks that lead to the known checksum at the
-    // end.
+    // The fetched blocks do not continue the local blocks before the block range, so one of the two is from another
+    // incarnation. The repair restarts at an earlier position, and accepts only blocks that lead to the known checksum
+    // at the end.
     const from = neededBlockRanges(target.file).findLast((each) => each.from <= blockRange.from)?.from ?? 0;
     const wider = { ...blockRange, from, previousChecksum: undefined };
     const repaired = yield* repairBlockRange(pool, { ...target, needsVerification: true }, wider);
@@ -104,7 +104,7 @@ function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: B
 }
 
 /**
- * Fetches a stretch of a file into memory. If a source has delivered blocks of another incarnation, the stretch is
+ * Fetches a block range of a file into memory. If a source delivered blocks of another incarnation, the range is
  * fetched again without that source.
  */
 function* fetchToMemory(pool: SourcePool, target: RepairTarget, blockRange: BlockRange) {

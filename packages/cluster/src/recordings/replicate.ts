@@ -21,7 +21,7 @@ export interface CopySource {
   /** The channel on which the local archive receives the copy. */
   readonly replicationChannel: string;
   readonly progressTimeoutNs: number;
-  /** The channel on which the other archive answers. By default it is a setting of the local archive. */
+  /** The channel on which the other archive responds. By default it is a setting of the local archive. */
   readonly responseChannel?: string | undefined;
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /** Called after each recording, also if its copy failed. */
@@ -31,7 +31,7 @@ export interface CopySource {
 /** The state of a replication. */
 export interface Copy {
   readonly srcRecordingId: number;
-  /** -1 asks for a new recording. */
+  /** -1 requests a new recording. */
   dstRecordingId: number;
   position: number;
   /** Whether the copy has reached the end of its source. */
@@ -55,7 +55,7 @@ export function memberSource(
   if (member.archiveResponseEndpoint === '') {
     return source;
   }
-  // This archive answers on the path of the request, which also works through a NAT.
+  // This archive responds on the path of the request, which also works through a NAT.
   const uri = ChannelUri.parse(config.replicationChannel);
   uri.remove('endpoint');
   uri.put('control', member.archiveResponseEndpoint);
@@ -76,7 +76,8 @@ export function sourceAt(config: ConsensusModuleConfig, archive: ArchiveSession,
 }
 
 /**
- * Ends when the replication has ended. `copy` then tells how far it got. The local recording may stop a little later.
+ * Completes when the replication has ended. `copy` then shows how far it got. The local recording may stop a little
+ * later.
  *
  * @throws AeronError if the archive reports an error, or the copy stalls.
  */
@@ -140,8 +141,8 @@ export function* replicate(
 }
 
 /**
- * Stops a replication, even if the archive has not answered its request yet. The copy must not keep running while the
- * next leader's log is recorded.
+ * Stops a replication, even if the archive has not responded to its request yet. The copy must not keep running while
+ * the next leader's log is recorded.
  */
 function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void {
   if (!request.isDone) {
@@ -196,7 +197,7 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
 }
 
 /**
- * Deletes the pending copies that recording.log does not name. Store finished copies in recording.log before you call
+ * Deletes the pending copies that recording.log does not list. Store finished copies in recording.log before you call
  * it.
  */
 export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
@@ -207,14 +208,14 @@ export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: Memb
     const isStored = memberFiles.recordingLog.entries.some(
       ({ type, recordingId }) => type !== 'STANDBY_SNAPSHOT' && recordingId === id,
     );
-    // A copy that is still in use stays pending, so that it does not prevent a start. The next sweep tries again.
+    // A copy that is still in use stays pending, so that it does not prevent startup. The next sweep retries.
     if (id === undefined || isStored || (yield* deleteCopy(archive, id))) {
       memberFiles.change({ pendingCopies: memberFiles.record.pendingCopies.filter((each) => each !== pending) });
     }
   }
 }
 
-/** @returns undefined if the archive refuses, or the copy does not stop in time. */
+/** @returns undefined if the archive rejects the request, or the copy does not stop in time. */
 function deleteCopy(archive: ArchiveSession, recordingId: number): Task<true | undefined> {
   const { aeron, config } = archive;
   const problem = withFields`timed out waiting for the copy to stop: recordingId=${recordingId}`;
@@ -244,7 +245,7 @@ function* listRecordings(archive: ArchiveSession, minRecordingId: number): Task<
   }
 }
 
-/** Ends when the copy is durable. @throws AeronError if it is incomplete. */
+/** Completes when the copy is durable. @throws AeronError if it is incomplete. */
 function* copyRecording(archive: ArchiveSession, source: CopySource, copy: Copy, sessionId: number): Task<void> {
   try {
     yield* replicate(archive, source, copy, { sessionId });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes, reads and verifies snapshots. Only this file knows their markers. Each snapshot is a recording of its own:
+ * Writes, reads and verifies snapshots. Only this file knows their markers. Each snapshot is a separate recording:
  *
  *     begin marker │ entries │ end marker │ body
  *
@@ -61,9 +61,9 @@ const TYPE_IDS = { module: 1, service: 2 } as const;
 export const WRITTEN_IN_BACKGROUND = -2;
 
 const MIN_TERM_LENGTH = 64 * 1024;
-/** The longest term that is chosen for speed. Longer terms do not make a snapshot faster. */
+/** The maximum term length that is chosen for speed. Larger terms do not make a snapshot faster. */
 const STREAMING_TERM_LENGTH = 1024 ** 2;
-/** The longest term that is chosen at all. Longer terms do not allow longer messages. */
+/** The maximum term length that is ever chosen. Larger terms do not allow larger messages. */
 const MAX_TERM_LENGTH = 128 * 1024 ** 2;
 /** A term must be this many times as long as the longest message. */
 const MESSAGES_PER_TERM = 8;
@@ -106,7 +106,7 @@ export interface NewSnapshot extends Omit<SnapshotLabel, 'timeUnit'> {
 }
 
 /**
- * @returns the id of the recording, when all is recorded.
+ * @returns the id of the recording, when everything is recorded.
  * @throws Error if the snapshot failed, whatever the reason.
  */
 export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): Task<number> {
@@ -209,7 +209,7 @@ export interface HeadReader {
 
 export interface OpenSnapshot {
   readonly label: SnapshotLabel;
-  /** The service files that the snapshot names. */
+  /** The service files that the snapshot lists. */
   readonly files: readonly ListedFile[];
   readonly range: RecordingRange;
   /** The replay, positioned at the start of the body. The caller closes it. */
@@ -272,7 +272,7 @@ export function* openSnapshot(
 }
 
 /**
- * Reads the lists of files that the snapshots of the services name.
+ * Reads the file lists in the services' snapshots.
  *
  * @param set the snapshots, in any order.
  * @throws as `openSnapshot`.
@@ -345,12 +345,12 @@ function minReaderVersionOf({ appVersion, index }: { readonly appVersion: number
 }
 
 /**
- * Verifies all frames and the markers of a snapshot. The same check is used after a snapshot was written, at a start,
+ * Verifies all frames and the markers of a snapshot. The same check is used after a snapshot was written, at startup,
  * and in a backup.
  *
  * @param logPosition where the snapshot was taken. A snapshot at position 0 comes from an earlier log, so its label may
  * name any position.
- * @returns the snapshot's label and the files that it names, or a text that says what is wrong with it.
+ * @returns the snapshot's label and the files that it lists, or a message that describes the problem.
  */
 export function* verifySnapshot(
   archive: ArchiveSession,

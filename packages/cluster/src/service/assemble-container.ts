@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assembles a service container for the calling thread. Each step needs the ones before it, and a step that fails
- * undoes them:
+ * Assembles a service container for the calling thread. Each step needs the ones before it, and a step that fails rolls
+ * them back:
  *
  *     mark file ─▶ Aeron client ─▶ counters ─▶ streams from and to the consensus module ─▶ agent
  */
@@ -351,7 +351,7 @@ function writeHeader(config: ContainerConfig, markFile: MarkFile): void {
 
 const TICK_INTERVAL_NS = 1_000_000;
 const ACTIVITY_INTERVAL_MS = 1000;
-/** The pause after background work has failed. Without it, the work would fail again in each duty cycle. */
+/** The pause after background work fails. Without it, the work would fail again in each duty cycle. */
 const FAILURE_PAUSE_NS = 1_000_000_000;
 /**
  * How late a tick may be while the service waits for the log. All its other work causes a wake-up, so only its
@@ -429,7 +429,7 @@ class ServiceAgent implements Agent {
         throw ioObserver.termination;
       }
       this.#lifecycle.workCount = 0;
-      // While the thread rests, a tick is due only after the job's timer has fired.
+      // While the thread is idle, a tick is due only after the job's timer has fired.
       const isTickDue = nowNs >= this.#nextTickNs && (job.deadlineNs === Number.POSITIVE_INFINITY || !this.#isIdle);
       const tickCount = isTickDue || aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a service write a message without a buffer of its own. The message is sent like any other once it is complete,
- * so a writer that fails has sent nothing, on any member.
+ * Lets a service write a message without its own buffer. The message is sent like any other once it is complete, so a
+ * writer that fails has sent nothing, on any member.
  */
 import { AeronError, type AtomicBuffer, checkArgument, Expect, requireSyncResult } from '@aeron/core/internal';
 import { BoundedBuffers, CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';

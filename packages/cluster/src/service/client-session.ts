@@ -47,7 +47,7 @@ export class ClientSession {
   readonly responseChannel: string;
   /** The client's principal, from the cluster's authenticator. */
   readonly encodedPrincipal: Uint8Array;
-  /** Whether the service has asked for the end of the session. */
+  /** Whether the service requested that the session be closed. */
   isClosing = false;
   readonly #egress: SessionEgress;
   #isKeyless: boolean | undefined;
@@ -74,15 +74,15 @@ export class ClientSession {
   }
 
   /**
-   * The most bytes that `send` can take, including the session's header. Undefined unless this member has the stream to
-   * the client. The value differs between the members, so only the answer to a query may depend on it.
+   * The maximum number of bytes that `send` accepts, including the session's header. Undefined unless this member has
+   * the stream to the client. The value differs between the members, so only the response to a query may depend on it.
    */
   get maxMessageLength(): number | undefined {
     return this.#egress.maxMessageLength;
   }
 
   /**
-   * @internal Whether many bytes are queued for the client. This differs between the members, so only the answer to a
+   * @internal Whether many bytes are queued for the client. This differs between the members, so only the response to a
    * query may depend on it.
    */
   get isCongested(): boolean {
@@ -92,10 +92,9 @@ export class ClientSession {
   /**
    * Sends a message to the client. Only the leader sends; on the other members nothing happens, so a service calls it
    * in the same way everywhere. No retry is needed: messages wait while the client is slow. If too many wait, the
-   * client has fallen behind for good, and its session is closed.
+   * client is considered too slow to catch up, and its session is closed.
    *
-   * Call it in any callback. What is sent outside the log, as in `doBackgroundWork`, is not sent again by the next
-   * leader.
+   * Call it in any callback. What is sent outside the log, as in `doBackgroundWork`, is not resent by the next leader.
    *
    * @param message strings are sent as UTF-8. `offset` and `length` choose a range of bytes.
    */
@@ -104,7 +103,7 @@ export class ClientSession {
   }
 
   /**
-   * Like `send`, but `write` puts the `length` bytes of the message into a buffer that the container lends. This is
+   * Like `send`, but `write` puts the `length` bytes of the message into a buffer that the container provides. This is
    * Java Aeron's `tryClaim`, and it never needs a retry. `write` is called once on every member.
    *
    * @throws what `write` throws; AeronError INVALID_ARGUMENT for a length beyond 16 MiB, CLUSTER_CALL_NOT_ALLOWED
@@ -140,8 +139,8 @@ export const WAITING_OVERHEAD_LENGTH = 352;
 /** All sessions of one caller together may queue this many times the limit of one session. */
 const SESSIONS_PER_CALLER = 4;
 /**
- * A session is congested when its queue is fuller than this. The rest of the queue is left for the messages that one
- * log entry may send.
+ * A session is congested when its queue is fuller than this fraction. The rest of the queue is left for the messages
+ * that one log entry may send.
  */
 const CONGESTED_FRACTION = 1 / 4;
 const SHORT_QUEUE_LENGTH = 4096;
@@ -165,7 +164,7 @@ export interface EgressDependencies {
   readonly busy: Set<SessionEgress>;
   /** The sessions from an earlier leader whose publication the media driver is currently adding. */
   readonly adding: Set<SessionEgress>;
-  /** Asks the consensus module for the end of a session. */
+  /** Asks the consensus module to close a session. */
   readonly postClose: (clusterSessionId: number) => void;
 }
 
@@ -195,7 +194,9 @@ export class SessionEgress {
   #publication: Publication | undefined;
   #waiting: WaitingMessage[] = [];
   #waitingLength = 0;
-  /** Gathers the short answers during a run of this session's entries. It has messages only while none wait. */
+  /**
+   * Collects the small responses to consecutive entries of this session. It is used only while no message is queued.
+   */
   #batch: SessionBatch | undefined;
   /** Set while the session is closing, and `count` queued messages must still be sent first. */
   #closing: { count: number; deadlineNs: number | undefined } | undefined;
@@ -221,7 +222,7 @@ export class SessionEgress {
   }
 
   /**
-   * Opens the egress publication, because this member leads now.
+   * Opens the egress publication, because this member is now the leader.
    *
    * @param isInherited true for a session from an earlier leader. Such sessions all connect at the same moment, so only
    * a few add their publication at a time. A new session never waits behind them.
@@ -241,8 +242,8 @@ export class SessionEgress {
   }
 
   /**
-   * Begins to use the stream of the gateway. It does nothing if the gateway's session has ended, because this session
-   * is then about to end too.
+   * Starts to use the stream of the gateway. It does nothing if the gateway's session has closed, because this session
+   * is then about to close too.
    */
   #joinGateway(): void {
     const gateway = this.#gateway;
@@ -256,7 +257,7 @@ export class SessionEgress {
     this.#dependencies.busy.add(this);
   }
 
-  /** Closes the egress publication, because this member no longer leads or the client has gone. */
+  /** Closes the egress publication, because this member no longer leads or the client disconnected. */
   disconnect(): void {
     for (const relayed of this.#relayed ?? []) {
       relayed.disconnect();
@@ -300,7 +301,7 @@ export class SessionEgress {
     }
   }
 
-  /** Sends what the current batch has gathered, and gathers in `batch` from now on. */
+  /** Sends the current batch, and collects further messages in `batch`. */
   setBatch(batch: SessionBatch | undefined): void {
     this.#sendBatch();
     this.#batch = batch;
@@ -327,7 +328,7 @@ export class SessionEgress {
     this.#enqueue({ bytes: cloneMessage(message, offset, length), leadershipTermId, timestamp, failedPosition });
   }
 
-  /** Messages that the publication does not take go to the queue, whose next offer finds the reason. */
+  /** Messages that the publication does not accept go to the queue, whose next offer finds the reason. */
   #sendBatch(): void {
     const batch = this.#batch;
     if (batch === undefined || batch.messages.length === 0 || this.#publication === undefined) {
@@ -350,7 +351,7 @@ export class SessionEgress {
     this.#waiting.push(message);
     busy.add(this);
     const ownersLength = this.#count(WAITING_OVERHEAD_LENGTH + message.bytes.length);
-    // If the window is open, the first message waits only until the driver has booked its memory.
+    // If the window is open, the first message waits only until the driver has reserved its memory.
     const isWindowOpen = (this.#publication?.availableWindow ?? 0) > 0;
     const unreadLength = this.#waitingLength - (isWindowOpen ? (this.#waiting[0]?.bytes.length ?? 0) : 0);
     if (unreadLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {
@@ -496,7 +497,7 @@ export class SessionEgress {
     try {
       return this.#isDone(offerWithHeader(this.#header, publication, message, offset, length));
     } catch (error) {
-      // The message may be too long for the channel that the client has chosen. The error is not thrown to the service,
+      // The message may be too long for the channel that the client chose. The error is not thrown to the service,
       // because it would occur only on the leader, and the members would then diverge.
       this.#giveUp("a message can't be sent to a client", toError(error).message);
       return true;

@@ -9,7 +9,9 @@ import { gatewayIdOf } from '../state/session-owner.ts';
 import { ClientSession, type ClientSessionInfo, type EgressDependencies, SessionEgress } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
-/** The answers to this many entries of a run leave one by one, so that no answer waits unless there is load. */
+/**
+ * The responses to this many consecutive entries are sent individually, so that no response waits unless there is load.
+ */
 const UNBATCHED_COUNT = 4;
 
 interface Entry {
@@ -64,8 +66,8 @@ export class ClientSessions {
   }
 
   /**
-   * Like `get`, for the next entry of the log. While the entries are from one session, the short answers to that
-   * session are gathered, until `flushReplyBatch`. So they never wait for the entry of another session.
+   * Like `get`, for the next entry of the log. While the entries are from one session, the small responses to that
+   * session are batched, until `flushReplyBatch`. So they never wait for the entry of another session.
    */
   continueReplyBatch(clusterSessionId: number): ClientSession | undefined {
     if (this.#batchSession?.info.clusterSessionId !== clusterSessionId) {
@@ -78,7 +80,7 @@ export class ClientSessions {
     return this.#batchSession?.session;
   }
 
-  /** Sends the gathered answers. */
+  /** Sends the batched responses. */
   flushReplyBatch(): void {
     this.#batchSession?.egress.setBatch(undefined);
     this.#batchSession = undefined;
@@ -92,7 +94,7 @@ export class ClientSessions {
     }
   }
 
-  /** Returns what the log says about each session, in the order of their ids. */
+  /** Returns the logged properties of each session, in the order of their ids. */
   infos(): ClientSessionInfo[] {
     return Array.from(this.#sorted(), ({ info }) => info);
   }
@@ -128,7 +130,7 @@ export class ClientSessions {
     return entry?.session;
   }
 
-  /** Asks the consensus module for the end of a session, unless that is closing or has gone. */
+  /** Asks the consensus module to close a session, unless it is already closing or closed. */
   requestClose(clusterSessionId: number): void {
     const entry = this.#entries.get(clusterSessionId);
     if (entry !== undefined && !entry.session.isClosing) {
@@ -137,7 +139,7 @@ export class ClientSessions {
     }
   }
 
-  /** Repeats the close requests on a new leader, because the requests made under an earlier leader may be lost. */
+  /** Resends the close requests on a new leader, because the requests made under an earlier leader may be lost. */
   retryCloseRequests(): void {
     for (const { session, egress } of this.#entries.values()) {
       if (session.isClosing) {
@@ -165,7 +167,7 @@ export class ClientSessions {
   /** Sends queued messages. @returns the work count. */
   poll(nowNs: number): number {
     let workCount = 0;
-    // Short answers go first. At a gateway, each would otherwise wait for a long one of every other session.
+    // Small responses go first. At a gateway, each would otherwise wait for a large response of every other session.
     if (this.#busy.size > 1) {
       for (const egress of this.#busy) {
         workCount += egress.hasSendPriority ? egress.poll(nowNs) : 0;

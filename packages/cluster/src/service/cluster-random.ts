@@ -5,7 +5,7 @@ const SEED_ROUNDS = 15;
 
 /**
  * Random numbers that are the same on all members. They are derived from the position of the entry that the service
- * handles, so no state has to be saved in a snapshot. Anybody who knows the log can predict them: never use them for
+ * handles, so no state has to be saved in a snapshot. Anyone who knows the log can predict them: never use them for
  * secrets. The generator is sfc32, which has 128 bits of state. The algorithm can't be changed once logs exist.
  */
 export class ClusterRandom {

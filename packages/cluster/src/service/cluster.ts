@@ -34,7 +34,7 @@ const NEVER = 2n ** 63n - 1n;
  */
 export interface ServiceContext {
   readonly config: ContainerConfig;
-  /** All properties, also those that are not settings of a container. */
+  /** All properties, including those that are not settings of a container. */
   readonly properties: Readonly<Record<string, string | undefined>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Logs and counts an error of this member. */
@@ -49,7 +49,7 @@ export class Cluster {
   readonly aeron: Aeron;
   readonly serviceId: number;
   readonly context: ServiceContext;
-  /** Append-only files that are a part of the replicated state. A snapshot names them and does not copy them. */
+  /** Append-only files that are a part of the replicated state. A snapshot lists them and does not copy them. */
   readonly files: ServiceFiles;
   readonly #state: ServiceLogState;
   readonly #callbacks: ServiceCallbacks;
@@ -103,16 +103,16 @@ export class Cluster {
   }
 
   /**
-   * @internal The members, as the consensus module's greeting names them. Undefined until the service has joined a log;
-   * null if the module sends no greeting.
+   * @internal The members, as the consensus module's hello message lists them. Undefined until the service has joined a
+   * log; null if the module sends no hello.
    */
   get announcedMembers(): AnnouncedMembers | null | undefined {
     return this.#state.members ?? (this.#state.memberId === -1 ? undefined : null);
   }
 
   /**
-   * Whether this member has restarted because its state differed from the state of the other members. If so, a service
-   * must discard what it has cached from the last run. This method reads the disk, so call it in `onStart`.
+   * Whether this member restarted because its state differed from the state of the other members. If so, a service must
+   * discard what it cached from the last run. This method reads the disk, so call it in `onStart`.
    * @internal
    */
   hasDiverged(): boolean {
@@ -159,7 +159,7 @@ export class Cluster {
     return this.#sessions.count;
   }
 
-  /** The client with this id; undefined if it has gone. */
+  /** The client with this id; undefined if the session is closed. */
   session(clusterSessionId: number): ClientSession | undefined {
     checkArgument('clusterSessionId', clusterSessionId, Expect.safeInteger);
     return this.#sessions.get(clusterSessionId);
@@ -176,8 +176,8 @@ export class Cluster {
   }
 
   /**
-   * Sends a message to all services of the cluster, through the log. It comes back to `onSessionMessage` without a
-   * session. No retry is needed: a message that the consensus module does not take now is sent before the next entry of
+   * Sends a message to all services of the cluster, through the log. It is delivered to `onSessionMessage` without a
+   * session. No retry is needed: a message that the consensus module can't accept now is sent before the next entry of
    * the log is handled.
    *
    * @param message strings are sent as UTF-8. `offset` and `length` choose a range of bytes.
@@ -203,13 +203,13 @@ export class Cluster {
     this.#link.offer(bytes, 0, bytes.length);
   }
 
-  /** @internal The longest message that this member can offer. */
+  /** @internal The maximum length of a message that this member can offer. */
   get maxOfferLength(): number {
     return this.#link.maxMessageLength;
   }
 
   /**
-   * Like `offer`, but `write` puts the `length` bytes of the message into a buffer that the container lends. This is
+   * Like `offer`, but `write` puts the `length` bytes of the message into a buffer that the container provides. This is
    * Java Aeron's `tryClaim`, and it never needs a retry.
    *
    * @throws as `offer`, and what `write` throws; AeronError CLUSTER_CALL_NOT_ALLOWED inside another claim.
@@ -224,7 +224,7 @@ export class Cluster {
    * log to `onTimerEvent`. If the leader has already appended the event, it arrives even after the timer was moved or
    * cancelled.
    *
-   * @param correlationId any integer of 64 bits.
+   * @param correlationId any 64-bit integer.
    * @param deadline cluster time, as an integer in the unit `timeUnit`. A timer at `Infinity` never expires.
    * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries of the log; INVALID_ARGUMENT.
    */
@@ -245,9 +245,9 @@ export class Cluster {
   }
 
   /**
-   * Closes the session of a client. The messages that this service has already sent to the client go out first.
+   * Closes the session of a client. The messages that this service has already sent to the client are sent first.
    * `onSessionClose` follows, through the log. Until then the client's messages still arrive: see
-   * `ClientSession.isClosing`. It does nothing if the session is closing or has gone.
+   * `ClientSession.isClosing`. It does nothing if the session is closing or closed.
    *
    * @throws as `scheduleTimer`.
    */
@@ -260,8 +260,8 @@ export class Cluster {
 
   /**
    * Continues the current entry after its callback has returned. Use it for work that grows with the state. Each duty
-   * cycle runs one step, so the member stays responsive. The steps may do all that the callback may do. Later entries
-   * and queries wait until the steps have ended.
+   * cycle runs one step, so the member stays responsive. The steps may do everything that the callback may do. Later
+   * entries and queries wait until the steps have finished.
    *
    * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries, and if the entry has steps already;
    * INVALID_ARGUMENT for an async generator. A step that yields a promise fails.
@@ -271,8 +271,8 @@ export class Cluster {
   }
 
   /**
-   * Runs `act` at once, under the same rules as `onQuery`. `act` runs only on the leader, and the members do not
-   * compare its answers or its failure. So `act` must not change the state. Use this method for a query that has come
+   * Runs `act` immediately, under the same rules as `onQuery`. `act` runs only on the leader, and the members do not
+   * compare its responses or its failure. So `act` must not change the state. Use this method for a query that came
    * through the log.
    */
   asQuery(act: () => unknown): void {
@@ -283,8 +283,9 @@ export class Cluster {
   }
 
   /**
-   * Has the effect of throwing the error, but the callback goes on. The error is logged, and all answers that follow
-   * wait until the members have compared the failure. So call it before you tell a client that its request has failed.
+   * Has the effect of throwing the error, but the callback continues. The error is logged, and all responses that
+   * follow wait until the members have compared the failure. So call it before you tell a client that its request
+   * failed.
    * @internal
    */
   reportFailure(error: unknown): void {
@@ -301,8 +302,7 @@ export class Cluster {
   }
 
   /**
-   * Records how long a handler has taken, for a service with `hasTypedCalls`. Pass only names that the service has
-   * declared.
+   * Records how long a handler took, for a service with `hasTypedCalls`. Pass only names that the service declared.
    *
    * @internal
    */
@@ -311,8 +311,8 @@ export class Cluster {
   }
 
   /**
-   * Adds a 32-bit hash to the digest that the members compare. Pass a hash of what the entry has changed. Without this
-   * call, the members notice that their states differ only when their answers or snapshots differ.
+   * Adds a 32-bit hash to the digest that the members compare. Pass a hash of what the entry changed. Without this
+   * call, the members detect that their states differ only when their responses or snapshots differ.
    *
    * @throws as `scheduleTimer`.
    * @internal
@@ -323,9 +323,9 @@ export class Cluster {
   }
 
   /**
-   * Asks for a snapshot as `cluster-tool snapshot` does, without waiting. The result differs between the members.
+   * Requests a snapshot as `cluster-tool snapshot` does, without waiting. The result differs between the members.
    *
-   * @returns false if this member does not lead, or is busy with another request.
+   * @returns false if this member is not the leader, or is busy with another request.
    */
   requestSnapshot(): boolean {
     const counters = this.aeron.countersReader;
@@ -345,7 +345,7 @@ export class Cluster {
   }
 }
 
-/** Times in ns are beyond 2^53, so a deadline may be a large number. Whatever is beyond 64 bits means never. */
+/** Times in ns are beyond 2^53, so a deadline may be a large number. A value beyond 64 bits means never. */
 function exactDeadline(deadline: number | bigint): number | bigint {
   if (typeof deadline !== 'number' && typeof deadline !== 'bigint') {
     return deadline;

@@ -8,7 +8,7 @@ import type { ClusterRole, ClusterTimeUnitName, SessionCloseReason } from '../st
 import type { ClientSession } from './client-session.ts';
 import type { Cluster } from './cluster.ts';
 
-/** A leadership term that begins. */
+/** A new leadership term. */
 export interface LeadershipTerm {
   readonly leadershipTermId: number;
   readonly logPosition: number;
@@ -23,7 +23,7 @@ export interface LeadershipTerm {
 
 /** The state of a service as messages, in the order in which they were written. They can be read once. */
 export interface SnapshotMessages extends AsyncIterable<Message> {
-  /** The `aeron.cluster.app.version` of the member that has written the snapshot, such as `1.0.1`. */
+  /** The `aeron.cluster.app.version` of the member that wrote the snapshot, such as `1.0.1`. */
   readonly version: string;
 }
 
@@ -37,16 +37,17 @@ export type SnapshotContents =
   | MessageBytes;
 
 /**
- * A snapshot whose messages are made while the service goes on with the log. Clients wait only for `onTakeSnapshot`.
+ * A snapshot whose messages are produced while the service continues with the log. Clients wait only for
+ * `onTakeSnapshot`.
  */
 export interface BackgroundSnapshot {
   /**
-   * The messages of the snapshot. They must be made from a copy of the state that was taken in `onTakeSnapshot`. The
-   * body of a generator runs too late to take that copy.
+   * The messages of the snapshot. They must be produced from a copy of the state that was taken in `onTakeSnapshot`.
+   * The body of a generator runs too late to take that copy.
    */
   readonly inBackground: SnapshotContents;
   /**
-   * An upper bound for the length of each message, in bytes. It lets the container map a stream with short terms.
+   * An upper bound for the length of each message, in bytes. It lets the container map a stream with small terms.
    * Without it, the stream has the driver's default term length, and mapping such a stream starts a garbage collection
    * in each thread of the member.
    */
@@ -59,25 +60,26 @@ export interface StandbyQuery {
   readonly data: Uint8Array;
   /**
    * The age of the service's state. The state includes everything that the cluster had committed `ageMs` before the
-   * query arrived. A value of 0 or less means that the state lacks nothing that the client can have seen elsewhere. The
-   * age is Infinity only if `mayWait` is false.
+   * query arrived. A value of 0 or less means that the state is missing nothing that the client can have seen
+   * elsewhere. The age is Infinity only if `mayWait` is false.
    */
   readonly ageMs: number;
   /**
    * Whether the service may postpone the query by returning `wait`. It is false if the client has too many waiting
-   * queries. In that case this query is the client's oldest, and this call is the service's last chance to answer it.
+   * queries. In that case this query is the client's oldest, and this call is the service's last chance to respond to
+   * it.
    */
   readonly mayWait: boolean;
 }
 
 /**
  * A replicated service. All members call it with the same log entries in the same order, so it must be deterministic:
- * it must not use clocks, random numbers, files or the network, and must not wait. `Cluster` provides a time and random
- * numbers that are the same on all members.
+ * it must not use clocks, random numbers, files or the network, and must not block. `Cluster` provides a time and
+ * random numbers that are the same on all members.
  *
  * An error in a callback is logged and counted. The service then continues, and keeps the changes that it made before
  * the error. A promise counts as an error, except from `onStart`. An error in `onTakeSnapshot` cancels the snapshot. An
- * error in `onStart` ends the node, as does an `AgentTerminationError`.
+ * error in `onStart` terminates the node, as does an `AgentTerminationError`.
  *
  * @source aeron-cluster/ClusteredService
  */
@@ -102,19 +104,19 @@ export interface ClusteredService {
   /**
    * Called when the node starts. This is the only callback in which the service may wait.
    *
-   * @param snapshot the messages that `onTakeSnapshot` has written; undefined if there is no snapshot. The service must
-   * read all of them. Each message is valid until the next one is read.
+   * @param snapshot the messages that `onTakeSnapshot` wrote; undefined if there is no snapshot. The service must read
+   * all of them. Each message is valid until the next one is read.
    */
   onStart?(cluster: Cluster, snapshot: SnapshotMessages | undefined): void | Promise<void>;
-  /** A client has connected. */
+  /** Called when a client connects. */
   onSessionOpen?(session: ClientSession, timestamp: number): void;
-  /** A session has ended. */
+  /** Called when a session closes. */
   onSessionClose?(session: ClientSession, timestamp: number, reason: SessionCloseReason): void;
   /**
-   * A message in the log.
+   * Called for each message in the log.
    *
-   * @param session undefined for a message that a service has sent by `cluster.offer`.
-   * @param timestamp when the leader has received the message, in the unit `cluster.timeUnit`.
+   * @param session undefined for a message that a service sent with `cluster.offer`.
+   * @param timestamp when the leader received the message, in the unit `cluster.timeUnit`.
    * @param buffer a copy of the message, which has `length` bytes from `offset` on. It is valid only during the call.
    * An access beyond the message throws a RangeError.
    * @param header a copy of the frame's header, without a `context`.
@@ -128,19 +130,19 @@ export interface ClusteredService {
     header: Header,
   ): void;
   /**
-   * Answers a query of a client. It runs only on the leader, and may only read the state and answer. The state includes
-   * every message that was answered before the query was sent, and all earlier messages of this session.
+   * Responds to a client's query. It runs only on the leader, and may only read the state and respond. The state
+   * includes every message that was acknowledged before the query was sent, and all earlier messages of this session.
    *
    * In three cases a query goes through the log to `onSessionMessage` instead: the cluster has a Java consensus module,
    * a service has no `onQuery`, or the query is too long for the control channel. So both callbacks must be able to
-   * answer a query.
+   * respond to a query.
    *
    * @param buffer as for `onSessionMessage`. A client can send any bytes as a query.
    */
   onQuery?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): void;
   /**
    * Decides whether a message may enter the log. Like `onQuery`, it runs only on the leader, and may only read the
-   * state and answer. It is called only for callers whose messages the service has lately marked with
+   * state and respond. It is called only for callers whose messages the service recently marked with
    * `cluster.markRejected`. It also requires that the member has a single service, and that the cluster has no Java
    * member. So `onSessionMessage` must still check each message.
    *
@@ -160,15 +162,15 @@ export interface ClusteredService {
     isDiskFull: boolean,
   ): boolean;
   /**
-   * With `hasTypedCalls`, the leader asks this about each long command. The state may lack earlier entries of the log,
-   * so the callback must answer nobody.
+   * With `hasTypedCalls`, the leader calls this for each large command. The state may be missing earlier entries of the
+   * log, so the callback must not send any response.
    *
    * @returns true if the message may enter the log. Otherwise `onValidate` decides.
    * @internal
    */
   onValidateEarly?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): boolean;
   /**
-   * Answers a query on a standby, from a client that has connected with `readFromStandby`. It works like `onQuery`,
+   * Responds to a query on a standby, from a client that connected with `readFromStandby`. It works like `onQuery`,
    * which the service must have too. The client's session is not in the log, so neither the other callbacks nor
    * `Cluster` see that session.
    *
@@ -176,27 +178,27 @@ export interface ClusteredService {
    */
   onStandbyQuery?(session: ClientSession, query: StandbyQuery): 'wait' | undefined;
   /**
-   * Called in place of `onSessionMessage` for a message that the operator has told the member to skip, because the
-   * service hung on it. Here the service can refuse the message, and remember to refuse later copies of it. See
+   * Called in place of `onSessionMessage` for a message that the operator told the member to skip, because the service
+   * hung on it. Here the service can reject the message, and remember to reject later copies of it. See
    * `aeron.cluster.service.skip.positions`.
    */
   onSkippedMessage?(session: ClientSession | undefined, buffer: AtomicBuffer, offset: number, length: number): void;
   /**
-   * A timer has expired.
+   * Called when a timer expires.
    * @param correlationId the id that was given to `scheduleTimer`. An id beyond 2^53 is a bigint.
    */
   onTimerEvent?(correlationId: number | bigint, timestamp: number): void;
-  /** A leader begins its term. */
+  /** Called when a new leadership term starts. */
   onNewLeadershipTerm?(term: LeadershipTerm): void;
   /**
-   * Writes a snapshot. Without this callback, snapshots are refused. A service without state returns `[]`.
+   * Writes a snapshot. Without this callback, snapshot requests are rejected. A service without state returns `[]`.
    *
-   * @returns the state. The log waits until all of it is copied, except for a {@link BackgroundSnapshot}.
+   * @returns the state. The log is paused until all of it is copied, except for a {@link BackgroundSnapshot}.
    */
   onTakeSnapshot?(): SnapshotContents | BackgroundSnapshot;
   /** Called when the role of this member changes. The replicated state must not depend on the role. */
   onRoleChange?(role: ClusterRole): void;
-  /** The node ends. */
+  /** Called when the node terminates. */
   onTerminate?(cluster: Cluster): void;
   /**
    * Called in each duty cycle, for work that does not change the replicated state. A service can add and delete this

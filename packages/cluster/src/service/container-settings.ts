@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Settings rows of a service container.
+ * The settings of a service container.
  *
  * @source aeron-cluster/ClusteredServiceContainer.Context
  */
@@ -185,7 +185,7 @@ export interface DerivedContainerSettings {
 /** Every setting, resolved and checked. */
 export type ContainerConfig = Omit<ContainerSettings, keyof DerivedContainerSettings> & DerivedContainerSettings;
 
-/** @throws ConfigurationError with everything that is wrong. */
+/** @throws ConfigurationError that lists all problems. */
 export function resolveContainerConfig(
   sources: SettingsSources<typeof containerSettings>,
   { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> },

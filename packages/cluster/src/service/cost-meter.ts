@@ -18,25 +18,26 @@ const REPORT_MESSAGE_COUNT = 8;
 const REPORT_WORK_NS = 5 * NS_PER_MS;
 const REPORT_LENGTH = 64 * 1024;
 const REPORT_DELAY_NS = 250 * NS_PER_MS;
-/** While the module waits for a report, this much work triggers the report at once, before the duty cycle ends. */
+/** While the module waits for a report, this much work triggers the report immediately, before the duty cycle ends. */
 const AWAITED_WORK_NS = NS_PER_MS;
-/** The most sessions in one report. This many fit into one message, even with the shortest term length. */
+/** The maximum number of sessions in one report. This many fit into one message, even with the minimum term length. */
 const MAX_SESSION_COUNT = 256;
 
 /**
- * The price of a handler is the average duration of its calls. The price is recomputed when the calls since the last
- * computation reach this total duration or this count. So a single pause of the thread hardly changes the price.
+ * A handler's cost estimate is the average duration of its calls. The estimate is recomputed when the calls since the
+ * last computation reach this total duration or this count. So a single pause of the thread hardly changes the
+ * estimate.
  */
 const ESTIMATE_WORK_NS = 20 * NS_PER_MS;
 const ESTIMATE_CALL_COUNT = 256;
 /**
- * A handler's price is lowered early if the average duration of its recent calls is far below that price. The average
- * must cover at least this many calls.
+ * A handler's cost estimate is lowered early if the average duration of its recent calls is far below that estimate.
+ * The average must cover at least this many calls.
  */
 const CHEAP_CALL_COUNT = 4;
 /**
- * A price below this value is reported as 0. For such cheap calls, the average cost of the session is a good enough
- * estimate.
+ * A cost estimate below this value is reported as 0. For such cheap calls, the average cost of the session is a good
+ * enough estimate.
  */
 const MIN_COST_NS = 100_000;
 
@@ -53,7 +54,7 @@ interface CostEstimate {
 }
 
 export class CostMeter {
-  /** The time at which the current unit of work began. */
+  /** The time at which the current unit of work started. */
   startNs = 0;
   /** The duration of the longest unit of work since this field was reset. It can explain a pause of the thread. */
   longestNs = 0;
@@ -80,7 +81,7 @@ export class CostMeter {
     this.#serviceId = serviceId;
   }
 
-  /** Begins to measure a message of the log. Only the leader does admission, so only the leader's services measure. */
+  /** Starts to measure a message of the log. Only the leader does admission, so only the leader's services measure. */
   onMessage(session: ClientSession | undefined, length: number): void {
     if (session !== undefined && this.#state.role === 'LEADER') {
       this.#begin(session, length);
@@ -88,8 +89,8 @@ export class CostMeter {
   }
 
   /**
-   * Begins to measure a query.
-   * @param session the sender of the query; undefined if that session has ended meanwhile.
+   * Starts to measure a query.
+   * @param session the sender of the query; undefined if that session closed in the meantime.
    */
   onQuery(session: ClientSession | undefined, queryId: number, length: number): void {
     this.#queryId = queryId;
@@ -100,7 +101,7 @@ export class CostMeter {
     }
   }
 
-  /** Notes that the service has refused the current message, which should not have entered the log. */
+  /** Records that the service rejected the current message, which should not have entered the log. */
   onRejected(): void {
     if (this.#current !== undefined) {
       this.#current.rejectedLength += this.#currentLength;
@@ -110,7 +111,7 @@ export class CostMeter {
   }
 
   /**
-   * Ends one unit of work, and begins the next.
+   * Ends one unit of work, and starts the next.
    * @param isWithinEntry whether the next unit belongs to the same message.
    */
   nextWorkUnit(nowNs: number, isWithinEntry: boolean): void {
@@ -146,8 +147,8 @@ export class CostMeter {
   }
 
   /**
-   * Records the duration of one call of a typed service's handler, and updates the handler's price. All members do
-   * this, so that a new leader already knows the prices of commands.
+   * Records the duration of one call of a typed service's handler, and updates the handler's cost estimate. All members
+   * do this, so that a new leader already knows the costs of commands.
    */
   onCall(name: string, durationNs: number): void {
     let estimate = this.#prices.get(name);

@@ -17,14 +17,14 @@ import type { OutputKind } from './service-observer.ts';
 
 const PERIOD_MS = 500;
 /**
- * A period also ends after this many bytes of log, because cluster time can stand still after the leader's clock was
- * set back.
+ * A period also ends after this many bytes of log, because cluster time can stall after the leader's clock was set
+ * back.
  */
 const PERIOD_LENGTH = 16 * 1024 ** 2;
 const PAUSE_NS = 200_000_000;
 /**
- * The most digests that wait for the end of a snapshot. The oldest may be dropped, because each digest covers all
- * earlier ones since the snapshot.
+ * The maximum number of digests that wait for the end of a snapshot. The oldest may be dropped, because each digest
+ * covers all earlier ones since the snapshot.
  */
 const MAX_WAITING_COUNT = 64;
 
@@ -50,8 +50,8 @@ export class DigestBuilder {
   #roleHash = 0;
   #snapshotHash = 0;
   /**
-   * The digest at the position of the snapshot, set while that snapshot is being written. Later digests wait meanwhile,
-   * so that all digests are sent in the order of their positions.
+   * The digest at the position of the snapshot, set while that snapshot is being written. Later digests wait until
+   * then, so that all digests are sent in the order of their positions.
    */
   #beforeSnapshot: ServiceDigest | undefined;
   readonly #waiting: ServiceDigest[] = [];
@@ -88,7 +88,7 @@ export class DigestBuilder {
   }
 
   onOutput(kind: OutputKind, id: number | bigint, bytes: PayloadSource, offset: number, length: number): void {
-    // The first letter is enough to tell apart the kinds that share a hash.
+    // The first letter is enough to distinguish the kinds that share a hash.
     const hash = updateDigest(
       digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id),
       bytes,
@@ -105,7 +105,7 @@ export class DigestBuilder {
   }
 
   /**
-   * Posts a digest at once, so that the members compare a failure. The digest covers the current entry up to the
+   * Posts a digest immediately, so that the members compare a failure. The digest covers the current entry up to the
    * failure.
    * @returns false if no digest can be posted now.
    */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Maintains the files of a service outside the service's own calls. It truncates the files at a start, lists them for a
+ * Maintains the files of a service outside the service's own calls. It truncates the files at startup, lists them for a
  * snapshot, writes and syncs them in the background, removes deleted files, and runs the scrub. See
  * docs/internals/recovery.md#service-files.
  */
@@ -43,11 +43,14 @@ const RETRY_INTERVAL_NS = 250e6;
 /** These two constants limit the work of one duty cycle, so that log entries are not delayed. */
 const FLUSHES_PER_STEP = 8;
 const FILES_PER_STEP = 200;
-/** The most syncs that run at once. Node has four threads for syncs, and the archive needs some of them for the log. */
+/**
+ * The maximum number of concurrent syncs. Node has four threads for syncs, and the archive needs some of them for the
+ * log.
+ */
 const MAX_SYNC_COUNT = 2;
 /**
- * A sync begins early, without waiting for a snapshot, when one file or all files together have this many unsynced
- * bytes. Otherwise one long sync would hold up the syncs of the log on the same disk.
+ * A sync starts early, without waiting for a snapshot, when one file or all files together have this many unsynced
+ * bytes. Otherwise one long sync would delay the syncs of the log on the same disk.
  */
 const UNSYNCED_FILE_LENGTH = 4 * 1024 * 1024;
 const UNSYNCED_TOTAL_LENGTH = 64 * 1024 * 1024;
@@ -56,8 +59,8 @@ const SCRUB_STEP_NS = 500e6;
 const SCRUB_PAUSE_NS = 60e9;
 const REPORT_INTERVAL_NS = 1e9;
 /**
- * A damage report makes the member verify a file. A reader's report may be false, so these verifications are limited to
- * 8 MiB per second, on average.
+ * A corruption report makes the member verify a file. A reader's report may be false, so these verifications are
+ * limited to 8 MiB per second, on average.
  */
 const REPORT_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
 
@@ -85,7 +88,7 @@ export class FileMaintenance {
   isBusy = false;
   readonly #dependencies: FileMaintenanceDependencies;
   readonly #syncs = new Set<{ readonly file: StoredFile; readonly length: number; readonly sync: FileSync }>();
-  /** The files of the current snapshot that were not durable when it began, and their lengths then. */
+  /** The files of the current snapshot that were not durable when it started, and their lengths then. */
   #changed: (readonly [StoredFile, number])[] = [];
   #isSyncingForSnapshot = false;
   #toFlush: StoredFile[] = [];
@@ -170,8 +173,8 @@ export class FileMaintenance {
   }
 
   /**
-   * Syncs everything that `list` has listed, and ends when it is durable. The service may apply more log entries
-   * meanwhile.
+   * Syncs everything that `list` listed, and completes when it is durable. The service may apply more log entries in
+   * the meantime.
    * @throws Error if the disk fails.
    */
   *makeDurable(): Task<void> {
@@ -234,8 +237,8 @@ export class FileMaintenance {
   }
 
   /**
-   * Retries a write that has failed. Until writes work again, appended bytes stay in their buffers. When the buffers
-   * are full, the service stops reading the log.
+   * Retries a failed write. Until writes work again, appended bytes stay in their buffers. When the buffers are full,
+   * the service stops reading the log.
    *
    * @returns whether writes work again.
    */
@@ -265,7 +268,7 @@ export class FileMaintenance {
 
   /**
    * Removes a deleted file from the disk, once the consensus module has released it. Each call removes at most one
-   * file, because the file system needs some time to remove a long file.
+   * file, because the file system needs some time to remove a large file.
    */
   #removeReleased(): number {
     const { link, platform, serviceId } = this.#dependencies;
@@ -335,7 +338,7 @@ export class FileMaintenance {
       const { file, length, sync } = running;
       if (sync.state === 'failed' && !file.isDiscarded) {
         // Retrying is unsafe, because a later sync could succeed without storing these bytes. So the service restarts.
-        // The next start cuts the bytes off, and its replay writes them again.
+        // The next start truncates the bytes, and its replay writes them again.
         this.fileRepair.onLostWrites(file.name, `a sync has failed: ${sync.error?.message}`);
       }
       if (sync.state !== 'pending') {
@@ -365,7 +368,7 @@ export class FileMaintenance {
     store.hasNewDirectory = false;
   }
 
-  /** Schedules the verification of files in which another member or a backup has reported damage. */
+  /** Schedules the verification of files in which another member or a backup reported corruption. */
   #pollReports(nowNs: number): void {
     if (nowNs < this.#reportsAtNs) {
       return;
@@ -399,7 +402,7 @@ export class FileMaintenance {
   }
 
   /**
-   * Verifies all files once. It begins at a random file, so that a member that restarts often does not always read the
+   * Verifies all files once. It starts at a random file, so that a member that restarts often does not always read the
    * same files.
    */
   *#scrubAll(): Task<void> {

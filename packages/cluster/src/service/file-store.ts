@@ -21,7 +21,7 @@ export class StoredFile implements ListedFile {
   readonly name: string;
   readonly nameHash: number;
   checksum = 0;
-  /** The ranges that the service has given up as lost. The array is replaced, never changed in place. */
+  /** The ranges that the service abandoned as lost. The array is replaced, never changed in place. */
   abandoned: readonly ByteRange[] = [];
   /** The length and the checksum of the blocks that have been written to the operating system. */
   writtenLength = 0;
@@ -48,7 +48,7 @@ export class StoredFile implements ListedFile {
   }
 }
 
-/** The disk no longer has what was written to it. Trying again does not help. */
+/** The disk no longer has what was written to it. Retrying does not help. */
 export class LostWritesError extends AeronError {
   constructor(problem: string) {
     super('FILE_ACCESS', problem);
@@ -68,7 +68,7 @@ export class FileStore {
    * position don't list the file.
    */
   readonly deleted = new Map<string, { readonly logPosition: number; readonly file?: StoredFile }>();
-  /** The files in which a write has discovered that the disk has lost data. `OnlineFileRepair` empties this set. */
+  /** The files in which a write discovered that the disk lost data. `OnlineFileRepair` empties this set. */
   readonly unverifiedFiles = new Set<StoredFile>();
   /** Whether the service has used files. While it is false, the container skips all work for files. */
   isUsed = false;
@@ -76,7 +76,7 @@ export class FileStore {
   hasNewFiles = false;
   /** Whether the name of the directory itself may not be durable. */
   hasNewDirectory = true;
-  /** Set if the last write has failed. Until the `FileMaintenance` clears this field, `append` only buffers. */
+  /** Set if the last write failed. Until the `FileMaintenance` clears this field, `append` only buffers. */
   failure: { readonly file: StoredFile; readonly error: Error } | undefined;
   readonly #files: Files;
   /** The open descriptors, ordered from least to most recently used. */
@@ -154,8 +154,8 @@ export class FileStore {
         readAroundBadSectors(this.#opened(file), position, bytes.subarray(0, diskBytes));
       }
     } catch {
-      // The error is ignored here. The unread bytes stay zero, and are detected as damage. The repair then reads the
-      // file again, and reports the error.
+      // The error is ignored here. The unread bytes stay zero, and are detected as corruption. The repair then reads
+      // the file again, and reports the error.
     }
     if (diskBytes < length) {
       const start = position + diskBytes - file.writtenLength;
@@ -180,7 +180,7 @@ export class FileStore {
     return isWritten;
   }
 
-  /** Takes a deleted file off the disk. @throws Error if the disk fails. */
+  /** Removes a deleted file from the disk. @throws Error if the disk fails. */
   remove(name: string): void {
     const { file } = this.deleted.get(name) ?? {};
     if (file !== undefined) {
@@ -279,8 +279,8 @@ export class FileStore {
   }
 
   /**
-   * Writes all bytes up to the end of the last block. It writes at an explicit position, so it is safe to repeat after
-   * a failure.
+   * Writes all bytes up to the end of the last block. It writes at an explicit position, so it is safe to retry after a
+   * failure.
    */
   #write(file: StoredFile, parts: readonly Uint8Array[]): boolean {
     let position = file.writtenLength;
@@ -331,15 +331,15 @@ export class FileStore {
     try {
       open?.close();
     } catch (error) {
-      // On some network file systems `close` reports that writing has failed.
+      // On some network file systems `close` reports that writing failed.
       this.failure = { file, error: new LostWritesError(`it can't be closed: ${toError(error).message}`) };
     }
   }
 }
 
 /**
- * Joins the header and the parts of a long block into at most two writes. The last part is usually the long one, so it
- * is not copied.
+ * Joins the header and the parts of a large block into at most two writes. The last part is usually the large one, so
+ * it is not copied.
  */
 function coalesceWrites(parts: readonly Uint8Array[]): Uint8Array[] {
   return [Buffer.concat([header, ...parts.slice(0, -1)]), ...parts.slice(-1)];

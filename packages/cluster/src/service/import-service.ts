@@ -33,7 +33,7 @@ export async function importService(specifier: string): Promise<Readonly<Record<
 }
 
 /**
- * Left alone, the loader would search for a tsconfig above each imported file. It could find that of another user,
+ * By default, the loader would search for a tsconfig above each imported file. It could find another user's tsconfig,
  * whose `paths` can replace any import.
  */
 async function registerLoader(tsconfig: string): Promise<void> {
@@ -43,7 +43,9 @@ async function registerLoader(tsconfig: string): Promise<void> {
   await importByName(`${LOADER}/register`);
 }
 
-/** The loader needs a file in order not to search. Our manifest has no `compilerOptions`, so it gives the defaults. */
+/**
+ * The loader needs a file so that it does not search. Our manifest has no `compilerOptions`, so it gives the defaults.
+ */
 function emptyTsconfig(): FoundFile {
   return (
     findOwnedFileInParents(import.meta.url, 'package.json') ?? fail('a service in TypeScript needs a tsconfig.json')

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes a member not ready while its service is far behind the committed log. */
+/** Makes a member not ready while its service lags far behind the committed log. */
 import { EXPECTED_WAIT_MS, type Readiness } from '../status/readiness.ts';
 
 const SUBJECT = 'lag';
@@ -20,14 +20,14 @@ export class LagMonitor {
    */
   #markPosition = 0;
   #markNs = 0;
-  /** Until this time, the replay after the start explains a lag. */
+  /** Until this time, the replay after startup explains a lag. */
   #startEndNs: number | undefined;
 
   constructor(readiness: Readiness) {
     this.#readiness = readiness;
   }
 
-  /** @param commitPosition undefined if the service has applied all that is committed. */
+  /** @param commitPosition undefined if the service has applied everything that is committed. */
   check(nowNs: number, logPosition: number, commitPosition: number | undefined): void {
     this.checkAtNs = nowNs + LAG_CHECK_INTERVAL_NS;
     this.#startEndNs ??= nowNs + EXPECTED_WAIT_MS * 1e6;

@@ -54,7 +54,7 @@ import type { ServiceIoObserver } from './service-io-observer.ts';
 const closeReasonName = enumNames(CloseReason);
 const timeUnitName = enumNames(ClusterTimeUnit);
 
-/** The log asks all members for a snapshot. */
+/** A log entry that requests a snapshot from all members. */
 export interface SnapshotRequest {
   readonly flags: number;
 }
@@ -73,7 +73,7 @@ export interface LogEntriesDependencies {
 }
 
 export class LogEntries {
-  /** Set when a log entry asks for a snapshot. The caller must take the snapshot before it reads the next entry. */
+  /** Set when a log entry requests a snapshot. The caller must take the snapshot before it reads the next entry. */
   snapshotRequest: SnapshotRequest | undefined;
   readonly versions: VersionMonitor;
   readonly #dependencies: LogEntriesDependencies;
@@ -101,7 +101,7 @@ export class LogEntries {
     });
   }
 
-  /** Whether the last entry has left work that must be done before the next one is read. */
+  /** Whether the last entry left work that must be done before the next one is read. */
   get isUnfinished(): boolean {
     return this.snapshotRequest !== undefined || this.#dependencies.callbacks.isWithinEntry;
   }
@@ -123,7 +123,7 @@ export class LogEntries {
     const { clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advance(header, this.#message);
     this.versions.check(state.logPosition);
-    // An entry of a typed service is already a batch of calls, with one answer.
+    // An entry of a typed service is already a batch of calls, with one response.
     const session =
       service.hasTypedCalls === true ? sessions.get(clusterSessionId) : sessions.continueReplyBatch(clusterSessionId);
     const payloadLength = length - SESSION_HEADER_LENGTH;
@@ -217,16 +217,16 @@ export class LogEntries {
 }
 
 /**
- * The time limit of one poll of the log. A slow service must return to its duty cycle between entries, or the media
- * driver times out the service's Aeron client.
+ * The maximum duration of one poll of the log. A slow service must return to its duty cycle between entries, or the
+ * media driver times out the service's Aeron client.
  */
 export const MAX_POLL_NS = 10_000_000;
-/** Gathered answers are sent after the first entry that ends beyond this time. */
+/** Batched responses are sent after the first entry that ends beyond this time. */
 const MAX_BATCH_NS = 500_000;
 
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
 export class LogReader {
-  /** The time that the entries of the last poll have taken. */
+  /** The time that the entries of the last poll took. */
   durationNs = 0;
   /**
    * All images share one assembler, because an entry can span two images. The next image begins at the commit position,
@@ -307,13 +307,13 @@ export class LogReader {
 }
 
 // A service that applies entries which were logged under another version can change past results. So `VersionMonitor`
-// refuses such entries, or warns about them.
+// rejects such entries, or warns about them.
 
 const SUBJECT = 'version';
 const UPGRADE_ADVICE =
   'go back to the version of the log, end the cluster with "cluster-tool CLUSTER_DIR shutdown" on the leader, which takes a snapshot, and upgrade all members';
 /**
- * A member is not ready for this long after it has begun to apply entries of another version. That holds up a rolling
+ * A member is not ready for this long after it starts to apply entries of another version. That pauses a rolling
  * restart until the other members have had time to vote on the results.
  */
 const VOTE_DURATION_NS = 2e9;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells a service how to connect to its own cluster as a client. A service on a follower needs that to send a message
- * of its own, because only the leader's `cluster.offer` reaches the log.
+ * Tells a service how to connect to its own cluster as a client. A service on a follower needs that to send its own
+ * message, because only the leader's `cluster.offer` reaches the log.
  */
 import { AeronError, ConfigurationError } from '@aeron/core';
 import { joinMessages, resolveSettings, withFields } from '@aeron/core/internal';
@@ -12,13 +12,13 @@ import type { Cluster } from './cluster.ts';
 
 const SHORT_TERM = 'term-length=64k';
 
-/** The place of a member in its cluster. */
+/** A member's view of its cluster's membership. */
 export interface Membership {
   readonly memberId: number;
   /** The members that vote. */
   readonly voterIds: readonly number[];
   /**
-   * The options with which a service connects to its own cluster, through its own media driver. They suit short
+   * The options with which a service connects to its own cluster, through its own media driver. They suit small
    * messages.
    */
   readonly clientOptions: ClusterClientOptions;
@@ -28,7 +28,7 @@ export interface Membership {
  * Returns the membership as this member knows it now. That is local knowledge, so the replicated state must not depend
  * on it. With a Java consensus module, the membership comes from the properties of the container.
  *
- * @throws ConfigurationError if those properties lack the list of members, or the id of this member; AeronError
+ * @throws ConfigurationError if those properties are missing the list of members, or the id of this member; AeronError
  * CLUSTER_CALL_NOT_ALLOWED before the service has joined the log, as in `onStart`.
  */
 export function membershipOf({ aeron, context, announcedMembers: announced }: Cluster): Membership {

@@ -23,7 +23,7 @@ import { cloneMessage } from '../protocol/clone-message.ts';
 import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { Claims } from './claims.ts';
 
-/** The buffer length that is enough for any request. The longest request is a cost report for 256 sessions. */
+/** The buffer length that is enough for any request. The largest request is a cost report for 256 sessions. */
 const REQUEST_LENGTH = 8192;
 const TIMER_EVENTS_PER_POSITION = 64;
 
@@ -36,9 +36,14 @@ export class ModuleLink {
   /** Shared by all messages of the service, including those to clients. */
   readonly claims = new Claims();
   readonly hold = new ResponseHold();
-  /** Whether the module accepts the messages that Java Aeron lacks. See docs/internals/consensus.md#time-and-timers. */
+  /**
+   * Whether the module accepts the messages that Java Aeron does not have. See
+   * docs/internals/consensus.md#time-and-timers.
+   */
   hasExtendedProtocol = false;
-  /** The longest message that the log takes. A longer message could never be appended, and would block every leader. */
+  /**
+   * The maximum length of a message in the log. A longer message could never be appended, and would block every leader.
+   */
   maxLogMessageLength = Number.POSITIVE_INFINITY;
   readonly #serviceId: number;
   readonly #publication: Publication;
@@ -60,7 +65,7 @@ export class ModuleLink {
     return this.#waiting.length === 0;
   }
 
-  /** The longest message that `offer` takes. */
+  /** The maximum message length for `offer`. */
   get maxMessageLength(): number {
     return Math.min(this.#publication.maxMessageLength, this.maxLogMessageLength) - SESSION_HEADER_LENGTH;
   }
@@ -119,7 +124,7 @@ export class ModuleLink {
 
   /**
    * Reports the service's position after every 64 TimerEvents. The module remembers each TimerEvent until it knows that
-   * the services have reached it, so these reports let it forget old events.
+   * the services have reached it, so these reports let it discard old events.
    */
   onTimerEvent(logPosition: number): void {
     if (this.hasExtendedProtocol && ++this.#timerEventCount % TIMER_EVENTS_PER_POSITION === 0) {

@@ -26,7 +26,7 @@ export class ModuleRequests {
   join: JoinRequest | undefined;
   /** The position at which the service terminates. */
   termination: { readonly logPosition: number; readonly ackRequired: boolean } | undefined;
-  /** Position that is to be acknowledged. */
+  /** The position to acknowledge. */
   ackPosition: number | undefined;
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Knows the damage in the files of a service, and repairs it while the service runs. See
+ * Tracks the corruption in the files of a service, and repairs it while the service runs. See
  * docs/internals/recovery.md#service-files.
  *
  *     reported  ─▶ verify the file ─▶ ask the other members ─▶ ask whether the log can write it again ─▶ wait ─┐
@@ -45,14 +45,14 @@ import type { CorruptionListener, FileCorruption } from './service-files.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
 /**
- * The longest time for which damage has the status `isRepairing`. Readers wait during that time. If the damage remains,
- * they are then told about it.
+ * The maximum time for which corruption has the status `isRepairing`. Readers wait during that time. If the corruption
+ * remains, they are then notified.
  */
 const FIRST_ATTEMPT_LIMIT_NS = 5e9;
 const MIN_BACKOFF_NS = 1.5e9;
 /**
- * The longest pause between two attempts. Each attempt reads from the other members, which postpones their retention by
- * 5 s. So the pause must be well above 5 s, to let their retention run.
+ * The maximum backoff between two attempts. Each attempt reads from the other members, which postpones their retention
+ * by 5 s. So the backoff must be well above 5 s, to let their retention run.
  */
 const MAX_BACKOFF_NS = 12e9;
 const NO_RANGES: readonly ByteRange[] = [];
@@ -72,28 +72,29 @@ interface OnlineFileRepairDependencies {
 
 class UnverifiedFile {
   readonly file: StoredFile;
-  /** Whether there may be more damage than `corrupt` has. */
+  /** Whether there may be more corruption than `corrupt` lists. */
   needsCheck = true;
   /**
-   * Whether the damage is known only from the report of another member or a backup. Such a report must not restart this
-   * member. So the member does not yet ask for a rewrite of the file from its log, which needs a restart.
+   * Whether the corruption is known only from the report of another member or a backup. Such a report must not restart
+   * this member. So the member does not yet request a rewrite of the file from its log, which needs a restart.
    */
   isOnlyReported = false;
-  /** The damaged ranges that scans have found since the last check began. */
+  /** The corrupt ranges that scans have found since the last check started. */
   scanned = NO_RANGES;
   corrupt: readonly BlockRange[] = [];
-  /** The ranges that the last attempt could not repair, and the answers of the other members to that attempt. */
+  /** The ranges that the last attempt could not repair, and the other members' responses to that attempt. */
   tried = NO_RANGES;
   responses = '';
   mayHaveCopy = true;
-  /** Set when the answers to the running attempt are out of date, so that another attempt follows at once. */
+  /** Set when the responses to the running attempt are out of date, so that another attempt follows immediately. */
   mustRetry = false;
   /** The ranges that the member could not repair when it started. Another restart would not repair them either. */
   loaded = NO_RANGES;
   /** A replay of the log can't rewrite any part of the file before this position. */
   unwritableEnd = 0;
   /**
-   * The end of the damage that the consensus module was asked to rewrite from the log. Set until the module answers.
+   * The end of the corrupt range that the consensus module was asked to rewrite from the log. Set until the module
+   * responds.
    */
   requestedEnd: number | undefined;
   problem = 'blocks are not intact';
@@ -109,9 +110,9 @@ class UnverifiedFile {
 }
 
 export class OnlineFileRepair implements CorruptionListener {
-  /** The archives of the other members, as the consensus module has listed them. */
+  /** The archives of the other members, as the consensus module listed them. */
   archives: readonly MemberArchive[] = [];
-  /** When the next round of repair attempts begins. */
+  /** When the next round of repair attempts starts. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #dependencies: OnlineFileRepairDependencies;
   readonly #unverifiedFiles = new Map<string, UnverifiedFile>();
@@ -127,8 +128,8 @@ export class OnlineFileRepair implements CorruptionListener {
 
   corruptionAt(name: string, position: number): FileCorruption | undefined {
     const unverified = this.#unverifiedFiles.get(name);
-    // The damaged ranges next to the position are merged into one stretch, and the answer describes that whole stretch.
-    // A caller sees adjacent damage as one stretch too, and may give up all of it.
+    // The corrupt ranges next to the position are merged into one range, and the result describes that whole range. A
+    // caller also sees adjacent corruption as one range, and may abandon all of it.
     const blockRange =
       unverified && rangeAt(unverified.scanned.reduce<readonly ByteRange[]>(addRange, unverified.corrupt), position);
     if (
@@ -165,12 +166,12 @@ export class OnlineFileRepair implements CorruptionListener {
       if (bytes === undefined) {
         this.onFound(name, [{ from, to }]);
       } else if (known !== undefined && rangeAt(known.tried, from) !== undefined) {
-        this.#retryNow(known); // the block is intact again, so an operator has repaired it
+        this.#retryNow(known); // the block is intact again, so an operator repaired it
       }
     }
   }
 
-  /** Begins a repair, unless all of the damage is known. */
+  /** Starts a repair, unless all of the corruption is already known. */
   onFound(name: string, ranges: readonly ByteRange[]): void {
     const known = this.#unverifiedFiles.get(name);
     if (known?.isOnlyReported && ranges.length > 0) {
@@ -183,13 +184,13 @@ export class OnlineFileRepair implements CorruptionListener {
     }
   }
 
-  /** Schedules the verification of a file that another member or a backup has reported as damaged. */
+  /** Schedules the verification of a file that another member or a backup reported as corrupt. */
   onReported(name: string): void {
     const isNew = !this.#unverifiedFiles.has(name);
     this.#scheduleCheck(name).isOnlyReported ||= isNew;
   }
 
-  /** Takes over a damaged file that the member could not repair when it started. */
+  /** Takes over a corrupt file that the member could not repair when it started. */
   onLoaded({ file, corrupt, problem }: IncompleteFile): void {
     const info = { corrupt, problem, loaded: corrupt, unwritableEnd: corrupt.at(-1)?.to ?? 0 };
     Object.assign(this.#scheduleCheck(file.name), info);
@@ -227,7 +228,7 @@ export class OnlineFileRepair implements CorruptionListener {
     throw ioObserver.termination;
   }
 
-  /** Ends this run of the service. The next start verifies the file, and writes its end again. */
+  /** Terminates this run of the service. The next start verifies the file, and writes its end again. */
   onLostWrites(name: string, problem: string): never {
     const { store, ioObserver } = this.#dependencies;
     ioObserver.termination ??= restartRequest(fileCorruptionText(store.directory, name, problem));
@@ -253,7 +254,8 @@ export class OnlineFileRepair implements CorruptionListener {
       }
       store.unverifiedFiles.clear();
     }
-    // Wait until the other members are known. Our consensus module lists them before the service joins the log.
+    // Wait until the other members are known. This implementation's consensus module lists them before the service
+    // joins the log.
     if (nowNs >= this.dueNs && (state.members !== undefined || state.memberId >= 0)) {
       this.#round ??= this.#runRound(nowNs);
     }
@@ -309,7 +311,7 @@ export class OnlineFileRepair implements CorruptionListener {
     }
   }
 
-  /** Runs the task only as long as the file is not deleted, because a write would bring a deleted file back. */
+  /** Runs the task only as long as the file is not deleted, because a write would re-create a deleted file. */
   *#whileLive(unverified: UnverifiedFile, task: Task<void>): Task<void> {
     while (this.#isLive(unverified)) {
       const step = task.next();
@@ -343,7 +345,7 @@ export class OnlineFileRepair implements CorruptionListener {
     }
     unverified.corrupt = unverified.corrupt.flatMap((each) => blockRangesOutside(each, file.abandoned));
     if (unverified.mustRetry) {
-      return; // the file is still due, so another attempt follows at once
+      return; // the file is still due, so another attempt follows immediately
     }
     unverified.tried = unverified.corrupt;
     unverified.retryAtNs = platform.clock.nanoTime() + unverified.pauseNs;
@@ -355,7 +357,9 @@ export class OnlineFileRepair implements CorruptionListener {
     }
   }
 
-  /** Verifies the whole file if it may have new damage. Otherwise it verifies only the ranges known to be damaged. */
+  /**
+   * Verifies the whole file if it may have new corruption. Otherwise it verifies only the ranges known to be corrupt.
+   */
   *#check(unverified: UnverifiedFile, isOnlyKnown = !unverified.needsCheck): Task<void> {
     const { onError, platform, store } = this.#dependencies;
     const { file, scanned } = unverified;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tracks which callback of the service is running. Only a callback for a log entry may change the replicated state,
- * because only those run alike on all members.
+ * because only those run identically on all members.
  */
 import type { Header } from '@aeron/client';
 import {
@@ -40,14 +40,14 @@ const STEPS: ArgumentKind = {
   accepts: (value) => typeof Object(value).next === 'function' && !(Symbol.asyncIterator in Object(value)),
 };
 
-/** Runs one step. @returns whether there are further ones. */
+/** Runs one step. @returns whether there are more steps. */
 function hasMore(steps: Iterator<unknown>): boolean {
   const { done, value } = requireSyncResult('a step', steps.next());
   requireSyncResult('a step', value);
   return !done;
 }
 
-/** The part of a `ClusteredService` that gets messages. To import that type would make a cycle. */
+/** The part of a `ClusteredService` that gets messages. Importing that type would create a cycle. */
 interface MessageCallbacks {
   onSessionMessage(
     session: ClientSession | undefined,
@@ -69,7 +69,7 @@ interface CallbackDependencies {
 }
 
 export class ServiceCallbacks {
-  /** The session whose message or query the service has got last. Set it before the call. */
+  /** The session whose message or query the service received last. Set it before the call. */
   sender: ClientSession | undefined;
   readonly #dependencies: CallbackDependencies;
   readonly #ioObserver: ServiceIoObserver;
@@ -91,7 +91,7 @@ export class ServiceCallbacks {
     return this.#remainingSteps !== undefined;
   }
 
-  /** Calls a callback whose failure is fatal. @throws AgentTerminationError with the text of the failure. */
+  /** Calls a callback whose failure is fatal. @throws AgentTerminationError with the failure's message. */
   run<T>(name: CallbackName, call: () => T): T {
     const outer = this.#current;
     this.#current = name;
@@ -108,7 +108,7 @@ export class ServiceCallbacks {
    * Calls the service, and reports its failure.
    *
    * @returns undefined after a failure.
-   * @throws AgentTerminationError if the service throws that in order to end the node.
+   * @throws AgentTerminationError if the service throws that to terminate the node.
    */
   attempt<T>(name: CallbackName, call: () => T): T | undefined {
     const outer = this.#current;
@@ -138,7 +138,7 @@ export class ServiceCallbacks {
   }
 
   /**
-   * Logs a failure of the running callback. Later answers are held back until the members have compared the failure.
+   * Logs a failure of the running callback. Later responses are deferred until the members have compared the failure.
    */
   reportFailure(error: unknown): void {
     if (this.#ioObserver.onFailure()) {
@@ -147,7 +147,7 @@ export class ServiceCallbacks {
     this.#failures.report(this.#current ?? 'a callback of the event loop', error, this.#caller());
   }
 
-  /** Who has caused the running callback. All sessions of one key or address are one caller. */
+  /** The caller that caused the running callback. All sessions of one key or address are one caller. */
   #caller(): string | undefined {
     const session = this.#current !== undefined && HAS_SENDER.has(this.#current) ? this.sender : undefined;
     return session && (sessionOwner(session) ?? `session:${session.id}`);

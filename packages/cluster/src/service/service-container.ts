@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs a replicated service beside the consensus module of a member.
+ * Runs a replicated service alongside the consensus module of a member.
  *
  * @source aeron-cluster/ClusteredServiceContainer
  */
@@ -23,8 +23,8 @@ export class ClusteredServiceContainer implements AsyncDisposable {
   /** Every setting as resolved. */
   readonly config: ContainerConfig;
   /**
-   * Settles when the service has ended. It resolves after `close`, and when the cluster or the consensus module ends
-   * the member. It rejects with the service's error if the service has failed. The promise needs no rejection handler.
+   * Settles when the service has stopped. It resolves after `close`, and when the cluster or the consensus module stops
+   * the member. It rejects with the service's error if the service failed. The promise needs no rejection handler.
    */
   readonly closed: Promise<void>;
   readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
@@ -39,9 +39,9 @@ export class ClusteredServiceContainer implements AsyncDisposable {
    * Launches a service. The service starts as soon as the member's consensus module runs, and may be launched before
    * that module.
    *
-   * @throws ConfigurationError with everything that is wrong with the settings; AeronError ACTIVE_MARK_FILE when
-   * another process runs the service; DRIVER_TIMEOUT without a media driver; REGISTRATION when the driver refuses a
-   * channel; or an error of the file system.
+   * @throws ConfigurationError that lists all invalid settings; AeronError ACTIVE_MARK_FILE when another process runs
+   * the service; DRIVER_TIMEOUT without a media driver; REGISTRATION when the driver rejects a channel; or a file
+   * system error.
    */
   static async launch(options: ContainerOptions): Promise<ClusteredServiceContainer> {
     const plan = await planContainer(options);
@@ -72,9 +72,9 @@ export class ClusteredServiceContainer implements AsyncDisposable {
   }
 
   /**
-   * Ends the service, and with it the member. Idempotent.
+   * Stops the service, and with it the member. Idempotent.
    *
-   * @throws the error with which the container has failed, as `closed` does.
+   * @throws the error that made the container fail, as `closed` does.
    */
   close(): Promise<void> {
     return this.#running.close();

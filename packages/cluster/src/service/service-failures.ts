@@ -21,7 +21,7 @@ const MAX_TEXT_LENGTH = 1000;
 interface FailureTargets {
   readonly serviceId: number;
   readonly clock: Clock;
-  /** The entry that the service applies, or has applied last. */
+  /** The entry that the service applies, or applied last. */
   readonly entry: () => { readonly logPosition: number; readonly timeMs: number };
   readonly past: EntryPositions;
   /** Logs and counts. */
@@ -41,7 +41,7 @@ export class ServiceFailures {
   }
 
   /**
-   * Returns the text for a failure.
+   * Returns the message for a failure.
    * @param cause the thrown value. It can be anything, even a value that can't be printed.
    */
   describe(place: string, cause: unknown): string {
@@ -49,14 +49,14 @@ export class ServiceFailures {
     return `service ${this.#targets.serviceId} has failed in ${place}: ${shown}`;
   }
 
-  /** @param caller whose message has caused the failure. Without one, each place counts as a caller. */
+  /** @param caller the caller whose message caused the failure. Without one, each call site counts as a caller. */
   report(place: string, cause: unknown, caller = place): void {
     const { clock, onError, count, entry, past } = this.#targets;
     if (!this.#records.admit(caller, clock.nanoTime() / NS_PER_MS)) {
       count();
     } else {
       const { logPosition, timeMs } = entry();
-      // An earlier run has reported the failure of an entry that it has applied, so that needs nobody now.
+      // An earlier run already reported the failure of an entry that it applied, so no action is needed now.
       const isDuplicate = logPosition > 0 && logPosition <= past.appliedPosition;
       const isReplay = isDuplicate || (timeMs > 0 && timeMs < this.#startMs);
       const text = withFields`at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(place, cause)}`;
@@ -69,8 +69,8 @@ export class ServiceFailures {
 }
 
 /**
- * Replaces the chain of causes of an error by its text. The chain may hold values that can't be printed, or can't be
- * sent to another thread.
+ * Replaces an error's cause chain with a string. The chain may hold values that can't be printed, or can't be sent to
+ * another thread.
  */
 function plainError(thrown: unknown): Error | undefined {
   if (!(thrown instanceof Error) || typeof thrown.message !== 'string') {
@@ -133,11 +133,11 @@ export class EntryProgress {
   }
 
   /**
-   * Notes that the service begins an entry.
+   * Records that the service starts an entry.
    *
    * @returns false if the entry is to be skipped.
    * @throws AgentTerminationError if the entry is to be skipped, but this member has applied it before. Such an entry
-   * can't be skipped, because clients may already have its answer.
+   * can't be skipped, because clients may already have its response.
    */
   begin(logPosition: number): boolean {
     const { entry, skipPositions } = this.#dependencies;
@@ -165,7 +165,7 @@ export class EntryProgress {
     }
   }
 
-  /** An entry that takes several duty cycles has made a step. */
+  /** An entry that takes several duty cycles completed a step. */
   onStep(): void {
     this.#dependencies.steps.increment();
   }

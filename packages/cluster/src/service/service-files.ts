@@ -7,7 +7,7 @@ import { FILE_BLOCK_HEADER_BYTES, type FileBlock, FileWindow, MAX_FILE_BLOCK_LEN
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 import type { FileStore } from './file-store.ts';
 
-/** What this member knows about a damaged place of a file. */
+/** What this member knows about a corrupt location in a file. */
 export interface FileCorruption {
   /**
    * True during the first repair attempt, which tries the other members and this member's log. It is true for at most 5
@@ -19,7 +19,7 @@ export interface FileCorruption {
    * if the search has not reached all members.
    */
   readonly mayHaveCopy: boolean;
-  /** What is wrong, what each member has answered, and who could not be reached. */
+  /** The problem, each member's response, and the members that could not be reached. */
   readonly problem: string;
 }
 
@@ -28,11 +28,11 @@ export interface CorruptionListener {
   corruptionAt(name: string, position: number): FileCorruption | undefined;
   /** The ranges whose blocks look intact, but are known to come from another incarnation of the cluster. */
   foreignRanges(name: string): readonly ByteRange[];
-  /** Receives the blocks that a scan has read, except those in given-up ranges. */
+  /** Receives the blocks that a scan read, except those in abandoned ranges. */
   onScanned(name: string, blocks: readonly FileBlock[]): void;
   retryRepair(name: string): void;
   onAbandoned(name: string): void;
-  /** Ends this run of the service, because the service needs a block that is damaged. */
+  /** Terminates this run of the service, because the service needs a block that is corrupt. */
   onNeeded(name: string, position: number): never;
 }
 
@@ -48,7 +48,7 @@ export interface ServiceFilesDependencies {
  * Append-only files for state that is larger than memory. They are equal on all members, byte for byte. A snapshot
  * lists the files, and does not copy them. Repairs, standbys and backups do copy them.
  *
- * A file is a sequence of blocks, one for each append. Each block has a checksum, and a damaged block is repaired from
+ * A file is a sequence of blocks, one for each append. Each block has a checksum, and a corrupt block is repaired from
  * any other member. A block is `FILE_BLOCK_HEADER_BYTES` bytes longer than the appended data, and positions include
  * these header bytes.
  *
@@ -107,12 +107,12 @@ export class ServiceFiles {
   }
 
   /**
-   * Returns a new, verified copy of what one append has added. Any callback may call it.
+   * Returns a new, verified copy of what one append added. Any callback may call it.
    *
-   * The result of an entry must not depend on a disk. So if the block is damaged, the service applies no further entry
+   * The result of an entry must not depend on a disk. So if the block is corrupt, the service applies no further entry
    * and sends nothing more, even if it catches the error. The member restarts within its process, and repairs the file.
    *
-   * @throws AeronError INVALID_ARGUMENT if no block begins there, or it is given up; AgentTerminationError.
+   * @throws AeronError INVALID_ARGUMENT if no block begins there, or it is abandoned; AgentTerminationError.
    */
   read(name: string, position: number): Uint8Array {
     checkArgument('position', position, Expect.nonNegativeInteger);
@@ -141,9 +141,9 @@ export class ServiceFiles {
   }
 
   /**
-   * Reads the blocks of a range in one go. The result covers the range without holes. Damage does not stop the member:
-   * a damaged stretch is returned as an item without bytes, and a repair begins. A given-up stretch is an item of its
-   * own, also without bytes.
+   * Reads the blocks of a range in one call. The result covers the range without holes. Corruption does not stop the
+   * member: a corrupt range is returned as an item without bytes, and a repair starts. An abandoned range is a separate
+   * item, also without bytes.
    *
    * **The result differs between the members, so it must never decide replicated state.**
    *
@@ -165,10 +165,10 @@ export class ServiceFiles {
   }
 
   /**
-   * Describes the damage that this member has found at a position of a file. As with `scan`, the replicated state must
+   * Describes the corruption that this member found at a position of a file. As with `scan`, the replicated state must
    * never depend on the result.
    *
-   * @returns undefined if the data at that position is intact, repaired or given up.
+   * @returns undefined if the data at that position is intact, repaired or abandoned.
    */
   corruptionAt(name: string, position: number): FileCorruption | undefined {
     checkArgument('name', name, Expect.text);
@@ -176,7 +176,7 @@ export class ServiceFiles {
     return this.#dependencies.corruption.corruptionAt(name, position);
   }
 
-  /** @internal Forgets what the other members have answered about the damage of a file, and asks them now. */
+  /** @internal Discards the other members' responses about a file's corruption, and queries them again now. */
   retryRepair(name: string): void {
     this.#dependencies.corruption.retryRepair(name);
   }
@@ -203,7 +203,7 @@ export class ServiceFiles {
 
   /**
    * Whether the position lies inside a block, rather than at its start. Reading there is a bug in the service and not
-   * damage, so no repair would help.
+   * corruption, so no repair would help.
    */
   #isWithinBlock(file: ListedFile, position: number): boolean {
     const { store } = this.#dependencies;

@@ -13,7 +13,8 @@ const EMPTY: PayloadSource = new Uint8Array(0);
 export class ServiceIoObserver {
   readonly digests: DigestBuilder | undefined;
   /**
-   * An error that ends the service, even if the service catches it. Once it is set, the service may send nothing more.
+   * An error that terminates the service, even if the service catches it. Once it is set, the service may send nothing
+   * more.
    */
   termination: Error | undefined;
   /** Told when an entry begins and ends. */
@@ -35,7 +36,7 @@ export class ServiceIoObserver {
   }
 
   /**
-   * Notes that the service has read a value that is local to this member. Its answers may then differ between the
+   * Records that the service read a value that is local to this member. Its responses may then differ between the
    * members.
    */
   onLocalValue(flag: 'usesRole' | 'usesMemberId' | 'usesLeaderId'): void {
@@ -62,8 +63,8 @@ export class ServiceIoObserver {
    * Records an output of the service. Outputs outside a log entry are not replicated and may differ between members, so
    * they are ignored.
    *
-   * @throws AeronError INVALID_ARGUMENT for a bad range. The range is checked here so that all members throw alike,
-   * because only the leader goes on to send.
+   * @throws AeronError INVALID_ARGUMENT for a bad range. The range is checked here so that all members throw the same
+   * error, because only the leader actually sends.
    */
   onOutput(
     kind: OutputKind,

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The life cycle of a service, as one task:
+ * The lifecycle of a service, as one task:
  *
  * ```text
  *   load the snapshot → acknowledge → ┌→ join the log → read it up to the end or the next request ─┐
  *                                     └────────────────────────────────────────────────────────────┘
  * ```
  *
- * The consensus module asks for another log whenever the leader changes. If the service has not applied everything
- * then, it reads the rest from the archive of this member before it goes on with the new log.
+ * The consensus module requests another log whenever the leader changes. If the service has not applied everything
+ * then, it reads the rest from the archive of this member before it continues with the new log.
  *
  * @source aeron-cluster/ClusteredServiceAgent
  */
@@ -59,7 +59,7 @@ export class ServiceLifecycle {
   workCount = 0;
   /** Undefined until the consensus module of this member runs. */
   commitPosition: GuardedCounter | undefined;
-  /** Whether the last poll has left committed entries unread. While that is so, the service keeps polling. */
+  /** Whether the last poll left committed entries unread. While that is so, the service keeps polling. */
   isBehind = false;
   /** Whether `onStart` has succeeded. */
   hasStarted = false;
@@ -78,12 +78,12 @@ export class ServiceLifecycle {
     this.snapshots = new ServiceSnapshots(dependencies);
   }
 
-  /** Runs the whole life cycle of the service. @throws AgentTerminationError when the service ends. */
+  /** Runs the whole lifecycle of the service. @throws AgentTerminationError when the service terminates. */
   *run(): Task<never> {
     const { aeron, config, requests } = this.#dependencies;
     const { countersReader: counters } = aeron;
     // The recovery counter is awaited first, because it exists only while a module starts. A commit position counter
-    // alone could be left over from a module that has ended, since such a counter stays until the driver's next tick.
+    // alone could be left over from a module that has stopped, since such a counter stays until the driver's next tick.
     const recovery = yield* until('AWAIT_CONSENSUS_MODULE', () => readRecoveryInfo(counters, config.clusterId));
     this.commitPosition = yield* until('AWAIT_CONSENSUS_MODULE', () =>
       findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId),
@@ -106,7 +106,7 @@ export class ServiceLifecycle {
     }
   }
 
-  /** Loads the snapshot that the consensus module has chosen, and acknowledges success or failure. */
+  /** Loads the snapshot that the consensus module chose, and acknowledges success or failure. */
   *#recover({ logPosition, timestamp, leadershipTermId, snapshotRecordingIds }: RecoveryInfo): Task<void> {
     const { aeron, config, state, link, archiveConfig, rollbackGuard } = this.#dependencies;
     Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
@@ -129,7 +129,7 @@ export class ServiceLifecycle {
     }
     if (this.#dependencies.ioObserver.termination !== undefined) {
       // The service throws without reporting a failed start to the consensus module, because such an acknowledgement
-      // would make the module end permanently.
+      // would make the module stop permanently.
       throw this.#dependencies.ioObserver.termination;
     }
     link.postPosition(logPosition);
@@ -146,7 +146,7 @@ export class ServiceLifecycle {
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {
       yield* until('FLUSH', () => link.isFlushed || undefined);
-      // A service that ends the node on purpose gives its own advice.
+      // A service that terminates the node on purpose gives its own advice.
       const advice =
         this.#unreadVersion === undefined || isAeronError(failure.cause, 'TERMINATED')
           ? ''
@@ -192,7 +192,7 @@ export class ServiceLifecycle {
 
   /**
    * Joins the log of a request.
-   * @returns undefined if the log can't be joined now, or if the module has meanwhile asked the service to join another
+   * @returns undefined if the log can't be joined now, or if the module has since asked the service to join another
    * log.
    */
   *#join(request: JoinRequest): Task<JoinedLog | undefined> {
@@ -376,8 +376,8 @@ export class ServiceLifecycle {
   }
 
   /**
-   * Carries out the consensus module's requests to acknowledge or to terminate at a position, once the service has
-   * reached that position.
+   * Executes the consensus module's requests to acknowledge or to terminate at a position, once the service has reached
+   * that position.
    */
   *#serveRequests(): Task<void> {
     const { requests, state, link } = this.#dependencies;
@@ -403,7 +403,7 @@ export class ServiceLifecycle {
     this.snapshots.close();
   }
 
-  /** Tells the service, once, that the node ends. */
+  /** Tells the service, once, that the node terminates. */
   terminate(): void {
     const { service, callbacks, cluster, onError, ioObserver } = this.#dependencies;
     if (!this.#hasTerminated) {

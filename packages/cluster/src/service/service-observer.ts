@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An observer sees the inputs and outputs of a service. All of them must be the same on all members. */
 
-/** The kinds of output of a service: the calls with which it acts, and `throw` for a callback that has failed. */
+/** The kinds of output of a service: the calls with which it acts, and `throw` for a callback that failed. */
 export type OutputKind = 'send' | 'offer' | 'scheduleTimer' | 'cancelTimer' | 'closeSession' | 'digest' | 'throw';
 
 /** An entry of the log, as the service gets it. */
@@ -24,7 +24,7 @@ export interface ServiceObserver {
   onEntryEnd(): void;
   onSnapshotBegin(): void;
   onSnapshotMessage(payload: Uint8Array): void;
-  /** Not called for a snapshot that has failed. */
+  /** Not called for a failed snapshot. */
   onSnapshotEnd(logPosition: number): void;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Passes queries and validation requests to the service. They are not log entries, so the service can't act on the
- * cluster while it handles them, and no digest covers their answers.
+ * cluster while it handles them, and no digest covers their responses.
  */
 import {
   type SessionQueryFlyweight,
@@ -20,7 +20,7 @@ export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callba
  *
  * Each of them carries a log position that the service must reach first. On the leader, a method returns false until
  * then. The wait always ends, because the position is already committed. On any other member the query is dropped, and
- * the client repeats it with the next leader.
+ * the client retries it with the next leader.
  */
 export class ServiceQueries {
   readonly #dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See
+ * Takes the snapshots of a service, one at a time, and reports their results to the consensus module. See
  * docs/internals/consensus.md#snapshots.
  *
  * @source aeron-cluster/ServiceSnapshotTaker
@@ -49,11 +49,11 @@ import type { ServiceDependencies } from './service-dependencies.ts';
 import { SnapshotCopy, type SnapshotMessage, type SnapshotSequence } from './snapshot-copy.ts';
 
 const FAILED = -1;
-/** A background snapshot pauses this many times as long as it works, to leave processor time for answers. */
+/** A background snapshot pauses this many times as long as it works, to leave CPU time for responses. */
 const PAUSE_FACTOR = 2;
 /**
- * The longest pause after a step. A step also seems long if the thread lost the processor meanwhile, and a long pause
- * would then delay the snapshot a second time.
+ * The maximum pause after a step. A step also seems long if the thread was preempted, and a long pause would then delay
+ * the snapshot a second time.
  */
 const MAX_PAUSE_NS = 1_000_000;
 
@@ -90,7 +90,7 @@ export class ServiceSnapshots {
     return this.#step === 'AWAIT_SERVICE' || this.#copyStep === 'AWAIT_SERVICE';
   }
 
-  /** Takes a snapshot. The task ends when the service may handle the next entry. */
+  /** Takes a snapshot. The task completes when the service may handle the next entry. */
   *take(): Task<void> {
     this.#isAcknowledged = false; // This makes an earlier background snapshot stop pausing between its steps.
     yield* until('AWAIT_EARLIER_SNAPSHOT', () => !this.isWriting || undefined);
@@ -133,7 +133,8 @@ export class ServiceSnapshots {
     const { logPosition, time } = state;
     let isInBackground = false;
     const onFrozen = (): void => {
-      // Only our own module accepts an early acknowledgement. Java Aeron treats an acknowledged snapshot as complete.
+      // Only this implementation's module accepts an early acknowledgement. Java Aeron treats an acknowledged snapshot
+      // as complete.
       if (link.hasExtendedProtocol) {
         isInBackground = this.#isAcknowledged = true;
         link.acknowledge(logPosition, time, WRITTEN_IN_BACKGROUND);
@@ -227,7 +228,7 @@ export class ServiceSnapshots {
   /** @returns the recording id. */
   *#record(head: Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>, body: Body): Task<number> {
     const { aeron, archiveConfig, files } = this.#dependencies;
-    // Yield first, so that the module's answer to the acknowledgement is handled before the recording begins.
+    // Yield first, so that the module's response to the acknowledgement is handled before the recording starts.
     yield 'RELEASE_LOG';
     const writeBody = (writer: SnapshotWriter): Task<void> => body.write(this.#bodyWriter(writer));
     const recordingId = yield* withArchive(aeron, archiveConfig, (archive) =>
@@ -257,16 +258,16 @@ export class ServiceSnapshots {
 // Checks and writes what `onTakeSnapshot` returns. The check matters, because a snapshot without the state would lose
 // that state at the next start.
 
-/** The most messages that are written in one duty cycle. */
+/** The maximum number of messages that are written in one duty cycle. */
 const MESSAGES_PER_STEP = 64;
 /**
- * The most bytes that are written in one duty cycle. During a background snapshot, log entries wait while these bytes
- * are written.
+ * The maximum number of bytes that are written in one duty cycle. During a background snapshot, log entries wait while
+ * these bytes are written.
  */
 const LENGTH_PER_STEP = 256 * 1024;
 /**
- * The time limit of a step. It ends the step early if the service produces its messages slowly, as it does until V8 has
- * compiled that code.
+ * The maximum duration of a step. It ends the step early if the service produces its messages slowly, as it does until
+ * V8 has compiled that code.
  */
 const STEP_NS = 500_000;
 
@@ -292,14 +293,14 @@ function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefin
 
 /**
  * Returns the result of `onTakeSnapshot` as a sequence of messages.
- * @throws AeronError INVALID_ARGUMENT. The error's text does not reveal the state.
+ * @throws AeronError INVALID_ARGUMENT. The error message does not reveal the state.
  */
 function toSnapshotSequence(contents: SnapshotContents | undefined): SnapshotSequence {
   if (typeof contents === 'string' || ArrayBuffer.isView(contents) || contents instanceof AtomicBuffer) {
     return [contents as MessageBytes];
   }
-  // A Map is refused. Each of its entries would be taken for a message in two parts, and the joined key and value could
-  // not be split again.
+  // A Map is rejected. Each of its entries would be mistaken for a message in two parts, and the joined key and value
+  // could not be split again.
   if (!(contents instanceof Map) && (Symbol.iterator in Object(contents) || Symbol.asyncIterator in Object(contents))) {
     return contents as SnapshotSequence;
   }
@@ -360,8 +361,8 @@ class BodyWriter {
   }
 
   /**
-   * Writes several messages of an async iterator in one go. Each time the task waits for a promise, it costs a turn of
-   * the event loop, which is too expensive to pay for each message.
+   * Writes several messages of an async iterator at a time. Each time the task waits for a promise, it costs an event
+   * loop iteration, which is too expensive to pay for each message.
    *
    * @returns the first result of the iterator that was not written.
    */
@@ -392,7 +393,7 @@ class BodyWriter {
   }
 }
 
-// Reads a snapshot from the archive: the client sessions first, then what the service has written.
+// Reads a snapshot from the archive: the client sessions first, then what the service wrote.
 //
 // @source aeron-cluster/ServiceSnapshotLoader
 
@@ -405,7 +406,7 @@ export interface LoadedSnapshot {
   readonly appVersion: number;
   /** The messages of the service. Read them before the snapshot is closed. */
   readonly messages: SnapshotMessages;
-  /** @throws AeronError CLUSTER if the service has left messages unread. */
+  /** @throws AeronError CLUSTER if the service left messages unread. */
   checkRead(): void;
   close(): void;
 }
@@ -442,7 +443,7 @@ export function* loadSnapshot(
       version: formatVersion(label.appVersion),
       [Symbol.asyncIterator]: () => {
         if (read.hasEnded) {
-          // A second loop would find no message, and the service would take that for an empty state.
+          // A second loop would find no message, and the service would mistake that for an empty state.
           const text = withFields`a snapshot is a stream, and can be read only once: recordingId=${recordingId}`;
           throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', text);
         }

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copies the messages that a service has returned from `onTakeSnapshot`. A generator reads the live state, and the
- * service may reuse its buffers. So the next log entry must wait until the last message is copied. It need not wait
- * until the messages are stored.
+ * Copies the messages that a service returned from `onTakeSnapshot`. A generator reads the live state, and the service
+ * may reuse its buffers. So the next log entry must wait until the last message is copied. It need not wait until the
+ * messages are stored.
  */
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { awaitPromise, type Clock, type Task, until } from '@aeron/core/internal';
 import { cloneMessage } from '../protocol/clone-message.ts';
 
 /**
- * The most bytes that are copied but not yet written to the archive. If the state is larger, the next log entry waits
- * until the archive has stored the excess.
+ * The maximum number of bytes that are copied but not yet written to the archive. If the state is larger, the next log
+ * entry waits until the archive has stored the excess.
  */
 const MAX_COPY_LENGTH = 64 * 1024 ** 2;
 /** What a message takes in the heap besides its bytes. */
@@ -39,7 +39,7 @@ export class SnapshotCopy {
     this.#clock = clock;
   }
 
-  /** Ends when the copy is complete. @throws what the service throws; AeronError INVALID_ARGUMENT. */
+  /** Completes when the copy is finished. @throws what the service throws; AeronError INVALID_ARGUMENT. */
   *fill(contents: SnapshotSequence): Task<void> {
     this.#beginStep();
     if (Symbol.iterator in contents) {
@@ -75,8 +75,8 @@ export class SnapshotCopy {
   }
 
   /**
-   * Copies several messages of an async iterator in one go. Each time the task waits for a promise, it costs a turn of
-   * the event loop, which is too expensive to pay for each message.
+   * Copies several messages of an async iterator at a time. Each time the task waits for a promise, it costs an event
+   * loop iteration, which is too expensive to pay for each message.
    *
    * @returns true if the iterator has ended.
    */
@@ -89,7 +89,7 @@ export class SnapshotCopy {
     }
   }
 
-  /** @returns whether the step may go on. */
+  /** @returns whether the step may continue. */
   #add(message: SnapshotMessage): boolean {
     const copy = typeof message === 'string' ? message : cloneMessage(message);
     const length = Buffer.byteLength(copy);

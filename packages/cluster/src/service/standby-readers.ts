@@ -3,7 +3,7 @@
  * Passes the queries of readers to the service of a standby, together with the age of the service's state. See
  * docs/internals/consensus.md#queries.
  *
- * A query that has to wait is stored here. If it stayed in the stream from the module, it would hold up the module's
+ * A query that has to wait is stored here. If it stayed in the stream from the module, it would block the module's
  * request to join the next log.
  */
 import type { ReaderQueryFlyweight, SessionOpenEventFlyweight } from '@aeron/codecs/internal-cluster';
@@ -12,14 +12,14 @@ import type { ClientSession } from './client-session.ts';
 import { MAX_POLL_NS } from './log-entries.ts';
 import type { QueryDependencies } from './service-queries.ts';
 
-/** The most marks that are stored. If the service is further behind than that, newer marks are dropped. */
+/** The maximum number of marks that are stored. If the service lags further than that, newer marks are dropped. */
 const MAX_MARK_COUNT = 256;
-/** The limit for the waiting queries of one reader, in bytes. It allows 64 short queries. */
+/** The limit for the waiting queries of one reader, in bytes. It allows 64 small queries. */
 const MAX_WAITING_LENGTH = 256 * 1024;
 const MIN_QUERY_LENGTH = 4096;
 /**
  * When the waiting queries of all readers take this many bytes, a reader that sends another query may keep only four
- * short queries waiting.
+ * small queries waiting.
  */
 const CONGESTED_BYTES = 16 * 1024 * 1024;
 const CONGESTED_READER_BYTES = 4 * MIN_QUERY_LENGTH;
@@ -103,7 +103,7 @@ export class StandbyReaders {
     if (!isLast) {
       return true;
     }
-    // The query gets memory of its own. A slice of Node's buffer pool would keep the whole pool while the query waits.
+    // The query gets its own memory. A slice of Node's buffer pool would keep the whole pool while the query waits.
     const query = { data: Buffer.from(new Uint8Array(Buffer.concat(this.#chunks)).buffer), timeMs };
     const reader = this.#readers.get(clusterSessionId);
     this.#chunks = [];
@@ -176,7 +176,7 @@ export class StandbyReaders {
 
   /**
    * Passes a query to the service. Until the service has reached its first `Mark`, the age of its state is unknown, and
-   * the state may be older than what the reader saw before a restart. So a query that may wait is held back until then.
+   * the state may be older than what the reader saw before a restart. So a query that may wait is deferred until then.
    */
   #dispatch(reader: Reader, query: Query, mayWait: boolean): void {
     const { callbacks, service } = this.#dependencies;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Cluster time, and the wall clocks from which it is derived. A single wrong clock can't move cluster time. See
+ * Cluster time, and the wall clocks from which it is derived. A single skewed clock can't move cluster time. See
  * docs/internals/consensus.md#time-and-timers.
  */
 import { type Clock, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
@@ -18,14 +18,14 @@ const SLEW_RATE = 0.0005;
  * message.
  */
 const READING_TTL_MS = 5000;
-/** A member that can't ask a quorum accepts a forward step of its own clock once the step has lasted this long. */
+/** A member that can't consult a quorum accepts a forward step of its own clock once the step has lasted this long. */
 const STEP_ACCEPT_MS = 60_000;
 /**
- * Limits how fast a member that can't ask a quorum follows its own wall clock. The clock may gain this fraction of the
- * elapsed time. A larger gain is accepted only after `STEP_ACCEPT_MS`.
+ * Limits how fast a member that can't consult a quorum follows its own wall clock. The clock may gain this fraction of
+ * the elapsed time. A larger gain is accepted only after `STEP_ACCEPT_MS`.
  */
 const MAX_DRIFT_RATE = 0.01;
-/** A clock is reported as wrong if it is off by this much, for `SKEW_REPORT_DELAY_MS`. */
+/** A clock is reported as skewed if it is off by this much, for `SKEW_REPORT_DELAY_MS`. */
 export const MAX_SKEW_MS = 2000;
 /**
  * A clock must be off for this long before it is reported. One reading proves nothing, because a delayed message
@@ -39,13 +39,13 @@ const SKEW_REPORT_DELAY_MS = 1000;
  */
 export const TIME_AHEAD_TIMER_ID = -1000;
 
-/** Cluster time as the module uses it, from our own clock or from that of the application. */
+/** Cluster time as the module uses it, from the built-in clock or from the application's clock. */
 export type ClusterTime = Pick<SlewedClock, 'time' | 'timeMs' | 'nsUntil' | 'advanceTo'>;
 
 /**
- * The clock for the timestamps of log entries. It counts from 1970, never goes back, and never stands still. It
- * advances from the latest time that it was given, at the speed of the monotonic clock, even while the process is
- * paused. Timeouts do not use it.
+ * The clock for the timestamps of log entries. It counts from 1970, never goes backwards, and never stalls. It advances
+ * from the latest time that it was given, at the speed of the monotonic clock, even while the process is paused.
+ * Timeouts do not use it.
  *
  * @source aeron-cluster/MillisecondClusterClock, aeron-cluster/NanosecondClusterClock
  */
@@ -84,7 +84,7 @@ export class SlewedClock {
     return this.time() / this.#unitsPerMs;
   }
 
-  /** The shortest time until the clock reaches this value, in ns. */
+  /** The minimum time until the clock reaches this value, in ns. */
   nsUntil(timestamp: number): number {
     return ((timestamp - this.time()) / this.#unitsPerMs) * NS_PER_MS;
   }
@@ -98,7 +98,7 @@ export class SlewedClock {
     this.#loggedTime = Math.max(this.#loggedTime, timestamp);
   }
 
-  /** The latest time that `advanceTo` has got; 0 if the cluster is new. */
+  /** The latest time that `advanceTo` received; 0 if the cluster is new. */
   get loggedMs(): number {
     return this.#loggedTime / this.#unitsPerMs;
   }
@@ -126,7 +126,7 @@ interface Reading {
   isReported: boolean;
 }
 
-/** A clock that is newly found wrong, or right again. */
+/** A clock that was newly found to be skewed, or correct again. */
 export interface ClockFinding {
   readonly memberId: number;
   /** The time of that clock minus cluster time. */
@@ -163,7 +163,7 @@ export class WallClocks {
 
   /**
    * Records a reading of a member's wall clock. A peer's reading is late by the transit time of its message. That error
-   * can only hold cluster time back, never move it ahead.
+   * can only delay cluster time, never move it ahead.
    */
   onReading(memberId: number, wallMs: number, nowMs: number): void {
     const offsetMs = wallMs - nowMs;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Timers and the log. The leader appends an entry for each timer that expires; with that entry the timer is gone on all
- * members. If the entry is never committed, the timer comes back.
+ * Timers and the log. The leader appends an entry for each timer that expires; with that entry the timer is removed on
+ * all members. If the entry is never committed, the timer is restored.
  */
 import { compareTimers, type Timer, TimerHeap } from './timer-heap.ts';
 
@@ -16,7 +16,7 @@ export class ClusterTimers {
   /** Keyed by timer id, oldest first. */
   readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
   /**
-   * Counts, by timer id, the TimerEvents that the module has read before this member's service scheduled the timer. The
+   * Counts, by timer id, the TimerEvents that the module read before this member's service scheduled the timer. The
    * count is needed only for Java services, which don't report their log positions.
    */
   readonly #expiredEarly = new Map<bigint, number>();
@@ -74,7 +74,7 @@ export class ClusterTimers {
    * On the leader: appends an entry for each timer that is due.
    *
    * @param append appends an entry with `now` as its timestamp. It returns the end position of the entry, or undefined
-   * if the log has no room now.
+   * if the log is back pressured.
    * @returns the number of entries appended.
    */
   poll(now: number, append: (correlationId: bigint, now: number) => number | undefined): number {
@@ -90,7 +90,7 @@ export class ClusterTimers {
     });
   }
 
-  /** A member that does not lead has read a TimerEvent. */
+  /** Called when a member that is not the leader reads a TimerEvent. */
   onTimerEvent(expiry: Expiry): void {
     const { correlationId } = expiry;
     if (this.expiries.knowsPositions) {
@@ -188,7 +188,7 @@ class Expiries {
     return expiry !== undefined && expiresTimer(expiry, timer, scheduledPosition);
   }
 
-  /** Forgets the events that all services have reached. */
+  /** Discards the events that all services have reached. */
   onServicePosition(serviceId: number, logPosition: number): void {
     if (serviceId in this.#servicePositions) {
       this.#servicePositions[serviceId] = logPosition;

@@ -4,7 +4,7 @@
  * the leader appends its own copy to the log, and the others drop theirs when they read it.
  *
  * Messages are numbered on each member by counting. That only works if the service does exactly the same everywhere;
- * `missingCount` tells if it did not.
+ * `missingCount` shows if it did not.
  *
  * @source aeron-cluster/PendingServiceMessageTracker
  */
@@ -27,7 +27,7 @@ export interface PendingServiceMessagesState {
   readonly messages: readonly PendingServiceMessage[];
 }
 
-/** The most messages of one service that a leader appends in one call of `append`. */
+/** The maximum number of messages of one service that a leader appends in one call of `append`. */
 const APPEND_LIMIT = 20;
 const SERVICE_ID_SHIFT = 56n;
 const SERVICE_ID_MASK = 0x7fn;
@@ -69,7 +69,7 @@ export class PendingServiceMessages {
     this.#nextId += BigInt(this.missingCount);
   }
 
-  /** The service has sent a message. Copies the payload, unless the log already has the message. */
+  /** Called when the service sends a message. Copies the payload, unless the log already has the message. */
   enqueue(payload: Uint8Array): void {
     const clusterSessionId = this.#nextId++;
     if (clusterSessionId > this.#loggedId) {
@@ -80,8 +80,8 @@ export class PendingServiceMessages {
   /**
    * On the leader: appends messages that are not in the log yet.
    *
-   * @param append appends one message. It returns the end position of the entry, or undefined if the log has no room
-   * now.
+   * @param append appends one message. It returns the end position of the entry, or undefined if the log is back
+   * pressured.
    * @returns the number of messages appended.
    */
   append(append: (message: PendingServiceMessage) => number | undefined): number {
@@ -111,7 +111,7 @@ export class PendingServiceMessages {
     }
   }
 
-  /** A member that does not lead has read a message of this service in the log. */
+  /** Called when a member that is not the leader reads a message of this service in the log. */
   onLogged(clusterSessionId: bigint): void {
     this.#loggedId = clusterSessionId;
     const count = this.#queue.findIndex((message) => message.clusterSessionId > clusterSessionId);
@@ -130,7 +130,8 @@ export class PendingServiceMessages {
   }
 
   /**
-   * The leadership has ended: what was appended after `commitPosition` has to be appended again, by the next leader.
+   * Called when the leadership ends. Everything appended after `commitPosition` has to be appended again, by the next
+   * leader.
    */
   rollBack(commitPosition: number): void {
     this.onCommit(commitPosition);
@@ -140,8 +141,8 @@ export class PendingServiceMessages {
   /** Returns the state for a snapshot. It is the same on all members whose services have applied the same log. */
   snapshot(): PendingServiceMessagesState {
     const messages = this.#queue.map(({ clusterSessionId, payload }) => ({ clusterSessionId, payload }));
-    // If this member's service has failed to send some logged messages, the count is corrected here. Otherwise members
-    // that start from this snapshot would inherit the gap.
+    // If this member's service failed to send some logged messages, the count is corrected here. Otherwise members that
+    // start from this snapshot would inherit the gap.
     const nextServiceSessionId = this.#nextId > this.#loggedId ? this.#nextId : this.#loggedId + 1n;
     return { nextServiceSessionId, logServiceSessionId: this.#loggedId, messages };
   }

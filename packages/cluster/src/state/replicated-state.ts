@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The consensus module's state that follows from the log, and that its snapshots hold: sessions, timers and service
+ * The consensus module's state that is derived from the log, and that its snapshots hold: sessions, timers and service
  * messages.
  */
 import { NS_PER_MS } from '@aeron/core/internal';
@@ -48,7 +48,7 @@ export class ReplicatedState {
   }
 
   /**
-   * Undoes the entries that were appended after `commitPosition`.
+   * Rolls back the entries that were appended after `commitPosition`.
    * @returns the sessions that those entries had opened, which are gone now.
    */
   rollBack(commitPosition: number): readonly SessionRecord[] {

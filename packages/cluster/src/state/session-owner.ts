@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the fields of a session say about its client: who owns it, whether it is a reader, and which session it
+ * What the fields of a session indicate about its client: who owns it, whether it is a reader, and which session it
  * replaces.
  */
 import { ChannelUri, type Identity, keyNameOf, NULL_VALUE, parseIdentity } from '@aeron/codecs/internal';
@@ -18,14 +18,15 @@ export interface SessionIdentity {
   readonly encodedPrincipal?: Uint8Array;
 }
 
-/** The principal by which an authenticator gives a session the rights of a member. */
+/** The principal by which an authenticator gives a session the permissions of a member. */
 export const MEMBER_PRINCIPAL = 'member';
 
 // A new leader has two proofs of who owns a session (docs/internals/transport.md#keys-and-identities). Both use fields
 // that also exist in the log and the snapshots of Java Aeron.
 //
-// The first proof is a secret: the correlation id of the request that opened the session. Our client chooses this id at
-// random, from a range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
+// The first proof is a secret: the correlation id of the request that opened the session. This implementation's client
+// chooses this id at random, from a range that counters do not reach. It resends the id in a `ChallengeResponse` to
+// each new leader.
 //
 // The second proof is the client's identity, which the leader writes into the response channel. The identity is a proof
 // only if the cluster uses security keys.
@@ -86,7 +87,7 @@ export function isKeyless({ responseChannel }: { readonly responseChannel: strin
 
 /**
  * Reads the owner of a session from its response channel.
- * @returns undefined if a Java leader has opened the session, or if the client is local and has no security key.
+ * @returns undefined if a Java leader opened the session, or if the client is local and has no security key.
  */
 export function ownerOf(responseChannel: string): Identity | undefined {
   const hasOwner = responseChannel.includes(`${OWNER_PARAMETER}=`);
@@ -113,7 +114,7 @@ export function mayBeOwner(session: { readonly responseChannel: string }, identi
 }
 
 /**
- * Whether a publication may continue a session that an earlier leader has opened.
+ * Whether a publication may continue a session that an earlier leader opened.
  *
  * @param presentedSecret the secret in the message with which the publication claims the session.
  */
@@ -128,7 +129,7 @@ export function mayContinue(
   );
 }
 
-// A relayed session has no streams of its own. Its channel names the session of its gateway. See
+// A relayed session has no separate streams. Its channel names the session of its gateway. See
 // docs/internals/typed-services.md#the-gateway.
 
 export const GATEWAY_PARAMETER = 'relayed-by';
@@ -153,7 +154,7 @@ export function relayedOwnerOf(caller: string): Identity | undefined {
 
 /**
  * Returns the id of the gateway's session.
- * @returns undefined if the session is not relayed, but has streams of its own.
+ * @returns undefined if the session is not relayed, but has its own streams.
  */
 export function gatewayIdOf({ responseChannel }: { readonly responseChannel: string }): number | undefined {
   return responseChannel.startsWith(RELAYED_PREFIX)
@@ -164,8 +165,8 @@ export function gatewayIdOf({ responseChannel }: { readonly responseChannel: str
 // A reader is a client that has its session with a standby. That session is not in the log. See
 // docs/internals/consensus.md#queries.
 //
-// The client asks for a reader session in the free text of its connect request. It can tell from the session id whether
-// it has got a reader session.
+// The client requests a reader session in the free text of its connect request. It can tell from the session id whether
+// it got a reader session.
 
 /** The ids of reader sessions start here. The ids of sessions in the log count from 1, and never get this high. */
 const FIRST_READER_ID = 2 ** 52;
@@ -195,16 +196,16 @@ export function firstReaderId(host: { randomInt32(): number }): number {
 // The information that client and leader exchange when a client reconnects. Both put it into free text that Java Aeron
 // only displays.
 //
-// The client names its old session, and the leader closes that session at once. Otherwise dead sessions would count
+// The client names its old session, and the leader closes that session immediately. Otherwise dead sessions would count
 // against the session limit until they time out. The client also names the incarnation that it knows, and a member of
 // another incarnation opens no session for it.
 //
-// A member introduces itself to our clients with `0=host:port,1=host:port,incarnationId=…`. A leader that opens a
-// session adds two values: the longest message that its log takes, and the first leadership term since the leader
-// started. From that term the client learns whether the cluster was restarted.
+// A member sends this implementation's clients the cluster info `0=host:port,1=host:port,incarnationId=…`. A leader
+// that opens a session adds two values: the maximum message length of its log, and the first leadership term since the
+// leader started. From that term the client infers whether the cluster was restarted.
 
 /**
- * Identifies a session. The session id alone is not enough, because a cluster that starts from nothing gives the same
+ * Identifies a session. The session id alone is not enough, because a cluster that starts from scratch gives the same
  * id to another client.
  */
 export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
@@ -222,7 +223,7 @@ export function withReplacedSession(clientInfo: string, { clusterSessionId, corr
 /**
  * Finds the old session that a reconnecting client names in its client information.
  *
- * @returns the session, if it is open and the client has given its secret. A correlation id that is not a secret does
+ * @returns the session, if it is open and the client presented its secret. A correlation id that is not a secret does
  * not count, because it is easy to guess.
  */
 export function replacedSession(
@@ -241,7 +242,7 @@ export function withIncarnationId(text: string, incarnationId: string | undefine
   return incarnationId === undefined ? text : `${text},incarnationId=${incarnationId}`;
 }
 
-/** @returns undefined if the text names no incarnation. */
+/** @returns undefined if the string names no incarnation. */
 export function incarnationIdOf(text: string): string | undefined {
   return INCARNATION.exec(text)?.[1];
 }
@@ -254,7 +255,7 @@ export function withMaxMessageLength(introduction: string, length: number | unde
   return length === undefined ? introduction : `${introduction},maxMessageLength=${length}`;
 }
 
-/** @returns undefined if the introduction does not state the length, as with a Java leader. */
+/** @returns undefined if the cluster info does not state the length, as with a Java leader. */
 export function maxMessageLengthOf(introduction: string): number | undefined {
   const digits = MAX_MESSAGE.exec(introduction)?.[1];
   return digits === undefined ? undefined : Number(digits);

@@ -49,9 +49,9 @@ export class SessionTable {
   /** The most recently closed sessions, oldest first. Their clients may not know that they are closed. */
   readonly #former = new Map<number, SessionIdentity>();
   #nextId = 1;
-  /** The next id as all members know it. It ignores refused requests and uncommitted sessions. */
+  /** The next id as all members know it. It ignores rejected requests and uncommitted sessions. */
   #committedNextId = 1;
-  /** The open sessions whose entries may not be committed yet. A commit looks only at these. */
+  /** The open sessions whose entries may not be committed yet. A commit checks only these. */
   readonly #uncommitted = new Set<MutableSession>();
   #stateChangeMs = Number.NEGATIVE_INFINITY;
 
@@ -59,7 +59,7 @@ export class SessionTable {
     this.#limits = limits;
   }
 
-  /** The number of sessions that have streams of their own. */
+  /** The number of sessions that have their own streams. */
   get size(): number {
     return this.#direct.size;
   }
@@ -72,7 +72,7 @@ export class SessionTable {
     return this.#sessions.get(clusterSessionId);
   }
 
-  /** The sessions that have streams of their own. */
+  /** The sessions that have their own streams. */
   [Symbol.iterator](): Iterator<SessionRecord> {
     return this.#direct.values();
   }
@@ -81,7 +81,7 @@ export class SessionTable {
     return [...this.#sessions.values()].filter((session) => gatewayIdOf(session) === gatewayId);
   }
 
-  /** Looks up a session that has ended. Only the most recently closed sessions are remembered. */
+  /** Looks up a closed session. Only the most recently closed sessions are remembered. */
   former(clusterSessionId: number): SessionIdentity | undefined {
     return this.#former.get(clusterSessionId);
   }
@@ -92,7 +92,7 @@ export class SessionTable {
     return session !== undefined && session.closeReason === undefined;
   }
 
-  /** Allocates the id for a client that asks for a session. The id is used up even if the client is refused. */
+  /** Allocates the id for a client that requests a session. The id is used up even if the client is rejected. */
   takeId(): number {
     return this.#nextId++;
   }
@@ -116,7 +116,7 @@ export class SessionTable {
     this.#nextId = Math.max(this.#nextId, clusterSessionId + 1);
   }
 
-  /** The entry that closes the session was appended, or read. */
+  /** Called when the entry that closes the session was appended or read. */
   onClosed(clusterSessionId: number, closedLogPosition: number): void {
     const session = this.#sessions.get(clusterSessionId);
     if (session !== undefined) {
@@ -129,7 +129,7 @@ export class SessionTable {
     }
   }
 
-  /** The client has sent something. */
+  /** Called when the client sends anything. */
   onActivity(clusterSessionId: number, nowMs: number): void {
     const session = this.#sessions.get(clusterSessionId);
     if (session !== undefined) {
@@ -153,7 +153,7 @@ export class SessionTable {
 
   /**
    * On the leader: returns the sessions that need a close entry, including those that have timed out. A session is
-   * returned again and again until `onClosed` is called for it.
+   * returned repeatedly until `onClosed` is called for it.
    *
    * @param isExempt is called for each session that has timed out. If it returns true, the session stays open.
    */
@@ -181,7 +181,7 @@ export class SessionTable {
   /**
    * Extends the session timeouts by the time for which the module was not active, because it read no ingress then. The
    * timeouts are only extended, and not restarted. Otherwise a cluster that takes snapshots often would keep dead
-   * sessions for ever.
+   * sessions indefinitely.
    */
   onModuleStateChange(nowMs: number, wasActive: boolean): void {
     for (const session of wasActive ? [] : this.#sessions.values()) {
@@ -225,9 +225,9 @@ export class SessionTable {
   }
 
   /**
-   * Undoes the entries after `commitPosition`. The leadership has ended, so those entries may never be committed.
+   * Rolls back the entries after `commitPosition`. The leadership has ended, so those entries may never be committed.
    *
-   * @returns the sessions that are gone, because such entries had opened them. Their clients should be told.
+   * @returns the sessions that are gone, because such entries had opened them. Their clients should be notified.
    */
   rollBack(commitPosition: number): readonly SessionRecord[] {
     this.onCommit(commitPosition);
@@ -250,8 +250,8 @@ export class SessionTable {
     this.onCommit(logPosition);
     const sessions = [...this.#sessions.values()]
       .sort((left, right) => left.clusterSessionId - right.clusterSessionId)
-      // The snapshot must be equal on all members. Only the leader knows which clients were silent or have left, so
-      // that is left out. A close by a service is kept, because it happens on all members.
+      // The snapshot must be equal on all members. Only the leader knows which clients timed out or disconnected, so
+      // that is omitted. A close by a service is kept, because it happens on all members.
       .map((session) => ({
         ...session,
         lastActivityMs: NULL_VALUE,
@@ -263,8 +263,8 @@ export class SessionTable {
   /**
    * Loads the sessions of a snapshot.
    *
-   * @param logPosition the position of the snapshot. If the log has begun anew, this is lower than the positions at
-   * which the sessions were opened. The sessions count as committed nevertheless.
+   * @param logPosition the position of the snapshot. If the log started over, this is lower than the positions at which
+   * the sessions were opened. The sessions count as committed nevertheless.
    */
   load({ nextSessionId, sessions }: ClientSessionsSnapshot, nowMs: number, logPosition = Infinity): void {
     this.#nextId = nextSessionId;

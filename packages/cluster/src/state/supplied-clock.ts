@@ -12,7 +12,7 @@ import { type ClusterTime, UNITS_PER_MS } from './cluster-clock.ts';
 
 /**
  * Your own source of cluster time, such as a precise hardware clock, or a clock that a test advances. The leader's
- * clock alone gives the timestamps of entries, and lets timers expire. Cluster time never goes back: it stands still
+ * clock alone supplies the timestamps of entries, and drives timer expiry. Cluster time never goes backwards: it pauses
  * while the clock is behind. Timeouts of sessions and elections do not use it.
  *
  * @source aeron-cluster/ClusterClock
