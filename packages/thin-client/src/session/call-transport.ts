@@ -57,9 +57,7 @@ export interface ClientHost {
   readonly turns: {
     /** @returns a promise for the next event loop iteration if the current time slice is used up, or else undefined. */
     yieldIfDue(): Promise<void> | undefined;
-    /**
-     * @returns a promise that settles like `result`, but in the next event loop iteration if the time slice is used up.
-     */
+    /** @returns a promise like `result`, deferred to the next event loop iteration if the time slice is used up. */
     settleFairly<Result>(result: Promise<Result>): Promise<Result>;
   };
   /** Receives the errors and warnings that belong to no pending call. */

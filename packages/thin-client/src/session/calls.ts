@@ -455,9 +455,7 @@ function transportFailure(what: string, cause: unknown, signal: AbortSignal | un
   return new CallError(code || 'INVALID_INPUT', `${what}: ${errorMessageOf(cause)}`, { outcome, cause });
 }
 
-/**
- * Converts a duration option to ms. A malformed string throws a CallError, like every other mistake in a typed call.
- */
+/** Converts a duration option to ms. A malformed string throws a CallError, like any other mistake in a typed call. */
 export function durationOptionMs(name: string, given: Duration): number {
   const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
   if (durationMs === undefined) {

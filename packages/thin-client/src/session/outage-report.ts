@@ -23,9 +23,8 @@ export type ConnectionChange =
 /** How an application is notified of outages. */
 export interface OutageOptions {
   /**
-   * Called when the client has been unable to reach a leader for 2 s, and again when it reaches one. Without this
-   * callback, the error handler gets the warnings CLUSTER_UNREACHABLE and CLUSTER_REACHABLE, and by default prints
-   * them.
+   * Called when the client cannot reach a leader for 2 s, and again when it reaches one. Without this callback, the
+   * error handler gets the warnings CLUSTER_UNREACHABLE and CLUSTER_REACHABLE, and logs them by default.
    */
   readonly onConnectionChange?: ((change: ConnectionChange) => void) | undefined;
 }

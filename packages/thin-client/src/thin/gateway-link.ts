@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Maintains a connection to a gateway: presents and renews the token, detects an unresponsive gateway, and reconnects.
- */
+/** Maintains the connection: presents and renews the token, detects a dead gateway, and reconnects. */
 import { AeronError, realTime, toError, withFields } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 import { BYTES } from '../wire/bytes.ts';

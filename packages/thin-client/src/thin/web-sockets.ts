@@ -16,9 +16,7 @@ import type { OpenFrameSocket } from './gateway-link.ts';
  */
 const CLOSE_LINGER_MS = 1000;
 const NORMAL_CLOSURE = 1000;
-/**
- * The kernel sends keep-alives even while the event loop is blocked. They tell the gateway that this machine is alive.
- */
+/** The kernel sends keep-alives even while the event loop is blocked. They show that this machine is alive. */
 const KEEP_ALIVE_MS = 1000;
 const MAX_ERROR_BODY_LENGTH = 2048;
 

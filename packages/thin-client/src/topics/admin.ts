@@ -125,8 +125,7 @@ export interface AdminCalls {
     options?: CallOptions & { readonly isRedriven?: boolean | undefined },
   ): Promise<void>;
   /**
-   * Reassigns the messages of one instance of a consumer to other instances. The evicted instance's loop fails with
-   * FENCED.
+   * Reassigns a consumer instance's messages to other instances. The evicted instance's loop fails with FENCED.
    *
    * @param instance the instance's id, as `inspect` shows it.
    * @throws as `inspect`.

@@ -15,9 +15,7 @@ import {
 import type { MessageOptions } from './messages.ts';
 import { boundedMs, parseTimeMs } from './topic-link.ts';
 
-/**
- * Each error message in a chain of causes is truncated to this length, so that a long one leaves space for the others.
- */
+/** Each error message in a chain of causes is truncated to this length, to leave space for the others. */
 const MAX_CAUSE_LENGTH = 300;
 const MAX_CAUSE_COUNT = 6;
 
@@ -53,9 +51,7 @@ export interface Delivered {
    * @param error the error to report. If the message becomes a dead letter, the error is stored with it.
    */
   retry(when?: Duration | Date, error?: unknown): void;
-  /**
-   * Makes the message a dead letter when the handler returns, without further attempts: `return message.fail(error)`.
-   */
+  /** Makes the message a dead letter when the handler returns, without retries: `return message.fail(error)`. */
   fail(error: unknown): void;
   /**
    * Publishes a message atomically with marking this message as done. So the new message is stored once, however often

@@ -65,10 +65,7 @@ function parseAccess(access: TopicAccess): TopicAccess {
   return Object.fromEntries(lists.map(([action, callers]) => [action, callers ? [...callers].sort() : null]));
 }
 
-/**
- * Returns the requested settings whose values differ from the topic's, by name. Each has a message that shows both
- * values.
- */
+/** Returns the requested settings that differ from the topic's, by name. Each has a message that shows both values. */
 export function differencesOf(info: TopicInfo, wanted: Partial<TopicSettings>): Map<string, string> {
   const found = new Map(settingEntriesOf(info));
   const differences = new Map<string, string>();

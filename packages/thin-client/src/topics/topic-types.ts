@@ -128,9 +128,7 @@ export interface WorkOptions {
    * gets the error.
    */
   readonly onError?: ((error: unknown, delivery: FailedDelivery) => void) | undefined;
-  /**
-   * Stops the worker. The worker takes no more messages, and `work` resolves when the running handlers have finished.
-   */
+  /** Stops the worker. It takes no more messages, and `work` resolves when the running handlers have finished. */
   readonly signal?: AbortSignal | undefined;
 }
 

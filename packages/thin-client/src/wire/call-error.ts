@@ -86,8 +86,7 @@ export function failure(code: CallErrorCode, message: string): Failure {
 
 /**
  * Returns the message of a failure, or a standard message for its code. Stored failures have no message, because
- * rewording a stored message would change the service's replicated results
- * (docs/internals/typed-services.md#feature-levels).
+ * rewording a stored message would change replicated results (docs/internals/typed-services.md#feature-levels).
  */
 export function failureMessage({ code, message }: Failure): string {
   const known = Object.hasOwn(CALL_ERRORS, code) ? CALL_ERRORS[code as CallErrorCode] : undefined;

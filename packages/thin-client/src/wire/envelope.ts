@@ -19,10 +19,7 @@ export const PROTOCOL_VERSION = 1;
 export const MAX_VALUE_LENGTH = 500_000;
 /** The maximum length of a list of commands or responses. It fits one message at the minimum term length. */
 export const MAX_LIST_LENGTH = 8000;
-/**
- * A longer message is not decoded. The 4096 bytes beyond the maximum value length are for the other fields of a
- * command.
- */
+/** A longer message is not decoded. The 4096 bytes beyond the maximum value length are for a command's other fields. */
 export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
 /** An upper bound for the number of commands in a list of `MAX_LIST_LENGTH` bytes. */
 export const MAX_LIST_COUNT = 1000;

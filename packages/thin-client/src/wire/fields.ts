@@ -157,10 +157,7 @@ export function fieldProblemOf(fields: Fields, input: unknown): string | undefin
   return undefined;
 }
 
-/**
- * Returns a short string for a value in an error message. A client chooses the value, so it may be long or deeply
- * nested.
- */
+/** Returns a short string for a value in an error message. A client's value may be long or deeply nested. */
 function formatValue(value: unknown): string {
   return typeof value === 'object' && value !== null
     ? Object.prototype.toString.call(value)

@@ -70,9 +70,7 @@ function recordLengthOf({ key, id, headers, value, delayMs, atMs }: RecordFields
   return PREFIX_LENGTH + textLength + headersLengthOf(headers) + waitLength + value.length;
 }
 
-/**
- * The parts must be within their limits, and the target must have enough space. @returns the position after the record.
- */
+/** The parts must be within their limits, and the target must have space. @returns the position after the record. */
 function writeRecord(target: Bytes, start: number, parts: RecordFields): number {
   const { key, id, headers, value, isPacked, delayMs, atMs } = parts;
   const wait = delayMs ?? atMs;

@@ -124,10 +124,7 @@ export interface TopicInfo extends TopicSettings {
   readonly nextOffset: number;
   /** The size of the topic's files on each member. */
   readonly bytes: number;
-  /**
-   * The number of messages between `firstOffset` and `nextOffset` that were corrupt, and whose loss an operator
-   * accepted.
-   */
+  /** The number of corrupt messages between `firstOffset` and `nextOffset` whose loss an operator accepted. */
   readonly lostCount: number;
   /** Only for dead letters: those before this offset have been redriven to their consumer. */
   readonly redriveOffset?: number;

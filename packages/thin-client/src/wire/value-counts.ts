@@ -7,14 +7,9 @@ import { skipPackedValues } from '@aeron/base/internal';
 import { decode } from './encoding.ts';
 import { indexCapacityAfter } from './frozen-copier.ts';
 
-/**
- * The maximum nesting depth that is decoded. It is deeper than any stored value, and far less than the stack allows.
- */
+/** The maximum nesting depth that is decoded. It exceeds any stored value, and far less than the stack allows. */
 export const MAX_DECODED_DEPTH = 80;
-/**
- * The maximum number of values and property names that are decoded in one call. A stored value has fewer than half as
- * many.
- */
+/** The limit on values and property names decoded in one call. A stored value has fewer than half as many. */
 const MAX_DECODED_COUNT = 131_072;
 /**
  * V8 reserves array slots for properties with integer names, so `{ "1000": 0 }` takes 12 KB. Before decoding, this many

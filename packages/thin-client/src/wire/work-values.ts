@@ -82,10 +82,7 @@ export interface LeasedMessages {
 export interface FailedMessage extends LeasedMessage {
   readonly reason: (typeof FAILURE_REASONS)[number];
   readonly error: string;
-  /**
-   * The handler's choice for the next delivery: a delay in ms, or never. With null, the consumer's retry policy
-   * decides.
-   */
+  /** The handler's choice for the next delivery: a delay in ms, or never. With null, the retry policy decides. */
   readonly next: number | 'never' | null;
 }
 

@@ -49,8 +49,7 @@ async function connectAsMember(
   onError: ErrorHandler,
   signal: AbortSignal,
 ) {
-  // These modules take several MiB. They are imported only here, so that a gateway that never connects does not load
-  // them.
+  // These modules take several MiB. Importing them here saves that in a gateway that never connects.
   const { DriverShutdownError } = await import('@aeron/client/internal');
   const { ClusterClient } = await import('@aeron/cluster/client');
   const { formatIngressEndpoints, memberFromAddress, parseMemberAddresses, storedMembers } = await import(

@@ -206,9 +206,7 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
   }
 }
 
-/**
- * The address from which this machine reaches the members. A connected socket reveals that without sending anything.
- */
+/** The address that this machine uses for the members. A connected socket reveals that without sending anything. */
 async function ownAddress(endpoints: readonly string[]): Promise<string | NodeJS.ErrnoException> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));

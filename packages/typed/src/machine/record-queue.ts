@@ -26,10 +26,7 @@ const MAX_FREE_PAGES = 1024;
 const BUCKETS_PER_SEGMENT = 64;
 const MAX_RECORDS_PER_BUCKET = 2;
 const MIN_RECORDS_PER_BUCKET = 0.5;
-/**
- * The maximum number of records that may be missing from the index. This limits how many records a lookup must index
- * first.
- */
+/** The maximum number of records that may be missing from the index. This bounds the work of a lookup. */
 const MAX_UNINDEXED_COUNT = 2048;
 const NONE = -1;
 

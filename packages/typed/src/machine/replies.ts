@@ -16,9 +16,7 @@ import type { Execution, PackedOutcome } from './budgets.ts';
 /** One message to a client. */
 export interface Reply {
   readonly session: ClientSession;
-  /**
-   * The fields of one response. If they are undefined, the message is the range from `start` to `end` in the writer.
-   */
+  /** The fields of one response. If undefined, the message is the range from `start` to `end` in the writer. */
   readonly fields: unknown[] | undefined;
   readonly start: number;
   end: number;

@@ -20,9 +20,7 @@ export interface BuiltInCall extends Pick<Call, 'name' | 'caller' | 'input'> {
 }
 
 export interface RequestListener {
-  /**
-   * Wraps each call. It must call `execute` once and return its result. A duplicate command does not reach this method.
-   */
+  /** Wraps each call. It must call `execute` once and return its result. Duplicate commands bypass it. */
   run(call: Call, execute: () => Execution): Execution;
   /** Wraps each query about topics, as `run` wraps a call. The outcome is undefined while the query waits. */
   runTopicQuery(name: string, respond: () => Outcome | undefined): Outcome | undefined;

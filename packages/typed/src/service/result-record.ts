@@ -22,10 +22,7 @@ import { errorMessageOf } from '@aeron/thin-client/internal';
 
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
-/**
- * The file has two slots, which are written alternately. So one slot stays intact if the process is killed during a
- * write.
- */
+/** The file has two slots, written alternately. So one slot stays intact if the process is killed during a write. */
 const SLOT_LENGTH = 32;
 const FIRST_SLOT = FORMAT_HEADER_LENGTH;
 const SECOND_SLOT = FIRST_SLOT + SLOT_LENGTH;

@@ -222,9 +222,7 @@ export class Validation {
       : { kind: 'entitled', row, isRetry: false };
   }
 
-  /**
-   * A copy of a command that has run gets its first response, even if the caller has lost the permission since then.
-   */
+  /** A copy of a command that has run gets its first response, even if the caller has since lost permission. */
   #decideCommand(session: ClientSession, command: Command): ValidationDecision {
     const identity = identityOf(session);
     const { id, clientId, secret, idempotencyKey, name, input } = command;

@@ -20,10 +20,7 @@ import { type Bearer, familyOf, Tokens, type VerifiedToken } from './tokens.ts';
 import { headBytesOf, Unauthenticated } from './unauthenticated.ts';
 
 const WARNING_INTERVAL_MS = 60_000;
-/**
- * A typical request head does not count against the caller's memory, because the number of connections bounds the
- * total.
- */
+/** A typical request head is not charged to the caller's memory, because the connection count bounds the total. */
 const FREE_HEAD_BYTES = 4096;
 const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'];
 

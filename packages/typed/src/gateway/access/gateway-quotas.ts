@@ -12,9 +12,7 @@ import { rejection } from './rejection.ts';
 
 /** A caller may hold three times as much as remains free. So a single caller can take three quarters of the limit. */
 const USED_PER_FREE = 3;
-/**
- * The gateway counts as full when less than this fraction is free, which new connections need to present their tokens.
- */
+/** The gateway is full when less than this fraction is free, which new connections need to present their tokens. */
 const FREE_FRACTION = 1 / 16;
 
 /** A WebSocket or an HTTP request. */
@@ -42,8 +40,7 @@ export class GatewayQuotas {
   }
 
   /**
-   * Adds to the amount that a holder has. If capacity is low, it is taken from callers that hold more than this one
-   * will.
+   * Adds to a holder's amount. If capacity is low, it is taken from callers that hold more than this one will.
    *
    * @param amount negative to release.
    * @throws CallError LIMIT_REACHED, in which case nothing is added.

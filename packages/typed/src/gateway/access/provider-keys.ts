@@ -108,8 +108,7 @@ class FetchedKeys implements ProviderKeys {
 
   refresh(): Promise<boolean> {
     const timeout = () => sleep(MAX_WAIT_MS, false, { ref: false });
-    // At startup, all clients connect at the same time. The first fetch serves them all, so that none waits for the
-    // cool-down.
+    // At startup, all clients connect together. The first fetch serves them all, so that none waits for the cool-down.
     if (!this.#keys.fresh && this.#fetching !== undefined) {
       return Promise.race([this.#fetching, timeout()]);
     }

@@ -169,10 +169,7 @@ export class Tokens {
     this.#bearers.delete(bearer);
   }
 
-  /**
-   * Checks for changed keys and revocations, and closes each bearer whose token is no longer valid. Call it every
-   * second.
-   */
+  /** Checks for changed keys and revocations, and closes bearers with invalid tokens. Call it every second. */
   check(): void {
     this.#revoked?.check(this.#onError);
     const hasNewProviderKeys = this.#providerKeys?.check();

@@ -21,17 +21,15 @@ const STRING_OVERHEAD_BYTES = 32;
 /** This many new connections may deliver their requests in one event loop iteration before the others are paused. */
 const ARRIVALS_PER_ITERATION = 2;
 /**
- * One read can hold 10,000 chunks or frames, and no parser can be interrupted during it. If a new connection has sent
- * more than a head, and that made an event loop iteration long, then the new connections of its network wait for a
- * multiple of that time.
+ * One read can hold 10,000 chunks or frames, and parsers can't be interrupted. If a new connection has sent more than a
+ * head, and that made an event loop iteration long, its network's new connections wait for a multiple of that time.
  */
 const LONG_ITERATION_MS = 4;
 const PAUSE_PER_WORK = 3;
 const MAX_PAUSE_MS = 200;
 /**
- * Node accepts one connection per event loop iteration, and the kernel's queue is not fair. So while connections
- * arrive, a network with this many holders gets only one of `ACCEPT_ITERATION_COUNT` iterations. The others are short,
- * and empty that queue.
+ * Node accepts one connection per event loop iteration, and the kernel's queue is not fair. So under load, a network
+ * with this many holders gets one in `ACCEPT_ITERATION_COUNT` iterations. The others are short, and empty that queue.
  */
 const CONGESTED_COUNT = 32;
 const ACCEPT_ITERATION_COUNT = 16;

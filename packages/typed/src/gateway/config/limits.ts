@@ -7,9 +7,7 @@
 export const GATEWAY_LIMITS = {
   /** The default of `maxConnections`. */
   connectionCount: 10_000,
-  /**
-   * The time within which a new connection must present a token, and within which the head of a request must arrive.
-   */
+  /** The timeout for a new connection to present a token, and for the head of a request to arrive. */
   arrivalMs: 10_000,
   /**
    * How long a connection may be idle between two requests. Load balancers keep an idle connection for 60 s, and must

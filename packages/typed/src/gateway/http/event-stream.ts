@@ -35,9 +35,7 @@ import type { ReadSelection } from './route.ts';
 
 /** The maximum size of one read. This is small, because small messages grow many times larger as JSON. */
 const READ_LENGTH = 32 * 1024;
-/**
- * The maximum size of one write. Only these bytes count for the stream's caller, while the cache has the whole events.
- */
+/** The maximum size of one write. Only these bytes count for the caller, while the cache has the whole events. */
 const WRITE_LENGTH = 64 * 1024;
 /** A stream immediately sends messages of up to this length. Larger ones wait for a time slice. */
 const INLINE_LENGTH = 1024;

@@ -214,8 +214,7 @@ export class Exchange extends ClientAccess {
       return;
     }
     if (this.#isInEvent) {
-      // Any further event would complete the part that was sent, and the client would resume after a message it never
-      // received.
+      // Any further event would complete the part that was sent, and the client would resume after a missed message.
       this.#finish('');
       this.request.socket.destroy();
       return;

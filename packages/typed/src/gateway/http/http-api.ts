@@ -72,8 +72,7 @@ export class HttpApi {
     const [path = '', search = ''] = (request.url ?? '').split(/\?(.*)/);
     response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
     if (path === '/ready') {
-      // Any client may call this route. So the response omits why the gateway is not ready, because the reason names
-      // members.
+      // This route is public. So the response omits why the gateway is not ready, because the reason names members.
       const isReady = this.#acceptor.unavailableReason === undefined;
       return exchange.respond(isReady ? 200 : 503, JSON.stringify({ isReady }));
     }

@@ -45,10 +45,7 @@ import {
 import { OF_TOPIC } from './topic-routes.ts';
 
 const MAX_COUNT = 1000;
-/**
- * The maximum number of takes whose receipts one report may contain. It is limited because each take needs its own
- * command.
- */
+/** The maximum number of takes whose receipts one report may contain. Each take needs its own command. */
 const MAX_REPORTED_TAKES = 100;
 /**
  * The minimum timeout for a take. Even messages that are ready take some time to arrive, because the leader may first

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A queue that serves callers round-robin. The items of one caller keep their order, and any item can be removed early.
- */
+/** A queue that serves callers round-robin. Each caller's items keep their order, and any item can be removed early. */
 
 export class FairQueue<Item> {
   readonly #byCaller = new Map<string, Set<Item>>();

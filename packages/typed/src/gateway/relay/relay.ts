@@ -205,10 +205,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   awaitsDrain = false;
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
-  /**
-   * The frames that wait until the caller gets a time slice, and their memory. The client is paused while there are
-   * any.
-   */
+  /** The frames that wait for the caller's time slice, and their memory. The client is paused while there are any. */
   readonly #inbox: Uint8Array[] = [];
   #inboxLength = 0;
   /**

@@ -102,9 +102,7 @@ export interface Session {
 }
 
 export class Sessions implements UpstreamListener {
-  /**
-   * The gateway's own session. It has the permissions of a member, so it never carries anything that a client has sent.
-   */
+  /** The gateway's own session. It has a member's permissions, so it never carries anything that a client sent. */
   readonly own: Session;
   readonly upstream: Upstream;
   /** Called when the leader is lost, after the listeners of all sessions. */

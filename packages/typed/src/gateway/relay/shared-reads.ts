@@ -464,8 +464,7 @@ export class SharedReads {
   }
 
   #trim({ tail, due, followers }: SharedRead, { keepsLength = false } = {}): void {
-    // Half of the memory is allocated per follower, so that many reads with one follower can't empty a tail with many
-    // followers.
+    // Half of the memory is split per follower, so that many reads with one follower can't empty a popular tail.
     const share = (1 / this.#reads.size + followers.size / this.#followerCount) / 2;
     tail.trim(
       keepsLength ? tail.length : share * TAILS_LENGTH,
@@ -502,8 +501,7 @@ function newSharedRead(
 }
 
 /**
- * How many followers this one counts as. One with a filter can have a shared read to itself, whose key contains the
- * filter.
+ * How many followers this one counts as. A filtered one can have its own shared read, whose key contains the filter.
  */
 function weightOf({ only }: FollowInput): number {
   const length = only?.reduce((sum, name) => sum + NAME_LENGTH + 4 * name.length, 0) ?? 0;

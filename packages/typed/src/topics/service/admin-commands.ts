@@ -12,10 +12,7 @@ import type { Topics } from '../store/topics.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { SharedWork } from './shared-work.ts';
 
-/**
- * The maximum number of topics that one command deletes. Each topic has files to delete, so this limits the work of one
- * log entry.
- */
+/** The maximum number of topics that one command deletes. This limits the file deletions of one log entry. */
 const DELETED_TOPICS_PER_COMMAND = 200;
 
 export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'removeCaller' | 'acceptLoss' | 'holdFeatureLevel'}`> =

@@ -63,9 +63,7 @@ export function checkBuiltIn(
   }).outcome;
 }
 
-/**
- * Checks the caller's permission to make a request that has its own message type in the envelope, such as `setLimit`.
- */
+/** Checks the caller's permission for a request with its own message type in the envelope, such as `setLimit`. */
 export function checkRequest(
   dependencies: TopicDependencies,
   session: ClientSession,

@@ -28,10 +28,7 @@ import type { TopicDependencies } from './topic-host.ts';
 import { openedOf } from './topic-settings.ts';
 import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
 
-/**
- * The maximum number of rows in one page of a list. It is small, because the lag of each consumer may need a read from
- * the disk.
- */
+/** The maximum page size of a list. It is small, because each consumer's lag may need a disk read. */
 const MAX_PAGE_COUNT = 100;
 /** The result of a handler whose response is deferred. */
 const WAITS = Symbol('waits');

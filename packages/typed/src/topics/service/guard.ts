@@ -205,10 +205,7 @@ export class Guard {
     );
   }
 
-  /**
-   * @returns alternative sets of permissions. The caller needs all permissions of one set. The first set is the usual
-   * one.
-   */
+  /** @returns alternative sets of permissions. The caller needs all of one set. The first set is the usual one. */
   #permissionSetsOf(
     permission: PermissionOnTopic,
     name: TopicName,
@@ -236,10 +233,7 @@ export class Guard {
     return ownsAll ? ['read', 'consume'] : ['read', 'consume', 'share'];
   }
 
-  /**
-   * Checks a permission on the topic of events. That topic has no owner and no ACLs, so the service's permission
-   * functions decide.
-   */
+  /** Checks a permission on the events topic. It has no owner or ACLs, so the service's permission functions decide. */
   #mayAccessEvents(permission: PermissionOnTopic, name: TopicName, consumer: string | null): boolean {
     const isDeadLetters = name.deadLettersOf !== undefined;
     const mayUseAll = () =>

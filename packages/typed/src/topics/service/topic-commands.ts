@@ -33,10 +33,7 @@ import {
   withOrigin,
 } from './topic-settings.ts';
 
-/**
- * The maximum number of messages in one publish. The response has an entry for each duplicate, and must still fit into
- * one message.
- */
+/** The maximum message count of a publish. The response lists each duplicate, and must still fit into one message. */
 const MAX_PUBLISH_COUNT = 10_000;
 
 export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | 'declare' | 'delete' | 'publish'}`> = {

@@ -32,9 +32,7 @@ export interface TopicHost {
    * copy of the check's value. Call this method only within `runBuiltIn`.
    */
   allows(caller: string, check: PermissionCheck, isInLog: boolean): boolean;
-  /**
-   * Whether a permission function denies the caller this command or query for any input. It runs on one member alone.
-   */
+  /** Whether a permission function denies the caller this command or query for any input. It runs on one member. */
   forbidsAnyInput(caller: string, name: string): boolean;
 }
 

@@ -12,10 +12,7 @@ import type { TopicDependencies } from './topic-host.ts';
 export const TOPICS_TIMER_ID = 0;
 /** Deadlines that are closer together than this are handled in one log entry. */
 const TIMER_INTERVAL_MS = 10;
-/**
- * The maximum number of jobs that one log entry runs. It is small, because each job may make the leader read from the
- * disk.
- */
+/** The maximum number of jobs per log entry. It is small, because each job may cost the leader a disk read. */
 const JOBS_PER_ENTRY = 32;
 
 /**

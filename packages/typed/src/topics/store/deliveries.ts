@@ -118,8 +118,7 @@ export class Deliveries {
     /** The expired messages not yet reported to any worker. */
     unreported: TakeResult['expired'];
     /**
-     * True after a reset. The consumer then dispatches no message until the workers have finished their in-flight
-     * messages.
+     * True after a reset. The consumer then dispatches no message until the workers finish their in-flight messages.
      */
     isReset: boolean;
   };
@@ -263,9 +262,7 @@ export class Deliveries {
     this.#countRetry(row, lease.instance, 1);
   }
 
-  /**
-   * Removes a row from its lease, from its queue or from the pending dead letters, and leaves it in the state BEHIND.
-   */
+  /** Removes a row from its lease, its queue or the pending dead letters, and leaves it in the state BEHIND. */
   dequeue(row: number): void {
     const { id, mark, state } = this.table.columns;
     if (state[row] === HELD) {

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The topics and the shared consumers that wait for a leader entry. See docs/internals/typed-services.md#topics. */
 
-/**
- * The maximum number of leader entries in flight for one owner. Each owner has its own queue, so no owner delays
- * another.
- */
+/** The maximum number of leader entries in flight per owner. Each owner has its own queue, so none delays another. */
 const MAX_IN_FLIGHT_COUNT = 4;
 
 /** What a leader entry is about. The subject may have been deleted before that entry is applied. */

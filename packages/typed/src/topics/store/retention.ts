@@ -64,10 +64,7 @@ export function deleteByAge(topic: Topic, nowMs: number): void {
   }
 }
 
-/**
- * Records whether a consumer blocks the deletion of expired messages. @returns whether the oldest message may be
- * deleted.
- */
+/** Records whether a consumer blocks deletion by age. @returns whether the oldest message may be deleted. */
 export function checkAge(topic: Topic, nowMs: number): boolean {
   const limits = reachedAgeLimitsOf(topic, nowMs);
   topic.isRetentionBlocked = limits.some(({ retainedOffset }) => retainedOffset <= topic.log.firstOffset);

@@ -206,8 +206,7 @@ export class TopicReader {
       const firstFingerprint = this.cursorAt(offset).fingerprint;
       return { firstOffset: offset, firstFingerprint, firstTimeMs: first.timeMs, deletedTimeMs };
     }
-    // The times within a gap are unknown, so the trim point is placed at the gap's start. A gap is only deleted as a
-    // whole.
+    // The times within a gap are unknown, so the trim point is the gap's start. A gap is only deleted as a whole.
     const deletedTimeMs = this.#spanPartAt(Math.max(firstOffset, first.firstOffset - 1)).timeMs;
     return {
       firstOffset: first.firstOffset,

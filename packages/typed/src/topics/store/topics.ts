@@ -269,10 +269,7 @@ export class Topics {
     }
   }
 
-  /**
-   * Makes the waiting readers of all topics check their permissions again, because any of them may have lost its
-   * access.
-   */
+  /** Makes the waiting readers of all topics recheck their permissions, because any of them may have lost access. */
   onPermissionChange(): void {
     this.permissionChangeCount++;
     this.all.forEach((topic) => void this.changed.add(topic));

@@ -5,9 +5,7 @@
  */
 import { DELETION_DELAY_MS, LARGE_STEP_MS } from '@aeron/core/internal';
 
-/**
- * A new leader reports within this time that cluster time is still ahead. If it reports nothing, the offset is cleared.
- */
+/** A new leader reports within this time that cluster time is still ahead. Otherwise, the offset is cleared. */
 const CONFIRMATION_MS = 10_000;
 
 /** All times are cluster times. 0 stands for never. */
