@@ -285,9 +285,7 @@ export class ReplaySession {
     return 1;
   }
 
-  /**
-   * The maximum size of the next read: up to the end of the term, of the recording, or the client's requested limit.
-   */
+  /** The next read's maximum size: up to the end of the term, of the recording, or the client's requested limit. */
   #readableLength(): number {
     const { termBufferLength, fileIoMaxLength } = this.#command;
     const termRemaining = termBufferLength - computeTermOffsetFromPosition(this.#position, termBufferLength);

@@ -98,8 +98,7 @@ export function openStorage(
 
 /**
  * Whether the files in the directory are known to have our version, even if the mark file or the catalog header says
- * otherwise. That is the case if there are commit files, or if all recordings are protected and there are no segments
- * yet.
+ * otherwise. That holds if there are commit files, or if all recordings are protected and there are no segments yet.
  */
 export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecordings }: ArchiveConfig): boolean {
   const hasNoData = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;

@@ -47,10 +47,7 @@ export class FrameCursor {
   readonly buffer: AtomicBuffer;
   /** Offset of the frame in the buffer. */
   offset = 0;
-  /**
-   * Whether many frames are read in one call. If false, the walk is slow, but it reaches every frame before a bad
-   * sector.
-   */
+  /** Whether frames are read in bulk. If false, the walk is slow, but reaches every frame before a bad sector. */
   readsAhead = true;
   /**
    * Set this if the recording may grow during the walk. The cursor then queries the next hole before each read.

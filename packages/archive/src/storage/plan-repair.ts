@@ -43,10 +43,7 @@ const END_ROWS = {
   STOPPED: ({ descriptor }) => descriptor.stopPosition,
 } satisfies Record<string, (info: RecordingInspection) => number | undefined>;
 
-/**
- * Each row finds one kind of corruption. If two rows find corruption at the same position, the earlier row gives the
- * reason.
- */
+/** Each row finds one kind of corruption. For corruption at the same position, the earlier row gives the reason. */
 const CORRUPTION_ROWS = {
   FILES_OUTDATED: ({ laterFramePosition: position }) =>
     position === undefined

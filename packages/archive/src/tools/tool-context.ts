@@ -36,8 +36,7 @@ export interface ArchiveToolContext {
   /** The archive directory. */
   readonly directory: string;
   /**
-   * Receives each result. `text` is for people. `info` has the details for scripts, and is left out for a purely
-   * informational message.
+   * Receives each result. `text` is for people. `info` has the details for scripts, and is omitted for a plain notice.
    */
   readonly print: (text: string, info?: object) => void;
   /** Receives a line every few seconds while a command reads much data. */

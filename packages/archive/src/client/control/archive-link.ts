@@ -17,10 +17,7 @@ import type { ArchiveClientConfig } from './archive-client-options.ts';
 import type { ArchiveSession } from './archive-session.ts';
 import { AsyncConnect } from './async-connect.ts';
 
-/**
- * After this long without a message, the link sends a probe request. By default an archive pings its clients once a
- * second.
- */
+/** After this much idle time, the link sends a probe request. By default an archive pings its clients once a second. */
 const IDLE_PROBE_NS = 1_250_000_000;
 /** How long the link waits for the response to its probe request before it opens a second session. */
 const PROBE_TIMEOUT_NS = 250_000_000;

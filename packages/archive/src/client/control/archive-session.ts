@@ -114,9 +114,7 @@ export class ArchiveSession {
     return this.proxy.controlSessionId;
   }
 
-  /**
-   * DISCONNECTED when the connection is lost or the archive closes the session, CLOSED after `close`. Both are final.
-   */
+  /** DISCONNECTED when the connection is lost or the archive closes it, CLOSED after `close`. Both are final. */
   get state(): 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' {
     return this.#state;
   }

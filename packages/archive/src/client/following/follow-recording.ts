@@ -35,9 +35,7 @@ const RETRY_DELAY_MS = 100;
 const STOPPED_INTERVAL_MS = 1000;
 /** After this many failed replays from the same position, the recording counts as corrupt. */
 const MAX_EMPTY_REPLAYS = 3;
-/**
- * The error handler is notified of at most one retry per interval, because a rejection can repeat ten times a second.
- */
+/** The error handler gets at most one retry per interval, because a rejection can repeat ten times a second. */
 const REPORT_INTERVAL_NS = 10_000_000_000;
 
 /** Receives the events of a RecordingFollower. */

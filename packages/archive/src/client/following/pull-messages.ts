@@ -20,10 +20,7 @@ const MAX_BACKOFF_NS = 20_000_000;
 export interface MessageSource {
   /** Returns the next message, if there is one. The previous message then counts as processed. */
   read(): Message | undefined;
-  /**
-   * The number of fragments that the last `read` consumed. A large message needs several reads, and each of them is
-   * progress.
-   */
+  /** The number of fragments in the last `read`. A large message needs several reads, and each is progress. */
   readonly fragmentsRead: number;
   /** Whether the messages come from the live stream, which needs no archive. */
   readonly isLive: boolean;

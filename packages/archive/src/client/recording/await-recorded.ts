@@ -26,9 +26,7 @@ export type DurabilityLevel = 'recorded' | 'durable';
 interface Waiter extends PendingCall {
   readonly position: number;
   readonly options: ArchiveWaitOptions;
-  /**
-   * The recording's `truncationCount` in the first response to this wait. If it changes, the recording was truncated.
-   */
+  /** The `truncationCount` in the first response to this wait. If it changes, the recording was truncated. */
   truncationCount: number | undefined;
   resolve(ack: PositionAck): void;
 }
@@ -36,10 +34,7 @@ interface Waiter extends PendingCall {
 /** Whether the archive of a session knows `AwaitPositionRequest`. */
 const support = new WeakMap<ArchiveSession, boolean>();
 
-/**
- * The strongest durability level that an archive acknowledges. It is `durable` until a wait has shown that the archive
- * can't report it.
- */
+/** The strongest level that an archive acknowledges. It is `durable` until a wait shows that to be unsupported. */
 export function strongestStage(session: ArchiveSession | undefined): DurabilityLevel {
   return session !== undefined && support.get(session) === false ? 'recorded' : 'durable';
 }
@@ -227,9 +222,8 @@ export class QueriedRecording {
   }
 
   /**
-   * Finds out whether the archive supports `AwaitPositionRequest`. This implementation responds immediately to a
-   * request for position 0. An archive that does not know the request ignores it, and responds to the
-   * `ArchiveIdRequest` that follows.
+   * Checks whether the archive supports `AwaitPositionRequest`. Our archive responds immediately to a request for
+   * position 0. Other archives ignore it, and respond to the `ArchiveIdRequest` that follows.
    */
   async #probe(): Promise<boolean> {
     const client = this.#client;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The claims of a recovering publication. A claim reserves its frame in the log, but the application writes into the
- * retained copy, and the commit copies that to the log. So a claim outlives its log, which an interruption closes and
+ * The claims of a recovering publication. A claim reserves its frame in the log, but the application writes the
+ * retained copy, which the commit copies to the log. So a claim outlives its log, which an interruption closes and
  * unmaps.
  *
  * A media driver replaces an open claim by padding if it considers the publisher dead. The archive may record that

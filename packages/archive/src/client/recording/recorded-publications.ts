@@ -38,9 +38,7 @@ const DEFAULT_MAX_UNACKED_BYTES = 64 * 1024 * 1024;
 export interface AutoRecoverOptions {
   /** Continues the recording after a restart of the archive or the media driver, and resends what was lost. */
   readonly autoRecover: true;
-  /**
-   * Offers are back-pressured while this much of the stream is unacknowledged, and so kept in memory. Default 64 MiB.
-   */
+  /** Offers are back-pressured while this much of the stream is unacknowledged, and so in memory. Default 64 MiB. */
   readonly maxUnackedBytes?: Size | undefined;
 }
 
@@ -159,9 +157,7 @@ export class RecordedPublications {
       }));
   }
 
-  /**
-   * @returns the acknowledged position. @throws AeronError ARCHIVE if another publication has continued the recording.
-   */
+  /** @returns the acknowledged position. @throws AeronError ARCHIVE if another publication continued the recording. */
   wait(stage: DurabilityLevel, recordingId: number, position: number, options: PositionWaitOptions): Promise<number> {
     const publication = options.publication ?? this.#recovering.get(recordingId);
     return publication instanceof RecoveringPublication && publication.recordingId === recordingId

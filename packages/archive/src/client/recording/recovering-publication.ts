@@ -267,10 +267,7 @@ export class RecoveringPublication {
     this.close();
   }
 
-  /**
-   * @internal Lets pending offers and acknowledgements finish within the close timeout, and then closes the
-   * publication.
-   */
+  /** @internal Lets pending offers and acks finish within the close timeout, and then closes the publication. */
   async finish(): Promise<void> {
     await this.#client.aeron.deliveries.until(() => {
       if (this.#offers.isEmpty) {

@@ -184,9 +184,7 @@ export function framedLengthOf(length: number, maxPayloadLength: number): number
     : computeFragmentedFrameLength(length, maxPayloadLength);
 }
 
-/**
- * Copies flags, type, reserved value and payload of a retained frame into a claim of the same length, and commits it.
- */
+/** Copies flags, type, reserved value and payload of a retained frame into a claim of the same length, and commits. */
 export function commitFrame(claim: BufferClaim, source: AtomicBuffer, sourceOffset: number): void {
   const term = claim.uncheckedBuffer;
   const frameOffset = claim.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH;

@@ -46,8 +46,7 @@ export interface ReplayTarget {
  * The task that opens a replay. It ends when the replay's image is available. If the caller ends the task earlier, the
  * task closes everything that it has opened.
  *
- * @throws ArchiveError if the archive rejects the replay; RegistrationError; AeronError TIMEOUT if the replay does not
- * arrive.
+ * @throws ArchiveError if the archive rejects it; RegistrationError; AeronError TIMEOUT if the replay does not arrive.
  */
 export function* openReplay(session: ArchiveSession, target: ReplayTarget): Task<Replay, OpenReplayStep> {
   const opening = new ReplayOpening(session, target);

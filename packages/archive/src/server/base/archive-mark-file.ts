@@ -37,10 +37,7 @@ export const MARK_LINK_NAME = 'archive-mark.lnk';
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-/**
- * The offset of this implementation's lock mark. It lies after all fields that Java Aeron has, so Java Aeron ignores
- * it.
- */
+/** The offset of the lock mark, an extension. It lies after all fields of Java Aeron, which ignores it. */
 const LOCK_MARK_OFFSET = 120;
 
 /** The layout that Java Aeron wrote before release 1.48. The mark file had no message header then. */

@@ -21,9 +21,8 @@ import type { PositionReport } from '../../common/position-report.ts';
 import { PROTOCOL_VERSION } from '../../common/protocol-version.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 
-// Sends messages to one client, in order. `send` queues a message if the client applies back pressure. Code that
-// produces many messages, such as a listing, uses `offer` and retries later. Once the connection is lost, messages are
-// dropped.
+// Sends messages to one client, in order. `send` queues a message if back pressured. Code that produces many messages,
+// such as a listing, uses `offer` and retries later. Once the connection is lost, messages are dropped.
 
 /**
  * An offer is tried this many times, because the log may rotate to its next term, or the client may free capacity,

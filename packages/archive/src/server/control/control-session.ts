@@ -376,8 +376,7 @@ class ClientLink {
 
   /**
    * @returns undefined while the media driver has not responded.
-   * @throws RegistrationError if it rejected the publication, for example because the response channel of the client is
-   * invalid.
+   * @throws RegistrationError if it rejected it, for example because the client's response channel is invalid.
    */
   open(nowNs: number): ControlResponses | undefined {
     const { aeron, events } = this.#dependencies;
@@ -391,9 +390,7 @@ class ClientLink {
     return new ControlResponses(this.#controlSessionId, this.#publication, events);
   }
 
-  /**
-   * Releases the resources. The publication is revoked, so that the client sees immediately that the session is closed.
-   */
+  /** Releases the resources. The publication is revoked, so the client immediately sees the session close. */
   close(): void {
     if (this.#publication === undefined) {
       this.#pendingPublication.cancel();

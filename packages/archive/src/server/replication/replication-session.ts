@@ -135,9 +135,7 @@ export class ReplicationSession implements Session {
     this.#onClosed();
   }
 
-  /**
-   * Reports a failure to the client. The failure is also logged, unless it is a rejection before the copying started.
-   */
+  /** Reports a failure to the client. It is also logged, unless it is a rejection before the copying started. */
   #report(error: Error): void {
     if (this.#recording === undefined && error instanceof ArchiveError) {
       this.#request.fail(error);
