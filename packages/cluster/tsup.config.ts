@@ -11,7 +11,7 @@ export default defineConfig(
     'internal-launcher': 'src/internal-launcher.ts',
     'internal-tool': 'src/internal-tool.ts',
     testing: 'src/testing.ts',
-    // Not in bin/, because `threadModule` looks for these scripts beside the code that starts the threads.
+    // Not in bin/, because `threadModule` looks for these scripts next to the code that starts the threads.
     'node-thread': 'src/bin/node-thread.ts',
     'health-thread': 'src/bin/health-thread.ts',
     'bin/service-thread': 'src/bin/service-thread.ts',

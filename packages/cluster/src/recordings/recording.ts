@@ -134,7 +134,7 @@ export class Recording {
     yield* until('START_RECORDING', () => this.#request.isDone || undefined);
     this.stop();
     if (this.#stopRequest !== undefined) {
-      yield* ignoreErrorCode('ARCHIVE', settled('STOP_RECORDING', this.#stopRequest)); // it may have stopped automatically
+      yield* ignoreErrorCode('ARCHIVE', settled('STOP_RECORDING', this.#stopRequest)); // it may have stopped already
     }
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The timers of the services, in cluster time. All members keep them; only the leader lets them expire. They are in a
+ * The timers of the services, in cluster time. All members keep them; only the leader expires them. They are in a
  * binary heap, which is exact, and whose cost grows with the logarithm of their number.
  *
  * @source aeron-cluster/PriorityHeapTimerService
@@ -18,7 +18,7 @@ export interface Timer {
  */
 type TimerHandler = (timer: Timer) => boolean;
 
-/** The most timers that expire in one poll. */
+/** The maximum number of timers that expire in one poll. */
 export const TIMER_POLL_LIMIT = 20;
 
 /**

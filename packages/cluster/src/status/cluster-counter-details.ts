@@ -95,7 +95,7 @@ function versionSuffix(name: ClusterCounterName): string {
 // Finds the counters of a member among those of its media driver.
 
 /**
- * Reads the newest counter of a kind. There can be several, because the counters of an ended component stay until the
+ * Reads the newest counter of a kind. There can be several, because the counters of a stopped component stay until the
  * media driver has removed its client.
  *
  * @param read copies the needed values out of the counter, as for `readCounter`.

@@ -16,7 +16,7 @@ import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts
 import { clusterCounter, findClusterCounter, serviceCounter } from './cluster-counter-details.ts';
 import { PauseMonitor } from './pause-monitor.ts';
 
-// The counters by which a member shows how it is doing, and by which operators control it. They belong to its Aeron
+// The counters by which a member reports its status, and by which operators control it. They belong to its Aeron
 // client.
 
 export interface ModuleCounters {
@@ -97,7 +97,7 @@ const NAMES = {
   clusterDiskLevel: 'CLUSTER_DISK_LEVEL',
   requests: 'REQUESTS',
   heartbeat: 'HEARTBEAT',
-  // Added last, because services take it as the sign that a member starts.
+  // Added last, because services treat it as the signal that a member is starting.
   commitPosition: 'COMMIT_POSITION',
 } as const satisfies Record<Exclude<keyof ModuleCounters, 'limits' | 'commitLatency'>, keyof typeof CLUSTER_COUNTERS>;
 
@@ -129,7 +129,7 @@ async function addCommitLatency(aeron: Aeron, clusterId: number): Promise<Latenc
 
 /**
  * Waits until the media driver has no consensus module with this cluster id. Services and tools find a module by the
- * cluster id in its counters. The counters of a killed module stay until the driver notices that the module is gone.
+ * cluster id in its counters. The counters of a killed module stay until the driver detects that the module is gone.
  *
  * @throws AeronError CLUSTER if the counters stay for longer than `STALE_COUNTER_LIMIT_NS`.
  */
@@ -154,7 +154,7 @@ export async function awaitFreeClusterId(
   }
 }
 
-// The counters by which a service shows how it is doing. They belong to its Aeron client.
+// The counters by which a service reports its status. They belong to its Aeron client.
 
 export interface ContainerCounters {
   readonly errors: Counter;

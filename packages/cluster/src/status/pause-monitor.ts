@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the pauses of a consensus module or a service, and names their causes in the log of the member. See
- * docs/internals/consensus.md#pauses.
+ * Counts the pauses of a consensus module or a service, and logs their causes. See docs/internals/consensus.md#pauses.
  */
 import type { Counter } from '@aeron/client';
 import {
@@ -16,16 +15,16 @@ import {
 } from '@aeron/core/internal';
 
 /**
- * How often the times of the thread are sampled. The parts of a pause are measured from the last sample, so they can
+ * How often the thread's CPU times are sampled. The parts of a pause are measured from the last sample, so they can
  * include up to this much time from before the pause.
  */
 const SAMPLE_INTERVAL_NS = 20 * NS_PER_MS;
 /**
- * A pause is reported after this delay, because the runtime reports a garbage collection only when the event loop
- * turns.
+ * A pause is reported after this delay, because the runtime reports a garbage collection only in a later event loop
+ * iteration.
  */
 const REPORT_DELAY_NS = 100 * NS_PER_MS;
-/** Shorter pauses share one record in each period, so that a busy machine does not flood the log. */
+/** Shorter pauses share one log message in each period, so that a busy machine does not flood the log. */
 const LONG_PAUSE_NS = 1e9;
 /** After a long pause, this is the limit for one period. */
 const REPEATED_LONG_PAUSE_NS = 5e9;
@@ -39,8 +38,7 @@ export interface PauseInfo {
   readonly gcNs: number;
   readonly syncingNs: number;
   /**
-   * The times for which the thread ran, and waited for a processor. Undefined if the operating system does not report
-   * them.
+   * The times for which the thread ran, and waited for a CPU. Undefined if the operating system does not report them.
    */
   readonly scheduler: ThreadTimes['scheduler'];
   /** The longest unit of work that the component has timed itself. */
@@ -48,7 +46,7 @@ export interface PauseInfo {
 }
 
 export interface TimedWork {
-  /** What it was, such as `a handler`. */
+  /** A description of the work, such as `a handler`. */
   readonly name: string;
   readonly durationNs: number;
 }
@@ -59,7 +57,7 @@ export function describePauseCauses({ durationNs, gcNs, syncingNs, scheduler, wo
     ['garbage collection took', gcNs],
     ['syncs of the disk blocked it for', syncingNs],
   ];
-  // Don't blame a handler for the time in which the thread collected garbage or waited for a processor.
+  // Don't blame a handler for the time in which the thread collected garbage or waited for a CPU.
   const workNs = (work?.durationNs ?? 0) - Math.max(gcNs, scheduler?.runnableNs ?? 0);
   const isWorkNamed = work !== undefined && workNs >= MIN_FRACTION * durationNs;
   if (isWorkNamed) {
@@ -81,7 +79,7 @@ export function describePauseCauses({ durationNs, gcNs, syncingNs, scheduler, wo
 }
 
 interface PauseMonitorDependencies {
-  /** Begins each line, such as `member 0`. */
+  /** The prefix of each line, such as `member 0`. */
   readonly subject: string;
   readonly counter: Pick<Counter, 'increment' | 'isClosed'>;
   readonly platform: Pick<Platform, 'clock' | 'host'>;
@@ -107,8 +105,8 @@ export class PauseMonitor {
   #watch: ThreadWatch | undefined;
   #sample: ThreadTimes | undefined;
   /**
-   * The sample before `#sample`, if that was taken late in its pass. A stall is noticed only in the next pass, and a
-   * sample from after the stall would hide what the thread has done.
+   * The sample before `#sample`, if that was taken late in its pass. A stall is detected only in the next pass, and a
+   * sample from after the stall would hide what the thread did.
    */
   #earlierSample: ThreadTimes | undefined;
   #isWatching = false;
@@ -116,7 +114,7 @@ export class PauseMonitor {
   #longPauseAtNs = Number.NEGATIVE_INFINITY;
   #lastStallNs = 0;
   #excludedNs = 0;
-  /** The short pauses that have no record yet. */
+  /** The short pauses that were not logged yet. */
   #short = NO_PAUSES;
 
   constructor(dependencies: PauseMonitorDependencies) {
@@ -124,8 +122,8 @@ export class PauseMonitor {
   }
 
   /**
-   * Samples the thread's times, and reports past stalls. Call it in the watched thread, once the component has started.
-   * Earlier stalls do not matter, because nobody waits for the component yet.
+   * Samples the thread's times, and reports past stalls. Call it in the monitored thread, once the component has
+   * started. Earlier stalls do not matter, because nothing waits for the component yet.
    */
   poll(nowNs: number): void {
     if (nowNs < this.pollAtNs) {
@@ -152,11 +150,11 @@ export class PauseMonitor {
     }
   }
 
-  /** A duty cycle of this thread has taken too long. */
+  /** Called when a duty cycle of this thread took too long. */
   readonly onStall = (durationNs: number): void => {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     // A stall that was just recorded is not recorded again. A module that shares its thread can run several times in
-    // one pass, and learns of the same stall each time. On a real clock, no two stalls are equally long.
+    // one pass, and sees the same stall each time. On a real clock, no two stalls are equally long.
     const isSame = this.#watch !== undefined && durationNs === this.#lastStallNs;
     if (!this.#isWatching || isSame || nowNs - this.stallEndNs < durationNs / 2) {
       return;
@@ -193,7 +191,7 @@ export class PauseMonitor {
     this.#watch?.close();
   }
 
-  /** The time since the last call in which the whole process was stopped, and which `nanoTime` has left out. */
+  /** The time since the last call in which the whole process was stopped, and which `nanoTime` excluded. */
   #takeExcludedNs(): number {
     const { clock } = this.#dependencies.platform;
     const newNs = Math.max(0, elapsedNs(clock) - clock.nanoTime() - this.#excludedNs);

@@ -16,16 +16,18 @@ import {
 } from '@aeron/core/internal';
 import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
 
-/** A wait that is usual at a start or a stop becomes a warning after this long. */
+/** A wait that is normal during startup or shutdown becomes a warning after this long. */
 export const EXPECTED_WAIT_MS = 60_000;
 
 /** The subject of problems with elections and with the progress of the log. */
 export const CONSENSUS_SUBJECT = 'consensus';
 
-/** `WAITING` is for a step that may rightly take any time, such as a replay. It never becomes a warning. */
+/** `WAITING` is for a step that may legitimately take any time, such as a replay. It never becomes a warning. */
 export type ProblemCode = AeronErrorCode | 'WAITING';
 
-/** These codes can follow from any other code, and from those before them. So the label lists them last. */
+/**
+ * These codes can be caused by any other code, including the earlier codes in this list. So the label lists them last.
+ */
 const SECONDARY_CODES: readonly ProblemCode[] = [
   'REPAIR_NEEDED',
   'WAITING_FOR_MEMBERS',
@@ -34,7 +36,7 @@ const SECONDARY_CODES: readonly ProblemCode[] = [
   'NO_LEADER',
   'WAITING',
 ];
-/** A reason that would be cut to fewer characters is left out of the label. */
+/** A reason that would be truncated to fewer characters is omitted from the label. */
 const MIN_TEXT_LENGTH = 40;
 
 interface OpenProblem {
@@ -42,7 +44,7 @@ interface OpenProblem {
   readonly text: string;
   readonly isWarned: boolean;
   readonly elapsedMs: () => number;
-  /** Logs the end, for each code that the subject has had. */
+  /** Logs that the problem is resolved, for each code that the subject had. */
   readonly ends: Map<ProblemCode, () => void>;
 }
 
@@ -63,8 +65,8 @@ export class Readiness {
    * logged, so a reason should not contain values that change.
    *
    * @param text completes "not ready, because …".
-   * @param isUsual whether a healthy start or stop explains it. Then it is no warning, until a later call finds that it
-   * lasts.
+   * @param isUsual whether a healthy startup or shutdown explains it. If so, it is not a warning until a later call
+   * finds that it persists.
    */
   report(subject: string, code: ProblemCode, text: MessageText, isUsual = false): void {
     const logger = this.#logger;
@@ -75,7 +77,8 @@ export class Readiness {
       elapsedMs: logger.startTimer(),
       ends: new Map(),
     };
-    // Only the first report of a code decides, because the signs of a start or a stop fade before the wait is over.
+    // Only the first report of a code decides, because the evidence of a startup or shutdown disappears before the wait
+    // is over.
     const isWarned =
       code !== 'WAITING' &&
       (problem.isWarned || (!isUsual && !problem.ends.has(code)) || problem.elapsedMs() >= EXPECTED_WAIT_MS);
@@ -94,7 +97,7 @@ export class Readiness {
     this.#publish();
   }
 
-  /** The text of the subject's problem, if it has one. */
+  /** The message of the subject's problem, if it has one. */
   textOf(subject: string): string | undefined {
     return this.#problems.get(subject)?.text;
   }
@@ -104,7 +107,7 @@ export class Readiness {
     return this.#problems.size > 0 && [...this.#problems.values()].some(({ code }) => code !== 'WAITING');
   }
 
-  /** Passes a problem on to a subject that decides when it is over. No-op if `from` has no problem. */
+  /** Transfers a problem to a subject that decides when it is resolved. No-op if `from` has no problem. */
   transfer(from: string, to: string): void {
     const problem = this.#problems.get(from);
     if (problem !== undefined) {
@@ -127,7 +130,7 @@ export class Readiness {
     }
   }
 
-  /** A label is short, so the cause comes first, and a text is cut before its code is. */
+  /** A label is short, so the cause comes first, and a message is truncated before its code is. */
   #publish(): void {
     const problems = [...this.#problems.values()].sort(
       (a, b) => SECONDARY_CODES.indexOf(a.code) - SECONDARY_CODES.indexOf(b.code),
@@ -157,7 +160,7 @@ export function readProblems(counters: CountersReader, clusterId: number): strin
 }
 
 /**
- * In the label of the `CLUSTER_DISK_LEVEL` counter, this text precedes the ids of the members that are low on disk
+ * In the label of the `CLUSTER_DISK_LEVEL` counter, this string precedes the ids of the members that are low on disk
  * space.
  */
 export const LOW_MEMBERS_MARK = ' lowMemberIds=';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The consensus rules of member 0, and the messages with which a test plays the other members. */
+/** The consensus rules of member 0, and the messages with which a test simulates the other members. */
 import { type Configuration, initialConfiguration, type MemberRole } from '../consensus/configuration.ts';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Effect } from '../consensus/effects.ts';
@@ -45,7 +45,7 @@ export const RECOVERED: RecoveredState = {
   commitPosition: LOG_POSITION,
 };
 
-/** Carries out log operations at once, and keeps what the member says. */
+/** Executes log operations immediately, and records the messages that the member sends. */
 export class MemberHarness {
   readonly rules: ConsensusView;
   readonly effects: Effect[] = [];
@@ -69,7 +69,7 @@ export class MemberHarness {
     return this;
   }
 
-  /** What it has said to a member since the last call. */
+  /** The messages sent to a member since the last call. */
   sentTo(memberId: number): MemberMessage[] {
     const sent = this.effects.filter((effect) => effect.type === 'send' && effect.memberId === memberId);
     this.effects.length = 0;
@@ -89,7 +89,7 @@ export class MemberHarness {
     return this.step({ type: 'logProgress', recordedPosition, polledPosition });
   }
 
-  /** Asks the member for its vote. */
+  /** Requests the member's vote. */
   grants(fields: Partial<RequestVote> = {}): boolean {
     const request = requestVote(fields);
     this.effects.length = 0;

@@ -24,8 +24,8 @@ import { AtomicBuffer } from '@aeron/core';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { clusterCounter, type RecoveryInfo, recoveryCounter } from '../status/cluster-counter-details.ts';
 
-// For tests: plays the consensus module towards one service. The test writes the log, decides what is committed, and
-// sees what the service asks for.
+// For tests: acts as the consensus module for one service. The test writes the log, decides what is committed, and sees
+// what the service requests.
 
 type Messages = typeof CLUSTER_SCHEMA.messages;
 type Fields<Name extends keyof Messages> = Parameters<SbeMessageOf<Messages, Name>['set']>[0];
@@ -220,7 +220,7 @@ export class ScriptedModule {
     }
   }
 
-  /** Ends cleanly, as a consensus module does. */
+  /** Shuts down gracefully, as a consensus module does. */
   async close(): Promise<void> {
     await this.#stage.settle(this.#archive.close());
     await this.#stage.settle(this.#aeron.close());
@@ -241,7 +241,7 @@ function encode<Name extends keyof Messages>(name: Name, fields: Fields<Name>): 
   return buffer.bytes.slice(0, message.encodedLength);
 }
 
-// For tests: plays a member of a cluster towards one client. The test decides what it answers.
+// For tests: acts as a cluster member for one client. The test decides how it responds.
 
 const INGRESS_STREAM_ID = 101;
 const FRAGMENT_LIMIT = 10;
@@ -307,7 +307,7 @@ export class ScriptedMember {
     this.#egress = await this.#stage.settle(this.#aeron.addExclusivePublication(responseChannel, responseStreamId));
   }
 
-  /** Answers a connect request. */
+  /** Responds to a connect request. */
   respond(
     correlationId: number | bigint,
     code: keyof typeof EventCode,
@@ -347,7 +347,7 @@ export class ScriptedMember {
     await this.#stage.until(() => (this.#egress?.offer(parts) ?? -1) > 0);
   }
 
-  /** Ends as if the process had died, but without the wait for a timeout. */
+  /** Stops as if the process had died, but without the wait for a timeout. */
   async close(): Promise<void> {
     this.#subscription.close();
     this.#egress?.revoke();

@@ -37,13 +37,13 @@ import { type ClusterToolContext, clusterToolSettings } from './tool-context.ts'
 
 /** The options of a {@link ClusterTool} whose values are objects or functions. */
 export interface ClusterToolDependencies {
-  /** Takes the output of commands, line by line. By default it goes to standard output. */
+  /** Receives the output of commands, line by line. By default it goes to standard output. */
   readonly print?: (line: string) => void;
-  /** With `isJson`, takes the reason why a command was refused. By default it goes to standard error. */
+  /** With `isJson`, receives the reason why a command was rejected. By default it goes to standard error. */
   readonly printError?: (line: string) => void;
-  /** Takes a line every few seconds while a command waits. By default only a terminal shows it. */
+  /** Receives a line every few seconds while a command waits. By default only a terminal shows it. */
   readonly printProgress?: (line: string) => void;
-  /** Settings of the tool, and of the components that it launches. Options and the environment have priority. */
+  /** Settings of the tool, and of the components that it launches. Options and the environment take precedence. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** The credentials that the `backup` command presents to the consensus modules and to their archives. */
   readonly credentials?: Pick<ClusterBackupDependencies, 'clusterArchive' | 'credentialsSupplier'>;
@@ -80,10 +80,10 @@ export class ClusterTool {
   }
 
   /**
-   * Runs a command as the program does.
+   * Runs a command as the cluster-tool executable does.
    *
-   * @returns its exit status: 0 for success, and 1 if it was refused.
-   * @throws AeronError if the arguments are wrong, a file is damaged, or the node can't be reached.
+   * @returns its exit code: 0 for success, and 1 if it was rejected.
+   * @throws AeronError if the arguments are wrong, a file is corrupt, or the node can't be reached.
    */
   async run(command: string, ...args: readonly string[]): Promise<number> {
     checkArgument('command', command, Expect.text);
@@ -93,7 +93,7 @@ export class ClusterTool {
     return await runCommand(this.#call, CLUSTER_COMMANDS, command, args);
   }
 
-  /** Asks the running member about the cluster. @throws AeronError TIMEOUT if it does not answer. */
+  /** Queries the running member about the cluster. @throws AeronError TIMEOUT if it does not respond. */
   async members(): Promise<ClusterMembership> {
     const membership = await withNode(this.#call, (node) => queryMembers(this.#call, node));
     if (membership === undefined) {
@@ -106,7 +106,7 @@ export class ClusterTool {
   }
 
   /**
-   * Whether the running member leads, and its election is over.
+   * Whether the running member is the leader, and its election is complete.
    *
    * @throws DriverTimeoutError if the member does not run.
    */
@@ -156,7 +156,7 @@ export function createToolContext<Table extends SettingsTable>(
         print(line);
       }
     }),
-    // Java Aeron prints a refusal to standard output, where scripts look for it.
+    // Java Aeron prints a rejection to standard output, where scripts look for it.
     printRejection: (text) => (settings.isJson ? printError : print)(printableLines(text)),
     printProgress,
     properties,
@@ -166,7 +166,7 @@ export function createToolContext<Table extends SettingsTable>(
   };
 }
 
-/** Checks the arguments and the directory, and runs one of the commands. @returns its exit status. */
+/** Checks the arguments and the directory, and runs one of the commands. @returns its exit code. */
 export async function runCommand<Call extends ClusterToolContext>(
   given: Call,
   commands: Readonly<Record<string, CommandRow<Call>>>,

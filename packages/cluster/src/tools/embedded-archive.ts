@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The media driver and archive that the backup commands run for themselves. */
+/** The media driver and archive that the backup commands embed. */
 import { ArchivingMediaDriver } from '@aeron/archive';
 import { AeronArchive } from '@aeron/archive/low-level';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
@@ -70,7 +70,7 @@ export async function withEmbeddedArchive<Result>(
   }
 }
 
-/** These records are routine in a tool. Its service replays a whole log, and no client waits for it. */
+/** These log messages are routine in a tool. Its service replays a whole log, and no client waits for it. */
 const UNPRINTED_CODES: readonly LogCode[] = [
   'STARTED',
   'STOPPED',
@@ -85,7 +85,7 @@ const UNPRINTED_CODES: readonly LogCode[] = [
   'LONG_PAUSE',
 ];
 
-/** Prints the records of the servers that a tool runs, as a part of its output. */
+/** Prints the log messages of the servers that a tool runs, as a part of its output. */
 export function toolLogger(print: (line: string) => void): Logger {
   return withoutErrors(loggerFromSink(({ code, message }) => UNPRINTED_CODES.includes(code) || print(message)));
 }

@@ -91,8 +91,9 @@ function force(call: ClusterToolContext, record: MemberRecord, store: (incarnati
  * Checks that the member has an intact point to start from, and all committed entries after it.
  *
  * It prints the last term and the end of the log, by which an operator chooses among the surviving members. The commit
- * position can't rank them, because a follower learns and stores it only after the leader has answered the client.
- * @returns the exit status.
+ * position can't rank them, because a follower receives and stores it only after the leader has responded to the
+ * client.
+ * @returns the exit code.
  */
 function checkRecordings(call: ClusterToolContext, record: MemberRecord): number {
   const { directory, platform, print, settings } = call;

@@ -28,8 +28,8 @@ export interface LiveNode {
 }
 
 /**
- * @param isGone whether the process that the command needs has ended.
- * @throws AeronError DRIVER_TIMEOUT if the node is not running, or ends meanwhile.
+ * @param isGone whether the process that the command needs has exited.
+ * @throws AeronError DRIVER_TIMEOUT if the node is not running, or exits in the meantime.
  */
 export async function withNode<Result>(
   call: ClusterToolContext,
@@ -55,8 +55,8 @@ export async function withNode<Result>(
 }
 
 /**
- * Shows that the command is waiting, and rejects when the node has ended or `done` is aborted. It rejects one check
- * late, so that a command that ends the node can report its own outcome.
+ * Shows that the command is waiting, and rejects when the node has exited or `done` is aborted. It rejects one check
+ * late, so that a command that stops the node can report its own outcome.
  */
 async function watchNode(call: ClusterToolContext, isGone: () => boolean, done: AbortSignal): Promise<never> {
   for (let count = 1, wasGone = false; ; count++) {
@@ -86,7 +86,8 @@ function connect(call: ClusterToolContext, header: MarkFileHeaderFields, signal:
     signal,
     aeronDirectoryName: header.aeronDirectory,
     clientName: CLIENT_NAME,
-    // The default handler prints a stack. A fatal error closes the client, and the command then says what that means.
+    // The default handler prints a stack. A fatal error closes the client, and the command then explains what that
+    // means.
     errorHandler: (error) =>
       (isAeronError(error) && error.isFatal) || call.print(`warning: ${error.message}`, { warning: error.message }),
   });
@@ -151,7 +152,7 @@ export function nodeCounter({ aeron, header }: LiveNode, name: ClusterCounterNam
 
 const FRAGMENT_LIMIT = 10;
 /**
- * How long to wait for the answer after a withdrawal. It is longer than a member itself waits for the outcome of a
+ * How long to wait for the response after a withdrawal. It is longer than a member itself waits for the outcome of a
  * withdrawn request.
  */
 const CANCEL_TIMEOUT_MS = 5000;
@@ -161,17 +162,17 @@ interface ModuleRequest<Name extends ClusterMessageName, Response> {
   readonly fields: ClusterMessageFields<Name>;
   readonly timeoutMs: number;
   /**
-   * The message that withdraws the question. It is sent if the command is interrupted after the question was sent. The
-   * tool then waits a little longer for the answer.
+   * The message that withdraws the request. It is sent if the command is interrupted after the request was sent. The
+   * tool then waits a little longer for the response.
    */
   readonly cancellation?: ClusterMessageFields<Name> | undefined;
-  /** Called when the question has been sent. */
+  /** Called when the request has been sent. */
   readonly onSent?: () => void;
-  /** The handlers that decode the answer. Each returns undefined if the message answers another request. */
+  /** The handlers that decode the response. Each returns undefined if the message responds to another request. */
   readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, Response | undefined>;
 }
 
-/** Sends a request to the consensus module, as a service does. @returns undefined if it does not answer in time. */
+/** Sends a request to the consensus module, as a service does. @returns undefined if it does not respond in time. */
 export async function requestFromModule<Name extends ClusterMessageName, Response>(
   call: ClusterToolContext,
   { aeron, header }: LiveNode,
@@ -208,8 +209,7 @@ export async function requestFromModule<Name extends ClusterMessageName, Respons
     }
     return await exchange({ ...call, signal: new AbortController().signal }, CANCEL_TIMEOUT_MS, cancellation);
   } finally {
-    // Close at once, because the services share this stream. A subscription that nobody polls would hold up their
-    // messages.
+    // Close immediately, because the services share this stream. An unpolled subscription would block their messages.
     subscription.close();
     publication.close();
   }

@@ -39,13 +39,15 @@ export async function awaitMark(call: ClusterToolContext): Promise<boolean> {
   return exists();
 }
 
-/** The cluster directory that the user means, who may have given the data directory of a member. */
+/** Resolves the cluster directory. The user may have given the member's data directory instead. */
 export function clusterDirectoryOf(call: ClusterToolContext): string {
   const hasMark = (directory: string) => call.platform.files.kind(markPath({ ...call, directory })) === 'file';
   return clusterDirectoryCandidates(call.directory).find(hasMark) ?? call.directory;
 }
 
-/** `serve` and `aeron-cluster node` each keep the cluster directory in a subfolder of the member's data directory. */
+/**
+ * `serve` and `aeron-cluster node` each keep the cluster directory in a subdirectory of the member's data directory.
+ */
 export function clusterDirectoryCandidates(directory: string): string[] {
   return [directory, `${directory}/cluster`, `${directory}/aeron-cluster`];
 }
@@ -53,7 +55,7 @@ export function clusterDirectoryCandidates(directory: string): string[] {
 /**
  * Reads a mark file, by default that of the consensus module or backup.
  *
- * @throws AeronError FILE_ACCESS if it is missing or damaged.
+ * @throws AeronError FILE_ACCESS if it is missing or corrupt.
  */
 export function readMark(call: ClusterToolContext, path = markPath(call)): Mark {
   const buffer = new AtomicBuffer(call.platform.files.read(path));
@@ -86,7 +88,7 @@ export function isStopped(call: ClusterToolContext): boolean {
 }
 
 /**
- * Whether the node's process is gone. A Java node does not lock its mark file, so `isStopped` notices its death only
+ * Whether the node's process is gone. A Java node does not lock its mark file, so `isStopped` detects its death only
  * after 10 s. This function is quicker, but can be wrong about a paused node in another container. So it must not
  * permit a change of files.
  */

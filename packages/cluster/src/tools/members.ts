@@ -20,17 +20,18 @@ import { type ClusterToolContext, fail, fieldsText } from './tool-context.ts';
 const HEADING = ['ID', 'ADDRESS', 'ROLE', 'STATE', 'BEHIND', 'LAST HEARD', 'APP VERSION', 'BUILD', 'NEWEST LEVEL'];
 const QUERY_TIMEOUT_MS = 5000;
 /**
- * A Java member counts as unreachable after this much silence. It is five of Java Aeron's default heartbeat intervals.
+ * A Java member counts as unreachable after this long without contact. It is five of Java Aeron's default heartbeat
+ * intervals.
  */
 const JAVA_CONTACT_TIMEOUT_MS = 1000;
 
 /** The cluster as one member sees it. */
 export interface ClusterMembership {
-  /** The member that has answered. */
+  /** The member that responded. */
   readonly memberId: number;
   /** -1 if there is no leader. */
   readonly leaderMemberId: number;
-  /** The time of the answer, on the same clock as `timeOfLastAppendNs`. */
+  /** The time of the response, on the same clock as `timeOfLastAppendNs`. */
   readonly currentTimeNs: number | bigint;
   /** The voters. Only the leader knows the positions of the others. */
   readonly activeMembers: readonly ClusterMemberStatus[];
@@ -53,7 +54,7 @@ export interface ClusterMemberStatus {
   readonly archiveEndpoint: string;
 }
 
-/** @returns undefined if the consensus module does not answer in time. */
+/** @returns undefined if the consensus module does not respond in time. */
 export function queryMembers(call: ClusterToolContext, node: LiveNode): Promise<ClusterMembership | undefined> {
   const correlationId = node.aeron.nextCorrelationId();
   return requestFromModule<'ClusterMembersQuery', ClusterMembership>(call, node, {
@@ -83,7 +84,7 @@ export async function listMembers(call: ClusterToolContext): Promise<number> {
   return EXIT_SUCCESS;
 }
 
-/** A member as the command `members` shows it. A field is null if the member that was asked can't tell it. */
+/** A member as the command `members` shows it. A field is null if the queried member does not know it. */
 type MemberRow = Pick<ClusterMemberInfo, 'address' | 'id' | 'isLeader'> & {
   readonly [Name in 'role' | 'isReachable' | 'isInSync' | 'lastContactAgeMs' | 'lagBytes' | 'build' | 'newestLevel']:
     | ClusterMemberInfo[Name]
@@ -129,7 +130,7 @@ function featureLevelOf({ aeron: { countersReader } }: LiveNode): { level: numbe
 type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;
 
 /**
- * Asks the member for the states of all members, which it gets from its leader.
+ * Queries the member for the states of all members, which it gets from its leader.
  * @returns undefined while the member is starting.
  */
 async function queryStates(call: ClusterToolContext, node: LiveNode): Promise<KnownMember[] | undefined> {
@@ -146,7 +147,7 @@ async function queryStates(call: ClusterToolContext, node: LiveNode): Promise<Kn
 }
 
 /**
- * Derives the states of the members from the answer of a Java member. Only a leader knows the positions of the other
+ * Derives the states of the members from the response of a Java member. Only a leader knows the positions of the other
  * members.
  */
 function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, passiveMembers }: ClusterMembership) {
@@ -180,7 +181,7 @@ function rowOf(member: KnownMember): MemberRow {
   return { id, address, role, isLeader, isReachable, isInSync, ...amounts, ...code };
 }
 
-/** Formats one member for people to read. The address is printed in the form that the other commands accept. */
+/** Formats one member in human-readable form. The address is printed in the form that the other commands accept. */
 function formatCells(member: MemberRow): unknown[] {
   const { id, address, role, isLeader, lastContactAgeMs, lagBytes, appVersion, build, newestLevel } = member;
   return [

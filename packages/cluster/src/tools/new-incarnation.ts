@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The code that `restore`, `force-new-cluster` and `salvage` share. These commands record which members are to begin a
- * new incarnation with the data in a directory. The members begin it at their next start, unless they hear from the old
- * cluster. See docs/internals/recovery.md#incarnations.
+ * The code that `restore`, `force-new-cluster` and `salvage` share. These commands record which members will start a
+ * new incarnation with the data in a directory. The members start it at their next startup, unless the old cluster
+ * contacts them. See docs/internals/recovery.md#incarnations.
  */
 import { withFields } from '@aeron/core/internal';
 import { addressOf, memberFromEndpoints } from '../config/cluster-members.ts';
@@ -21,8 +21,8 @@ export interface NewIncarnation {
   /** The log is known to be committed up to here. */
   readonly logPosition: number;
   /**
-   * Whether none of the members has an address of the old cluster. The new cluster may then be a copy that runs beside
-   * the old one.
+   * Whether none of the members has an address of the old cluster. The new cluster may then be a copy that runs
+   * alongside the old one.
    */
   readonly hasNewAddresses?: boolean;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `transfer-leadership`, `purge`, and the changes of the members. The running member does the work. */
+/** `transfer-leadership`, `purge`, and the membership changes. The running member does the work. */
 
 import { localTime } from '@aeron/archive/internal';
 import { ClusterComponentType, type OperatorResponseFields } from '@aeron/codecs/internal-cluster';
@@ -89,7 +89,7 @@ async function warnIfUnresolved(call: ClusterToolContext, address: string): Prom
 
 /**
  * Sends a request to the member, and prints its outcome, even if the command is interrupted or the member does not
- * answer.
+ * respond.
  */
 async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
   call: ClusterToolContext,
@@ -134,7 +134,7 @@ async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'
   return EXIT_SUCCESS;
 }
 
-/** `backup-query`: prints or sets when a running backup next asks for new snapshots. */
+/** `backup-query`: prints or sets when a running backup next queries for new snapshots. */
 export async function backupQuery(call: ClusterToolContext, [delay]: readonly string[]): Promise<number> {
   const delayNs = parseDurationNs(delay ?? '0');
   if (delayNs === undefined) {

@@ -16,7 +16,7 @@ import { type ClusterToolContext, fail } from './tool-context.ts';
 /** A task yields to the event loop after this many steps or bytes, so that sockets, syncs and signals are served. */
 const STEPS_PER_ITERATION = 32;
 const BYTES_PER_ITERATION = 4 * 1024 * 1024;
-/** After this many turns of the event loop without progress, the task sleeps between its steps. */
+/** After this many event loop iterations without progress, the task sleeps between its steps. */
 const BUSY_ITERATIONS = 100;
 const IDLE_MS = 20;
 
@@ -80,7 +80,7 @@ export async function prunePoints(call: ClusterToolContext): Promise<number> {
   }
 }
 
-/** Says which points stay because the cluster can't be compared with them. @returns the status of the command. */
+/** Reports which points are kept because the cluster can't be compared with them. @returns the command's exit code. */
 export function reportUnverified(call: ClusterToolContext, backup: BackupDirectory): number {
   const problem = describeUnverified(backup);
   return problem === undefined ? EXIT_SUCCESS : fail(call, problem);
@@ -157,7 +157,7 @@ export async function withBackup<Result>(
 }
 
 /**
- * Refuses the option `--archive-dir`, which does not apply to a directory of restore points.
+ * Rejects the option `--archive-dir`, which does not apply to a directory of restore points.
  * @throws ConfigurationError.
  */
 export function rejectArchiveDirectory(directory: string, settings: ClusterToolContext['settings']): void {
@@ -167,7 +167,7 @@ export function rejectArchiveDirectory(directory: string, settings: ClusterToolC
 }
 
 /**
- * Creates a progress display. It prints through `printRejection`, so that with `--json` standard output holds only
+ * Creates a progress reporter. It prints through `printRejection`, so that with `--json` standard output holds only
  * results.
  */
 export function createProgress({ platform, printRejection }: ClusterToolContext): Progress {
@@ -175,8 +175,8 @@ export function createProgress({ platform, printRejection }: ClusterToolContext)
 }
 
 /**
- * Runs a task to its end. The task runs at full speed as long as it makes progress, and continues at once after a
- * `DISK_STEP`. Without progress, this function sleeps between the steps. It sleeps longer if the task yields `IDLE`.
+ * Runs a task to completion. The task runs at full speed as long as it makes progress, and continues immediately after
+ * a `DISK_STEP`. Without progress, this function sleeps between the steps. It sleeps longer if the task yields `IDLE`.
  */
 export async function runPointTask<Result>(
   { platform: { scheduler }, signal }: ClusterToolContext,

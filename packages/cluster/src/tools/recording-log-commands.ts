@@ -44,7 +44,7 @@ export async function sortRecordingLog(call: ClusterToolContext): Promise<number
   return EXIT_SUCCESS;
 }
 
-/** Keeps only the newest snapshots, and moves them to position 0. The member then begins a new log. */
+/** Keeps only the newest snapshots, and moves them to position 0. The member then starts a new log. */
 export function seedRecordingLog(call: ClusterToolContext): Promise<number> {
   const {
     directory,
@@ -143,7 +143,7 @@ function isValidTerm({ type, isValid }: RecordingLogEntry): boolean {
   return type === 'TERM' && isValid;
 }
 
-// Prepares a member for another term length or MTU of the log. A recording keeps its format, so all members must begin
+// Prepares a member for another term length or MTU of the log. A recording keeps its format, so all members must start
 // a new log from the same snapshot.
 
 const SHUTDOWN_TIMEOUT_MS = 60_000;
@@ -159,7 +159,7 @@ export async function reconfigure(call: ClusterToolContext): Promise<number> {
     call.print('the member is already prepared for a new log');
     return EXIT_SUCCESS;
   }
-  // Check that the log ends at the snapshot. A member stores the end of its last term only if it has shut down together
+  // Check that the log ends at the snapshot. A member stores the end of its last term only if it shut down together
   // with its cluster.
   if (snapshot === undefined || snapshot.logPosition !== term?.logPosition) {
     const details = `snapshotPosition=${snapshot?.logPosition ?? -1} termEndPosition=${term?.logPosition ?? -1}`;

@@ -121,7 +121,7 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
   }
   const incarnationId =
     readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
-  // If the incarnation has once lost committed log, only the points since then have its present bytes.
+  // If the incarnation ever lost committed entries, only the points since then have its current bytes.
   const newest = sources.find(
     ({ incarnation }) => incarnation?.split('.')[0] === incarnationText(incarnationId),
   )?.incarnation;
@@ -133,8 +133,8 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
 }
 
 /**
- * Returns the lists of files in the newest snapshots of the services. Later appends need no repair: they are in the
- * log, so the member can write them again by itself.
+ * Returns the file lists in the newest snapshots of the services. Later appends need no repair: they are in the log, so
+ * the member can rewrite them itself.
  */
 function newestFileLists({ directory, platform: { files }, settings }: ClusterToolContext): FileLists {
   if (files.kind(`${directory}/${RECORDING_LOG_NAME}`) !== 'file') {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The command `restore`: makes the directories of one member from a restore point. */
+/** The command `restore`: creates the directories of one member from a restore point. */
 import { crc32 } from 'node:zlib';
 import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
 import {
@@ -41,8 +41,8 @@ export async function restore(call: ClusterToolContext, args: readonly string[])
   const wanted = { pointId: settings.pointId, ...parseTarget(settings.to) };
   const [existing] = listContents(target);
   if (existing !== undefined) {
-    // The remains of an interrupted restore are not deleted automatically, because that restore may have used another
-    // archive directory.
+    // The files left by an interrupted restore are not deleted automatically, because that restore may have used
+    // another archive directory.
     const record = readNewestCopy(files, clusterDirectory);
     throw new AeronError(
       'FILE_ACCESS',

@@ -43,7 +43,7 @@ class SalvageSource {
   readonly archiveDirectory: string;
   readonly entries: readonly RecordingLogEntry[];
   readonly log: ArchivedRecording;
-  /** One sentence for each instance of damage that reading has found. */
+  /** One sentence for each instance of corruption found while reading. */
   readonly findings = new Set<string>();
   readonly #progress: Progress;
   readonly #recordings: ReadonlyMap<number, ArchivedRecording>;
@@ -66,8 +66,8 @@ class SalvageSource {
         withFields`the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`,
       );
     }
-    // A recording without its commit file is refused, because it can't be verified. Copying it would give valid
-    // checksums to any damaged data.
+    // A recording without its commit file is rejected, because it can't be verified. Copying it would give valid
+    // checksums to any corrupt data.
     const unverified = this.oldRecordingIds.filter(
       (id) =>
         this.entries.some((each) => each.isValid && each.recordingId === id) &&
@@ -83,7 +83,7 @@ class SalvageSource {
   }
 
   /**
-   * The ids of the recordings that the member's record names, and of any copies of them that an interrupted salvage has
+   * The ids of the recordings that the member's record names, and of any copies of them that an interrupted salvage
    * made.
    */
   get oldRecordingIds(): number[] {
@@ -110,7 +110,7 @@ class SalvageSource {
     }
   }
 
-  /** Reads all of a snapshot. @throws Error if it is missing or damaged. */
+  /** Reads all of a snapshot. @throws Error if it is missing or corrupt. */
   verifiedSnapshotOf(entry: RecordingLogEntry): Snapshot {
     const stored = this.#recordings.get(entry.recordingId);
     if (stored === undefined || stored.stopPosition < 0) {
@@ -149,7 +149,7 @@ export function salvage(call: ClusterToolContext): Promise<number> {
     const salvaged = await runDiskTask(call, findSalvageable(source));
     const hasOthers = votersOf(configuration, memberId).otherIds.length > 0;
     const { logPosition } = salvaged.reader;
-    // Snapshots outside the log are no point to start from, so `force-new-cluster` may refuse such a member.
+    // Snapshots outside the log are not a valid starting point, so `force-new-cluster` may reject such a member.
     const isInLog = logPosition >= source.log.startPosition && logPosition <= stopOrInfinity(source.log);
     const isWhole = source.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
     if (hasOthers && isWhole && record.repairCause === undefined) {

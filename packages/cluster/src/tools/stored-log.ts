@@ -65,7 +65,7 @@ export class StoredLog {
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${given}`);
     }
     this.clusterDirectory = directory;
-    // Leave out the record of a backup, which is recognised by having no member id.
+    // Ignore the record of a backup, which is recognised by having no member id.
     const records = readCopies(files, directory).filter(
       (record) => record === undefined || record.memberId !== undefined,
     );
@@ -119,8 +119,8 @@ export class StoredLog {
 }
 
 /**
- * Returns the recordings of a member. If `archiveDirectory` is undefined, the archive is searched for in the usual
- * places.
+ * Returns the recordings of a member. If `archiveDirectory` is undefined, the archive is searched for in the default
+ * locations.
  */
 export function recordingsOf(
   files: Files,
@@ -136,7 +136,7 @@ export function stopOrInfinity({ stopPosition }: StoredRecording): number {
   return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
-/** The recording of a member's log. Undefined if the archive lacks it, or has another log under its id. */
+/** The recording of a member's log. Undefined if the archive does not have it, or has another log under its id. */
 export function ownLogOf(
   recordings: ReadonlyMap<number, ArchivedRecording> | undefined,
   entries: readonly RecordingLogEntry[],
@@ -150,9 +150,9 @@ export function ownLogOf(
 }
 
 /**
- * Returns the message of an error that means damage. Other errors must not lead to giving data up: for example, this
- * user may just lack the permission to open a file.
- * @throws the error, unless it means damage.
+ * Returns the message of an error that indicates corruption. Other errors must not lead to discarding data: for
+ * example, this user may just lack the permission to open a file.
+ * @throws the error, unless it indicates corruption.
  */
 export function corruptionMessage(thrown: unknown): string {
   const error: Error & { readonly code?: string } = toError(thrown);

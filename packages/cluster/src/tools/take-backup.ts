@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The command `backup`. It makes attempts to take a restore point. With `--follow`, it keeps copying after the first
- * point.
+ * The command `backup`. It attempts to take a restore point. With `--follow`, it keeps copying after the first point.
  */
 
 import { findLocalAddress } from '@aeron/archive/internal';
@@ -32,8 +31,8 @@ import { createProgress, prune, reportUnverified, runPointTask } from './point-c
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /**
- * The command gives up after this many attempts. A failed attempt that has added parts counts only as a quarter,
- * because the next attempt has less to do.
+ * The command gives up after this many attempts. A failed attempt that added parts counts only as a quarter, because
+ * the next attempt has less to do.
  */
 const MAX_ATTEMPTS = 3;
 const USEFUL_ATTEMPT = 0.25;
@@ -48,7 +47,7 @@ const LAST_STORE_LIMIT_NS = 2e9;
 const DEFAULTS = {
   'aeron.cluster.backup.cool.down.interval': '2s',
   'aeron.cluster.backup.interval': '60s',
-  // Only the leader is sure to have every entry that was answered.
+  // Only the leader is guaranteed to have every entry that was acknowledged.
   'aeron.cluster.backup.source.type': 'LEADER',
 };
 
@@ -114,7 +113,7 @@ class BackupRun {
   readonly #memory: RetryState = { pointId: undefined, failedBridgeCount: 0, hasFailed: false };
   #hasPoint = false;
   /**
-   * The endpoint of the member that the last attempt used. The next attempt asks this member last, because it may be
+   * The endpoint of the member that the last attempt used. The next attempt tries this member last, because it may be
    * down.
    */
   #lastEndpoint: string | undefined;
@@ -133,8 +132,8 @@ class BackupRun {
         await this.#attempt(count);
         return reportUnverified(call, backup);
       } catch (error) {
-        // The point exists already, so don't retry. Another attempt would add a second point, and so push an older
-        // point out.
+        // The point exists already, so don't retry. Another attempt would add a second point, and so evict an older
+        // point.
         if (this.#hasPoint && !follows && !call.signal.aborted) {
           return fail(call, `the point is complete, but the pruning has failed: ${toError(error).message}`);
         }
@@ -169,7 +168,7 @@ class BackupRun {
   }
 
   /**
-   * Makes one attempt to take a point. Each attempt begins with a different member, so that a member that answers but
+   * Makes one attempt to take a point. Each attempt starts with a different member, so that a member that responds but
    * can't deliver does not block the backup.
    */
   async #attempt(count: number): Promise<void> {
@@ -197,7 +196,7 @@ class BackupRun {
   }
 
   /**
-   * Keeps the backup up to date. It asks for new snapshots after the configured interval, or sooner if the log has
+   * Keeps the backup up to date. It queries for new snapshots after the configured interval, or sooner if the log has
    * grown by a segment.
    */
   async #follow(taker: RestorePointTaker, first: RestorePoint): Promise<void> {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Asks a running member for an action by setting one of its two toggle counters.
+ * Requests an action from a running member by setting one of its two toggle counters.
  *
  * @source aeron-cluster/ClusterToolOperator, aeron-cluster/ClusterControl, aeron-cluster/NodeControl
  */
@@ -22,7 +22,7 @@ const WITHOUT_VALIDATION = /^1\.4[2-7]\./;
 const VALUES = { ...CLUSTER_TOGGLE, ...NODE_TOGGLE };
 
 export interface ToggleRow {
-  /** The action to request. Only the leader carries out the actions of the cluster toggle. */
+  /** The action to request. Only the leader executes the actions of the cluster toggle. */
   readonly action: keyof typeof VALUES;
   /** The state in which the module takes the action. Default ACTIVE. */
   readonly during?: ModuleState;
@@ -37,7 +37,7 @@ export function applyToggle(call: ClusterToolContext, row: ToggleRow): Promise<n
       return fail(call, 'Timed out querying cluster.');
     }
     const { memberId, leaderMemberId } = membership;
-    // A snapshot may have begun during the query.
+    // A snapshot may have started during the query.
     await awaitStableState(call, node, row, deadlineMs);
     const problem =
       row.action in CLUSTER_TOGGLE && memberId !== leaderMemberId
@@ -56,7 +56,7 @@ export function applyToggle(call: ClusterToolContext, row: ToggleRow): Promise<n
   });
 }
 
-/** Waits until the member is in no passing state. If the time is up, the checks that follow name the state. */
+/** Waits until the member is not in a transient state. After a timeout, the checks that follow name the state. */
 async function awaitStableState(
   call: ClusterToolContext,
   node: LiveNode,
@@ -77,7 +77,7 @@ async function awaitStableState(
   });
 }
 
-/** Names the state that keeps the member from taking a request now, if that state ends by itself. */
+/** Names the state that keeps the member from accepting a request now, if that state is transient. */
 function transientState(node: LiveNode, isForCluster: boolean): string | undefined {
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE')?.get();
   const election = nodeCounter(node, 'ELECTION_STATE')?.get() ?? ELECTION_STATES.CLOSED;

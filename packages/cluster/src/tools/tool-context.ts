@@ -32,25 +32,25 @@ export interface ClusterToolContext {
   readonly properties: Readonly<Record<string, string | undefined>>;
   readonly credentials: Pick<ClusterBackupDependencies, 'clusterArchive' | 'credentialsSupplier'>;
   readonly print: Print;
-  /** Takes the reason why a command was refused. */
+  /** Receives the reason why a command was rejected. */
   readonly printRejection: (line: string) => void;
-  /** Takes lines that only a waiting person needs. */
+  /** Receives progress lines, which only an interactive user needs. */
   readonly printProgress: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
-/** Prints why a command has failed. @returns its exit code. */
+/** Prints why a command failed. @returns its exit code. */
 export function fail(call: ClusterToolContext, line: string): number {
   call.printRejection(line);
   return EXIT_FAILURE;
 }
 
-/** A time limit, which the setting `timeoutNs` can extend. */
+/** A timeout, which the setting `timeoutNs` can extend. */
 export function limitMs({ settings }: ClusterToolContext, minMs: number): number {
   return Math.max(minMs, settings.timeoutNs / NS_PER_MS);
 }
 
-/** Calls `probe` until it returns something. @returns undefined if the time is up. */
+/** Calls `probe` until it returns something. @returns undefined on a timeout. */
 export async function waitFor<Result>(
   { platform, signal }: ClusterToolContext,
   timeoutMs: number,
@@ -67,7 +67,7 @@ export async function waitFor<Result>(
   }
 }
 
-/** Runs a task that uses the archive, until it ends or the command is aborted. */
+/** Runs a task that uses the archive, until it completes or the command is aborted. */
 export async function runTask<Result>(
   call: ClusterToolContext,
   archive: AeronArchive,
@@ -86,7 +86,7 @@ export async function runTask<Result>(
 }
 
 /**
- * Runs a task that reads and writes files. The task pauses only to wait for syncs, and now and then to let the process
+ * Runs a task that reads and writes files. The task pauses only to wait for syncs, and periodically to let the process
  * handle signals.
  */
 export async function runDiskTask<Result>(

@@ -42,7 +42,7 @@ export async function verifyBackup(call: ClusterToolContext, serviceModules: rea
   }
 }
 
-/** Reads each part once. @returns the number of points. @throws AeronError if a part or a manifest is damaged. */
+/** Reads each part once. @returns the number of points. @throws AeronError if a part or a manifest is corrupt. */
 async function readParts(call: ClusterToolContext, backup: BackupDirectory): Promise<number> {
   const { pointId } = call.settings;
   const points = pointId === undefined ? backup.points : [choosePoint(backup, { pointId })];
@@ -150,7 +150,7 @@ async function runServices(
 // Stands in for a consensus module: it lets services load a snapshot and follow a replay of the log. A real module
 // would elect itself, and would then tell the clients of the live cluster that their sessions are closed.
 
-/** Resolves when all services have reached the end of the log, and have ended. */
+/** Resolves when all services have reached the end of the log, and have stopped. */
 async function replayToServices(
   call: ClusterToolContext,
   archive: AeronArchive,
@@ -168,7 +168,7 @@ async function replayToServices(
   const wait = (probe: () => unknown): Promise<unknown> =>
     waitFor(call, Number.POSITIVE_INFINITY, () => {
       while (link.poll(router) > 0) {
-        // Ignore the timers and messages that the services ask for, because they are in the log already.
+        // Ignore the timers and messages that the services request, because they are in the log already.
       }
       return probe();
     });
@@ -193,7 +193,7 @@ async function replayToServices(
       logChannel: ChannelUri.addSessionId(replayChannel, image.sessionId),
     });
     await wait(() => acks.take());
-    subscription.close(); // This subscription has held the replay at its start until all services had joined.
+    subscription.close(); // This subscription held the replay at its start until all services had joined.
   }
   let hasExited = false;
   void Promise.allSettled(containers.map(({ closed }) => closed)).then(() => {

@@ -9,7 +9,7 @@ import type { ObservedEntry, OutputKind, ServiceObserver } from '../../service/s
 const SHOWN_LENGTH = 160;
 const CONTEXT_LENGTH = 60;
 
-/** A member's actions, as one text for each call or snapshot message. */
+/** A member's actions, as one string for each call or snapshot message. */
 interface ActionLog {
   readonly author: string;
   readonly appVersion: number;
@@ -22,7 +22,7 @@ interface EntryActionLog extends ActionLog {
 }
 
 /**
- * The records form a linked list. It branches only where a new term has replaced applied entries, which `permitsLoss`
+ * The records form a linked list. It branches only where a new term replaced applied entries, which `permitsLoss`
  * allows.
  */
 interface EntryRecord extends EntryActionLog {
@@ -182,7 +182,7 @@ function firstDifference(a: ArrayLike<string>, b: ArrayLike<string>): number {
   return -1;
 }
 
-/** The part of a long text around a column. */
+/** The part of a long string around a column. */
 function excerpt(text: string, column: number): string {
   const start = text.length > SHOWN_LENGTH ? Math.max(0, column - CONTEXT_LENGTH) : 0;
   const end = start + SHOWN_LENGTH;

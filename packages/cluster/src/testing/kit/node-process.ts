@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One run of a node, from its start to its end: the real driver, archive, consensus module and containers in a
- * simulated process.
+ * One run of a node, from start to exit: the real driver, archive, consensus module and containers in a simulated
+ * process.
  */
 
 import { Archive } from '@aeron/archive';
@@ -64,7 +64,7 @@ export interface NodeProcessPlan {
   /** The share of the time in which the process may run. */
   readonly cpuShare: () => number;
   readonly onError: (error: Error) => void;
-  /** Called when the process ends by itself. */
+  /** Called when the process exits on its own. */
   readonly onEnd: (failure: Error | undefined) => void;
 }
 
@@ -130,7 +130,7 @@ export class NodeProcess {
     this.#platform.crash();
   }
 
-  /** Closes the parts cleanly. */
+  /** Closes the parts gracefully. */
   async stop(): Promise<void> {
     if (!this.#isEnding && this.isAlive) {
       this.#isEnding = true;
@@ -226,7 +226,7 @@ export class NodeProcess {
     return name === 'service' ? ofClients : () => ofClients() + busy.driver - files.pendingSyncCount;
   }
 
-  /** @returns a function that ends the job. */
+  /** @returns a function that cancels the job. */
   #schedule(
     name: PartName,
     invoker: Pick<AgentInvoker, 'invoke' | 'isClosed'> | undefined,
@@ -259,8 +259,8 @@ export class NodeProcess {
   }
 
   /**
-   * Whether the process has used up its CPU share of the current period. A period begins when the process first gets a
-   * turn, not at a fixed time, because one step of the timeline may be longer than the whole share.
+   * Whether the process has used up its CPU share of the current period. A period begins when the process first runs,
+   * not at a fixed time, because one step of the timeline may be longer than the whole share.
    */
   #isThrottled(): boolean {
     const { nowMs } = this.#timeline;
@@ -272,7 +272,7 @@ export class NodeProcess {
 
   /**
    * Stops the main thread for the time of one more sync: its driver, archive, module and timers. The calling code sees
-   * that time pass at once, and what it sends leaves the machine afterwards.
+   * that time pass immediately, and what it sends leaves the machine afterwards.
    */
   #block(): void {
     const { process } = this.#platform;
@@ -295,7 +295,7 @@ export class NodeProcess {
     }
   }
 
-  /** Stops all parts when one part ends, as a real node does. */
+  /** Stops all parts when one part exits, as a real node does. */
   #end(failure: Error | undefined): void {
     if (!this.#isEnding && this.isAlive) {
       this.#plan.onEnd(failure);
@@ -304,7 +304,7 @@ export class NodeProcess {
   }
 }
 
-// Tells from the CnC file whether the media driver has done more than exchange heartbeats and status messages.
+// Determines from the CnC file whether the media driver has done more than exchange heartbeats and status messages.
 
 class DriverTraffic {
   readonly #counters: CountersReader;
@@ -325,7 +325,7 @@ class DriverTraffic {
     return this.#dataLength !== before;
   }
 
-  /** Whether the driver has told a client about a stream or a counter since the last call. */
+  /** Whether the driver has notified a client about a stream or a counter since the last call. */
   hasNotifiedClients(): boolean {
     let hasNotified = false;
     while (this.#toClients.receiveNext()) {
@@ -340,8 +340,8 @@ class DriverTraffic {
 }
 
 /**
- * The invoker of the kit's own client, which pauses with the driver. After a long pause, it leaves out one step,
- * because a client that ran before the driver's next heartbeat would give the driver up.
+ * The invoker of the kit's own client, which pauses with the driver. After a long pause, it skips one step, because a
+ * client that ran before the driver's next heartbeat would consider the driver dead.
  */
 function behindItsDriver(aeron: Aeron, { clock }: SimulatedPlatform): Pick<AgentInvoker, 'invoke' | 'isClosed'> {
   const longPauseNs = (aeron.settings.driverTimeoutMs / 2) * NS_PER_MS;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An agent on the timeline. It sleeps longer and longer while it has no work, because idle cycles would be most of a
+ * An agent on the timeline. It sleeps increasingly long while it has no work, because idle cycles would be most of a
  * run's cost.
  */
 
-/** The longest park period of a dormant driver or archive. */
+/** The maximum park period of a dormant driver or archive. */
 const MAX_SLEEP_MS = 20;
 const SLEEP_FACTOR = 4;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The default script of a simulation: clients send messages, and faults come and go at random. */
+/** The default script of a simulation: clients send messages, and faults start and end at random. */
 
 import type { MessageBytes } from '@aeron/client';
 import { checkOptions, type Duration, Expect, type OptionKinds, toMilliseconds } from '@aeron/core/internal';
@@ -45,7 +45,7 @@ export interface FaultOptions {
   readonly message?: (random: SeededRandom, index: number) => MessageBytes;
   /** Number of clients; default 2. */
   readonly clients?: number;
-  /** For how much virtual time new faults are injected; default 15 s. */
+  /** The virtual time during which new faults are injected; default 15 s. */
   readonly durationMs?: Duration;
   /** The faults to choose from; default all. */
   readonly faults?: readonly FaultName[];
@@ -118,8 +118,8 @@ export async function runFaults(
 }
 
 /**
- * Runs one round: a calm period, one or two faults, and their repair. The next round does not wait until the cluster
- * has recovered.
+ * Runs one round: a fault-free period, one or two faults, and their repair. The next round does not wait until the
+ * cluster has recovered.
  */
 async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): Promise<void> {
   const { random, nodes } = cluster;
@@ -141,8 +141,8 @@ async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): 
 }
 
 /**
- * Takes a snapshot, and restarts one follower from it. This reveals any state that the snapshot leaves out. Such an
- * omission shows only if one member has loaded the snapshot and another has not.
+ * Takes a snapshot, and restarts one follower from it. This reveals any state that the snapshot omits. Such an omission
+ * shows only if one member has loaded the snapshot and another has not.
  */
 async function restartFromSnapshot(cluster: FaultedCluster): Promise<void> {
   await cluster.advance(LAST_LOAD_MS);

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The default script of a simulation with `upgradeFrom`: the members get a new release amid random faults. */
+/** The default script of a simulation with `upgradeFrom`: the members get a new release during random faults. */
 import { toMilliseconds } from '@aeron/core/internal';
 import { DEFAULT_DURATION_MS, type FaultOptions, runFaults } from './random-faults.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
 import type { Release } from './simulation-options.ts';
 
-/** Long enough that the earlier release handles some messages, which the new one must then repeat. */
+/** Long enough that the earlier release handles some messages, which the new one must then replay. */
 const ROLLOUT_PAUSE_MS = 500;
 
-/** Deploys the release as the guide says: member by member if only the patch version differs, or after a shutdown. */
+/**
+ * Deploys the release as the guide describes: member by member if only the patch version differs, or after a shutdown.
+ */
 export async function runUpgrade(cluster: SimulatedCluster, release: Release, options: FaultOptions): Promise<void> {
   const { nodes, random } = cluster;
   const durationMs = toMilliseconds('durationMs', options.durationMs ?? DEFAULT_DURATION_MS);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `simulate` runs one simulation, and turns whatever goes wrong into an error that names the seed. */
+/** `simulate` runs one simulation, and turns any failure into an error that names the seed. */
 import { ConfigurationError } from '@aeron/core';
 import { checkArgument, checkOptions, Expect, type OptionKinds, toError, toMilliseconds } from '@aeron/core/internal';
 import type { ClusteredService } from '../../service/clustered-service.ts';
@@ -26,10 +26,10 @@ export interface SimulationReport {
   readonly trace: readonly string[];
 }
 
-/** A simulation has found a fault. `cause` is the original error. */
+/** A simulation found a fault. `cause` is the original error. */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure';
-  /** The course of the simulation up to the failure. */
+  /** The report of the simulation up to the failure. */
   readonly report: SimulationReport;
 
   /** @internal */
@@ -52,10 +52,10 @@ export class SimulationFailure extends Error {
  */
 export function simulate(options: SimulationOptions & FaultOptions): Promise<SimulationReport>;
 /**
- * Runs a script in place of the random faults. The script begins when all members have joined the first leader.
+ * Runs a script in place of the random faults. The script starts when all members have joined the first leader.
  *
  * @param script the test to run. It must wait only for the cluster and its clients, because real timers or I/O make the
- * run unrepeatable.
+ * run non-reproducible.
  * @throws SimulationFailure, which also wraps any error that the script throws.
  */
 export function simulate<Service extends ClusteredService>(

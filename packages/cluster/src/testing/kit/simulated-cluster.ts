@@ -57,14 +57,14 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly module?: ModuleFactory | undefined;
   /** Number of members, from 1 to 9; default 3. */
   readonly nodes?: number;
-  /** Decides everything that is random; default 1. */
+  /** The seed for all randomness; default 1. */
   readonly seed?: number;
   /**
    * Settings for drivers, archives, consensus modules and services, by their property names. Undefined stands for the
    * default of a real node.
    */
   readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Whether a node may end with an error; default false, and then such an error fails the simulation. */
+  /** Whether a node may exit with an error; default false, and then such an error fails the simulation. */
   readonly allowsNodeFailures?: boolean;
   /**
    * Whether a callback of a service may throw without failing the simulation. A real cluster continues after such an
@@ -95,8 +95,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
    */
   readonly hasFixedOrder?: boolean;
   /**
-   * @internal Whether the kit records and compares what the services do; default true. A count of instructions turns
-   * that off, because it makes the containers do work that those of a real node do not.
+   * @internal Whether the kit records and compares what the services do; default true. Instruction counting turns that
+   * off, because it makes the containers do work that those of a real node do not.
    */
   readonly observesServices?: boolean;
 }
@@ -110,7 +110,7 @@ const DEFAULT_WAIT_MS = 60_000;
 
 /** A cluster in virtual time. Time passes whenever the script waits for the cluster or for one of its clients. */
 export class SimulatedCluster<Service extends ClusteredService = ClusteredService> {
-  /** Random numbers that follow from the seed. */
+  /** Random numbers that are derived from the seed. */
   readonly random: SeededRandom;
   /** @internal */
   readonly world: SimulatedWorld;
@@ -206,8 +206,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * The leader of the latest term; undefined if no member leads. A leader that is cut off from the others still leads
-   * until it notices that.
+   * The leader of the latest term; undefined if there is none. A leader that is partitioned from the others still leads
+   * until it detects that.
    */
   get leader(): SimulatedNode<Service> | undefined {
     return this.nodes
@@ -215,15 +215,15 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       .sort((a, b) => b.leadershipTermId - a.leadershipTermId)[0];
   }
 
-  /** Waits until a member leads. @throws AeronError TIMEOUT after a minute of virtual time. */
+  /** Waits until a member is the leader. @throws AeronError TIMEOUT after a minute of virtual time. */
   async awaitLeader(): Promise<SimulatedNode<Service>> {
     await this.#wait('a leader', () => this.leader !== undefined);
     return this.leader as SimulatedNode<Service>;
   }
 
   /**
-   * Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`.
-   * It never rejects, because a fault that the simulation finds meanwhile ends the whole run.
+   * Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`. It
+   * never rejects, because a fault that the simulation finds in the meantime aborts the whole run.
    */
   advance(durationMs: Duration): Promise<void> {
     return rejectOnThrow(() => {
@@ -260,7 +260,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     });
   }
 
-  /** As `until`, for a condition that has to ask the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT. */
+  /**
+   * As `until`, for a condition that has to query the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT.
+   */
   async poll(condition: () => Promise<boolean>, limitMs: Duration = DEFAULT_WAIT_MS): Promise<void> {
     checkArgument('condition', condition, Expect.function);
     checkArgument('limitMs', limitMs, Expect.timeout);
@@ -276,7 +278,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Waits until all running members are in one term, and have applied all that any member has applied so far.
+   * Waits until all running members are in one term, and have applied everything that any member has applied so far.
    *
    * @throws AeronError TIMEOUT after a minute of virtual time.
    */
@@ -329,7 +331,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Asks the leader for a snapshot, without waiting.
+   * Requests a snapshot from the leader, without waiting.
    *
    * @returns false if there is no leader, or if it is busy with another request.
    */
@@ -362,7 +364,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /**
    * Kills a member if it runs, and starts it with this release.
    *
-   * @throws AeronError INVALID_ARGUMENT, for example if the release has another number of services.
+   * @throws AeronError INVALID_ARGUMENT, for example if the release has a different number of services.
    */
   deploy(node: SimulatedNode<Service>, release: Release<Service>): void {
     checkArgument('node', node, NODE);
@@ -377,7 +379,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Takes a snapshot and ends all members, as `cluster-tool shutdown` does.
+   * Takes a snapshot and stops all members, as `cluster-tool shutdown` does.
    *
    * @throws AeronError TIMEOUT after a minute of virtual time.
    */
@@ -401,7 +403,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.#partitionOneWay(this.#hostOf(from), this.#hostOf(to));
   }
 
-  /** Separates these members from the others in both directions, until `heal`. Clients still reach all members. */
+  /** Partitions these members from the others in both directions, until `heal`. Clients still reach all members. */
   partition(...group: readonly SimulatedNode[]): void {
     for (const node of group) {
       checkArgument('group', node, NODE);
@@ -411,7 +413,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world.network.partition(addressesOf(group), addressesOf(this.nodes.filter((node) => !group.includes(node))));
   }
 
-  /** Loses, duplicates and reorders datagrams, each with this probability, until `heal`. */
+  /** Drops, duplicates and reorders datagrams, each with this probability, until `heal`. */
   degradeNetwork(rate: number): void {
     checkArgument('rate', rate, Expect.number(0, 1));
     this.note(`the network is disturbed: rate=${rate}`);
@@ -492,7 +494,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Begins one of the faults of `runFaults`. `recover` ends it.
+   * Starts one of the faults of `runFaults`. `recover` ends it.
    *
    * @throws as `until`, because some faults wait.
    */
@@ -514,7 +516,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * @internal Makes each duty cycle take this long while the cluster is calm. The cluster is calm while no stream is
+   * @internal Makes each duty cycle take this long while the cluster is idle. The cluster is idle while no stream is
    * changing and nothing is being reported.
    */
   setIdleStep(stepMs: number): void {

@@ -21,7 +21,7 @@ import { type MemberCode, NodeProcess } from './node-process.ts';
 import { appVersionIn, type ModuleFactory, type ServiceFactory } from './simulation-options.ts';
 import { reportText, type Timeline } from './timeline.ts';
 
-/** Whether only the process ends, or the machine loses power. */
+/** Whether only the process crashes, or the machine loses power. */
 export type CrashKind = 'kill' | 'power';
 
 const CRASH_KIND = Expect.oneOf('kill', 'power');
@@ -38,7 +38,7 @@ export interface NodeSetup {
   readonly observesServices: boolean;
 }
 
-/** One member of a simulated cluster, on a machine of its own. */
+/** One member of a simulated cluster, on a dedicated machine. */
 export class SimulatedNode<Service extends ClusteredService = ClusteredService> {
   /** The index in `nodes`. For an initial member it is also the member id. */
   readonly id: number;
@@ -46,7 +46,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   readonly errors: Error[] = [];
   /** The settings. Changes apply from the next start on. */
   readonly properties: Record<string, string>;
-  /** Damages files, and disturbs syncs. */
+  /** Corrupts files, and injects sync faults. */
   readonly disk: NodeDisk;
   /** @internal */
   readonly host: SimulatedHost;
@@ -58,7 +58,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   #services: readonly Service[] = [];
   #failure: Error | undefined;
   #cpuShare = 1;
-  /** Identifies the pending crash that `crashOnElectionState` has scheduled. */
+  /** Identifies the pending crash that `crashOnElectionState` scheduled. */
   #electionCrash: object | undefined;
 
   /** @internal */
@@ -87,7 +87,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.#process?.isAlive === true;
   }
 
-  /** Undefined while the node is down, starts, or is in an election. */
+  /** Undefined while the node is down, starting, or in an election. */
   get role(): 'LEADER' | 'FOLLOWER' | undefined {
     if (this.counter('ELECTION_STATE')?.get() !== ELECTION_STATES.CLOSED) {
       return undefined;
@@ -95,7 +95,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.counter('CLUSTER_NODE_ROLE')?.get() === ROLES.LEADER ? 'LEADER' : 'FOLLOWER';
   }
 
-  /** The node's answer to a readiness probe. */
+  /** The node's response to a readiness probe. */
   get isReady(): boolean {
     const counters = this.role && this.#process?.countersReader;
     return counters !== undefined && healthOf(counters, Number(this.properties['aeron.cluster.id'] ?? 0)).isReady;
@@ -121,7 +121,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.#services[0] as Service;
   }
 
-  /** The error with which the node has ended since its latest start. */
+  /** The error with which the node exited since its latest start. */
   get failure(): Error | undefined {
     return this.#failure;
   }
@@ -165,21 +165,21 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     });
   }
 
-  /** Closes all parts of the node cleanly. It never rejects. */
+  /** Closes all parts of the node gracefully. It never rejects. */
   async stop(): Promise<void> {
     this.#note('is stopped');
     await this.#process?.stop();
   }
 
-  /** Ends the process as kill -9 does. All that it has written stays. */
+  /** Kills the process as kill -9 does. Everything that it wrote is kept. */
   kill(): void {
     this.#note('is killed');
     this.#process?.kill();
   }
 
   /**
-   * Cuts the power, which ends the process. With `random`, writes that were not synced are lost or torn at random. With
-   * `lost`, all of them are lost.
+   * Cuts the power, which kills the process. With `random`, writes that were not synced are lost or torn at random.
+   * With `lost`, all of them are lost.
    */
   losePower(unsynced: 'random' | 'lost' = 'random'): void {
     checkArgument('unsynced', unsynced, Expect.oneOf('random', 'lost'));
@@ -236,7 +236,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.#electionCrash = undefined;
   }
 
-  /** Ends the process, and gives the machine an empty disk. */
+  /** Kills the process, and gives the machine an empty disk. */
   wipeDisk(): void {
     this.#note('loses its disk');
     this.#process?.kill();
@@ -244,7 +244,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.host.losePower('kept');
   }
 
-  /** Ends the process, and gives the machine another address under the same name, as happens to a container. */
+  /** Kills the process, and gives the machine another address under the same name, as happens to a container. */
   move(): void {
     this.#note('moves to another address');
     this.host.losePower('kept');
@@ -333,11 +333,11 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   }
 }
 
-// The disk of a simulated member: damage to its files, and syncs that fail or take long.
+// The disk of a simulated member: file corruption, and syncs that fail or are slow.
 
 const DATA_DIRECTORY = '/data';
 
-/** A file as it once was. */
+/** An earlier copy of a file. */
 export interface FileCopy {
   /** The path of the original file. */
   readonly path: string;
@@ -348,8 +348,8 @@ export interface FileCopy {
 }
 
 /**
- * The disk of a simulated node. Damage to its files is durable at once. `flipBit` may be used on a running member; stop
- * the member before the other kinds of damage.
+ * The disk of a simulated node. File corruption is durable immediately. `flipBit` may be used on a running member; stop
+ * the member before the other kinds of corruption.
  */
 export class NodeDisk {
   readonly #disk: SimulatedHost['disk'];
@@ -374,7 +374,7 @@ export class NodeDisk {
     return { path, data: file.readData(), length: file.length };
   }
 
-  /** Replaces a file by a copy. */
+  /** Replaces a file with a copy. */
   restore(copy: FileCopy): void {
     checkOptions('copy', copy, {
       path: Expect.required(Expect.name),
@@ -424,7 +424,7 @@ export class NodeDisk {
     this.#disk.file('write', path).markBadSector(offset);
   }
 
-  /** Shortens a file to this number of bytes. 0 empties it. */
+  /** Truncates a file to this number of bytes. 0 empties it. */
   truncate(path: string, length: number): void {
     checkArgument('path', path, Expect.name);
     checkArgument('length', length, Expect.nonNegativeInteger);
@@ -451,8 +451,8 @@ export class NodeDisk {
   }
 
   /**
-   * Makes each sync take this long; with Infinity, syncs never end. A blocking sync blocks the driver, the archive and
-   * the consensus module.
+   * Makes each sync take this long; with Infinity, syncs never complete. A blocking sync blocks the driver, the archive
+   * and the consensus module.
    */
   slowSyncs(durationMs: number): void {
     checkArgument('durationMs', durationMs, Expect.number(0, Number.POSITIVE_INFINITY));
@@ -460,7 +460,7 @@ export class NodeDisk {
     this.#disk.faults.syncMs = durationMs;
   }
 
-  /** Undoes `failSyncs` and `slowSyncs`. Damage stays. */
+  /** Undoes `failSyncs` and `slowSyncs`. File corruption remains. */
   heal(): void {
     this.#disk.faults.clear();
     this.#disk.faults.syncMs = 1;

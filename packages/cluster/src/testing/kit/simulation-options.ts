@@ -42,7 +42,7 @@ export const RELEASE_OPTIONS: OptionKinds<Release> = {
 };
 
 /**
- * The settings of a simulated node. Only paths and lengths differ from a real node. Short terms and segments make a run
+ * The settings of a simulated node. Only paths and lengths differ from a real node. Small terms and segments make a run
  * cheap, and make it cross term and segment boundaries.
  */
 export const SIMULATION_PROPERTIES: Readonly<Record<string, string>> = {

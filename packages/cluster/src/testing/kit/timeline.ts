@@ -4,9 +4,9 @@ import { isAeronError, NS_PER_MS, realTime } from '@aeron/core/internal';
 import { type MemoryPool, SimulatedWorld } from '@aeron/core/internal-testing';
 import type { PolledAgent } from './polled-agent.ts';
 
-/** While nobody has work, steps grow up to this length. */
+/** While no agent has work, steps grow up to this length. */
 const MAX_STEP_MS = 16;
-/** The cluster is calm after this many steps without a `markActive`. */
+/** The cluster is idle after this many steps without a `markActive`. */
 const ACTIVE_STEPS = 24;
 
 /** An error as the trace shows it, after the name of its host. */
@@ -49,7 +49,7 @@ export class Timeline {
     return this.world.nowNs / NS_PER_MS;
   }
 
-  /** Notes an event whose timing matters. The timeline then keeps its next steps short. */
+  /** Records an event whose timing matters. The timeline then keeps its next steps short. */
   markActive(): void {
     this.#activeMs = this.nowMs;
   }
@@ -86,7 +86,7 @@ export class Timeline {
     });
   }
 
-  /** Lets time pass until the script has ended. @throws the first failure. */
+  /** Lets time pass until the script has finished. @throws the first failure. */
   async run(script: Promise<unknown>, limitMs: number): Promise<void> {
     let isDone = false;
     script.then(
@@ -96,7 +96,7 @@ export class Timeline {
       (error) => this.fail(error),
     );
     for (;;) {
-      // All promises that can settle do so before time moves. This makes a run repeatable.
+      // All promises that can settle do so before time moves. This makes a run reproducible.
       await new Promise<void>((resolve) => realTime.setImmediate(resolve));
       if (this.#failure !== undefined) {
         throw this.#failure.error;
