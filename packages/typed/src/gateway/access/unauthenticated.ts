@@ -29,8 +29,8 @@ const PAUSE_PER_WORK = 3;
 const MAX_PAUSE_MS = 200;
 /**
  * Node accepts one connection per event loop iteration, and the kernel's queue is not fair. So while connections
- * arrive, a network with this many holders gets one in `ACCEPT_ITERATION_COUNT` iterations. The others are short, and
- * empty that queue.
+ * arrive, a network with this many holders gets one in `ACCEPT_ITERATION_COUNT` iterations. The rest quickly drain that
+ * queue.
  */
 const CONGESTED_COUNT = 32;
 const ACCEPT_ITERATION_COUNT = 16;

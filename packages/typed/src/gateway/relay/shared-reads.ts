@@ -500,9 +500,7 @@ function newSharedRead(
   };
 }
 
-/**
- * How many followers this one counts as. A filtered one can have its own shared read, whose key contains the filter.
- */
+/** This follower's weight. A filtered one can have its own shared read, whose key contains the filter. */
 function weightOf({ only }: FollowInput): number {
   const length = only?.reduce((sum, name) => sum + NAME_LENGTH + 4 * name.length, 0) ?? 0;
   return 1 + Math.ceil(length / FOLLOWER_LENGTH);

@@ -117,9 +117,7 @@ export class Deliveries {
     expiredCount: number;
     /** The expired messages not yet reported to any worker. */
     unreported: TakeResult['expired'];
-    /**
-     * True after a reset. The consumer then dispatches no message until the workers finish their in-flight messages.
-     */
+    /** True after a reset. Nothing is then dispatched until the workers finish their in-flight messages. */
     isReset: boolean;
   };
   #errors: ErrorMessages;
