@@ -50,7 +50,7 @@ export interface BackupSource {
 
 export type QueryDependencies = Pick<BackupDependencies, 'aeron' | 'config' | 'credentialsSupplier' | 'subscription'>;
 
-/** Queries the members in turn. @throws AeronError with each member's reason, if none can be the source. */
+/** Queries the members one after the other. @throws AeronError with each member's reason, if none can be the source. */
 export function* findSource(dependencies: QueryDependencies, endpoints: readonly string[]): Task<BackupSource> {
   const { sourceType } = dependencies.config;
   const problems: MessageText[] = [];

@@ -257,8 +257,8 @@ export class ClientPoller {
     await this.link.closeOwnAeron();
   }
 
-  // The methods and properties from here to `subscription` are for `SessionRunner`. The interface `Polled` describes
-  // them.
+  // The methods and properties from here to `subscription` are for `SessionRunner`. The interface `PollableSession`
+  // describes them.
 
   poll(): number {
     this.#isPollDue = false;

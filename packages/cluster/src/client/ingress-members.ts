@@ -115,8 +115,8 @@ export class IngressMembers {
   /**
    * Follows a redirect: the leader is tried next.
    *
-   * @param list the endpoints of all members. If the leader's endpoint is missing, all listed members are tried in
-   * turn.
+   * @param list the endpoints of all members. If the leader's endpoint is missing, all listed members are tried one
+   * after the other.
    */
   redirect(list: string, leaderMemberId: number): void {
     const all = parseEndpoints(list);

@@ -77,7 +77,7 @@ export function explainWait(info: WaitInfo): Wait {
       text: withFields`${subject} and waits for ${row === 'OTHERS_RESTORED' ? restored : awaited}`,
     };
   }
-  // A member that has its data offers it only once it has started.
+  // A member that has its data offers it only after its startup.
   const mayOfferLater = probeReplies.some(
     (disk) => disk.isBootstrapping || (disk.isRejoining && !disk.hasLostData && disk.incarnationId !== NO_INCARNATION),
   );

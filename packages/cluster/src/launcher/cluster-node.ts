@@ -86,9 +86,9 @@ export interface ClusterNodeOptions {
   readonly serviceModules: readonly string[];
   /** URL of bin/service-thread. */
   readonly serviceThreadModule: string;
-  /** Gets the errors of driver, archive and consensus module. */
+  /** Receives the errors of driver, archive and consensus module. */
   readonly errorHandler?: ErrorHandler | undefined;
-  /** Gets the log messages and the errors of all parts. */
+  /** Receives the log messages and the errors of all parts. */
   readonly logger: ComponentLogger;
   /** Aborts a new member's wait for its cluster. */
   readonly signal?: AbortSignal;
