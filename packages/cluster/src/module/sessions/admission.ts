@@ -4,8 +4,8 @@
  * its client, which causes back pressure. See docs/internals/consensus.md#admission and
  * docs/internals/typed-services.md#validation.
  *
- *     ingress ─▶ validation, if needed ─▶ fair scheduling    ─▶ the log, or the read barrier ─▶ services
- *                                                 ▲──────────────────── cost reports ─── ──────────┘
+ *     ingress ─▶ validation, if needed ─▶ the fair scheduler ─▶ the log, or the read barrier ─▶ services
+ *                                                 ▲──────────────────── cost reports ──────────────┘
  *
  * This file only chooses the route of a message. `FairAdmission`, `Validation`, `FullDiskAdmission` and `BatchSplitter`
  * do the work.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Divides the time of the services fairly among the callers. `scheduler.ts` has the rules. This file gives them their
- * inputs: the accounts of callers and sessions, the costs that the services report, and the delay until a message
+ * Divides the time of the services fairly among the callers. `fair-scheduler.ts` has the rules. This file gives them
+ * their inputs: the accounts of callers and sessions, the costs that the services report, and the delay until a message
  * reaches the services. See docs/internals/consensus.md#admission.
  */
 import type { ServiceCostsFields } from '@aeron/codecs/internal-cluster';
