@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The claims of a recovering publication. A claim reserves its frame in the log, but the application writes the
- * retained copy, which the commit copies to the log. So a claim outlives its log, which an interruption closes and
- * unmaps.
+ * A recovering publication's claims. A claim reserves its frame in the log, but the application writes the retained
+ * copy, which the commit copies to the log. So a claim outlives its log, which an interruption closes and unmaps.
  *
- * A media driver replaces an open claim by padding if the publisher seems dead. The archive may record that padding, so
- * a position after a claim that has not reached its log proves nothing. See `unsentPosition`.
+ * A media driver replaces an open claim by padding if the publisher seems dead. The archive may record it, so a
+ * position after a claim that has not reached its log proves nothing. See `unsentPosition`.
  */
 import { BufferClaim, type ExclusivePublication } from '@aeron/client/internal';
 import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_TYPE_OFFSET, PADDING_FRAME_TYPE } from '@aeron/codecs/internal';
