@@ -54,8 +54,8 @@ export interface RepairCause {
    *
    * - `EMPTY`: the disk has no data, and the cluster may be new.
    * - `LOST`: it is unknown which entries the member has acknowledged.
-   * - `DAMAGED`: the end of the log is known, and covers all entries that the member has acknowledged.
-   * - `OUTDATED`: like `DAMAGED`, but the member can start from this disk if no other member has better data.
+   * - `CORRUPT`: the end of the log is known, and covers all entries that the member has acknowledged.
+   * - `OUTDATED`: like `CORRUPT`, but the member can start from this disk if no other member has better data.
    */
   readonly kind: 'EMPTY' | 'LOST' | 'CORRUPT' | 'OUTDATED';
   /** The recordings may belong to another cluster or member, so the repair does not delete them. */
