@@ -55,7 +55,7 @@ export class AdmissionCaller extends CallerAccount {
  */
 export class AdmissionSession extends SessionAccount {
   declare readonly caller: AdmissionCaller;
-  /** It is `early` during an early validation, and `doubtful` if that validation did not accept the message. */
+  /** It is `early` during an early validation, and `unverified` if that validation did not accept the message. */
   validation: 'none' | 'early' | 'unverified' | 'pending' | 'accepted' | 'rejected' = 'none';
   /** The query that asks the service about the message, while a validation is pending. */
   validationQueryId = 0;
