@@ -5,7 +5,7 @@
  *
  *     NAME.part           finished and synced
  *     NAME.part.new       still being written
- *     NAME.part.damaged   an empty marker left by verify-backup
+ *     NAME.part.corrupt   an empty marker left by verify-backup
  */
 import { createHash } from 'node:crypto';
 import { readAroundBadSectors } from '@aeron/archive/internal';
