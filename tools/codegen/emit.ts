@@ -55,9 +55,10 @@ function imports(helpers: Helpers, module: string): string {
   return `import type { AtomicBuffer } from '@aeron/core/internal';\n${text}`;
 }
 
-/** Case-insensitive order, in which the formatter sorts names. */
+/** The formatter's order of names: A, a, B, b. */
 function naturalOrder(a: string, b: string): number {
-  return a.toLowerCase() < b.toLowerCase() ? -1 : 1;
+  const key = (name: string): string => name.replace(/./g, (each) => each.toLowerCase() + each);
+  return key(a) < key(b) ? -1 : 1;
 }
 
 function typeDoc(layout: MessageLayout, doc: string): string[] {

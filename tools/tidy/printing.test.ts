@@ -11,9 +11,9 @@ const SOURCES = listFiles(ROOT, ['.ts'])
 
 /** The files that write to the console, and what cleans their text. */
 const PRINTERS = {
-  'agent/bin/install-here.ts': 'it prints only what is wrong with its own settings',
+  'agent/bin/install-once.ts': 'it prints only what is wrong with its own settings',
   'agent/register.ts': 'it prints only what is wrong with its own settings',
-  'base/values/log-record.ts': 'formatLogMessage',
+  'base/values/log-message.ts': 'formatLogMessage',
   'cluster/tools/cluster-tool.ts': 'printer',
   'core/program/program-process.ts': 'printDiagnostic; the tools of the driver clean each line that they give to print',
   'core/program/progress.ts': 'printOnTerminal',

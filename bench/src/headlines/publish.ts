@@ -44,7 +44,7 @@ export function publishedFiles(root: string, record: readonly Measurement[]): Re
   const [java, nats] = [rowsOf(AGAINST_JAVA), rowsOf(AGAINST_NATS)];
   const method = `medians of ${Math.max(...record.map(({ round }) => round))} alternating rounds`;
   const parts = {
-    response: `${responseOf(record)}\n\n${originOf(record, method)}`,
+    summary: `${headlineText(record)}\n\n${originOf(record, method)}`,
     java: tableOf('Java Aeron', java),
     nats: tableOf('NATS', nats),
     tail: tailTable(curvesOf(record)),
@@ -64,7 +64,7 @@ export function publishedFiles(root: string, record: readonly Measurement[]): Re
 }
 
 /** The sentences give figures and no verdict, so they are true whichever side is ahead. */
-function responseOf(record: readonly Measurement[]): string {
+function headlineText(record: readonly Measurement[]): string {
   const times = (figure: Figure): string => `${rounded(compare(record, figure).ratio.median, 2)} times`;
   const time = (figure: Figure, side: 'ours' | 'peer' = 'ours'): string =>
     `${rounded(compare(record, figure)[side].median)} ${figure.unit}`;

@@ -20,7 +20,7 @@ const ROOT = join(__dirname, '../../..');
 const PACKAGES = readPackages(ROOT).map(({ directory }) => basename(directory));
 const NO_PRODUCT = /\.test\.ts$|\/(testing|fixtures|generated|conformance)\//;
 /** What a tool prints is no error of a server. */
-const NEEDS_NO_PROOF = /\/(bin|tools?)\/|\/refusals\.ts$/;
+const NEEDS_NO_PROOF = /\/(bin|tools?)\/|\/start-rejections\.ts$/;
 /** These fields are help texts. */
 const HELP_FIELDS = ['doc', 'description', 'examples'];
 /** The first three tools take a directory before the command. Without it, the line does not work as it is printed. */
@@ -43,9 +43,8 @@ const SOURCES = PACKAGES.flatMap((name) =>
     .filter((path) => path.endsWith('.ts') && !NO_PRODUCT.test(path))
     .map((path) => ({ path, code: read(`packages/${path}`) })),
 );
-const MENTIONS = SOURCES.filter(({ code }) => /-tool |aeron-\w+ | --[a-z]|remed/i.test(code)).flatMap(
-  ({ path, code }) =>
-    mentionsIn(ts.createSourceFile(path, code, ts.ScriptTarget.Latest, true)).map((each) => ({ ...each, path })),
+const MENTIONS = SOURCES.filter(({ code }) => /-tool |aeron-\w+ | --[a-z]|fix/i.test(code)).flatMap(({ path, code }) =>
+  mentionsIn(ts.createSourceFile(path, code, ts.ScriptTarget.Latest, true)).map((each) => ({ ...each, path })),
 );
 
 interface Mention {
@@ -66,10 +65,10 @@ function mentionsIn(node: ts.Node): Mention[] {
     })),
     ...Array.from(text.matchAll(OPTION), ([name]) => ({ kind: 'option', name })),
   ];
-  if (ts.isPropertyAccessExpression(node) && node.expression.getText() === 'REMEDIES') {
-    found.push({ kind: 'remedy', name: node.name.text });
-  } else if (ts.isCallExpression(node) && /^\w*remedy\w*$/i.test(node.expression.getText())) {
-    found.push({ kind: 'remedy', name: node.expression.getText() });
+  if (ts.isPropertyAccessExpression(node) && node.expression.getText() === 'FIXES') {
+    found.push({ kind: 'fix', name: node.name.text });
+  } else if (ts.isCallExpression(node) && /^(fix[A-Z]\w*|\w+Fix)$/.test(node.expression.getText())) {
+    found.push({ kind: 'fix', name: node.expression.getText() });
   }
   node.forEachChild((child) => void found.push(...mentionsIn(child)));
   return found;
@@ -94,7 +93,7 @@ function exists({ kind, name }: Mention): boolean {
 }
 
 it('each command and each option that a text names exists', () => {
-  expect(MENTIONS.filter((each) => each.kind !== 'remedy' && !exists(each))).toEqual([]);
+  expect(MENTIONS.filter((each) => each.kind !== 'fix' && !exists(each))).toEqual([]);
 });
 
 it('finds a missing directory, and an unknown command or option', () => {
@@ -103,7 +102,7 @@ it('finds a missing directory, and an unknown command or option', () => {
   expect(mentions.filter((each) => !exists(each)).map(({ name }) => name)).toEqual(['now', 'heal', '--gently']);
 });
 
-it('each place where a server names a command or a remedy has a row in proofs.ts', () => {
+it('each place where a server names a command or a fix has a row in proofs.ts', () => {
   const places = MENTIONS.filter(({ kind, path }) => kind !== 'option' && !NEEDS_NO_PROOF.test(path));
   const rows = Object.entries(PROOFS).flatMap(([path, proofs]) => proofs.map(([name]) => `${path} ${name}`));
   expect(rows.sort()).toEqual(places.map(({ path, name }) => `${path} ${name}`).sort());

@@ -54,7 +54,7 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/thin-client\/src\/thin\/web-sockets\.ts$/,
   /^packages\/driver\/src\/tools\/issue-token\.ts$/,
   // Defines services for tests, with their schemas.
-  /^packages\/typed\/src\/service\/fixtures\/rights-table\.ts$/,
+  /^packages\/typed\/src\/service\/fixtures\/permissions-table\.ts$/,
   // Parse XML and format code, where users build their programs.
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];

@@ -8,8 +8,8 @@ const VECTORS: readonly (readonly [name: string, found: number, expected: number
   // These two are from the specification of FNV.
   ['fnv1a', hashes.fnv1a(hashes.FNV_OFFSET_BASIS, Buffer.from('a')), 0xe40c292c | 0],
   ['fnv1a', hashes.fnv1a(hashes.FNV_OFFSET_BASIS, Buffer.from('<foobar>'), 1, 7), 0xbf9cf968 | 0],
-  ['mix', hashes.mixHashWord(0, 0), 2135587861],
-  ['mix', hashes.mixHashWord(-1, 2 ** 31 - 1), -11830251],
+  ['mixHashWord', hashes.mixHashWord(0, 0), 2135587861],
+  ['mixHashWord', hashes.mixHashWord(-1, 2 ** 31 - 1), -11830251],
   ['mixHashString', hashes.mixHashString(0, ''), 2135587861],
   ['mixHashString', hashes.mixHashString(7, 'Grüße 世'), 827558666],
   ['hashOfKey', hashes.hashOfKey(Buffer.from('<taxi-1>'), 1, 7), 1830827599414453],

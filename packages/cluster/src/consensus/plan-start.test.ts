@@ -143,8 +143,8 @@ describe('what member 1 with the disk id 10 does', () => {
 
   it.each<[StartRule, Partial<StartInfo>, string]>([
     ['ALONE', { ...ALONE, incarnationId: 9, hasListened: false }, 'wait'],
-    ['OWN_INCARNATION', { ...ALONE, incarnationId: 9 }, 'goOn 9'],
-    ['OWN_INCARNATION', { incarnationId: 9, hasListened: false }, 'goOn 9'],
+    ['OWN_INCARNATION', { ...ALONE, incarnationId: 9 }, 'continue 9'],
+    ['OWN_INCARNATION', { incarnationId: 9, hasListened: false }, 'continue 9'],
     ['OWN_INCARNATION', { incarnationId: 9, missingData: 'CORRUPT' }, 'repair 9'],
     ['MAJORITY_LOST', { ...EMPTY, probeReplies: [disk(0, { incarnationId: 9 }), disk(2)] }, 'wait'],
     ['MAJORITY_LOST', ONE_IN_REPAIR, 'wait'],
@@ -176,8 +176,8 @@ describe('what member 1 with the disk id 10 does', () => {
     ['CLAIMED', { ...ALONE, ...FOREIGN_MEMBER }, 'CLAIMED'],
     ['CLAIMED', { ...FOREIGN_MEMBER, isRejoinEnabled: false }, 'CLAIMED'],
     ['OTHERS_RESTORED', { ...EMPTY, probeReplies: [restored(0), disk(2)] }, 'wait'],
-    ['DEFERRED_INCARNATION', { isRejoinEnabled: false }, 'goOn 0'],
-    ['DEFERRED_INCARNATION', { incarnationId: 0, hasListened: false }, 'goOn 0'],
+    ['DEFERRED_INCARNATION', { isRejoinEnabled: false }, 'continue 0'],
+    ['DEFERRED_INCARNATION', { incarnationId: 0, hasListened: false }, 'continue 0'],
     ['FIRST_START', { ...EMPTY, probeReplies: [disk(0), disk(2)] }, 'bootstrap 410'],
     ['FIRST_START', { ...CORRUPT, probeReplies: [disk(0), disk(2)] }, 'repair 410'],
     ['FIRST_START', { ...CORRUPT, ...FOREIGN_MEMBER, incarnationId: 0 }, 'repair 0'],

@@ -233,7 +233,7 @@ function startNode(
     windowsHide: true,
     env: {
       ...environment,
-      // The node then believes that npx started it, so it also exits when this parent process is killed.
+      // The node then behaves as under `npx`, and also exits when this parent process is killed.
       npm_command: 'exec',
       [WATCH_VARIABLE]: onImport && '1',
       [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(offsetAddress(inspectAddress, id * serviceCount)),

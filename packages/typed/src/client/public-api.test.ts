@@ -33,9 +33,9 @@ const INTERNAL_NAMES = [
   'FILE_BLOCK_HEADER_BYTES',
   'SERVICE_METRIC_TYPE_ID',
   // The hash of results uses the checksum of a service's files, which is faster than that of Node.
-  'continueCrc32',
+  'updateCrc32',
   // These convert the time of the cluster's clock.
-  'Moment',
+  'EntryTime',
   'deadlineOf',
   'nowMsOf',
   'TIME_AHEAD_TIMER_ID',

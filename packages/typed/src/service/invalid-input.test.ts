@@ -64,7 +64,7 @@ it.each<[BuiltInName, string, (more: object) => object]>([
   expectRejected(client, messageFor(client, name, changesWith({ extra: null })));
 });
 
-it.each(['done', 'returned'])('a report has a bounded number of ids in %s, however they are divided', (field) => {
+it.each(['done', 'released'])('a report has a bounded number of ids in %s, however they are divided', (field) => {
   const client = connect();
   const listsOf = (count: number) => ({
     [field]: [2000, count - 2000].map((each) => ({ lease: 1, ids: Array(each).fill(0) })),

@@ -308,7 +308,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['c456ed14757ad41f', 'c456ed14757ad41f']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['96d1aaea04750257', '96d1aaea04750257']);
   });
 
   it('ends the member, without a repair, if it has a later format or feature level', async () => {

@@ -110,7 +110,7 @@ const PROGRESS: Fields<FollowerProgress> = {
 export const FIELDS = {
   'member.ts': { Member: MEMBER, Votes: VOTES, LogState: LOG },
   'peers.ts': { Peers: PEERS, Peer: PEER },
-  'roles.ts': { Elector: ELECTOR, Follower: FOLLOWER, Leader: LEADER, Progress: PROGRESS },
+  'roles.ts': { Elector: ELECTOR, Follower: FOLLOWER, Leader: LEADER, FollowerProgress: PROGRESS },
 };
 
 /** The state in memory that decides votes, truncations and commits. */

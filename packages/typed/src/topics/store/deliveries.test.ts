@@ -196,7 +196,7 @@ describe('a failure', () => {
   it('is not charged if the cluster has refused the publishes', () => {
     const { take, waitOf, infoOf, errorOf } = start([A], { maxDeliveries: 1 });
     take().fail(0, { reason: 'rejected' });
-    expect([infoOf(0), errorOf(0), waitOf(0) >= 1000 && waitOf(0) <= 1250]).toEqual(['refused 1 0', 'bad', true]);
+    expect([infoOf(0), errorOf(0), waitOf(0) >= 1000 && waitOf(0) <= 1250]).toEqual(['rejected 1 0', 'bad', true]);
   });
 
   it('waits at most 30 s, however often the cluster has refused', () => {
@@ -205,7 +205,7 @@ describe('a failure', () => {
       take().fail(0, { reason: 'rejected' });
       pass(30_000);
     }
-    expect(infoOf(0)).toBe('refused 8 0');
+    expect(infoOf(0)).toBe('rejected 8 0');
   });
 
   it.each([
@@ -219,7 +219,7 @@ describe('a failure', () => {
       .forEach((each) => void fixture.deliveries.deferDeadLetter(each, fixture.deliveryContext()));
     expect([fixture.pendingDeadLetters(), fixture.infoOf(0), fixture.errorOf(0), fixture.waitOf(0)]).toEqual([
       [],
-      'kept 1 1',
+      'dead-letter-deferred 1 1',
       'bad',
       waitMs,
     ]);
