@@ -23,8 +23,7 @@ const USUAL_KIB: Readonly<Record<string, number>> = {
   core: 1160,
   driver: 1840,
   sbe: 185,
-  'service-protocol': 405,
-  'thin-client': 320,
+  'thin-client': 685,
   topics: 70,
   typed: 1090,
   view: 185,
@@ -32,7 +31,7 @@ const USUAL_KIB: Readonly<Record<string, number>> = {
 /** By the folder of the package: its file of licences, and one library that this must name. */
 const BUNDLED: Readonly<Record<string, readonly [file: string, library: string]>> = {
   typed: ['dist/third-party-licences.txt', 'hono'],
-  'service-protocol': ['dist/third-party-licences.txt', '@msgpack/msgpack'],
+  'thin-client': ['dist/third-party-licences.txt', '@msgpack/msgpack'],
   driver: ['dist/third-party-licences.txt', 'log-update'],
   view: ['dist/page/third-party-licences.txt', 'preact'],
 };

@@ -16,7 +16,7 @@ import {
   GATEWAY_PROTOCOL,
   MAX_FRAME_LENGTH,
   NO_RULES,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import { type ClientOptions, WebSocket } from 'ws';
 import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/gateway-config.ts';

@@ -14,7 +14,7 @@ import {
   QUERY,
   QUERY_FRAME,
   RESPONSE_FRAME,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { type Target, tokenOf } from './victim.ts';
 
 const SECRET = 7;

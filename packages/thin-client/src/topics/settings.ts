@@ -4,6 +4,7 @@
  * docs/internals/typed-services.md#topics.
  */
 import { AeronError, isValidName, withFields } from '@aeron/base/internal';
+import { type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
 import {
   MAX_ACCESS_COUNT,
   MIN_AGE_MS,
@@ -15,8 +16,7 @@ import {
   type TopicAccess,
   type TopicInfo,
   type TopicSettings,
-} from '@aeron/service-protocol/internal';
-import { type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
+} from '../wire/topic-values.ts';
 import { boundedBytes, boundedMs, hasCode, type TopicLink } from './topic-link.ts';
 import type { TopicSettingsOptions } from './topic-types.ts';
 

@@ -16,7 +16,6 @@ const PACKAGES = [
   '@aeron/cluster/low-level',
   '@aeron/core',
   '@aeron/core/internal',
-  '@aeron/service-protocol/internal',
   '@aeron/thin-client/internal',
   'sorted-btree',
   'node:zlib',

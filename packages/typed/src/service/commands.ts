@@ -18,7 +18,7 @@ import {
   MAX_VALUE_LENGTH,
   RESPONSE_HEADER_LENGTH,
   responseIdOf,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import {
   type Execution,
   type PackedOutcome,

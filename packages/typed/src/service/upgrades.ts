@@ -14,7 +14,7 @@ import {
   failure,
   type Outcome,
   type Rules,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { identityOf } from '../machine/identity.ts';
 import { claimServiceTopics } from '../topics/service/service-topics.ts';
 import { configureEvents } from '../topics/service/topic-commands.ts';

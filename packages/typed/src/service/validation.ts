@@ -33,7 +33,7 @@ import {
   type Rules,
   responseIdOf,
   STATUS,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { unpacked } from '../machine/budgets.ts';
 import { CallerQuotas, formatUsage, highestUsageOf, type Usage } from '../machine/caller-quotas.ts';
 import { identityOf, isMember } from '../machine/identity.ts';

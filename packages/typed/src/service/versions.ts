@@ -14,7 +14,7 @@ import {
   schemaHashDifferences,
   schemaHashOf,
   versionsOf,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import type { Chunks } from '../machine/sections.ts';
 import type { ServiceState } from '../state/service-state.ts';
 

@@ -15,7 +15,7 @@ import {
   runWithTimeout,
   storedInputOf,
   versionsOf,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 
 export interface InputCheckRequest {
   readonly version: number;

@@ -14,7 +14,7 @@ import {
   type ReadResult,
   type RecordBatch,
   recordEndOf,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { toJson } from './json.ts';
 import { packedToJson, type Steps } from './packed-json.ts';
 import { objectOf } from './route.ts';

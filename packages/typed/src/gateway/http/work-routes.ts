@@ -26,7 +26,7 @@ import {
   recordEndOf,
   stringUpTo,
   type WorkReport,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { rejection, rejectionMessage } from '../access/rejection.ts';
 import { messagesSchemaOf, messageToJson, text } from './messages.ts';
 import type { Steps } from './packed-json.ts';

@@ -7,7 +7,7 @@ import {
   type RecordBatch,
   recordEndOf,
   type TopicCursor,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 
 /** The heap overhead of a response, not counting its record batches. */
 const CHUNK_OVERHEAD_LENGTH = 512;

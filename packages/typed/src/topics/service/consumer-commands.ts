@@ -13,7 +13,7 @@ import {
   type RetryPolicy,
   rawIdOf,
   recordEndOf,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { Usage } from '../../machine/caller-quotas.ts';
 import { Deliveries } from '../store/deliveries.ts';

@@ -17,7 +17,7 @@ import {
   type RecordBatch,
   type TopicCursor,
   type Verified,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { MessageLocation } from '../store/deliveries.ts';
 import type { Batch } from '../store/segment-format.ts';

@@ -13,7 +13,7 @@ import {
   settingEntriesOf,
   type TopicEncoding,
   type TopicSettings,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { type Topic, topicInfo } from '../store/topic.ts';
 import type { Guard } from './guard.ts';

@@ -14,7 +14,7 @@ import {
   type RecordBatch,
   type TopicCursor,
   type TopicSettings,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas, requireCapacity } from '../../machine/caller-quotas.ts';
 import { identityOf } from '../../machine/identity.ts';

@@ -32,7 +32,7 @@ import {
   type RetryPolicy,
   type TakeResult,
   type WorkReport,
-} from '@aeron/service-protocol/internal';
+} from '@aeron/thin-client/internal';
 import {
   BEHIND,
   DEAD_LETTERING,
