@@ -11,7 +11,7 @@ COPY . .
 RUN npm run build
 RUN mkdir -p /packed/recordings && npm pack --pack-destination /packed --loglevel=error \
     -w packages/base -w packages/core -w packages/codecs -w packages/client -w packages/driver -w packages/agent -w packages/archive \
-    -w packages/cluster -w packages/thin-client -w packages/typed -w packages/topics -w packages/view -w samples
+    -w packages/cluster -w packages/service-protocol -w packages/thin-client -w packages/typed -w packages/topics -w packages/view -w samples
 # Each image gets its part of package-lock.json, so it has the tested version of every dependency.
 RUN node tools/release/lock-image.mjs /packed/driver @aeron/driver @aeron/agent \
     && node tools/release/lock-image.mjs /packed/archive @aeron/archive @aeron/driver @aeron/agent \

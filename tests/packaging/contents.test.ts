@@ -23,7 +23,8 @@ const USUAL_KIB: Readonly<Record<string, number>> = {
   core: 1160,
   driver: 1840,
   sbe: 185,
-  'thin-client': 685,
+  'service-protocol': 405,
+  'thin-client': 320,
   topics: 70,
   typed: 1090,
   view: 185,
@@ -31,7 +32,7 @@ const USUAL_KIB: Readonly<Record<string, number>> = {
 /** By the folder of the package: its file of licences, and one library that this must name. */
 const BUNDLED: Readonly<Record<string, readonly [file: string, library: string]>> = {
   typed: ['dist/third-party-licences.txt', 'hono'],
-  'thin-client': ['dist/third-party-licences.txt', '@msgpack/msgpack'],
+  'service-protocol': ['dist/third-party-licences.txt', '@msgpack/msgpack'],
   driver: ['dist/third-party-licences.txt', 'log-update'],
   view: ['dist/page/third-party-licences.txt', 'preact'],
 };

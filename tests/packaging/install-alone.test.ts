@@ -41,12 +41,20 @@ describe('packed packages', () => {
         // The thin client brings no native code.
         const all = readdirSync(join(alone.path, 'node_modules')).filter((one) => !/^[.@]/.test(one));
         const forProxies = ['agent-base', 'debug', 'https-proxy-agent', 'ms', 'proxy-from-env'];
-        expect([...installed, ...all]).toEqual(['@aeron/base', '@aeron/thin-client', ...forProxies, 'ws']);
+        expect([...installed, ...all]).toEqual([
+          '@aeron/base',
+          '@aeron/service-protocol',
+          '@aeron/thin-client',
+          ...forProxies,
+          'ws',
+        ]);
       }
       if (each.directory === 'cluster') {
         // Aeron's cluster brings neither our additions nor the libraries of the gateway.
         const all = [...installed, ...readdirSync(join(alone.path, 'node_modules'))];
-        expect(all.filter((one) => /^(@aeron\/(thin-client|typed|topics)|jose|ws)$/.test(one))).toEqual([]);
+        expect(
+          all.filter((one) => /^(@aeron\/(service-protocol|thin-client|typed|topics)|jose|ws)$/.test(one)),
+        ).toEqual([]);
       }
       const usualKib = USUAL_KIB[each.directory];
       if (usualKib !== undefined) {

@@ -8,7 +8,7 @@ import { closureOf } from './support/packages.ts';
 /** Besides its own package, a client may load only `@aeron/client` and our packages below it. */
 const BELOW_CLIENTS = closureOf('client').map(({ manifest }) => manifest.name);
 /** Typed services, and the libraries of their gateway. They have a test of their own. */
-const ADDITIONS = ['@aeron/thin-client', '@aeron/typed', 'jose', 'ws'];
+const ADDITIONS = ['@aeron/service-protocol', '@aeron/thin-client', '@aeron/typed', 'jose', 'ws'];
 
 const PACKAGES = [
   {

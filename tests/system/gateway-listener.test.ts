@@ -16,7 +16,7 @@ import {
   GATEWAY_PROTOCOL,
   MAX_FRAME_LENGTH,
   NO_RULES,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import { type ClientOptions, WebSocket } from 'ws';
 import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/gateway-config.ts';

@@ -8,7 +8,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { nodePlatform, resolveHost } from '@aeron/core/internal';
-import { NO_RULES } from '@aeron/thin-client/internal';
+import { NO_RULES } from '@aeron/service-protocol/internal';
 import { serveHealth } from '../../packages/driver/src/health/health-server.ts';
 import { DefaultNameResolver } from '../../packages/driver/src/naming/name-resolvers.ts';
 import { resolveGatewayConfig } from '../../packages/typed/src/gateway/config/gateway-config.ts';

@@ -10,14 +10,9 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
+import { decodeControlFrame, encodeControlFrame, NO_RULES, RESPONSE_FRAME } from '@aeron/service-protocol/internal';
 import { connect } from '@aeron/thin-client';
-import {
-  decodeControlFrame,
-  encodeControlFrame,
-  NO_RULES,
-  portableHost,
-  RESPONSE_FRAME,
-} from '@aeron/thin-client/internal';
+import { portableHost } from '@aeron/thin-client/internal';
 import { buildSync } from 'esbuild';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { WebSocket } from 'ws';

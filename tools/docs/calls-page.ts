@@ -5,7 +5,7 @@ import {
   type CallRow,
   needsFreeDisk,
   REQUIRED_PERMISSIONS,
-} from '../../packages/thin-client/src/wire/built-in-calls.ts';
+} from '../../packages/service-protocol/src/wire/built-in-calls.ts';
 import { GENERATED, groupedBy, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Built-in calls

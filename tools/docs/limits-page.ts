@@ -13,8 +13,8 @@ import {
   limitLabel,
 } from '../../packages/codecs/src/status/limits.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
-import { MAX_LIST_COUNT, MAX_LIST_LENGTH } from '../../packages/thin-client/src/wire/envelope.ts';
-import { RESOURCES } from '../../packages/thin-client/src/wire/resources.ts';
+import { MAX_LIST_COUNT, MAX_LIST_LENGTH } from '../../packages/service-protocol/src/wire/envelope.ts';
+import { RESOURCES } from '../../packages/service-protocol/src/wire/resources.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# What a peer can make a node spend

@@ -12,6 +12,7 @@
 const RULES = 'packages/cluster/src/consensus';
 const TYPED = 'packages/typed/src';
 const CONDUCTOR = 'packages/driver/src/conductor';
+const PROTOCOL = 'packages/service-protocol/src';
 const SERVICES = 'packages/thin-client/src';
 
 /** The safety rules. Code that decides only about time or wording is left out. */
@@ -144,11 +145,11 @@ const topics = {
     { path: `${TYPED}/service/validation.ts` },
     { path: `${TYPED}/service/typed-service.ts`, only: ['decodeMessage'] },
     { path: `${SERVICES}/topics/topic.ts`, only: ['requireOwner'] },
-    { path: `${SERVICES}/wire/fields.ts` },
+    { path: `${PROTOCOL}/wire/fields.ts` },
     { path: 'packages/base/src/values/names.ts' },
   ],
   testPaths: [
-    `${SERVICES}/wire/fields.test.ts`,
+    `${PROTOCOL}/wire/fields.test.ts`,
     `${TYPED}/machine/identity.test.ts`,
     `${TYPED}/topics/store/deliveries.test.ts`,
     `${TYPED}/service/permissions.test.ts`,
@@ -157,7 +158,7 @@ const topics = {
     `${TYPED}/service/invalid-input.test.ts`,
     `${TYPED}/service/rights-matrix.test.ts`,
   ],
-  tablePath: `${SERVICES}/wire/built-in-calls.ts`,
+  tablePath: `${PROTOCOL}/wire/built-in-calls.ts`,
 };
 
 /** In the groups below, a changed text is only other wording, or a mutant that the compiler refuses. */

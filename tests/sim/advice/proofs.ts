@@ -84,15 +84,15 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['token', ONE_CALL],
     ['token', ONE_CALL],
   ],
-  'thin-client/src/definition/limits.ts': [['set-limit', 'SMALL_HEAP']],
+  'service-protocol/src/definition/limits.ts': [['set-limit', 'SMALL_HEAP']],
   'thin-client/src/topics/messages.ts': [['skip', by('tests/sim/topics/stuck.slow.test.ts', 'and skip gets it going')]],
   'thin-client/src/topics/sink.ts': [['reset', by('tests/sim/topics/sinks.slow.test.ts', 'until the advised reset')]],
   'thin-client/src/topics/settings.ts': [['configure', ONE_CALL]],
-  'thin-client/src/wire/corruption.ts': [
+  'service-protocol/src/wire/corruption.ts': [
     ['repair', 'MESSAGES_CORRUPT'],
     ['accept-loss', 'MESSAGES_CORRUPT'],
   ],
-  'thin-client/src/wire/resources.ts': [
+  'service-protocol/src/wire/resources.ts': [
     ['set-limit', TABLES_FULL],
     ['set-limit', 'IDS_FULL'],
     ['set-limit', 'TOPICS_FULL'],

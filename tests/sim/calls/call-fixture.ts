@@ -6,7 +6,7 @@ import { Aeron, type Publication, type Subscription } from '@aeron/client';
 import { ClusterClient } from '@aeron/cluster';
 import type { Platform } from '@aeron/core/internal';
 import { ScriptedMember } from '../../../packages/cluster/src/testing/scripted-peers.ts';
-import { encode } from '../../../packages/thin-client/src/wire/encoding.ts';
+import { encode } from '../../../packages/service-protocol/src/wire/encoding.ts';
 import { openClient } from '../../../packages/typed/src/client/open-client.ts';
 import { bankV1 } from '../typed/bank.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { encode } from '../../../packages/thin-client/src/wire/encoding.ts';
+import { encode } from '../../../packages/service-protocol/src/wire/encoding.ts';
 import { pay } from '../typed/bank.ts';
 import { type CallFixture, openFixture } from './call-fixture.ts';
 import { CALLS, type Call, type Kind, rowsFor } from './call-table.ts';

@@ -3,16 +3,13 @@
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import type { SimulatedPlatform } from '@aeron/core/internal-testing';
+import { type Definition, decodeControlFrame, encodeControlFrame, type Shape } from '@aeron/service-protocol/internal';
 import {
   type ClientHost,
   createClient,
-  type Definition,
-  decodeControlFrame,
-  encodeControlFrame,
   type OpenFrameSocket,
   openGatewayTransport,
   type ServiceCalls,
-  type Shape,
 } from '@aeron/thin-client/internal';
 import { LIVENESS_INTERVAL_MS, Liveness } from '@aeron/typed/gateway/listener/liveness';
 import { Relay } from '@aeron/typed/gateway/relay/relay';

@@ -12,7 +12,7 @@ import {
   QUERY,
   QUERY_FRAME,
   RESPONSE_FRAME,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { type Definition, defineService, type ServiceClient, table } from '@aeron/typed';
 import { Sessions } from '@aeron/typed/gateway/relay/sessions';
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A row of the table that gets no valid input would be attacked only at its validation. */
 import { SeededRandom } from '@aeron/core/internal-testing';
-import { BUILT_IN_CALLS, fieldProblemOf } from '@aeron/thin-client/internal';
+import { BUILT_IN_CALLS, fieldProblemOf } from '@aeron/service-protocol/internal';
 import { CALL_NAMES, chooseInput, GUESSES } from './call-inputs.ts';
 
 it.each(CALL_NAMES)('makes valid inputs for %s', (name) => {

@@ -8,8 +8,8 @@ import {
   encodeRecord,
   MAX_DURATION_MS,
   TOPIC_PERMISSIONS,
-} from '@aeron/thin-client/internal';
-import type { RecordFields } from '@aeron/thin-client/wire/records';
+} from '@aeron/service-protocol/internal';
+import type { RecordFields } from '@aeron/service-protocol/wire/records';
 import { HOSTILE_HOST } from './hostile-fixture.ts';
 
 export const CALL_NAMES = Object.keys(BUILT_IN_CALLS) as BuiltInName[];

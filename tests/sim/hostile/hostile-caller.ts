@@ -21,8 +21,8 @@ import {
   type Received,
   requestFields,
   resultCodecOf,
-} from '@aeron/thin-client/internal';
-import { decodeResponse } from '@aeron/thin-client/wire/envelope';
+} from '@aeron/service-protocol/internal';
+import { decodeResponse } from '@aeron/service-protocol/wire/envelope';
 import { decode, encode } from '@msgpack/msgpack';
 import { chooseInput, GUESSES, type Known } from './call-inputs.ts';
 

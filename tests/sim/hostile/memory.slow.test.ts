@@ -19,8 +19,8 @@ import { estimateResponseBytes } from '../../../packages/client/src/api/pending-
 import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
 import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
 import { StandbyReaders } from '../../../packages/cluster/src/service/standby-readers.ts';
-import { NO_RULES } from '../../../packages/thin-client/src/definition/rules.ts';
-import { decode, encode } from '../../../packages/thin-client/src/wire/encoding.ts';
+import { NO_RULES } from '../../../packages/service-protocol/src/definition/rules.ts';
+import { decode, encode } from '../../../packages/service-protocol/src/wire/encoding.ts';
 import { Executor } from '../../../packages/typed/src/service/executor.ts';
 import { ServiceState } from '../../../packages/typed/src/state/service-state.ts';
 import { respondToBuiltIn } from '../../../packages/typed/src/topics/service/built-in-queries.ts';

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { SimulationFailure } from '@aeron/cluster/testing';
 import { MemoryPool, SeededRandom } from '@aeron/core/internal-testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
-import { BUILT_IN_CALLS, type BuiltInName, type TopicPermission } from '@aeron/thin-client/internal';
+import { BUILT_IN_CALLS, type BuiltInName, type TopicPermission } from '@aeron/service-protocol/internal';
 import { topicService } from '@aeron/topics';
 import { simulateService } from '@aeron/typed/testing';
 import type { Properties } from '../../settings/row.ts';

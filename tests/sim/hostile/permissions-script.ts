@@ -4,7 +4,7 @@
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { isAeronError } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/internal-testing';
-import { type BuiltInName, EVENTS_TOPIC, type TopicPermission } from '@aeron/thin-client/internal';
+import { type BuiltInName, EVENTS_TOPIC, type TopicPermission } from '@aeron/service-protocol/internal';
 import type { topicService } from '@aeron/topics';
 import type { Definition, ServiceClient, Topic } from '@aeron/typed';
 import type { ServiceSimulation } from '@aeron/typed/testing';

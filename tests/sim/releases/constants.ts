@@ -2,7 +2,7 @@
 /** The constants of the replicated rules. A small recorded log reaches few limits, so they are pinned one by one. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { BUILT_IN_CALLS, type CallRow, RESOURCES } from '@aeron/thin-client/internal';
+import { BUILT_IN_CALLS, type CallRow, RESOURCES } from '@aeron/service-protocol/internal';
 import ts from 'typescript';
 
 export const ADVICE =
@@ -13,7 +13,7 @@ export const ADVICE =
 const REPLICATED = [
   /^typed\/src\/(machine|topics|state|service)\//,
   /^cluster\/src\/service\/(cluster-random|cluster-time|digest-builder)\.ts$/,
-  /^thin-client\/src\/(definition|wire)\//,
+  /^service-protocol\/src\/(definition|wire)\//,
   /^base\/src\/values\/(batch-framing|names|replicated-hashes)\.ts$/,
 ];
 /** Only one member runs each of these, or no member does. */

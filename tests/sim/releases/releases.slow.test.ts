@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
-import { decodeRequest, isList, REQUEST_NAMES } from '@aeron/thin-client/internal';
+import { decodeRequest, isList, REQUEST_NAMES } from '@aeron/service-protocol/internal';
 import { CALL_NAMES } from '@aeron/typed/service/fixtures/valid-inputs';
 import { Requests } from '@aeron/typed/service/requests';
 import { build } from 'esbuild';
@@ -61,7 +61,7 @@ it('a constant is pinned by its numbers, and not by its texts or its layout', ()
 /** Replays with a changed copy of the sources. */
 async function replayWith(name: string, change: (source: string) => string) {
   const outfile = join(ROOT, '.build', 'releases', `${name}.mjs`);
-  const filter = /packages.(thin-client.src|typed.src.(machine|topics|state|service|client))/;
+  const filter = /packages.((service-protocol|thin-client).src|typed.src.(machine|topics|state|service|client))/;
   const load = ({ path }: { path: string }) => ({
     contents: change(readFileSync(path, 'utf8')),
     loader: 'ts' as const,

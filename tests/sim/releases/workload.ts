@@ -3,7 +3,8 @@
 import type { ClusterClient } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import type { SimulatedPlatform } from '@aeron/core/internal-testing';
-import { Calls, encode, isBuiltInQuery, QUERY, STATUS } from '@aeron/thin-client/internal';
+import { encode, isBuiltInQuery, QUERY, STATUS } from '@aeron/service-protocol/internal';
+import { Calls } from '@aeron/thin-client/internal';
 import { type ClientOf, defineService, table } from '@aeron/typed';
 import { transportOf } from '@aeron/typed/client/open-client';
 import { CALL_NAMES, emptyLossOf, valid } from '@aeron/typed/service/fixtures/valid-inputs';

@@ -8,7 +8,7 @@ import { simulateWork } from '@aeron/cluster/testing';
 import { type Definition, defineService, type ServiceClient, table } from '@aeron/typed';
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
-import { encode } from '../../../packages/thin-client/src/wire/encoding.ts';
+import { encode } from '../../../packages/service-protocol/src/wire/encoding.ts';
 import { variants } from '../../support/variants.ts';
 import {
   Batch,

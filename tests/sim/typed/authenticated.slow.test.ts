@@ -5,8 +5,8 @@ import type { SimulatedNode } from '@aeron/cluster/testing';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { simulateService } from '@aeron/typed/testing';
 import { newSessionHeader, QUERY_MARK } from '../../../packages/cluster/src/protocol/session-header.ts';
-import { encode } from '../../../packages/thin-client/src/wire/encoding.ts';
-import { QUERY } from '../../../packages/thin-client/src/wire/envelope.ts';
+import { encode } from '../../../packages/service-protocol/src/wire/encoding.ts';
+import { QUERY } from '../../../packages/service-protocol/src/wire/envelope.ts';
 import { bankV1, bankV2, pay } from './bank.ts';
 
 /** Only ends a test that hangs. */

@@ -9,8 +9,8 @@ import { Wiretap } from '@aeron/driver/testing/security-harness';
 import { defineService, table } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
-import { decode, encode } from '../../../packages/thin-client/src/wire/encoding.ts';
-import { isList } from '../../../packages/thin-client/src/wire/envelope.ts';
+import { decode, encode } from '../../../packages/service-protocol/src/wire/encoding.ts';
+import { isList } from '../../../packages/service-protocol/src/wire/envelope.ts';
 import { SEED } from '../../support/seed.ts';
 import { commitPositionOf } from '../cluster-nodes/admission-fixture.ts';
 

@@ -9,8 +9,8 @@ import { type Definition, defineService, type ServiceClient, type StandbyClient,
 import { type ServiceSimulation, type ServiceSimulationOptions, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { newSessionHeader, QUERY_MARK } from '../../../packages/cluster/src/protocol/session-header.ts';
-import { encode } from '../../../packages/thin-client/src/wire/encoding.ts';
-import { QUERY } from '../../../packages/thin-client/src/wire/envelope.ts';
+import { encode } from '../../../packages/service-protocol/src/wire/encoding.ts';
+import { QUERY } from '../../../packages/service-protocol/src/wire/envelope.ts';
 import { SEED } from '../../support/seed.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 

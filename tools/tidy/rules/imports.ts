@@ -16,7 +16,7 @@ const ENTRY_POINTS = new Set(
 );
 
 /** Our additions to Aeron. All other packages are Aeron itself, and must work without them. */
-const UPPER_LAYER = new Set(['thin-client', 'typed', 'topics']);
+const UPPER_LAYER = /^(service-protocol|thin-client|typed|topics)$/;
 
 /**
  * Only launchers and test stages start a driver; all else of a package works with any driver, Java Aeron's included.
@@ -44,7 +44,7 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
   /^packages\/typed\/src\/gateway\/(plan|access|http|listener)\//,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
-  /^packages\/thin-client\/src\/wire\/encoding\.ts$/,
+  /^packages\/service-protocol\/src\/wire\/encoding\.ts$/,
   /^packages\/typed\/src\/(state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
   /^packages\/cluster\/src\/(files\/file-blocks|points\/(manifest|part-store)|tools\/restore)\.ts$/,
   /^packages\/archive\/src\/checksum\/checksum\.ts$/,
@@ -79,10 +79,10 @@ export const imports: Rule = (files) => {
 /** A package of Aeron's layer that lists one of our additions would install it, even if no file imports it. */
 export function upwardDependencies(packages: readonly { name: string; imports: readonly string[] }[]): Finding[] {
   return packages
-    .filter(({ name }) => !UPPER_LAYER.has(name))
+    .filter(({ name }) => !UPPER_LAYER.test(name))
     .flatMap(({ name, imports: dependencies }) =>
       dependencies
-        .filter((dependency) => UPPER_LAYER.has(dependency))
+        .filter((dependency) => UPPER_LAYER.test(dependency))
         .map((dependency) => ({
           path: `packages/${name}/package.json`,
           line: 1,
@@ -98,7 +98,7 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
     if (sister[1] === owner) {
       return `a package does not import itself by name: ${specifier}`;
     }
-    if (UPPER_LAYER.has(sister[1] ?? '') && !UPPER_LAYER.has(owner)) {
+    if (UPPER_LAYER.test(sister[1] ?? '') && !UPPER_LAYER.test(owner)) {
       return `${owner} is a part of Aeron, and may not import one of our additions: ${specifier}`;
     }
     if (file.isTest) {

@@ -14,7 +14,7 @@ import {
   QUERY,
   QUERY_FRAME,
   RESPONSE_FRAME,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { type Target, tokenOf } from './victim.ts';
 
 const SECRET = 7;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The attacks on a gateway. The benchmark runs the first choice of each parameter, and the search tries the others. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encode, encodeControlFrame, encodeRecord } from '@aeron/thin-client/internal';
+import { encode, encodeControlFrame, encodeRecord } from '@aeron/service-protocol/internal';
 import { type Attacker, completed, frame, UPGRADE } from './attacker.ts';
 import { ROOM_COUNT, times } from './victim.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ways on which outside input reaches a member. Each has an honest and a hostile input of the same length. */
-import { encode } from '@aeron/thin-client/internal';
+import { encode } from '@aeron/service-protocol/internal';
 import { type Attacker, completed, frame, UPGRADE } from './attacker.ts';
 
 /** Sends one input, and resolves when it is answered. An input that makes its request wait is only sent. */

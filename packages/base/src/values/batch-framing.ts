@@ -2,7 +2,7 @@
 /**
  * Finds where each call of a batch begins, and what its name is, without decoding the MessagePack messages of typed
  * services. The leader needs this for admission. The consensus module knows nothing else about the format, which
- * `envelope.ts` of `@aeron/thin-client` defines. The bytes come from clients, so they can be anything.
+ * `envelope.ts` of `@aeron/service-protocol` defines. The bytes come from clients, so they can be anything.
  */
 import { fnv1a } from './replicated-hashes.ts';
 

@@ -4,8 +4,8 @@
  * call fails here until it has a row.
  */
 import { fail } from '@aeron/base/internal';
+import { defineService } from '@aeron/service-protocol/definition/service-definition';
 import * as v from 'valibot';
-import { defineService } from '../definition/service-definition.ts';
 import type { CallTransport } from '../session/call-transport.ts';
 import { portableHost } from '../thin/portable-host.ts';
 import { createClient } from './service-client.ts';

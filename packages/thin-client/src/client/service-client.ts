@@ -2,10 +2,22 @@
 /** The object that has a function for each command and query of a service. */
 
 import { type Duration, parseSize, SIZE_FORMS, type Size } from '@aeron/base/internal';
-import { limitProblem } from '../definition/limits.ts';
-import type { Rules } from '../definition/rules.ts';
-import type { Definition } from '../definition/service-definition.ts';
-import type { DiskLimits, InputOf, MemoryLimits, OutputOf, Shape } from '../definition/shape.ts';
+import {
+  ACTIVATE,
+  CallError,
+  type Definition,
+  type DiskLimits,
+  decodeStandbyOutcome,
+  type InputOf,
+  limitProblem,
+  type MemoryLimits,
+  type OutputOf,
+  type Rules,
+  SET_LIMIT,
+  type ServiceStatus,
+  type Shape,
+  STATUS,
+} from '@aeron/service-protocol/internal';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import {
   CALL_NAMES,
@@ -24,8 +36,6 @@ import type { Stored } from '../topics/messages.ts';
 import { topicProperties } from '../topics/topic.ts';
 import { TopicLink } from '../topics/topic-link.ts';
 import type { ConsumableTopic, ReadableTopic, StandbyTopicCalls, TopicCalls } from '../topics/topic-types.ts';
-import { CallError } from '../wire/call-error.ts';
-import { ACTIVATE, decodeStandbyOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 
 const INCARNATION_ID = Symbol('incarnationId');
 

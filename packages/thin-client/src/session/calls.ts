@@ -13,35 +13,44 @@ import {
   type RequestLimits,
   withFields,
 } from '@aeron/base/internal';
-import { type Schema, validate } from '../definition/shape.ts';
-import { storedInputOf } from '../definition/stored-values.ts';
-import { recyclableCopyOf, recycleBytes } from '../wire/byte-pool.ts';
-import { BYTES } from '../wire/bytes.ts';
-import { CALL_ERRORS, CallError, errorMessageOf, failureMessage } from '../wire/call-error.ts';
-import { decode, encode, encodeWithTrailingBytes, PackedWriter } from '../wire/encoding.ts';
 import {
   ACTIVATE,
+  activeTraceparent,
+  BYTES,
+  CALL_ERRORS,
+  CallError,
   COMMAND,
+  decode,
   decodeRequest,
   decodeResponse,
+  encode,
+  encodeWithTrailingBytes,
+  errorMessageOf,
+  FrozenCopier,
+  failureMessage,
   HELLO,
   isList,
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
+  NAME_RULE,
   NOT_LOGGED,
   type Outcome,
+  optionsProblem,
+  PackedWriter,
   PROTOCOL_VERSION,
   QUERY,
   type Request,
+  recyclableCopyOf,
+  recycleBytes,
   requestFields,
+  type Schema,
   SET_LIMIT,
   type SinkStep,
   STATUS,
+  storedInputOf,
+  validate,
   withOldestPendingId,
-} from '../wire/envelope.ts';
-import { NAME_RULE, optionsProblem } from '../wire/fields.ts';
-import { FrozenCopier } from '../wire/frozen-copier.ts';
-import { activeTraceparent } from '../wire/tracing.ts';
+} from '@aeron/service-protocol/internal';
 import type { CallTransport } from './call-transport.ts';
 
 /** The default timeout of a call. It is long enough for an election and for opening a new session. */

@@ -11,13 +11,10 @@ import {
   toMilliseconds,
   withFields,
 } from '@aeron/base/internal';
+import { allowsPlaintext, type Definition, NO_RULES, type Shape } from '@aeron/service-protocol/internal';
 import { type ClientBase, createClient, type ServiceCalls } from '../client/service-client.ts';
-import { NO_RULES } from '../definition/rules.ts';
-import type { Definition } from '../definition/service-definition.ts';
-import type { Shape } from '../definition/shape.ts';
 import { DEFAULT_TIMEOUT_MS } from '../session/calls.ts';
 import { type OutageOptions, OutageReport } from '../session/outage-report.ts';
-import { allowsPlaintext } from '../wire/plaintext-hosts.ts';
 import { type TokenSource, tokenProblem } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 import { portableHost } from './portable-host.ts';

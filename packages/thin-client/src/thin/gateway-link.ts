@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Maintains the connection: presents and renews the token, detects a dead gateway, and reconnects. */
 import { AeronError, realTime, toError, withFields } from '@aeron/base/internal';
-import type { ClientHost } from '../session/call-transport.ts';
-import { BYTES } from '../wire/bytes.ts';
-import { errorMessageOf } from '../wire/call-error.ts';
 import {
+  BYTES,
   type ControlFrame,
   decodeControlFrame,
   encodeControlFrame,
+  errorMessageOf,
   MAX_TOKEN_LENGTH,
   PART_FRAME,
   RESPONSE_FRAME,
   type TransientReason,
-} from '../wire/gateway-frames.ts';
+} from '@aeron/service-protocol/internal';
+import type { ClientHost } from '../session/call-transport.ts';
 
 /**
  * The link measures a gateway's idle time in ticks of this length. A blocked event loop misses ticks, so its pause does

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The transport in virtual time. Each test plays the gateway. */
-import type { ClientHost } from '../session/call-transport.ts';
-import { Calls, type CommandOptions } from '../session/calls.ts';
-import { OutageReport } from '../session/outage-report.ts';
-import { decode, encode } from '../wire/encoding.ts';
+
+import { decode, encode } from '@aeron/service-protocol/wire/encoding';
 import {
   type ControlFrame,
   decodeControlFrame,
   encodeControlFrame,
   encodeFrame,
   RESPONSE_FRAME,
-} from '../wire/gateway-frames.ts';
+} from '@aeron/service-protocol/wire/gateway-frames';
+import type { ClientHost } from '../session/call-transport.ts';
+import { Calls, type CommandOptions } from '../session/calls.ts';
+import { OutageReport } from '../session/outage-report.ts';
 import type { OpenFrameSocket, Ready, TokenSource } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 

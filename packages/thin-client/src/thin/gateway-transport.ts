@@ -15,12 +15,16 @@ import {
   RequestQueue,
   withFields,
 } from '@aeron/base/internal';
+import {
+  BYTES,
+  CallError,
+  encodeFrame,
+  MAX_MESSAGE_LENGTH,
+  MESSAGE_FRAME,
+  QUERY_FRAME,
+} from '@aeron/service-protocol/internal';
 import { BATCH_LENGTH, type CallTransport, type ClientHost } from '../session/call-transport.ts';
 import type { OutageReport } from '../session/outage-report.ts';
-import { BYTES } from '../wire/bytes.ts';
-import { CallError } from '../wire/call-error.ts';
-import { MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
-import { encodeFrame, MESSAGE_FRAME, QUERY_FRAME } from '../wire/gateway-frames.ts';
 import { GatewayLink, type LinkConfig, type Ready, TICK_MS } from './gateway-link.ts';
 
 /**

@@ -5,9 +5,8 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { AeronError, ConfigurationError, fail, nodeModule, realTime, withFields } from '@aeron/base/internal';
+import { allowsPlaintext, DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '@aeron/service-protocol/internal';
 import type { ClientOptions, WebSocket as NodeWebSocket } from 'ws';
-import { DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '../wire/gateway-frames.ts';
-import { allowsPlaintext } from '../wire/plaintext-hosts.ts';
 import type { OpenFrameSocket } from './gateway-link.ts';
 
 /**

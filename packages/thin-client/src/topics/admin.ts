@@ -3,11 +3,20 @@
  * Administrative calls: for permissions (docs/internals/typed-services.md#rights-and-quotas), corruption
  * (docs/internals/typed-services.md#topics), and stuck consumers (docs/internals/typed-services.md#consumers).
  */
+
+import {
+  CallError,
+  type CallerInfo,
+  type CorruptionReport,
+  type CorruptMessages,
+  type Grant,
+  grantKeyOf,
+  type Inspection,
+  mergeLosses,
+  type Removed,
+  type TopicPermission,
+} from '@aeron/service-protocol/internal';
 import { CALL_NAMES, type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
-import { CallError } from '../wire/call-error.ts';
-import { type CorruptionReport, type CorruptMessages, mergeLosses } from '../wire/corruption.ts';
-import type { Inspection } from '../wire/inspection.ts';
-import { type CallerInfo, type Grant, grantKeyOf, type Removed, type TopicPermission } from '../wire/topic-values.ts';
 import type { TopicLink } from './topic-link.ts';
 
 /** The options of `removeCaller`. */

@@ -2,16 +2,17 @@
 /** One message at a worker: its delivery state, and the operations available to its handler. */
 
 import type { Bytes, Duration } from '@aeron/base/internal';
-import { invalid } from '../session/calls.ts';
-import { CallError, errorMessageOf } from '../wire/call-error.ts';
-import { MAX_RECORD_LENGTH } from '../wire/records.ts';
 import {
+  CallError,
+  errorMessageOf,
   type FailedMessage,
   MAX_ERROR_LENGTH,
   MAX_OUTPUT_COUNT,
+  MAX_RECORD_LENGTH,
   type Redelivery,
   type RedeliveryReason,
-} from '../wire/work-values.ts';
+} from '@aeron/service-protocol/internal';
+import { invalid } from '../session/calls.ts';
 import type { MessageOptions } from './messages.ts';
 import { boundedMs, parseTimeMs } from './topic-link.ts';
 

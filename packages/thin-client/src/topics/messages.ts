@@ -2,17 +2,16 @@
 /** Messages as applications see them, and the conversion between their values and records. */
 
 import { type Bytes, type Duration, isValidName } from '@aeron/base/internal';
-import { type Schema, validate } from '../definition/shape.ts';
-import { storedValueOf } from '../definition/stored-values.ts';
-import { invalid } from '../session/calls.ts';
-import { recyclableCopyOf } from '../wire/byte-pool.ts';
-import { BYTES } from '../wire/bytes.ts';
-import { CallError, errorMessageOf } from '../wire/call-error.ts';
-import { decode, encode } from '../wire/encoding.ts';
 import {
+  activeTraceparent,
+  BYTES,
+  CallError,
   type DecodedRecord,
+  decode,
   dueMsOf,
+  encode,
   encodeRecord,
+  errorMessageOf,
   headersLengthOf,
   MAX_HEADERS_LENGTH,
   MAX_KEY_LENGTH,
@@ -20,8 +19,12 @@ import {
   type MessageHeaders,
   NO_HEADERS,
   RESERVED_HEADER_PREFIX,
-} from '../wire/records.ts';
-import { activeTraceparent } from '../wire/tracing.ts';
+  recyclableCopyOf,
+  type Schema,
+  storedValueOf,
+  validate,
+} from '@aeron/service-protocol/internal';
+import { invalid } from '../session/calls.ts';
 import { boundedMs, parseTimeMs } from './topic-link.ts';
 
 const LONE_SURROGATE = /\p{Cs}/u;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type Envelope, fail, type RequestLimits } from '@aeron/base/internal';
+import { bufferOf } from '@aeron/service-protocol/wire/bytes';
+import { CallError } from '@aeron/service-protocol/wire/call-error';
+import { decode } from '@aeron/service-protocol/wire/encoding';
+import { COMMAND, decodeRequest, isList, type Outcome } from '@aeron/service-protocol/wire/envelope';
+import { decodeRecord, recordEndOf } from '@aeron/service-protocol/wire/records';
 import type { CallTransport } from '../session/call-transport.ts';
 import { Calls } from '../session/calls.ts';
 import { portableHost } from '../thin/portable-host.ts';
-import { bufferOf } from '../wire/bytes.ts';
-import { CallError } from '../wire/call-error.ts';
-import { decode } from '../wire/encoding.ts';
-import { COMMAND, decodeRequest, isList, type Outcome } from '../wire/envelope.ts';
-import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import { encodeMessage } from './messages.ts';
 import { Producer } from './producer.ts';
 import { TopicLink } from './topic-link.ts';

@@ -6,17 +6,20 @@
 
 import { type Bytes, fail, realTime } from '@aeron/base/internal';
 import {
+  CallError,
+  errorMessageOf,
+  isPackedAt,
+  PUBLISH_RESULT,
+  type PublishResult,
+  recycleBytes,
+} from '@aeron/service-protocol/internal';
+import {
   type CallOptions,
   DEFAULT_TIMEOUT_MS,
   durationOptionMs,
   MAX_REGISTRATIONS,
   type Registration,
 } from '../session/calls.ts';
-import { recycleBytes } from '../wire/byte-pool.ts';
-import { CallError, errorMessageOf } from '../wire/call-error.ts';
-import { isPackedAt } from '../wire/records.ts';
-import { PUBLISH_RESULT } from '../wire/results.ts';
-import type { PublishResult } from '../wire/topic-values.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /**

@@ -4,19 +4,20 @@
  * so a failover causes neither gaps nor duplicates.
  */
 import { fail, isAeronError, withFields } from '@aeron/base/internal';
-import { invalid } from '../session/calls.ts';
-import { bufferOf } from '../wire/bytes.ts';
-import { CallError } from '../wire/call-error.ts';
-import { MAX_ERROR_SUFFIX_LENGTH } from '../wire/inspection.ts';
-import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import {
   type Acquired,
+  bufferOf,
+  CallError,
+  decodeRecord,
+  MAX_ERROR_SUFFIX_LENGTH,
   parseCheckpoint,
   type ReadResult,
+  recordEndOf,
   type Start,
   type StartOrAge,
   type TopicCursor,
-} from '../wire/topic-values.ts';
+} from '@aeron/service-protocol/internal';
+import { invalid } from '../session/calls.ts';
 import { formatHandlerError } from './delivery.ts';
 import type { MessageDecoder, MessageInfo } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';

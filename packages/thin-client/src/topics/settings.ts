@@ -4,7 +4,6 @@
  * docs/internals/typed-services.md#topics.
  */
 import { AeronError, isValidName, withFields } from '@aeron/base/internal';
-import { type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
 import {
   MAX_ACCESS_COUNT,
   MIN_AGE_MS,
@@ -16,7 +15,8 @@ import {
   type TopicAccess,
   type TopicInfo,
   type TopicSettings,
-} from '../wire/topic-values.ts';
+} from '@aeron/service-protocol/internal';
+import { type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
 import { boundedBytes, boundedMs, hasCode, type TopicLink } from './topic-link.ts';
 import type { TopicSettingsOptions } from './topic-types.ts';
 

@@ -8,12 +8,18 @@
  * docs/internals/typed-services.md#consumers.
  */
 import { AeronError, captureAsyncContext, fail, withFields } from '@aeron/base/internal';
-import type { Schema } from '../definition/shape.ts';
+import {
+  type Acquired,
+  CallError,
+  errorMessageOf,
+  inConsumerSpan,
+  isRejectionByService,
+  type KnownStart,
+  MAX_ERROR_SUFFIX_LENGTH,
+  type Schema,
+  type StartOrAge,
+} from '@aeron/service-protocol/internal';
 import { invalid } from '../session/calls.ts';
-import { CallError, errorMessageOf, isRejectionByService } from '../wire/call-error.ts';
-import { MAX_ERROR_SUFFIX_LENGTH } from '../wire/inspection.ts';
-import type { Acquired, KnownStart, StartOrAge } from '../wire/topic-values.ts';
-import { inConsumerSpan } from '../wire/tracing.ts';
 import { formatHandlerError } from './delivery.ts';
 import type { Contents, Stored } from './messages.ts';
 import { Fetcher, type Source, untilAborted } from './reading.ts';

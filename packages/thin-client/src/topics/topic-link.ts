@@ -14,29 +14,32 @@ import {
   SIZE_FORMS,
   type Size,
 } from '@aeron/base/internal';
-import type { Schema } from '../definition/shape.ts';
-import type { CallTransport, ClientHost } from '../session/call-transport.ts';
-import { type CallOptions, type Calls, invalid, resultOf, type SendRequestOptions } from '../session/calls.ts';
 import {
   type BuiltInCommand,
   type BuiltInQuery,
+  between,
+  CallError,
   type CallInput,
   type CallResult,
-  resultCodecOf,
-} from '../wire/built-in-calls.ts';
-import { CallError, errorMessageOf } from '../wire/call-error.ts';
-import { decodeStandbyOutcome, QUERY } from '../wire/envelope.ts';
-import { between, COUNT, isCount } from '../wire/fields.ts';
-import {
+  COUNT,
+  decodeStandbyOutcome,
+  errorMessageOf,
+  type InstanceOrigin,
+  isCount,
   type KnownStart,
   MAX_DURATION_MS,
+  MAX_HOST_LENGTH,
   PLAIN_NAME,
   parseCheckpoint,
+  QUERY,
+  resultCodecOf,
+  type Schema,
   type Start,
   type StartOrAge,
   TOPIC_NAME_RULE,
-} from '../wire/topic-values.ts';
-import { type InstanceOrigin, MAX_HOST_LENGTH } from '../wire/work-values.ts';
+} from '@aeron/service-protocol/internal';
+import type { CallTransport, ClientHost } from '../session/call-transport.ts';
+import { type CallOptions, type Calls, invalid, resultOf, type SendRequestOptions } from '../session/calls.ts';
 
 /**
  * When a client, a loop or a worker stops, it waits this long for the cluster to acknowledge its published messages,

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The public types for topics. */
 import type { Bytes, Duration, Size } from '@aeron/base/internal';
-import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
-import type { CallOptions } from '../session/calls.ts';
 import type {
   ConsumerInfo,
   ConsumerProgress,
   Deletion,
+  InputOf,
+  OutputOf,
+  Schema,
   TopicAccess,
   TopicEncoding,
   TopicInfo,
-} from '../wire/topic-values.ts';
+} from '@aeron/service-protocol/internal';
+import type { CallOptions } from '../session/calls.ts';
 import type { Delivered, FailedDelivery } from './delivery.ts';
 import type { Contents, MessageInfo, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';

@@ -4,24 +4,25 @@
  * reading loop or a worker.
  */
 
-import { isSchema, type Schema } from '../definition/shape.ts';
-import { CALL_NAMES, type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
-import { CallError } from '../wire/call-error.ts';
 import {
+  CallError,
   type ConsumerInfo,
   type ConsumerProgress,
   type Deletion,
   deadLetterTopicOf,
   EVENTS_TOPIC,
+  isSchema,
+  MAX_CONCURRENCY,
   MAX_FILTER_COUNT,
   type OpenedTopic,
   PLAIN_NAME,
   parseTopicName,
+  type Schema,
   TOPIC_NAME,
   TOPIC_NAME_RULE,
   type TopicInfo,
-} from '../wire/topic-values.ts';
-import { MAX_CONCURRENCY } from '../wire/work-values.ts';
+} from '@aeron/service-protocol/internal';
+import { CALL_NAMES, type CallOptions, invalid, rejectUnknown } from '../session/calls.ts';
 import type { OutputOptions } from './delivery.ts';
 import { deadLetterDecoder, decodeEvent, encodeMessage, type MessageInfo, valueDecoder } from './messages.ts';
 import { Producer, type Published } from './producer.ts';

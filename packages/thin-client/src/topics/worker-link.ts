@@ -9,17 +9,18 @@
  */
 
 import { withFields } from '@aeron/base/internal';
-import { BYTES } from '../wire/bytes.ts';
-import type { CallError } from '../wire/call-error.ts';
-import { MAX_DURATION_MS, type StartOrAge } from '../wire/topic-values.ts';
 import {
+  BYTES,
+  type CallError,
   type Credit,
   type ExtendedMessage,
   type FailedMessage,
   type Leased,
+  MAX_DURATION_MS,
   MAX_TAKE_COUNT,
   type RetryPolicy,
-} from '../wire/work-values.ts';
+  type StartOrAge,
+} from '@aeron/service-protocol/internal';
 import type { InFlightMessage } from './delivery.ts';
 import { type Source, untilAborted } from './reading.ts';
 

@@ -6,11 +6,17 @@
  */
 
 import { AeronError, captureAsyncContext, type Duration, printable, withFields } from '@aeron/base/internal';
-import { bufferOf } from '../wire/bytes.ts';
-import { CallError } from '../wire/call-error.ts';
-import { decodeRecord, recordEndOf } from '../wire/records.ts';
-import { inConsumerSpan } from '../wire/tracing.ts';
-import { type FailedMessage, type Leased, MAX_TAKE_COUNT, type RedeliveryReason } from '../wire/work-values.ts';
+import {
+  bufferOf,
+  CallError,
+  decodeRecord,
+  type FailedMessage,
+  inConsumerSpan,
+  type Leased,
+  MAX_TAKE_COUNT,
+  type RedeliveryReason,
+  recordEndOf,
+} from '@aeron/service-protocol/internal';
 import { Delivery, type DeliveryHost, type FailedDelivery, formatHandlerError, InFlightMessage } from './delivery.ts';
 import type { Source } from './reading.ts';
 import { boundedMs, hasCode } from './topic-link.ts';

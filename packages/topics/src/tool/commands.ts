@@ -3,14 +3,8 @@
 
 import { ConfigurationError } from '@aeron/core';
 import { type CommandInfo, formatHumanSize, withFields } from '@aeron/core/internal';
-import {
-  CallError,
-  parseTopicSettings as checkedSettingsOf,
-  corruptionAdvice,
-  differencesOf,
-  EVERY_CALLER,
-  getIncarnationId,
-} from '@aeron/thin-client/internal';
+import { CallError, corruptionAdvice, EVERY_CALLER } from '@aeron/service-protocol/internal';
+import { parseTopicSettings as checkedSettingsOf, differencesOf, getIncarnationId } from '@aeron/thin-client/internal';
 import type { ConsumerInfo, Message, Schema, Topic, TopicInfo, TopicPosition, TopicServerCalls } from '@aeron/typed';
 import { copyTopic } from './copy-topic.ts';
 import {

@@ -5,7 +5,8 @@
  * progress of the copy, even if others publish to it too.
  */
 
-import { type DecodedRecord, encodeRecord, MAX_RECORD_LENGTH, VERBATIM } from '@aeron/thin-client/internal';
+import { type DecodedRecord, encodeRecord, MAX_RECORD_LENGTH } from '@aeron/service-protocol/internal';
+import { VERBATIM } from '@aeron/thin-client/internal';
 import type { Topic } from '@aeron/typed';
 import type { TopicClient } from '../server/topic-server.ts';
 

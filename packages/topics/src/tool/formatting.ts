@@ -3,7 +3,7 @@
 
 import { ConfigurationError, parseDurationNs } from '@aeron/core';
 import { alignColumns, formatHumanDuration, formatHumanSize, printable, withFields } from '@aeron/core/internal';
-import { formatOffsets, TOPIC_PERMISSIONS } from '@aeron/thin-client/internal';
+import { formatOffsets, TOPIC_PERMISSIONS } from '@aeron/service-protocol/internal';
 import type {
   CallerInfo,
   ConsumerInfo,

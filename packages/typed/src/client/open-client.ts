@@ -3,15 +3,13 @@
 
 import type { ClusterClient, ClusterConnectOptions } from '@aeron/cluster';
 import { NS_PER_MS, withFields } from '@aeron/core/internal';
+import type { Definition, Rules, Shape } from '@aeron/service-protocol/internal';
 import {
   type CallTransport,
   createClient,
-  type Definition,
   type OutageOptions,
   OutageReport,
-  type Rules,
   type ServiceCalls,
-  type Shape,
   type StandbyCalls,
 } from '@aeron/thin-client/internal';
 

@@ -16,6 +16,7 @@ const PACKAGES = [
   '@aeron/cluster/low-level',
   '@aeron/core',
   '@aeron/core/internal',
+  '@aeron/service-protocol/internal',
   '@aeron/thin-client/internal',
   'sorted-btree',
   'node:zlib',

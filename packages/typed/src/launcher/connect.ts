@@ -22,13 +22,14 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import type { MediaDriver } from '@aeron/driver';
+import type { Definition, Shape } from '@aeron/service-protocol/internal';
 import {
   connect as connectByUrl,
   type OutageOptions,
   type ServiceCalls,
   type UrlConnectOptions,
 } from '@aeron/thin-client';
-import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/thin-client/internal';
+import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS } from '@aeron/thin-client/internal';
 import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
 import { leaseDriver } from './client-drivers.ts';
 

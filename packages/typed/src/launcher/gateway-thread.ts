@@ -15,7 +15,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
-import { errorMessageOf, type Rules } from '@aeron/thin-client/internal';
+import { errorMessageOf, type Rules } from '@aeron/service-protocol/internal';
 import { type GatewayConfig, resolveGatewayConfig } from '../gateway/config/gateway-config.ts';
 import { serveInputChecks } from '../gateway/config/input-checks.ts';
 import { gatewayHeapMiB } from '../gateway/config/limits.ts';

@@ -8,7 +8,7 @@ import type { ClusterClient } from '@aeron/cluster';
 import type { AeronCluster } from '@aeron/cluster/low-level';
 import type { RelayCode as CodecRelayCode, RelayEventFields } from '@aeron/codecs/internal-cluster';
 import { AeronError, isAeronError } from '@aeron/core';
-import { type CallErrorCode, errorMessageOf } from '@aeron/thin-client/internal';
+import { type CallErrorCode, errorMessageOf } from '@aeron/service-protocol/internal';
 import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/relay-dependencies.ts';
 
 /** A copy that the compiler checks. The import would make an unused gateway hold all codecs of the cluster. */

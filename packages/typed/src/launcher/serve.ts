@@ -45,7 +45,7 @@ import {
   withoutErrors,
 } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
-import type { Definition, Shape } from '@aeron/thin-client/internal';
+import type { Definition, Shape } from '@aeron/service-protocol/internal';
 import type { ServiceClient } from '../client/open-client.ts';
 import type { GatewayOptions } from '../gateway/config/options.ts';
 import type { MemberCredentials } from '../service/announcer.ts';

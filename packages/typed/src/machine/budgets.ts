@@ -17,7 +17,7 @@ import {
   NIL,
   type Outcome,
   outcomeFields,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 
 /** The cost of a lookup and of a write. One unit of work is the cost of one row in a loop over a table. */
 export const LOOKUP_WORK = 4;

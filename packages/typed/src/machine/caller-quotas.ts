@@ -4,7 +4,7 @@
  * docs/internals/typed-services.md#rights-and-quotas. docs/reference/LIMITS.md compares the three kinds of quotas.
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
-import { RESOURCES, type Resource } from '@aeron/thin-client/internal';
+import { RESOURCES, type Resource } from '@aeron/service-protocol/internal';
 import { reject } from './budgets.ts';
 
 /** How full the quota of one identity is. */

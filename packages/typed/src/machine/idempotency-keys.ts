@@ -6,7 +6,7 @@
  */
 
 import { fail } from '@aeron/core/internal';
-import type { ServiceLimits } from '@aeron/thin-client/internal';
+import type { ServiceLimits } from '@aeron/service-protocol/internal';
 import { CallerQuotas, type Usage } from './caller-quotas.ts';
 import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
 import type { RowLoader, Section } from './sections.ts';

@@ -10,7 +10,7 @@
 import type { ClientSession, Cluster } from '@aeron/cluster';
 import { AeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
-import { encode, failureMessage, type Outcome, PackedWriter, responseFields } from '@aeron/thin-client/internal';
+import { encode, failureMessage, type Outcome, PackedWriter, responseFields } from '@aeron/service-protocol/internal';
 import type { Execution, PackedOutcome } from './budgets.ts';
 
 /** One message to a client. */

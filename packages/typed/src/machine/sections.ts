@@ -5,7 +5,7 @@
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import { FORMATS, newerVersionError, parseFormatVersion, withFields } from '@aeron/core/internal';
-import { decodeAll, encode } from '@aeron/thin-client/internal';
+import { decodeAll, encode } from '@aeron/service-protocol/internal';
 
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
 const ANY_FORMAT = /^..(aeron-typed-\d+)/s;

@@ -12,7 +12,7 @@ import {
   type Rules,
   type ServiceStatus,
   type SetLimit,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { checkRequest } from '../topics/service/built-in-commands.ts';
 import { configureEvents } from '../topics/service/topic-commands.ts';
 import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';

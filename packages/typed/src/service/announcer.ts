@@ -11,7 +11,7 @@ import { type Membership, membershipOf } from '@aeron/cluster/internal';
 import { AeronCluster, AsyncConnect, resolveClusterClientOptions } from '@aeron/cluster/low-level';
 import { AeronError, isAeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
-import { ANNOUNCE, encode, errorMessageOf, requestFields } from '@aeron/thin-client/internal';
+import { ANNOUNCE, encode, errorMessageOf, requestFields } from '@aeron/service-protocol/internal';
 import type { ServiceState } from '../state/service-state.ts';
 import type { NextVersion } from './versions.ts';
 

@@ -18,7 +18,7 @@ import {
   MAX_VALUE_LENGTH,
   RESPONSE_HEADER_LENGTH,
   responseIdOf,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import {
   type Execution,
   type PackedOutcome,

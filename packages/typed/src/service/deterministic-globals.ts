@@ -4,7 +4,7 @@
  * cluster's values, or throw. Handlers are synchronous, so no other code of the process sees the replacements.
  */
 import { AeronError, realTime } from '@aeron/core/internal';
-import { currentTracer } from '@aeron/thin-client/internal';
+import { currentTracer } from '@aeron/service-protocol/internal';
 
 export interface ClusterValues {
   nowMs(): number;

@@ -25,12 +25,12 @@ import {
   type Outcome,
   type Permission,
   type Rules,
-  rejectUnknown,
   type Schema,
   storedInputOf,
   validate,
   withEffectiveLimits,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
+import { rejectUnknown } from '@aeron/thin-client/internal';
 import { type Execution, Rejection, reject, rejection, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { Replies } from '../machine/replies.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';

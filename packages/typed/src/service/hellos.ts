@@ -3,7 +3,7 @@
 
 import type { ClientSession } from '@aeron/cluster';
 import { FORMATS, fail, newerVersionError } from '@aeron/core/internal';
-import { failure, type Hello, PROTOCOL_VERSION } from '@aeron/thin-client/internal';
+import { failure, type Hello, PROTOCOL_VERSION } from '@aeron/service-protocol/internal';
 import { identityOf } from '../machine/identity.ts';
 import type { RequestDependencies } from './executor.ts';
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The checks of an input run in the order of their cost, in the log, before the log, and for queries. */
 import type { AtomicBuffer } from '@aeron/core';
-import { defineService } from '@aeron/thin-client/definition/service-definition';
+import { defineService } from '@aeron/service-protocol/definition/service-definition';
 import {
   encode,
   requireBoundedValidation,
   type Schema,
   schemaHashOf,
   UNDECODED_INPUT,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import * as v from 'valibot';
 import { codeOf, TestService, textOf } from './fixtures/test-service.ts';
 import { decodeMessage } from './typed-service.ts';

@@ -2,11 +2,11 @@
 /** No call can carry arbitrary bytes into the log, even if its caller has all rights. */
 
 import type { AtomicBuffer } from '@aeron/core';
-import { defineService } from '@aeron/thin-client/definition/service-definition';
-import { BUILT_IN_CALLS, type BuiltInName, type CallRow } from '@aeron/thin-client/wire/built-in-calls';
-import { encode } from '@aeron/thin-client/wire/encoding';
-import { MAX_MESSAGE_LENGTH } from '@aeron/thin-client/wire/envelope';
-import { encodeRecord } from '@aeron/thin-client/wire/records';
+import { defineService } from '@aeron/service-protocol/definition/service-definition';
+import { BUILT_IN_CALLS, type BuiltInName, type CallRow } from '@aeron/service-protocol/wire/built-in-calls';
+import { encode } from '@aeron/service-protocol/wire/encoding';
+import { MAX_MESSAGE_LENGTH } from '@aeron/service-protocol/wire/envelope';
+import { encodeRecord } from '@aeron/service-protocol/wire/records';
 import { codeOf, MEMBER, type TestClient, TestService, textOf } from './fixtures/test-service.ts';
 import { CALL_NAMES, messageFor, recordWith, valid } from './fixtures/valid-inputs.ts';
 import { decodeMessage } from './typed-service.ts';

@@ -5,12 +5,12 @@
  */
 
 import { DISK_LOW } from '@aeron/cluster/consensus/disk-levels';
-import { defineService } from '@aeron/thin-client/definition/service-definition';
-import { bufferOf } from '@aeron/thin-client/wire/bytes';
-import { mergeLosses, type Verified } from '@aeron/thin-client/wire/corruption';
-import { decode } from '@aeron/thin-client/wire/encoding';
-import { decodeRecord, encodeRecord } from '@aeron/thin-client/wire/records';
-import { READ_RESULT } from '@aeron/thin-client/wire/results';
+import { defineService } from '@aeron/service-protocol/definition/service-definition';
+import { bufferOf } from '@aeron/service-protocol/wire/bytes';
+import { mergeLosses, type Verified } from '@aeron/service-protocol/wire/corruption';
+import { decode } from '@aeron/service-protocol/wire/encoding';
+import { decodeRecord, encodeRecord } from '@aeron/service-protocol/wire/records';
+import { READ_RESULT } from '@aeron/service-protocol/wire/results';
 import fc from 'fast-check';
 import { codeOf, MEMBER, TestService } from './fixtures/test-service.ts';
 import { TestWorker } from './fixtures/test-worker.ts';

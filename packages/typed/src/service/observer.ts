@@ -20,7 +20,7 @@ import {
   type Resource,
   type Rules,
   SPAN,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import type { Execution } from '../machine/budgets.ts';
 import { formatUsage, type Usage } from '../machine/caller-quotas.ts';
 import type { ServiceState } from '../state/service-state.ts';

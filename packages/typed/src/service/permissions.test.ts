@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How rights come and go, and what they show of topics and events. `rights-matrix.test.ts` has who may call what. */
 
-import { type Definition, defineService } from '@aeron/thin-client/definition/service-definition';
+import { type Definition, defineService } from '@aeron/service-protocol/definition/service-definition';
+import type { BuiltInName, CallResult } from '@aeron/service-protocol/wire/built-in-calls';
+import { READ_RESULT } from '@aeron/service-protocol/wire/results';
+import type { OpenedTopic, TopicPermission } from '@aeron/service-protocol/wire/topic-values';
 import { topicProperties } from '@aeron/thin-client/topics/topic';
 import type { TopicLink } from '@aeron/thin-client/topics/topic-link';
 import type { TopicOptions } from '@aeron/thin-client/topics/topic-types';
-import type { BuiltInName, CallResult } from '@aeron/thin-client/wire/built-in-calls';
-import { READ_RESULT } from '@aeron/thin-client/wire/results';
-import type { OpenedTopic, TopicPermission } from '@aeron/thin-client/wire/topic-values';
 import * as v from 'valibot';
 import { namesFor } from '../topics/store/grants.ts';
 import {

@@ -5,14 +5,14 @@
  */
 
 import { DISK_LEVEL_TIMER_IDS, DISK_LOW, DISK_OK } from '@aeron/cluster/consensus/disk-levels';
-import { schemaHashOf } from '@aeron/thin-client/definition/rules';
-import { defineService } from '@aeron/thin-client/definition/service-definition';
-import { table } from '@aeron/thin-client/definition/shape';
-import { bufferOf } from '@aeron/thin-client/wire/bytes';
-import { decode } from '@aeron/thin-client/wire/encoding';
-import { decodeRecord } from '@aeron/thin-client/wire/records';
-import { READ_RESULT } from '@aeron/thin-client/wire/results';
-import type { OpenedTopic } from '@aeron/thin-client/wire/topic-values';
+import { schemaHashOf } from '@aeron/service-protocol/definition/rules';
+import { defineService } from '@aeron/service-protocol/definition/service-definition';
+import { table } from '@aeron/service-protocol/definition/shape';
+import { bufferOf } from '@aeron/service-protocol/wire/bytes';
+import { decode } from '@aeron/service-protocol/wire/encoding';
+import { decodeRecord } from '@aeron/service-protocol/wire/records';
+import { READ_RESULT } from '@aeron/service-protocol/wire/results';
+import type { OpenedTopic } from '@aeron/service-protocol/wire/topic-values';
 import * as v from 'valibot';
 import { codeOf, MEMBER, TestService, textOf } from './fixtures/test-service.ts';
 import { messageFor, valid } from './fixtures/valid-inputs.ts';

@@ -2,7 +2,7 @@
 /** Serves queries. Only one member runs a query, so nothing here may change the replicated state. */
 
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
-import { isBuiltInQuery, type Outcome, QUERY, type Request, STATUS } from '@aeron/thin-client/internal';
+import { isBuiltInQuery, type Outcome, QUERY, type Request, STATUS } from '@aeron/service-protocol/internal';
 import { identityOf } from '../machine/identity.ts';
 import { checkRequest } from '../topics/service/built-in-commands.ts';
 import { statusOf } from './administration.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How the replicated part of a typed service reports to the part that only one member runs, such as its metrics. */
 
-import type { HandlerCall, HandlerKind, Outcome } from '@aeron/thin-client/internal';
+import type { HandlerCall, HandlerKind, Outcome } from '@aeron/service-protocol/internal';
 import type { Execution } from '../machine/budgets.ts';
 
 /** A command, a query or a timer, as it was received. */

@@ -23,7 +23,7 @@ import {
   responseFields,
   responseIdOf,
   SET_LIMIT,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import type { Execution } from '../machine/budgets.ts';
 import type { Usage } from '../machine/caller-quotas.ts';
 import { Replies } from '../machine/replies.ts';

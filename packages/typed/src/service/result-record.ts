@@ -18,7 +18,7 @@ import {
   skipFormatHeaders,
   withFields,
 } from '@aeron/core/internal';
-import { errorMessageOf } from '@aeron/thin-client/internal';
+import { errorMessageOf } from '@aeron/service-protocol/internal';
 
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;

@@ -3,7 +3,6 @@
 
 import { on, once } from 'node:events';
 import { assert, mixHashString } from '@aeron/base/internal';
-import { defineService } from '@aeron/thin-client';
 import {
   BUILT_IN_CALLS,
   decode,
@@ -14,10 +13,11 @@ import {
   encodeFrame,
   GATEWAY_PROTOCOL,
   MESSAGE_FRAME,
-  portableHost,
   QUERY_FRAME,
   type Rules,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
+import { defineService } from '@aeron/thin-client';
+import { portableHost } from '@aeron/thin-client/internal';
 import * as v from 'valibot';
 import { WebSocket } from 'ws';
 import { http } from '../../../../tests/support/gateway-http.ts';

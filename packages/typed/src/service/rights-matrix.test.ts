@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tries each built-in call, for each kind of caller, on each kind of subject, and by each way in. */
 
-import { BUILT_IN_CALLS, type BuiltInName } from '@aeron/thin-client/wire/built-in-calls';
-import type { TopicInfo } from '@aeron/thin-client/wire/topic-values';
+import { BUILT_IN_CALLS, type BuiltInName } from '@aeron/service-protocol/wire/built-in-calls';
+import type { TopicInfo } from '@aeron/service-protocol/wire/topic-values';
 import { topicSections } from '../topics/store/topic-snapshot.ts';
 import { CALLERS, CASES, type Case, type Fixture, fulfils, messageOf, prepare } from './fixtures/permissions-table.ts';
 import { codeOf } from './fixtures/test-service.ts';

@@ -5,7 +5,7 @@
  */
 import { ConfigurationError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
-import { type Rules, versionsOf } from '@aeron/thin-client/internal';
+import { type Rules, versionsOf } from '@aeron/service-protocol/internal';
 
 /** The option with which `serve` and `simulateService` skip the check of a pattern. */
 export interface PatternCheckOptions {

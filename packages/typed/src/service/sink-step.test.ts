@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A command that carries the step of a consumer. See docs/internals/typed-services.md#consumers. */
-import { defineService } from '@aeron/thin-client/definition/service-definition';
-import { table } from '@aeron/thin-client/definition/shape';
-import type { SinkStep } from '@aeron/thin-client/wire/envelope';
-import type { Acquired } from '@aeron/thin-client/wire/topic-values';
+import { defineService } from '@aeron/service-protocol/definition/service-definition';
+import { table } from '@aeron/service-protocol/definition/shape';
+import type { SinkStep } from '@aeron/service-protocol/wire/envelope';
+import type { Acquired } from '@aeron/service-protocol/wire/topic-values';
 import * as v from 'valibot';
 import { codeOf, MEMBER, TestService } from './fixtures/test-service.ts';
 import { valid } from './fixtures/valid-inputs.ts';

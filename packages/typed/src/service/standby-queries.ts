@@ -2,7 +2,14 @@
 /** A standby serves queries from its own state, which may lag. So each response reports the age of that state. */
 
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
-import { failure, type Outcome, QUERY, type Request, STATUS, standbyOutcomeFields } from '@aeron/thin-client/internal';
+import {
+  failure,
+  type Outcome,
+  QUERY,
+  type Request,
+  STATUS,
+  standbyOutcomeFields,
+} from '@aeron/service-protocol/internal';
 import type { Queries } from './queries.ts';
 import { INVALID_MESSAGE } from './validation.ts';
 

@@ -9,7 +9,7 @@ import {
   type HandlerCall,
   type Outcome,
   RESOURCES,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { type Execution, rejection } from '../machine/budgets.ts';
 import type { Usage } from '../machine/caller-quotas.ts';
 import { identityOf } from '../machine/identity.ts';

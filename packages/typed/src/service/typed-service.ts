@@ -21,7 +21,7 @@ import {
   rejectUnknownDeclaration,
   schemaHashOf,
   UNDECODED_INPUT,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { Announcer, type MemberCredentials } from './announcer.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Neither a definition nor a handler ignores an option that it does not know. */
-import { defineService } from '@aeron/thin-client/definition/service-definition';
-import { table } from '@aeron/thin-client/definition/shape';
+import { defineService } from '@aeron/service-protocol/definition/service-definition';
+import { table } from '@aeron/service-protocol/definition/shape';
 import * as v from 'valibot';
 import { TestService, textOf } from './fixtures/test-service.ts';
 import { createTypedService } from './typed-service.ts';

@@ -14,7 +14,7 @@ import {
   failure,
   type Outcome,
   type Rules,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { identityOf } from '../machine/identity.ts';
 import { claimServiceTopics } from '../topics/service/service-topics.ts';
 import { configureEvents } from '../topics/service/topic-commands.ts';

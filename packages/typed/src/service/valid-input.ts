@@ -12,7 +12,7 @@ import {
   runWithTimeout,
   type Schema,
   validate,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject } from '../machine/budgets.ts';
 
 const inputCopier = new FrozenCopier('handler');

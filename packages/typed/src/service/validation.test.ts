@@ -3,9 +3,9 @@
 
 import { DISK_EXHAUSTED } from '@aeron/cluster/consensus/disk-levels';
 import { ENTRY_OVERHEAD_LENGTH } from '@aeron/cluster/protocol/session-header';
-import { type Definition, defineService } from '@aeron/thin-client/definition/service-definition';
-import { table } from '@aeron/thin-client/definition/shape';
-import { MAX_LIST_LENGTH } from '@aeron/thin-client/wire/envelope';
+import { type Definition, defineService } from '@aeron/service-protocol/definition/service-definition';
+import { table } from '@aeron/service-protocol/definition/shape';
+import { MAX_LIST_LENGTH } from '@aeron/service-protocol/wire/envelope';
 import * as v from 'valibot';
 import { codeOf, MEMBER, type TestClient, TestService } from './fixtures/test-service.ts';
 import { messageFor, valid } from './fixtures/valid-inputs.ts';

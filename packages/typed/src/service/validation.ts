@@ -33,7 +33,7 @@ import {
   type Rules,
   responseIdOf,
   STATUS,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { unpacked } from '../machine/budgets.ts';
 import { CallerQuotas, formatUsage, highestUsageOf, type Usage } from '../machine/caller-quotas.ts';
 import { identityOf, isMember } from '../machine/identity.ts';

@@ -14,7 +14,7 @@ import {
   schemaHashDifferences,
   schemaHashOf,
   versionsOf,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import type { Chunks } from '../machine/sections.ts';
 import type { ServiceState } from '../state/service-state.ts';
 

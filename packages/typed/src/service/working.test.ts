@@ -3,9 +3,9 @@
  * Calls of workers that come at a bad time, or that the client of this package never makes. See
  * docs/internals/typed-services.md#workers.
  */
-import { defineService } from '@aeron/thin-client/definition/service-definition';
-import { encodeRecord } from '@aeron/thin-client/wire/records';
-import type { Received } from '@aeron/thin-client/wire/work-values';
+import { defineService } from '@aeron/service-protocol/definition/service-definition';
+import { encodeRecord } from '@aeron/service-protocol/wire/records';
+import type { Received } from '@aeron/service-protocol/wire/work-values';
 import { Deliveries } from '../topics/store/deliveries.ts';
 import { sharedConsumerOf } from '../topics/store/topic.ts';
 import { codeOf, MEMBER, TestService } from './fixtures/test-service.ts';

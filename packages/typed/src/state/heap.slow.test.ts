@@ -5,9 +5,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Cluster } from '@aeron/cluster/service/cluster';
-import { defineService } from '@aeron/thin-client/definition/service-definition';
-import { type Schema, table } from '@aeron/thin-client/definition/shape';
-import { decode, encode } from '@aeron/thin-client/wire/encoding';
+import { defineService } from '@aeron/service-protocol/definition/service-definition';
+import { type Schema, table } from '@aeron/service-protocol/definition/shape';
+import { decode, encode } from '@aeron/service-protocol/wire/encoding';
 import { variants } from '../../../../tests/support/variants.ts';
 import { packed, storable } from '../machine/budgets.ts';
 import { Executor } from '../service/executor.ts';

@@ -6,7 +6,7 @@
  */
 
 import { fail } from '@aeron/core/internal';
-import type { Bounds, IndexSpec, TableKey } from '@aeron/thin-client/internal';
+import type { Bounds, IndexSpec, TableKey } from '@aeron/service-protocol/internal';
 import library from 'sorted-btree';
 
 interface Tree<Key, Value> {

@@ -28,7 +28,7 @@ import {
   requestFields,
   type ServiceLimits,
   withEffectiveLimits,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { Work } from '../machine/budgets.ts';
 import { CallerQuotas } from '../machine/caller-quotas.ts';
 import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../machine/idempotency-keys.ts';

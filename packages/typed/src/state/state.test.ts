@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
-import { NO_RULES, nextRules } from '@aeron/thin-client/definition/rules';
-import { type Bounds, type ServiceLimits, type Table, type TableKey, table } from '@aeron/thin-client/definition/shape';
-import { decode, encode } from '@aeron/thin-client/wire/encoding';
-import type { Outcome } from '@aeron/thin-client/wire/envelope';
-import { decodeRecord, encodeRecord } from '@aeron/thin-client/wire/records';
-import { EVENTS_TOPIC } from '@aeron/thin-client/wire/topic-values';
+import { NO_RULES, nextRules } from '@aeron/service-protocol/definition/rules';
+import {
+  type Bounds,
+  type ServiceLimits,
+  type Table,
+  type TableKey,
+  table,
+} from '@aeron/service-protocol/definition/shape';
+import { decode, encode } from '@aeron/service-protocol/wire/encoding';
+import type { Outcome } from '@aeron/service-protocol/wire/envelope';
+import { decodeRecord, encodeRecord } from '@aeron/service-protocol/wire/records';
+import { EVENTS_TOPIC } from '@aeron/service-protocol/wire/topic-values';
 import fc from 'fast-check';
 import { packed, storable } from '../machine/budgets.ts';
 import { CallerQuotas } from '../machine/caller-quotas.ts';

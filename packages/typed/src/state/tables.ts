@@ -10,7 +10,7 @@ import {
   optionsProblem,
   type TableKey,
   type TableSpecs,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { LOOKUP_WORK, Rejection, rejection, type Work, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { RowLoader, Section } from '../machine/sections.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';

@@ -7,7 +7,7 @@
 import type { Cluster } from '@aeron/cluster';
 import { type ClusterToolContext, fail, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, EXIT_SUCCESS, withFields } from '@aeron/core/internal';
-import { failureMessage, type Rules, versionsOf } from '@aeron/thin-client/internal';
+import { failureMessage, type Rules, versionsOf } from '@aeron/service-protocol/internal';
 import { Replies } from '../machine/replies.ts';
 import { Executor } from '../service/executor.ts';
 import { formatCall, formatJson, RecordedHashes } from './inspect.ts';

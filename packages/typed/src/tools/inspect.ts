@@ -3,7 +3,7 @@
 
 import { type ClusterToolContext, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files, withFields } from '@aeron/core/internal';
-import { failureMessage } from '@aeron/thin-client/internal';
+import { failureMessage } from '@aeron/service-protocol/internal';
 import { readSections } from '../machine/sections.ts';
 import { newestRecord, RESULTS_FILE_NAME } from '../service/result-record.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';

@@ -27,7 +27,7 @@ import { checkMessageNotNewer } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, importConfigured, resolveSettings, withFields } from '@aeron/core/internal';
-import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/thin-client/internal';
+import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/service-protocol/internal';
 import type { Execution } from '../machine/budgets.ts';
 import type { Call, RequestListener } from '../service/request-listener.ts';
 import { Requests } from '../service/requests.ts';

@@ -7,7 +7,8 @@
 import { ClusterClient } from '@aeron/cluster/client';
 import { type ClusterToolContext, fail, fieldsText, queryMembers, withNode } from '@aeron/cluster/internal-tool';
 import { EXIT_SUCCESS, isAeronError, NS_PER_MS } from '@aeron/core/internal';
-import { CallError, Calls, MAX_LIST_LENGTH, requiredHeap, setLimit } from '@aeron/thin-client/internal';
+import { CallError, MAX_LIST_LENGTH, requiredHeap } from '@aeron/service-protocol/internal';
+import { Calls, setLimit } from '@aeron/thin-client/internal';
 import { transportOf } from '../client/open-client.ts';
 
 const SHORT_TERM = 'term-length=64k';

@@ -3,12 +3,12 @@
  * A random run must notice a product that breaks a guarantee of topics. Each test breaks one, and searches a few seeds.
  */
 
+import { NO_KEY } from '@aeron/service-protocol/wire/records';
+import type { ReadResult } from '@aeron/service-protocol/wire/topic-values';
+import type { LeasedMessage } from '@aeron/service-protocol/wire/work-values';
 import { Calls } from '@aeron/thin-client/session/calls';
 import { Producer } from '@aeron/thin-client/topics/producer';
 import { TopicLink } from '@aeron/thin-client/topics/topic-link';
-import { NO_KEY } from '@aeron/thin-client/wire/records';
-import type { ReadResult } from '@aeron/thin-client/wire/topic-values';
-import type { LeasedMessage } from '@aeron/thin-client/wire/work-values';
 import { Deliveries } from '@aeron/typed/topics/store/deliveries';
 import { Topics } from '@aeron/typed/topics/store/topics';
 import { replace } from '../../../support/replace-method.ts';

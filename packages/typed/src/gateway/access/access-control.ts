@@ -8,7 +8,7 @@ import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import { AeronError, type MessageText, withFields } from '@aeron/base/internal';
 import type { ComponentLogger } from '@aeron/core/internal';
-import { allowsPlaintext, type CallError } from '@aeron/thin-client/internal';
+import { allowsPlaintext, type CallError } from '@aeron/service-protocol/internal';
 import type { GatewayConfig } from '../config/gateway-config.ts';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { TimeSlices, threadHost } from '../relay/time-slices.ts';

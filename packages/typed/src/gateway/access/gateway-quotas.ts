@@ -6,7 +6,7 @@
  */
 
 import { fail } from '@aeron/base/internal';
-import type { CallError } from '@aeron/thin-client/internal';
+import type { CallError } from '@aeron/service-protocol/internal';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { rejection } from './rejection.ts';
 

@@ -2,7 +2,7 @@
 /** The public keys of an identity provider, from a file or a URL. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AeronError, ConfigurationError, withFields } from '@aeron/base/internal';
-import { errorMessageOf } from '@aeron/thin-client/internal';
+import { errorMessageOf } from '@aeron/service-protocol/internal';
 import {
   createLocalJWKSet,
   createRemoteJWKSet,

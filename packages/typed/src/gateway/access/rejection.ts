@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The errors that the gateway itself returns. */
 import { type Format, newerVersionError } from '@aeron/core/internal';
-import { CallError, type CallErrorCode, type TransientReason } from '@aeron/thin-client/internal';
+import { CallError, type CallErrorCode, type TransientReason } from '@aeron/service-protocol/internal';
 
 const MAX_TEXT_LENGTH = 1000;
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { audienceOf, encodeKey, formatPeer, KEY_TOKEN_TYPE, type PeerEntry } from '@aeron/codecs/internal';
 import { signXEdDsa } from '@aeron/driver/tools/issue-token';
-import { MAX_TOKEN_LENGTH } from '@aeron/thin-client/internal';
+import { MAX_TOKEN_LENGTH } from '@aeron/service-protocol/internal';
 import type { GatewayConfig } from '../config/gateway-config.ts';
 import { Tokens } from './tokens.ts';
 

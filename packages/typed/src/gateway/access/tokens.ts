@@ -18,7 +18,7 @@ import {
   verifyingKeyOf,
 } from '@aeron/codecs/internal';
 import { checkFormatVersion, FORMATS, parseFormatVersion } from '@aeron/core/internal';
-import { CallError, errorMessageOf, MAX_TOKEN_LENGTH } from '@aeron/thin-client/internal';
+import { CallError, errorMessageOf, MAX_TOKEN_LENGTH } from '@aeron/service-protocol/internal';
 import { decodeJwt, decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayConfig, TOKEN_ADVICE } from '../config/gateway-config.ts';
 import { SerialQueues } from './gateway-quotas.ts';

@@ -3,7 +3,7 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { AeronError, ConfigurationError, type MessageText, plainText, withFields } from '@aeron/base/internal';
-import { errorMessageOf } from '@aeron/thin-client/internal';
+import { errorMessageOf } from '@aeron/service-protocol/internal';
 import type { OnError } from './rejection.ts';
 
 const MAX_FILE_LENGTH = 4 * 1024 ** 2;

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { BlockList, isIP } from 'node:net';
 import { ConfigurationError, type MessageText, withFields } from '@aeron/base/internal';
 import { PORT_MAX } from '@aeron/core/internal';
-import { allowsPlaintext, type Rules } from '@aeron/thin-client/internal';
+import { allowsPlaintext, type Rules } from '@aeron/service-protocol/internal';
 import { GATEWAY_LIMITS } from './limits.ts';
 import type { GatewayOptions, IdentityProvider } from './options.ts';
 import { describeService, type ServiceDescription } from './service-description.ts';

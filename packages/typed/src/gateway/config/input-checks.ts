@@ -15,7 +15,7 @@ import {
   runWithTimeout,
   storedInputOf,
   versionsOf,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 
 export interface InputCheckRequest {
   readonly version: number;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Describes a service for the gateway's thread, which has none of the service's code. */
-import { errorMessageOf, type JsonSchema, type Rules, type Schema, versionsOf } from '@aeron/thin-client/internal';
+import { errorMessageOf, type JsonSchema, type Rules, type Schema, versionsOf } from '@aeron/service-protocol/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 
 export interface CallDescription {

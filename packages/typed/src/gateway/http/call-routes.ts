@@ -2,7 +2,6 @@
 /** The routes that are derived from the table of built-in calls, and from the commands and queries of the service. */
 import {
   ACTIVATE,
-  BATCH_LENGTH,
   BUILT_IN_CALLS,
   type BuiltInName,
   CallError,
@@ -13,8 +12,8 @@ import {
   type Request,
   SET_LIMIT,
   STATUS,
-  type TopicLink,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
+import { BATCH_LENGTH, type TopicLink } from '@aeron/thin-client/internal';
 import type { CallDescription, ServiceDescription } from '../config/service-description.ts';
 import { JSON_TYPE } from './exchange.ts';
 import type { InputChecker } from './input-checker.ts';

@@ -4,13 +4,11 @@
  * which replaces a WebSocket.
  */
 import { AeronError, isAeronError } from '@aeron/base/internal';
+import { CallError, encodeControlFrame, errorMessageOf } from '@aeron/service-protocol/internal';
 import {
-  CallError,
   Calls,
   type CallTransport,
   type ClientHost,
-  encodeControlFrame,
-  errorMessageOf,
   type OpenFrameSocket,
   openGatewayTransport,
   portableHost,

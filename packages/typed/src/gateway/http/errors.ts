@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The HTTP status and the body for each error. */
-import { CallError, type CallErrorCode } from '@aeron/thin-client/internal';
+import { CallError, type CallErrorCode } from '@aeron/service-protocol/internal';
 import { rejectionMessage } from '../access/rejection.ts';
 import { toJson } from './json.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { decode, encode } from '@aeron/thin-client/internal';
-import { encodeRecord } from '@aeron/thin-client/wire/records';
+import { decode, encode } from '@aeron/service-protocol/internal';
+import { encodeRecord } from '@aeron/service-protocol/wire/records';
 import fc from 'fast-check';
 import { EventCache, type Events } from './event-cache.ts';
 import { toJson } from './json.ts';

@@ -3,7 +3,7 @@
  * Encodes messages as server-sent events, once for all streams. A stream finds only the events of records that the
  * cluster has given to that stream, so this cache decides nothing about permissions.
  */
-import { type RecordBatch, recordEndOf } from '@aeron/thin-client/internal';
+import { type RecordBatch, recordEndOf } from '@aeron/service-protocol/internal';
 import { batchToJson } from './messages.ts';
 import { JSON_GROWTH, type Steps } from './packed-json.ts';
 

@@ -9,7 +9,6 @@
 import { fail } from '@aeron/base/internal';
 import {
   type CallErrorCode,
-  DEFAULT_TIMEOUT_MS,
   decode,
   decodeControlFrame,
   decodeResponse,
@@ -23,9 +22,9 @@ import {
   READ_RESULT,
   RESPONSE_FRAME,
   requestFields,
-  resultOf,
   type TopicCursor,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
+import { DEFAULT_TIMEOUT_MS, resultOf } from '@aeron/thin-client/internal';
 import { rejection } from '../access/rejection.ts';
 import type { Connection, Peer, RelayAcceptor } from '../relay/relay-dependencies.ts';
 import type { Task, TimeSlices } from '../relay/time-slices.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One HTTP request with its response. It bounds the time and the memory that both take. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { CallError } from '@aeron/thin-client/internal';
+import { CallError } from '@aeron/service-protocol/internal';
 import { type AccessControl, ClientAccess } from '../access/access-control.ts';
 import { asCallError, rejection, rejectionMessage } from '../access/rejection.ts';
 import type { SocketState } from '../access/sockets.ts';

@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { unescape as unescapeQuery } from 'node:querystring';
 import { FORMATS } from '@aeron/core/internal';
-import { DROPPED_UPGRADE } from '@aeron/thin-client/internal';
+import { DROPPED_UPGRADE } from '@aeron/service-protocol/internal';
 import { TrieRouter } from 'hono/router/trie-router';
 import type { AccessControl } from '../access/access-control.ts';
 import { rejection, versionRejection } from '../access/rejection.ts';

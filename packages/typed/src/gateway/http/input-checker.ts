@@ -3,7 +3,8 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { BroadcastChannel } from 'node:worker_threads';
-import { DEFAULT_TIMEOUT_MS, MAX_ERROR_MESSAGE_LENGTH } from '@aeron/thin-client/internal';
+import { MAX_ERROR_MESSAGE_LENGTH } from '@aeron/service-protocol/internal';
+import { DEFAULT_TIMEOUT_MS } from '@aeron/thin-client/internal';
 import { SerialQueues } from '../access/gateway-quotas.ts';
 import { rejection } from '../access/rejection.ts';
 import type { InputCheckRequest, InputCheckResponse } from '../config/input-checks.ts';

@@ -5,7 +5,7 @@
  * value comes back unchanged. See docs/internals/typed-services.md#the-gateway.
  */
 import { isDate } from 'node:util/types';
-import { errorMessageOf, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from '@aeron/thin-client/internal';
+import { errorMessageOf, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from '@aeron/service-protocol/internal';
 import { rejection } from '../access/rejection.ts';
 
 /** The maximum number of values in a JSON text. No value with more fits into a message. */

@@ -14,7 +14,7 @@ import {
   type ReadResult,
   type RecordBatch,
   recordEndOf,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { toJson } from './json.ts';
 import { packedToJson, type Steps } from './packed-json.ts';
 import { objectOf } from './route.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The OpenAPI document of a gateway, from its routes. */
-import { CALL_ERRORS, type CallErrorCode, type JsonSchema } from '@aeron/thin-client/internal';
+import { CALL_ERRORS, type CallErrorCode, type JsonSchema } from '@aeron/service-protocol/internal';
 import type { GatewayConfig } from '../config/gateway-config.ts';
 import { DECLARED_STATUS, STATUSES } from './errors.ts';
 import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';

@@ -4,7 +4,7 @@
  * of the thread's time, and fifty times the value's length of its heap.
  */
 import { skipPackedValues } from '@aeron/base/internal';
-import { decode } from '@aeron/thin-client/internal';
+import { decode } from '@aeron/service-protocol/internal';
 import { isTag, requireDepth, toJson } from './json.ts';
 
 /** One step decodes about this many bytes, or one longer string. */

@@ -15,9 +15,9 @@ import {
   NAME,
   parseCheckpoint,
   type Start,
-  type TopicLink,
   type ValueOf,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
+import type { TopicLink } from '@aeron/thin-client/internal';
 import { rejection } from '../access/rejection.ts';
 import type { Client } from './clients.ts';
 import type { Exchange } from './exchange.ts';

@@ -6,21 +6,18 @@ import {
   between,
   type CallInput,
   COUNT,
-  encodeMessage,
   FLAG,
   field,
-  hasCode,
   MAX_DURATION_MS,
   NAME,
   type OpenedTopic,
   PLAIN_NAME,
   type ReadResult,
-  requireOwner,
   type Schema,
   stringUpTo,
   TOPIC_NAME,
-  type TopicLink,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
+import { encodeMessage, hasCode, requireOwner, type TopicLink } from '@aeron/thin-client/internal';
 import { rejection } from '../access/rejection.ts';
 import { RequestError } from './errors.ts';
 import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';

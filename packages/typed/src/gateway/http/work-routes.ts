@@ -26,7 +26,7 @@ import {
   recordEndOf,
   stringUpTo,
   type WorkReport,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { rejection, rejectionMessage } from '../access/rejection.ts';
 import { messagesSchemaOf, messageToJson, text } from './messages.ts';
 import type { Steps } from './packed-json.ts';

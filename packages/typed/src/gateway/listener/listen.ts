@@ -10,7 +10,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { AeronError, ConfigurationError, withFields } from '@aeron/base/internal';
 import { type ComponentLogger, FORMATS, resolveHost } from '@aeron/core/internal';
-import { type CallError, errorMessageOf, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH } from '@aeron/thin-client/internal';
+import { type CallError, errorMessageOf, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH } from '@aeron/service-protocol/internal';
 import { WebSocketServer } from 'ws';
 import { AccessControl } from '../access/access-control.ts';
 import { type OnError, rejection, versionRejection } from '../access/rejection.ts';

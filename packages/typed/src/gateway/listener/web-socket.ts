@@ -15,7 +15,7 @@ import {
   PART_FRAME,
   QUERY_FRAME,
   RESPONSE_FRAME,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import type { WebSocket } from 'ws';
 import { type AccessControl, ClientAccess } from '../access/access-control.ts';
 import { asCallError, rejection, rejectionMessage, TransientRejection } from '../access/rejection.ts';

@@ -3,7 +3,7 @@
  * Shares the gateway's own session among the callers for which it reads. The leader schedules that session as one
  * caller, and handles its queries in order. So only a few may be in flight, and the others wait here, in a fair queue.
  */
-import type { CallInput, Outcome } from '@aeron/thin-client/internal';
+import type { CallInput, Outcome } from '@aeron/service-protocol/internal';
 import { FairQueue } from './fair-queue.ts';
 import type { Sessions } from './sessions.ts';
 import type { Task } from './time-slices.ts';

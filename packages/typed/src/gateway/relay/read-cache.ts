@@ -11,7 +11,7 @@ import {
   type Outcome,
   READ_RESULT,
   type ReadResult,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the relay needs from the sockets on one side, and from the cluster on the other. */
 
-import type { CallErrorCode, ClientHost, Outcome } from '@aeron/thin-client/internal';
+import type { CallErrorCode, Outcome } from '@aeron/service-protocol/internal';
+import type { ClientHost } from '@aeron/thin-client/internal';
 
 /** The client's end of a connection: a WebSocket, or a pipe to a client in this thread. */
 export interface Peer {

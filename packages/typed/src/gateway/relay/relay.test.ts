@@ -5,8 +5,8 @@ import {
   encodeFrame,
   MESSAGE_FRAME,
   type TopicCursor,
-} from '@aeron/thin-client/internal';
-import { encodeRecord } from '@aeron/thin-client/wire/records';
+} from '@aeron/service-protocol/internal';
+import { encodeRecord } from '@aeron/service-protocol/wire/records';
 import fc from 'fast-check';
 import { chooseEvicted, Relay } from './relay.ts';
 import type { UpstreamListener } from './relay-dependencies.ts';

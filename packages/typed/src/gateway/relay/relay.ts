@@ -24,7 +24,7 @@ import {
   QUERY_FRAME,
   RESPONSE_FRAME,
   responseFields,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import type { Connection, Peer, RelayAcceptor, RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
 import { type Session, type SessionListener, Sessions, WAITING_OVERHEAD_LENGTH } from './sessions.ts';
 import { type Follower, type FollowerOwner, SharedReads } from './shared-reads.ts';

@@ -14,7 +14,7 @@ import {
   type Outcome,
   QUERY,
   requestFields,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import type { RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
 
 const RETRY_DELAY_MS = 1;

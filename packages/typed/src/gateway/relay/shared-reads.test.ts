@@ -8,8 +8,8 @@ import {
   QUERY_FRAME,
   READ_RESULT,
   responseFields,
-} from '@aeron/thin-client/internal';
-import { encodeRecord } from '@aeron/thin-client/wire/records';
+} from '@aeron/service-protocol/internal';
+import { encodeRecord } from '@aeron/service-protocol/wire/records';
 import { Relay } from './relay.ts';
 import type { UpstreamListener } from './relay-dependencies.ts';
 

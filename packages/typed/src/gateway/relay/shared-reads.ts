@@ -19,7 +19,7 @@ import {
   type ReadResult,
   type Start,
   type TopicCursor,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { GatewayQueries } from './gateway-queries.ts';
 import { ReadCache } from './read-cache.ts';
 import type { RelayHost } from './relay-dependencies.ts';

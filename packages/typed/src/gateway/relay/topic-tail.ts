@@ -7,7 +7,7 @@ import {
   type RecordBatch,
   recordEndOf,
   type TopicCursor,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 
 /** The heap overhead of a response, not counting its record batches. */
 const CHUNK_OVERHEAD_LENGTH = 512;

@@ -4,7 +4,7 @@
  * and the loss of messages (docs/internals/typed-services.md#topics).
  */
 
-import { EVERY_CALLER, RESOURCES, TOPIC_PERMISSIONS } from '@aeron/thin-client/internal';
+import { EVERY_CALLER, RESOURCES, TOPIC_PERMISSIONS } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { Grants } from '../store/grants.ts';
 import { rootOf, type Topic } from '../store/topic.ts';

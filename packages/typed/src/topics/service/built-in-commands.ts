@@ -13,7 +13,7 @@ import {
   type Command,
   type Outcome,
   resultCodecOf,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { type Execution, reject } from '../../machine/budgets.ts';
 import { requireCapacity } from '../../machine/caller-quotas.ts';
 import { ADMIN_COMMANDS } from './admin-commands.ts';

@@ -16,7 +16,7 @@ import {
   resultCodecOf,
   type Start,
   type TopicCursor,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { timedInfoOf } from '../store/consumer-waits.ts';
 import { consumerOf, type Topic, topicInfo } from '../store/topic.ts';

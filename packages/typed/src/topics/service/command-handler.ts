@@ -8,7 +8,7 @@ import type {
   CallInput,
   CallResult,
   EffectiveRules,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import type { Usage } from '../../machine/caller-quotas.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';

@@ -13,7 +13,7 @@ import {
   type RetryPolicy,
   rawIdOf,
   recordEndOf,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { Usage } from '../../machine/caller-quotas.ts';
 import { Deliveries } from '../store/deliveries.ts';

@@ -24,7 +24,7 @@ import {
   TOPIC_ACTIONS,
   type TopicName,
   type TopicPermission,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { identityOf, isMember, mayBeMember } from '../../machine/identity.ts';
 import { namesFor } from '../store/grants.ts';

@@ -11,7 +11,7 @@ import {
   MAX_INSPECTED_INSTANCES,
   MAX_INSPECTED_MESSAGES,
   type WaitingMessage,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { BEHIND, DEAD_LETTERING, DELAYED, ENDED, HELD, IS_REDRIVEN, RETRY } from '../store/message-table.ts';
 import type { Consumer, SharedConsumer, SingleConsumer, Topic } from '../store/topic.ts';
 import type { TopicReader } from '../store/topic-reader.ts';

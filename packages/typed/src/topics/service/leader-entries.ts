@@ -6,7 +6,7 @@
  */
 
 import { storedCodec } from '@aeron/core/internal';
-import { encode } from '@aeron/thin-client/internal';
+import { encode } from '@aeron/service-protocol/internal';
 import type { LeaderEntrySubject } from '../store/leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, indexRowsOf } from '../store/message-index.ts';
 import { reachedAgeLimitsOf } from '../store/retention.ts';

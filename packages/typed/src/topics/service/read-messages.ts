@@ -17,7 +17,7 @@ import {
   type RecordBatch,
   type TopicCursor,
   type Verified,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { MessageLocation } from '../store/deliveries.ts';
 import type { Batch } from '../store/segment-format.ts';

@@ -2,7 +2,8 @@
 /** The topics to which the handlers of a service publish. See docs/internals/typed-services.md#consumers. */
 import { AeronError } from '@aeron/core';
 import { fail, withFields } from '@aeron/core/internal';
-import { type EffectiveRules, encodeMessage, type Rules, rejectUnknown } from '@aeron/thin-client/internal';
+import type { EffectiveRules, Rules } from '@aeron/service-protocol/internal';
+import { encodeMessage, rejectUnknown } from '@aeron/thin-client/internal';
 import { type Execution, Rejection } from '../../machine/budgets.ts';
 import { DEFAULT_SETTINGS, rootOf } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';

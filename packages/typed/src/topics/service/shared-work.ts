@@ -7,7 +7,7 @@
 
 import { DISK_OK, type EntryTime } from '@aeron/cluster/internal';
 import { mixHashWord } from '@aeron/core/internal';
-import { type CallInput, type TakeResult, withReservedHeaders } from '@aeron/thin-client/internal';
+import { type CallInput, type TakeResult, withReservedHeaders } from '@aeron/service-protocol/internal';
 import type { Work } from '../../machine/budgets.ts';
 import type { DeliveryContext, MessageLocation, PendingDeadLetter } from '../store/deliveries.ts';
 import { dispatch, type MessageSource } from '../store/dispatch.ts';

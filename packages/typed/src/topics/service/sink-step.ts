@@ -12,7 +12,7 @@ import {
   type Failure,
   isRejectionByService,
   type SinkStep,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { type Execution, reject } from '../../machine/budgets.ts';
 import { consumerOf } from '../store/topic.ts';
 import { checkBuiltIn, PASSED, prepare } from './built-in-commands.ts';

@@ -15,7 +15,7 @@ import {
   recordEndOf,
   type TopicInfo,
   type TopicSettings,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject, workOfBytes } from '../../machine/budgets.ts';
 import { requireCapacity } from '../../machine/caller-quotas.ts';
 import { isBeyondSize, isTopicFull } from '../store/retention.ts';

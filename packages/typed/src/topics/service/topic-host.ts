@@ -3,7 +3,7 @@
 
 import type { Cluster } from '@aeron/cluster';
 import type { EntryTime } from '@aeron/cluster/internal';
-import type { EffectiveRules } from '@aeron/thin-client/internal';
+import type { EffectiveRules } from '@aeron/service-protocol/internal';
 import type { Execution, Work } from '../../machine/budgets.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
 import type { Replies } from '../../machine/replies.ts';

@@ -2,18 +2,18 @@
 /** What a client that writes its own requests can make a topic server spend. */
 
 import { TIME_AHEAD_TIMER_ID } from '@aeron/cluster/internal';
-import { schemaHashOf } from '@aeron/thin-client/definition/rules';
-import { type Definition, defineService } from '@aeron/thin-client/definition/service-definition';
+import { schemaHashOf } from '@aeron/service-protocol/definition/rules';
+import { type Definition, defineService } from '@aeron/service-protocol/definition/service-definition';
 import {
   BUILT_IN_CALLS,
   type BuiltInCommand,
   isBuiltInCommand,
   isBuiltInQuery,
-} from '@aeron/thin-client/wire/built-in-calls';
-import { decode, encode } from '@aeron/thin-client/wire/encoding';
-import { decodeResponse, SET_LIMIT } from '@aeron/thin-client/wire/envelope';
-import { encodeRecord } from '@aeron/thin-client/wire/records';
-import { RESOURCE_NAMES } from '@aeron/thin-client/wire/resources';
+} from '@aeron/service-protocol/wire/built-in-calls';
+import { decode, encode } from '@aeron/service-protocol/wire/encoding';
+import { decodeResponse, SET_LIMIT } from '@aeron/service-protocol/wire/envelope';
+import { encodeRecord } from '@aeron/service-protocol/wire/records';
+import { RESOURCE_NAMES } from '@aeron/service-protocol/wire/resources';
 import * as v from 'valibot';
 import { QUEUE_LENGTH } from '../../machine/record-queue.ts';
 import { TestWorker } from '../../service/fixtures/test-worker.ts';

@@ -13,7 +13,7 @@ import {
   settingEntriesOf,
   type TopicEncoding,
   type TopicSettings,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { type Topic, topicInfo } from '../store/topic.ts';
 import type { Guard } from './guard.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a member reports about its topics: how full their resources are, and which topics and consumers get metrics. */
 import { withFields } from '@aeron/core/internal';
-import { type EffectiveRules, EVENTS_TOPIC, RESOURCES, type Resource } from '@aeron/thin-client/internal';
+import { type EffectiveRules, EVENTS_TOPIC, RESOURCES, type Resource } from '@aeron/service-protocol/internal';
 import { highestUsageOf, pickRoundRobin, type Usage } from '../../machine/caller-quotas.ts';
 import { type Consumer, deadLetterCountOf, lagOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';

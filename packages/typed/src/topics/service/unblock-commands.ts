@@ -3,7 +3,7 @@
  * The commands by which an operator unblocks a stuck consumer. None needs disk space. See
  * docs/internals/typed-services.md#consumers.
  */
-import type { Acquired, CallInput } from '@aeron/thin-client/internal';
+import type { Acquired, CallInput } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { DELAYED, ENDED, IS_REDRIVEN, NONE } from '../store/message-table.ts';
 import { consumerOf, type SharedConsumer, sharedConsumerOf } from '../store/topic.ts';

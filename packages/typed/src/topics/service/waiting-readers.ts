@@ -14,7 +14,7 @@ import {
   type RecordBatch,
   type TopicCursor,
   type TopicSettings,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas, requireCapacity } from '../../machine/caller-quotas.ts';
 import { identityOf } from '../../machine/identity.ts';

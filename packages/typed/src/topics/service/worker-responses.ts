@@ -11,7 +11,7 @@ import {
   REDELIVERY_LENGTH,
   type Received,
   type Redelivery,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { hasDue } from '../store/dispatch.ts';
 import { IS_POSSIBLE_POISON, IS_REDRIVEN, NONE, ROW_LENGTH } from '../store/message-table.ts';
 import { maxDeliveriesOf } from '../store/retry-policy.ts';

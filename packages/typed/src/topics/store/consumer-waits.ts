@@ -3,7 +3,7 @@
  * Distinguishes a consumer's planned waits, such as delays and retries, from messages that are overdue. It changes no
  * state. See docs/internals/typed-services.md#consumers.
  */
-import type { ConsumerInfo } from '@aeron/thin-client/internal';
+import type { ConsumerInfo } from '@aeron/service-protocol/internal';
 import { DELAYED, HELD, IS_REDRIVEN, NONE, POSSIBLE_POISON, READY, RETRY, WAS_DELAYED } from './message-table.ts';
 import { type Consumer, consumerInfo, type SharedConsumer, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';

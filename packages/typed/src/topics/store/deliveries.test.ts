@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { NO_KEY } from '@aeron/thin-client/wire/records';
-import type { RetryPolicy } from '@aeron/thin-client/wire/work-values';
+import { NO_KEY } from '@aeron/service-protocol/wire/records';
+import type { RetryPolicy } from '@aeron/service-protocol/wire/work-values';
 import fc from 'fast-check';
 import { Deliveries } from './deliveries.ts';
 import { hasDue } from './dispatch.ts';

@@ -32,7 +32,7 @@ import {
   type RetryPolicy,
   type TakeResult,
   type WorkReport,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import {
   BEHIND,
   DEAD_LETTERING,

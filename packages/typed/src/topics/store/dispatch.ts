@@ -6,7 +6,7 @@
  * A worker that has sent a credit, which states how much it can take, gets one lease. Retries and possible poison
  * messages fill at most half of its concurrency. So healthy keys make progress, however many retries are due.
  */
-import { LEASED_LENGTH, MAX_TAKE_COUNT, MAX_VALUE_LENGTH, REDELIVERY_LENGTH } from '@aeron/thin-client/internal';
+import { LEASED_LENGTH, MAX_TAKE_COUNT, MAX_VALUE_LENGTH, REDELIVERY_LENGTH } from '@aeron/service-protocol/internal';
 import type { Deliveries } from './deliveries.ts';
 import { BEHIND, DELAYED, HELD, IS_DONE, IS_POSSIBLE_POISON, IS_REDRIVEN, NONE, RETRY } from './message-table.ts';
 import { capacityOf, type Instance, type Lease } from './workers.ts';

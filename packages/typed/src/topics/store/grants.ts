@@ -3,7 +3,7 @@
  * The permissions that an operator granted. They are replicated, so a change needs no restart. See
  * docs/internals/typed-services.md#rights-and-quotas.
  */
-import { EVERY_CALLER, type Grant, type TopicPermission } from '@aeron/thin-client/internal';
+import { EVERY_CALLER, type Grant, type TopicPermission } from '@aeron/service-protocol/internal';
 
 export class Grants {
   count = 0;

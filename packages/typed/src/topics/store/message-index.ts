@@ -12,7 +12,7 @@ import {
   keyHashOf,
   MAX_DURATION_MS,
   recordEndOf,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 
 /**
  * A message has an f64 for the hash of its key, a u32 for the length of its record, and an f64 for its due time. That

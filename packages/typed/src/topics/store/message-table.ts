@@ -8,7 +8,7 @@
  */
 
 import { mixHashWord } from '@aeron/core/internal';
-import { NO_KEY } from '@aeron/thin-client/internal';
+import { NO_KEY } from '@aeron/service-protocol/internal';
 
 export const NONE = -1;
 /**

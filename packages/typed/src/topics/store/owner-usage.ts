@@ -3,7 +3,7 @@
 
 import { DISK_OK } from '@aeron/cluster/internal';
 import { assert } from '@aeron/core/internal';
-import { type CallerInfo, type EffectiveRules, type LimitInfo, snapshotBounds } from '@aeron/thin-client/internal';
+import { type CallerInfo, type EffectiveRules, type LimitInfo, snapshotBounds } from '@aeron/service-protocol/internal';
 import { CallerQuotas, type Usage } from '../../machine/caller-quotas.ts';
 import { ROW_LENGTH } from './message-table.ts';
 import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { encodeRecord } from '@aeron/thin-client/wire/records';
+import { encodeRecord } from '@aeron/service-protocol/wire/records';
 import { memoryFiles } from './fixtures/memory-files.ts';
 import {
   checkAge,

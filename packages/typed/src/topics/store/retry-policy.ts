@@ -3,7 +3,7 @@
  * The defaults for the retry options of a shared consumer. None of them overrides a given option. See
  * docs/internals/typed-services.md#workers.
  */
-import type { RetryPolicy } from '@aeron/thin-client/internal';
+import type { RetryPolicy } from '@aeron/service-protocol/internal';
 
 /**
  * The backoff for a message whose outputs could not be published. Such a message has not failed, so the consumer's

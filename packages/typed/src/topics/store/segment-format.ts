@@ -13,7 +13,7 @@
  * A span is a sequence of batches that is read as a whole.
  */
 import { fail } from '@aeron/core/internal';
-import { bufferOf, recordEndOf } from '@aeron/thin-client/internal';
+import { bufferOf, recordEndOf } from '@aeron/service-protocol/internal';
 
 export const BATCH_HEADER_LENGTH = 28;
 export const SPAN_LENGTH = 64 * 1024;

@@ -7,7 +7,7 @@ import {
   keyHashOf,
   NO_KEY,
   withReservedHeaders,
-} from '@aeron/thin-client/wire/records';
+} from '@aeron/service-protocol/wire/records';
 import fc from 'fast-check';
 import { memoryFiles } from './fixtures/memory-files.ts';
 import type { Topic } from './topic.ts';

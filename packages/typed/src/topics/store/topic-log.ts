@@ -7,7 +7,7 @@
 import type { ServiceFiles } from '@aeron/cluster';
 import { type EntryTime, FILE_BLOCK_HEADER_BYTES } from '@aeron/cluster/internal';
 import { assert, fail, mixHashWord } from '@aeron/core/internal';
-import { type Loss, mergeLosses, type TopicCursor } from '@aeron/thin-client/internal';
+import { type Loss, mergeLosses, type TopicCursor } from '@aeron/service-protocol/internal';
 import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } from './segment-format.ts';
 
 const FILE_PAGE_LENGTH = 4096;

@@ -13,7 +13,7 @@ import {
   corruptionText,
   MAX_ERROR_MESSAGE_LENGTH,
   type Start,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import {
   BATCH_HEADER_LENGTH,

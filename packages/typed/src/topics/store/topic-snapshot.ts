@@ -5,7 +5,7 @@
  */
 
 import { AeronError, type StoredNames, storedCodec, withFields } from '@aeron/core/internal';
-import { deadLetterTopicOf, type Grant } from '@aeron/thin-client/internal';
+import { deadLetterTopicOf, type Grant } from '@aeron/service-protocol/internal';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { RowLoader, Section } from '../../machine/sections.ts';
 import { Deliveries, type StoredDeliveries } from './deliveries.ts';

@@ -12,7 +12,7 @@ import type {
   SettingOrigins,
   TopicInfo,
   TopicSettings,
-} from '@aeron/thin-client/internal';
+} from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { Deliveries } from './deliveries.ts';

@@ -3,7 +3,7 @@
 import { hash as digest } from 'node:crypto';
 import type { EntryTime } from '@aeron/cluster/internal';
 import { assert, DELETION_DELAY_MS, mixHashString, mixHashWord } from '@aeron/core/internal';
-import { deadLetterTopicOf, type TopicSettings } from '@aeron/thin-client/internal';
+import { deadLetterTopicOf, type TopicSettings } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';

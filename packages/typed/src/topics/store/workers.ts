@@ -3,7 +3,7 @@
  * The workers of a shared consumer, and their leases. Being connected, having a credit and holding a lease are three
  * states, each of which can end without the others. See docs/internals/typed-services.md#workers.
  */
-import type { Credit, InstanceOrigin } from '@aeron/thin-client/internal';
+import type { Credit, InstanceOrigin } from '@aeron/service-protocol/internal';
 import { Multimap } from '../../machine/multimap.ts';
 
 /** The heap bytes for one worker, one lease, one message in a lease, and one extension of a message's lease. */
