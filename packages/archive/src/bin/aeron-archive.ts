@@ -26,8 +26,8 @@ interface Launched {
 void runProgram({
   name: 'aeron-archive',
   description:
-    'Aeron archive: records streams to disk and replays them. It runs a media driver in the same process, unless it is told to use ' +
-    'one that is running.',
+    'Aeron archive: records streams to disk and replays them. It runs a media driver in the same process, unless configured to use ' +
+    'a running driver.',
   settings,
   options: { existingDriver: '-e, --existing-driver', ...HEALTH_OPTION },
   otherSettings: [driverSettings],
@@ -96,7 +96,7 @@ async function launch(call: ProgramContext<typeof settings>): Promise<Launched |
  */
 function rejectInvoker(property: string, threadingMode: string): void {
   if (threadingMode === 'INVOKER') {
-    throw new ConfigurationError(`${property}=INVOKER needs an application that calls the invoker: use SHARED`);
+    throw new ConfigurationError(`${property}=INVOKER requires an application that calls the invoker: use SHARED`);
   }
 }
 

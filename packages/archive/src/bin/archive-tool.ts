@@ -22,14 +22,14 @@ import { COMMANDS } from '../tools/archive-tool.ts';
 import type { ArchiveToolContext } from '../tools/tool-context.ts';
 
 const settings = settingsTable({
-  all: boolean({ default: false, doc: 'All segment files, not only the last one of each recording.' }),
-  checksum: text({ doc: 'Checksum that verify compares: CRC-32, CRC-32C, or your module.' }),
+  all: boolean({ default: false, doc: 'Process all segment files, not only the last segment of each recording.' }),
+  checksum: text({ doc: 'Checksum algorithm for verify: CRC-32, CRC-32C, or a custom module.' }),
   yes: boolean({ default: false, doc: 'Answer yes to all questions.' }),
-  force: boolean({ default: false, doc: 'Change files even if an archive is running. This may damage recordings.' }),
+  force: boolean({ default: false, doc: 'Modify files even if an archive is running. This may corrupt recordings.' }),
   dryRun: boolean({ default: false, doc: 'Only print what retain or migrate would do.' }),
-  maxAgeNs: duration({ doc: 'Longest time to keep data, such as 7d.' }),
-  maxBytes: size({ doc: 'Most recorded bytes to keep, such as 10g.' }),
-  maxCount: integer({ min: 0, doc: 'Most recordings to keep.' }),
+  maxAgeNs: duration({ doc: 'Maximum age of the data to keep, such as 7d.' }),
+  maxBytes: size({ doc: 'Maximum number of recorded bytes to keep, such as 10g.' }),
+  maxCount: integer({ min: 0, doc: 'Maximum number of recordings to keep.' }),
 });
 
 /**
@@ -46,7 +46,7 @@ void runProgram(
     commands: COMMANDS,
     arguments: [
       { usage: '<directory>', doc: 'the archive directory' },
-      { usage: '<command>', doc: 'what to do' },
+      { usage: '<command>', doc: 'the command to run' },
       { usage: '[arguments...]', doc: 'arguments of the command' },
     ],
     settings,
@@ -72,7 +72,7 @@ void runProgram(
       const path = platform.files.canonical(directory);
       const command = findCommand(COMMANDS, name, args);
       if (platform.files.kind(path) !== 'directory') {
-        throw new AeronError('FILE_ACCESS', withFields`there is no such archive directory: path=${path}`);
+        throw new AeronError('FILE_ACCESS', withFields`archive directory not found: path=${path}`);
       }
       // With --json, questions go to standard error, so that standard output holds only the results.
       const ask = (question: string) =>
@@ -104,7 +104,7 @@ void runProgram(
       ).finally(() => terminal?.close()); // an open terminal would keep the process alive
       // A script without input declines each question, and must not report that as success.
       if (isDeclined) {
-        throw new AeronError('ARCHIVE', 'a change was not confirmed, and so was not made. Type yes, or pass --yes');
+        throw new AeronError('ARCHIVE', 'change cancelled because it was not confirmed. Type yes, or pass --yes');
       }
       return isSuccess === false ? EXIT_FAILURE : undefined;
     },

@@ -51,7 +51,7 @@ export class FrameVerifier {
     const termId = computeTermIdFromPosition(position, termBufferLength, initialTermId);
     const type = buffer.getUint16(offset + DATA_HEADER_TYPE_OFFSET);
     if (type !== DATA_FRAME_TYPE && type !== PADDING_FRAME_TYPE) {
-      return `frameType=${type} is unknown`;
+      return `unknown frameType=${type}`;
     }
     const maxLength = type === DATA_FRAME_TYPE ? MAX_UDP_PAYLOAD_LENGTH : termBufferLength;
     if (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > Math.min(maxLength, termBufferLength - termOffset)) {

@@ -376,7 +376,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     const { platform, settings } = this.#session.config;
     const timeoutNs =
       timeoutMs === undefined ? settings.messageTimeoutNs : toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
-    const problem = withFields`the replay did not start in time: replayChannel=${target.replayChannel}`;
+    const problem = withFields`timed out waiting for the replay to start: replayChannel=${target.replayChannel}`;
     return this.#run(
       withTimeout(platform.clock, timeoutNs, problem, startResponseReplay(this.#session, target)),
       signal,

@@ -422,7 +422,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     const { aeron, settings, platform } = this.config;
     if (aeron?.isClosed) {
       const cause = aeron.closeReason;
-      const text = `no connection to the archive: its Aeron client is closed: ${cause?.message ?? 'the application has closed it'}`;
+      const text = `not connected to the archive: the Aeron client is closed: ${cause?.message ?? 'closed by the application'}`;
       return new AeronError('ARCHIVE_DISCONNECTED', text, { cause });
     }
     const isOverdue =
@@ -472,7 +472,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       !isSettled() &&
       !(await (isRemote ? this.#isConfirmed(recordingId, end) : this.#isCounted(recordingId, end, isSettled)))
     ) {
-      const text = withFields`the archive client closes before the last messages were recorded: recordingId=${recordingId} position=${end}`;
+      const text = withFields`archive client closed with unrecorded messages: recordingId=${recordingId} position=${end}`;
       this.config.errorHandler(new AeronError('NOT_DELIVERED', withFields`${text}. Call awaitRecorded before closing`));
     }
   }
@@ -535,7 +535,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       const outageMs = Math.round((this.config.platform.clock.nanoTime() - this.#lostAtNs) / 1e6);
       this.#lostAtNs = undefined;
       this.config.errorHandler(
-        new AeronError('ARCHIVE_REACHABLE', withFields`the archive is back: outageMs=${outageMs}`),
+        new AeronError('ARCHIVE_REACHABLE', withFields`reconnected to the archive: outageMs=${outageMs}`),
       );
     }
   }
@@ -544,7 +544,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     // An application-supplied Aeron client is not replaced, and has already reported why it closed.
     if (this.config.aeron?.isClosed !== true) {
       this.#lostAtNs = lastContactNs; // An unresponsive archive is detected seconds after its last message.
-      const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
+      const text = 'lost the connection to the archive. The client reconnects and retries its pending queries';
       const details = withFields`controlRequestChannel=${this.config.settings.controlRequestChannel}`;
       this.config.errorHandler(
         new AeronError('ARCHIVE_DISCONNECTED', withFields`${text}: ${details}`, { category: 'WARN' }),
@@ -580,7 +580,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   #notConnected(): AeronError {
     const cause = this.#connectError;
-    const reason = cause === undefined ? 'the client is connecting again' : cause.message;
-    return new AeronError('ARCHIVE_DISCONNECTED', `no connection to the archive: ${reason}`, { cause });
+    const reason = cause === undefined ? 'the client is reconnecting' : cause.message;
+    return new AeronError('ARCHIVE_DISCONNECTED', `not connected to the archive: ${reason}`, { cause });
   }
 }

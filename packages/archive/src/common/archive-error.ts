@@ -19,75 +19,74 @@ interface ArchiveErrorRow {
  * @source aeron-archive/ArchiveException
  */
 export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenStrings({
-  GENERIC: { value: 0, doc: 'Everything that has no code of its own. The message says what.' },
+  GENERIC: { value: 0, doc: 'An error without a specific code. See the message for details.' },
   ACTIVE_LISTING: {
     value: 1,
-    doc: 'This client is already listing recordings. One listing at a time.',
-    advice: 'Wait for the other listing to end.',
+    doc: 'This client is already listing recordings. Only one listing can run at a time.',
+    advice: 'Wait for the other listing to finish.',
   },
   ACTIVE_RECORDING: {
     value: 2,
-    doc: 'The recording is active, or is being replayed, and must not be.',
-    advice: 'Stop the recording and its replays, wait for its STOP signal, and try again.',
+    doc: 'The operation is not allowed while the recording is active or being replayed.',
+    advice: 'Stop the recording and its replays, wait for its STOP signal, and retry.',
   },
   ACTIVE_SUBSCRIPTION: {
     value: 3,
-    doc: 'The archive already records this channel and stream.',
-    advice: 'Use that recording, or stop it first.',
+    doc: 'The archive is already recording this channel and stream.',
+    advice: 'Use the existing recording, or stop it first.',
   },
   UNKNOWN_SUBSCRIPTION: {
     value: 4,
-    doc: 'The archive does not record this channel and stream, or this subscription.',
+    doc: 'The archive is not recording the given channel and stream, or the given subscription.',
     advice: 'listRecordingSubscriptions shows what is being recorded.',
   },
   UNKNOWN_RECORDING: {
     value: 5,
     doc: 'No recording has this id.',
-    advice: 'listRecordings shows the ids and streams that the archive has.',
+    advice: "listRecordings shows the archive's recording ids and streams.",
   },
   UNKNOWN_REPLAY: {
     value: 6,
-    doc: 'No replay has this id. Archives do not send it: stopping an unknown replay succeeds.',
+    doc: 'No replay has this id. Archives never send this code: stopping an unknown replay succeeds.',
   },
   MAX_REPLAYS: {
     value: 7,
-    doc: 'As many replays as the archive allows are running.',
-    advice: 'Try again later, or raise aeron.archive.max.concurrent.replays.',
+    doc: 'The maximum number of concurrent replays was reached.',
+    advice: 'Retry later, or raise aeron.archive.max.concurrent.replays.',
   },
   MAX_RECORDINGS: {
     value: 8,
-    doc: 'As many recordings as the archive allows are running.',
+    doc: 'The maximum number of concurrent recordings was reached.',
     advice: 'Stop another recording, or raise aeron.archive.max.concurrent.recordings.',
   },
   INVALID_EXTENSION: {
     value: 9,
-    doc: 'The publication does not continue the recording that it was to extend.',
-    advice: 'extendRecording adds a publication that fits.',
+    doc: 'The publication does not match the recording that it should extend.',
+    advice: 'Use extendRecording, which adds a matching publication.',
   },
   AUTHENTICATION_REJECTED: {
     value: 10,
-    doc: 'The archive does not accept the credentials of the client.',
-    advice: 'Check the credentialsSupplier of the client.',
+    doc: "The archive rejected the client's credentials.",
+    advice: "Check the client's credentialsSupplier.",
   },
   STORAGE_SPACE: {
     value: 11,
-    doc: 'The disk of the archive has too little space.',
-    advice: 'Free disk space. Unless the archive is that of a cluster member, you can also purge old recordings.',
+    doc: 'The archive is low on disk space.',
+    advice: 'Free disk space. Unless the archive belongs to a cluster member, you can also purge old recordings.',
   },
   UNKNOWN_REPLICATION: {
     value: 12,
     doc: 'No replication has this id.',
-    advice: 'Use tryStopReplication if it may have ended.',
+    advice: 'Use tryStopReplication if the replication may have finished already.',
   },
   UNAUTHORISED_ACTION: {
     value: 13,
-    doc: 'The client may not do this.',
-    advice:
-      'The rights come from the key of the client, and from the grants and the authorisation service of the archive.',
+    doc: 'The client is not authorised to perform this action.',
+    advice: "Permissions come from the client's key, and from the archive's grants and authorisation service.",
   },
   REPLICATION_CONNECTION_FAILURE: {
     value: 14,
-    doc: 'The archive can’t connect to the archive that it replicates from.',
+    doc: 'The archive cannot connect to the source archive of the replication.',
     advice: 'Check that the source archive is running, and that each archive can reach the other.',
   },
   EMPTY_RECORDING: {
@@ -98,7 +97,7 @@ export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenStrings({
   INVALID_POSITION: {
     value: 16,
     doc: 'The position is outside of the recording, or not the start of a frame.',
-    advice: 'Use the end of a message between getStartPosition and getMaxRecordedPosition.',
+    advice: "Use a message's end position between getStartPosition and getMaxRecordedPosition.",
   },
 } as const satisfies Readonly<Record<string, ArchiveErrorRow>>);
 

@@ -119,7 +119,7 @@ function mediaProblem(channel: string, media: 'udp' | 'ipc'): MessageText | unde
   }
   return uri.media === media && !uri.isSpy
     ? undefined
-    : withFields`expected a channel that begins with aeron:${media}: channel=${channel}`;
+    : withFields`expected a channel that starts with aeron:${media}: channel=${channel}`;
 }
 
 function recordingEventsProblem({ recordingEventsEnabled, recordingEventsChannel }: Settings): string | undefined {
@@ -127,7 +127,7 @@ function recordingEventsProblem({ recordingEventsEnabled, recordingEventsChannel
     return undefined;
   }
   if (recordingEventsChannel === undefined) {
-    return 'aeron.archive.recording.events.enabled=true needs aeron.archive.recording.events.channel';
+    return 'aeron.archive.recording.events.enabled=true requires aeron.archive.recording.events.channel';
   }
   const uri = parsed(recordingEventsChannel);
   return typeof uri === 'string' ? uri : undefined;
@@ -154,5 +154,5 @@ function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel = 0 }: Setting
 
 function retentionStreamsProblem({ retentionStreamIds = [] }: Settings): string | undefined {
   const wrong = retentionStreamIds.find((text) => !/^-?\d{1,10}$/.test(text));
-  return wrong === undefined ? undefined : `aeron.archive.retention.stream.ids has no stream id in ${wrong}`;
+  return wrong === undefined ? undefined : `aeron.archive.retention.stream.ids contains an invalid stream id: ${wrong}`;
 }

@@ -43,78 +43,78 @@ export const controlSettings = settingsTable(
       property: 'aeron.archive.control.term.buffer.length',
       default: '64k',
       check: asParameter('termLength'),
-      doc: 'Term length of responses, unless the response channel of the client says otherwise.',
+      doc: "Term length of responses, unless set in the client's response channel URI.",
     }),
     controlTermBufferSparse: boolean({
       property: 'aeron.archive.control.term.buffer.sparse',
       default: true,
-      doc: 'Whether the logs of requests and responses take disk space only where they were written.',
+      doc: 'Whether the log buffers for requests and responses are sparse files.',
     }),
     controlMtuLength: size({
       property: 'aeron.archive.control.mtu.length',
       check: asParameter('mtu'),
-      doc: 'MTU of responses, unless the response channel of the client says otherwise. Unset: that of the media driver.',
+      doc: "MTU of responses, unless set in the client's response channel URI. Unset: the media driver's MTU.",
     }),
     peerMaxSessions: integer({
       property: 'aeron.archive.peer.max.sessions',
       default: 256,
       min: 1,
-      doc: 'Most control sessions of the clients with one key, or from one address.',
+      doc: 'Maximum number of control sessions per client key or address.',
     }),
     allPeersMaxSessions: integer({
       property: 'aeron.archive.all.peers.max.sessions',
       default: 1024,
       min: 1,
-      doc: 'Beyond so many control sessions, only members with keys and local clients get one.',
+      doc: 'Total number of control sessions above which only members with keys and local clients can connect.',
     }),
     connectTimeoutNs: duration({
       property: 'aeron.archive.connect.timeout',
       default: '5s',
       min: '1ms',
       doc:
-        'How long the archive tries to reach a client: to connect, to send a response, or to start a replay. ' +
-        'A replay token is valid for as long.',
+        'Timeout for reaching a client when connecting, sending a response, or starting a replay. ' +
+        'It is also the lifetime of a replay token.',
     }),
     sessionLivenessCheckIntervalNs: duration({
       property: 'aeron.archive.session.liveness.check.interval',
       default: '1s',
       min: '1ms',
-      doc: 'How often the archive pings a client to see whether it is still there.',
+      doc: 'Interval between liveness checks of a client.',
     }),
     recordingEventsEnabled: boolean({
       property: 'aeron.archive.recording.events.enabled',
       default: false,
-      doc: 'Publish when recordings start, progress and stop.',
+      doc: 'Whether to publish recording start, progress and stop events.',
     }),
     recordingEventsChannel: text({
       property: 'aeron.archive.recording.events.channel',
-      doc: 'Channel of these events.',
+      doc: 'Channel of the recording events.',
     }),
     recordingEventsStreamId: integer({
       property: 'aeron.archive.recording.events.stream.id',
       default: 30,
-      doc: 'Stream id of these events.',
+      doc: 'Stream id of the recording events.',
     }),
     authenticatorSupplier: text({
       property: 'aeron.archive.authenticator.supplier',
       default: 'io.aeron.security.DefaultAuthenticatorSupplier',
       doc:
-        'Who decides which clients may connect: a module (package, URL or path) whose export `createAuthenticator` returns an ' +
-        'Authenticator. The default accepts everybody.',
+        'Authenticates clients: a module (package, URL or path) whose export `createAuthenticator` returns an ' +
+        'Authenticator. The default accepts all clients.',
     }),
     authorisationServiceSupplier: text({
       property: 'aeron.archive.authorisation.service.supplier',
       default: 'ALLOW_ALL',
       doc:
-        'Who decides what clients may do: ALLOW_ALL, DENY_ALL, or a module (package, URL or path) whose export ' +
-        '`createAuthorisationService` returns an AuthorisationService. With keys, it can only narrow the rights of a key.',
+        'Authorises client requests: ALLOW_ALL, DENY_ALL, or a module (package, URL or path) whose export ' +
+        "`createAuthorisationService` returns an AuthorisationService. With keys, it can only restrict a key's permissions.",
     }),
     grants: list({
       property: 'aeron.archive.grants',
       isBasic: true,
       default: '',
       doc:
-        'Rights of client keys to the recordings of others, if the driver has keys. Each is KEY:read:SCOPE or KEY:change:SCOPE, ' +
+        "Permissions of client keys for other owners' recordings, if the driver has keys. Each is KEY:read:SCOPE or KEY:change:SCOPE, " +
         'where SCOPE is stream=ID, owner=KEY or all. The KEY (keyless) means all clients without a key.',
     }),
   },

@@ -29,7 +29,7 @@ export const recordingSettings = settingsTable(
       min: '64k',
       max: '1g',
       check: powerOfTwo,
-      doc: 'Length of the files of a recording. A recording with longer terms has files as long as a term.',
+      doc: "Length of a recording's segment files. If the term length is larger, it is used instead.",
     }),
     fileIoMaxLength: size({
       property: 'aeron.archive.file.io.max.length',
@@ -37,79 +37,79 @@ export const recordingSettings = settingsTable(
       min: '64k',
       max: '1g',
       check: powerOfTwo,
-      doc: 'Most bytes to read or write at once.',
+      doc: 'Maximum number of bytes in a single file read or write.',
     }),
     fileSyncLevel: integer({
       property: 'aeron.archive.file.sync.level',
       isBasic: true,
       min: 0,
       max: 2,
-      doc: 'When data counts as recorded. 0: when it is written. 1: when it is on the disk. 2: with file metadata. Unset: 1 for protected recordings, else 0.',
+      doc: 'Determines when data counts as recorded. 0: after the write. 1: after syncing the data. 2: after syncing data and metadata. Unset: 1 for protected recordings, else 0.',
     }),
     protectRecordings: boolean({
       property: 'aeron.archive.protect.recordings',
       isBasic: true,
-      doc: 'Store a checksum with each frame and catalog entry, verify all that is read, and sync at level 1. The recordings of our cluster are always protected. Unset: true on macOS and Windows above sync level 0, unless a record checksum is set; else false.',
+      doc: 'Store a checksum with each frame and catalog entry, verify all reads, and sync at level 1. Recordings made by @aeron/cluster are always protected. Unset: true on macOS and Windows above sync level 0, unless a record checksum is set; else false.',
     }),
     scrubBytesPerSecond: size({
       property: 'aeron.archive.scrub.rate',
       default: '1m',
-      doc: 'Bytes of protected recordings that are verified in the background each second. 0: none.',
+      doc: 'Rate at which protected recordings are scrubbed (verified in the background), in bytes per second. 0: disabled.',
     }),
     scrubIntervalNs: duration({
       property: 'aeron.archive.scrub.interval',
       default: '10s',
       min: '1ms',
-      doc: 'The pause before each pass of that verification.',
+      doc: 'Delay before each scrub pass (background verification of protected recordings).',
     }),
     fileSyncIntervalNs: duration({
       property: 'aeron.archive.file.sync.interval',
       default: '60s',
-      doc: 'How often recorded data is forced to disk in the background. It is durable then, whatever fileSyncLevel says. 0: never.',
+      doc: 'Interval between background syncs of recorded data. Synced data is durable regardless of fileSyncLevel. 0: disabled.',
     }),
     fileSyncBytes: size({
       property: 'aeron.archive.file.sync.bytes',
       min: '64k',
-      doc: 'Recorded bytes of one recording that are forced to disk in the background without waiting for fileSyncInterval. Unset: any number waits.',
+      doc: 'Number of unsynced bytes in a recording that triggers a background sync before fileSyncInterval elapses. Unset: no limit.',
     }),
     lowStorageSpaceThreshold: size({
       property: 'aeron.archive.low.storage.space.threshold',
       isBasic: true,
       default: '128m',
-      doc: 'No recording starts while the disk has this much space left or less, and running recordings warn.',
+      doc: 'Free disk space at or below which new recordings are rejected and active recordings log a warning.',
     }),
     maxConcurrentRecordings: integer({
       property: 'aeron.archive.max.concurrent.recordings',
       default: 20,
       min: 0,
-      doc: 'Most recordings at a time.',
+      doc: 'Maximum number of concurrent recordings.',
     }),
     maxConcurrentReplays: integer({
       property: 'aeron.archive.max.concurrent.replays',
       default: 20,
       min: 0,
-      doc: 'Most replays at a time.',
+      doc: 'Maximum number of concurrent replays.',
     }),
     peerMaxRecordings: integer({
       property: 'aeron.archive.peer.max.recordings',
       min: 0,
-      doc: 'Most recordings that the clients with one key, or from one address, may start. Default: nine tenths of all, but all for 127.0.0.1 and ::1.',
+      doc: 'Maximum number of concurrent recordings per client key or address. Default: 90% of the total, or 100% for 127.0.0.1 and ::1.',
     }),
     peerMaxReplays: integer({
       property: 'aeron.archive.peer.max.replays',
       min: 0,
-      doc: 'The same for replays.',
+      doc: 'Maximum number of concurrent replays per client key or address. Default: 90% of the total, or 100% for 127.0.0.1 and ::1.',
     }),
     replayLingerTimeoutNs: duration({
       property: 'aeron.archive.replay.linger.timeout',
       default: '5s',
-      doc: 'How long a replay that was sent completely stays to resend lost data, unless its channel has `linger`.',
+      doc: 'Time that a completed replay lingers to retransmit lost data, unless its channel sets `linger`.',
     }),
     replayStallTimeoutNs: duration({
       property: 'aeron.archive.replay.stall.timeout',
       doc:
-        'How long the subscribers of a replay may take nothing of what it has to send. Then it ends, so that a stuck program does not ' +
-        'keep old segments from being purged. Unset: for ever.',
+        'Timeout for a replay whose subscribers consume none of the pending data. The replay is then closed, so that a stuck application cannot ' +
+        'prevent old segments from being purged. Unset: no timeout.',
     }),
     recordChecksum: text({
       property: 'aeron.archive.record.checksum',
@@ -117,26 +117,26 @@ export const recordingSettings = settingsTable(
     }),
     replayChecksum: text({
       property: 'aeron.archive.replay.checksum',
-      doc: 'Checksum that is verified when a recording is replayed. It must be the one that it was recorded with. Unset: none.',
+      doc: 'Checksum that is verified when a recording is replayed. It must match the checksum used for recording. Unset: none.',
     }),
     replicationChannel: text({
       property: 'aeron.archive.replication.channel',
-      doc: 'Channel on which this archive receives recordings that it replicates. Unset: any free port of the host of controlChannel.',
+      doc: 'Channel on which this archive receives replicated recordings. Unset: an ephemeral port on the host of controlChannel.',
     }),
     replicationResponseChannel: text({
       property: 'aeron.archive.control.response.channel',
-      doc: 'Channel on which other archives answer this one during replication. Unset: any free port of the host of controlChannel.',
+      doc: 'Channel on which source archives respond during replication. Unset: an ephemeral port on the host of controlChannel.',
     }),
     replicationResponseStreamId: integer({
       property: 'aeron.archive.control.response.stream.id',
       default: 20,
-      doc: 'Stream id on that channel.',
+      doc: 'Stream id on the replication response channel.',
     }),
     replicationTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'How long a replication waits for each answer of the other archive.',
+      doc: 'Timeout for each response from the source archive during replication.',
     }),
   },
   'Recording, replay and replication',
@@ -149,32 +149,32 @@ export const retentionSettings = settingsTable(
     retentionMaxAgeNs: duration({
       property: 'aeron.archive.retention.max.age',
       isBasic: true,
-      doc: 'Delete segment files that were last written longer ago, such as 7d. Unset: keep them.',
+      doc: 'Maximum age of a segment file since its last write, such as 7d. Older files are deleted. Unset: no limit.',
     }),
     retentionMaxBytes: size({
       property: 'aeron.archive.retention.max.bytes',
       isBasic: true,
-      doc: 'Delete the oldest segment files while all recordings together have more bytes. Unset: any number.',
+      doc: 'Maximum total size of all recordings, in bytes. Above it, the oldest segment files are deleted. Unset: no limit.',
     }),
     retentionMaxCount: integer({
       property: 'aeron.archive.retention.max.count',
       min: 0,
-      doc: 'Delete the stopped recordings with the oldest last write while there are more. Unset: any number.',
+      doc: 'Maximum number of recordings. Above it, the least recently written stopped recordings are deleted. Unset: no limit.',
     }),
     retentionStreamIds: list({
       property: 'aeron.archive.retention.stream.ids',
-      doc: 'Streams that these limits are for. The recordings of others are neither deleted nor counted. Unset: all streams.',
+      doc: 'Streams to which the retention limits apply. Recordings of other streams are neither deleted nor counted. Unset: all streams.',
     }),
     retentionIntervalNs: duration({
       property: 'aeron.archive.retention.interval',
       default: '60s',
       min: '1s',
-      doc: 'How often the archive looks for what is beyond a limit.',
+      doc: 'Interval between retention checks.',
     }),
     retentionDryRun: boolean({
       property: 'aeron.archive.retention.dry.run',
       default: false,
-      doc: 'Delete nothing, and only say what would be deleted.',
+      doc: 'Only log what retention would delete, without deleting anything.',
     }),
   },
   'Retention',
@@ -205,26 +205,26 @@ export const directorySettings = settingsTable(
     strictRecovery: boolean({
       property: 'aeron.archive.recovery.strict',
       default: false,
-      doc: 'Refuse to start after a crash if a recording has an incomplete frame or has lost its end. By default it is cut there.',
+      doc: 'Refuse to start after a crash if a recording has an incomplete frame or has lost its end. By default the recording is truncated at that point.',
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
       isBasic: true,
-      doc: 'Directory of the media driver. Unset: the default directory of this user.',
+      doc: "Directory of the media driver. Unset: the current user's default directory.",
     }),
     driverTimeoutMs: durationInMs({
       property: 'aeron.driver.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'How long to wait for the media driver: for its start, for its answers, and for its next heartbeat. A number without a unit is ms.',
+      doc: 'Timeout for the media driver to start, to respond, and to send its next heartbeat. The default unit is ms.',
     }),
     archiveId: int64({
       property: 'aeron.archive.id',
-      doc: 'Identifies the archive in its counters and to its clients. Unset: an id that the media driver assigns at each start.',
+      doc: 'Identifies the archive in its counters and to its clients. Unset: assigned by the media driver at each start.',
     }),
     maxCatalogEntries: ignored(
       text({ property: 'aeron.archive.max.catalog.entries', doc: 'Number of entries in the catalog.' }),
-      'the catalog grows',
+      'the catalog grows automatically',
       '8192',
     ),
     catalogCapacity: size({
@@ -238,7 +238,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.archive.catalog.file.sync.level',
       min: 0,
       max: 2,
-      doc: 'When changes of the catalog are forced to disk: as fileSyncLevel. Unset: the same as fileSyncLevel; it may not be less.',
+      doc: 'Sync level for catalog changes, with the same values as fileSyncLevel. It must not be lower than fileSyncLevel, which is the default.',
     }),
     errorBufferLength: size({
       property: 'aeron.archive.error.buffer.length',
@@ -270,7 +270,7 @@ export function clusterRetentionProblem(
   }
   const row = retentionSettings.rows[key];
   return (
-    `${row.property}=${row.format(config[key])} would delete the log or the snapshots of the cluster. ` +
-    'Use aeron.cluster.retention.snapshots for these, and list only other streams in aeron.archive.retention.stream.ids'
+    `${row.property}=${row.format(config[key])} would delete the cluster's log or snapshots. ` +
+    'Use aeron.cluster.retention.snapshots for the cluster, and list only other streams in aeron.archive.retention.stream.ids'
   );
 }

@@ -19,7 +19,7 @@ const cycleThreshold = (agent: string) =>
   duration({
     property: `aeron.archive.${agent}.cycle.threshold`,
     default: '100ms',
-    doc: `Work cycle of the ${agent}. A pass that takes longer is counted as a stall.`,
+    doc: `Duty cycle threshold of the ${agent}. A longer cycle is counted as a stall.`,
   });
 
 export const threadSettings = settingsTable(
@@ -36,11 +36,11 @@ export const threadSettings = settingsTable(
       default: 'classic',
       doc: 'Names of the threads: classic (archive-conductor) or new (aeron-ar-cnd).',
     }),
-    idleStrategy: idleStrategySetting(IDLE, 'wake', 'the thread of the conductor, or of all agents,'),
+    idleStrategy: idleStrategySetting(IDLE, 'wake', 'the conductor thread (or the shared thread)'),
     idleStrategyInitArgs: idleStrategyArgsSetting(IDLE),
-    recorderIdleStrategy: idleStrategySetting(RECORDER_IDLE, undefined, 'the thread of the recorder'),
+    recorderIdleStrategy: idleStrategySetting(RECORDER_IDLE, undefined, 'the recorder thread'),
     recorderIdleStrategyInitArgs: idleStrategyArgsSetting(RECORDER_IDLE),
-    replayerIdleStrategy: idleStrategySetting(REPLAYER_IDLE, undefined, 'the thread of the replayer'),
+    replayerIdleStrategy: idleStrategySetting(REPLAYER_IDLE, undefined, 'the replayer thread'),
     replayerIdleStrategyInitArgs: idleStrategyArgsSetting(REPLAYER_IDLE),
     conductorCycleThresholdNs: cycleThreshold('conductor'),
     recorderCycleThresholdNs: cycleThreshold('recorder'),
@@ -48,7 +48,7 @@ export const threadSettings = settingsTable(
     printConfiguration: boolean({
       property: 'aeron.print.configuration',
       default: false,
-      doc: 'Print the settings in force when the archive starts.',
+      doc: 'Print the effective settings when the archive starts.',
     }),
   },
   'Threads',

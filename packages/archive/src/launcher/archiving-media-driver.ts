@@ -166,8 +166,8 @@ export const launcherSettings = settingsTable(
     existingDriver: boolean({
       property: 'aeron.archive.existing.driver',
       default: false,
-      doc: 'Use the media driver that serves aeron.dir, and launch none.',
+      doc: 'Use the media driver that is running in aeron.dir instead of launching one.',
     }),
   },
-  'Program aeron-archive',
+  'Command aeron-archive',
 );

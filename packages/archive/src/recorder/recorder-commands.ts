@@ -134,10 +134,10 @@ export interface RecordingWarningReply {
 export function warningText(warning: RecordingWarning): MessageText {
   if (warning.kind === 'segmentRestored') {
     const { recordingId, segmentFile } = warning;
-    return withFields`segment file was deleted while it was written, and is restored: recordingId=${recordingId} file=${segmentFile}`;
+    return withFields`segment file was deleted while being written, and was restored: recordingId=${recordingId} file=${segmentFile}`;
   }
   const { isLow, usableBytes, thresholdBytes } = warning;
-  const problem = isLow ? 'disk of the archive is almost full' : 'disk of the archive has space again';
+  const problem = isLow ? 'archive disk is almost full' : 'archive disk has enough free space again';
   return withFields`${problem}: usableBytes=${usableBytes} thresholdBytes=${thresholdBytes}`;
 }
 

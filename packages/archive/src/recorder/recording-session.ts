@@ -398,7 +398,7 @@ class SegmentWriter implements OpenSegment {
       file.close();
       throw new AeronError(
         'FILE_ACCESS',
-        withFields`segment file exists already and has data: path=${path} offset=${offset}`,
+        withFields`segment file already exists and is not empty: path=${path} offset=${offset}`,
       );
     }
     clearTail(file, offset, this.#recording.segmentFileLength);

@@ -214,7 +214,7 @@ export class ReplaySession {
       return this.#fail(`invalid frame length at position=${position}: frameLength=${frameLength}`);
     }
     if ((isPaddingFrame(header, 0) || alignFrame(frameLength) > length) && this.#isFrameCorrupt()) {
-      return this.#fail(`damaged frame at position=${position}`);
+      return this.#fail(`corrupt frame at position=${position}`);
     }
     if (!this.#publication.hasCapacityFor(frameLength)) {
       return this.#awaitWindow();
@@ -277,7 +277,7 @@ export class ReplaySession {
     termBuffer.setMemory(blockEnd, end - blockEnd, 0);
     if (blockEnd === offset) {
       return this.#fail(
-        `${intactEnd === offset ? 'damaged frame' : 'no frame of this recording'} at position=${position}`,
+        `${intactEnd === offset ? 'corrupt frame' : 'frame from another recording'} at position=${position}`,
       );
     }
     this.#publication.commitBlock(frameLength, blockEnd - offset);
@@ -355,7 +355,7 @@ export class ReplaySession {
     const nowNs = clock.nanoTime();
     this.#stallDeadlineNs ??= nowNs + replayStallTimeoutNs;
     const isStalled = nowNs >= this.#stallDeadlineNs;
-    return isStalled ? this.#fail(`the subscriber has stopped reading the replay: position=${this.#position}`) : 0;
+    return isStalled ? this.#fail(`the subscriber stopped reading the replay: position=${this.#position}`) : 0;
   }
 
   #awaitUntilDeadline(problem: string): number {
@@ -381,7 +381,7 @@ function openPublication(command: StartReplayCommand, dependencies: ReplayDepend
     throw new AeronError(
       'INVALID_ARGUMENT',
       joinMessages([
-        withFields`publication does not fit the recording: termLength=${termLength} (expected=${termBufferLength})`,
+        withFields`publication does not match the recording: termLength=${termLength} (expected=${termBufferLength})`,
         withFields`position=${position} (expected=${replayPosition})`,
       ]),
     );

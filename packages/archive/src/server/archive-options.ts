@@ -128,14 +128,14 @@ function withoutWorkerThreads(
   logger: ComponentLogger,
 ): ArchiveDependencies {
   const reason =
-    'a bundle lacks the modules of its threads: mark @aeron/* as external (Next.js: serverExternalPackages)';
+    "the bundle is missing the archive's thread modules: mark @aeron/* as external (Next.js: serverExternalPackages)";
   if (threadingMode === 'DEDICATED') {
-    throw new ConfigurationError(`the archive can't have threadingMode=DEDICATED, because ${reason}`);
+    throw new ConfigurationError(`the archive cannot use threadingMode=DEDICATED, because ${reason}`);
   }
   if (threadingMode === 'INVOKER' || dependencies.callingThread !== undefined) {
     return dependencies;
   }
-  logger.log('THREAD_MODULE_MISSING', `the archive runs in this event loop, because ${reason}`);
+  logger.log('THREAD_MODULE_MISSING', `the archive runs in the caller's event loop, because ${reason}`);
   return { ...dependencies, callingThread: 'cooperative' };
 }
 
@@ -143,16 +143,16 @@ function rejectUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveD
   const unusable = LOCAL_DEPENDENCIES.find((name) => dependencies[name] !== undefined);
   if (unusable !== undefined && threadingMode !== 'INVOKER' && dependencies.callingThread === undefined) {
     const advice = 'set callingThread, or threadingMode=INVOKER';
-    throw new ConfigurationError(`${unusable} can't be passed to the archive's thread: ${advice}`);
+    throw new ConfigurationError(`${unusable} cannot be passed to the archive's thread: ${advice}`);
   }
   checkSynchronous('checksum', dependencies.checksum);
   if (dependencies.checksum !== undefined && threadingMode === 'DEDICATED') {
-    const advice = 'name its module in recordChecksum and replayChecksum, or set threadingMode=SHARED';
-    throw new ConfigurationError(`checksum can't be passed to the threads of recorder and replayer: ${advice}`);
+    const advice = 'specify its module in recordChecksum and replayChecksum, or set threadingMode=SHARED';
+    throw new ConfigurationError(`checksum cannot be passed to the recorder and replayer threads: ${advice}`);
   }
   if (dependencies.driverAgentInvoker !== undefined && threadingMode !== 'INVOKER') {
     throw new ConfigurationError(
-      withFields`driverAgentInvoker needs threadingMode=INVOKER: threadingMode=${threadingMode}`,
+      withFields`driverAgentInvoker requires threadingMode=INVOKER: threadingMode=${threadingMode}`,
     );
   }
 }

@@ -73,7 +73,7 @@ export class Archive implements AsyncDisposable {
     const logStop = hooks.logger.logStart('the archive', details);
     archive.closed.then(logStop, logStop);
     if (config.printConfiguration) {
-      hooks.logger.log('SETTINGS', `it has these settings:\n${describeSettings(archiveSettings, config)}`);
+      hooks.logger.log('SETTINGS', `effective settings:\n${describeSettings(archiveSettings, config)}`);
     }
     return archive;
   }

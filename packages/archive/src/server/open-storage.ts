@@ -70,7 +70,7 @@ export function openStorage(
     for (const { recordingId, offset, reason } of catalog.problems) {
       logger.log(
         'FILE_CORRUPT',
-        withFields`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`,
+        withFields`corrupt catalog entry: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`,
       );
     }
     const repairs = recoverRecordings(catalog, {
@@ -127,7 +127,7 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
     if (catalog.find(recordingId) === undefined) {
       logger.log(
         'ARCHIVE',
-        withFields`a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`,
+        withFields`recording cannot be repaired and is hidden until the next start: recordingId=${recordingId}: ${loss}`,
       );
     } else if (catalog.commitRecords.get(recordingId)?.corruption === undefined) {
       logger.log(loss === undefined ? 'RECOVERED' : 'FILE_CORRUPT', repairText(repair));
@@ -152,8 +152,7 @@ function weakSettingsWarner(
   logger: ComponentLogger,
 ): () => void {
   const texts = [
-    config.protectedSyncLevel === 0 &&
-      'aeron.archive.file.sync.level=0: a power failure can lose data that was confirmed',
+    config.protectedSyncLevel === 0 && 'aeron.archive.file.sync.level=0: a power failure can lose acknowledged data',
     isBuiltIn(checksum) &&
       `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums, and does not cover frame headers`,
   ].filter((text) => text !== false);
@@ -176,8 +175,8 @@ function deleteRecordings(files: Files, archiveDirectory: string): void {
 }
 
 function repairText({ recordingId, oldStopPosition, stopPosition, loss }: RecordingRepair): MessageText {
-  const outcome = loss === undefined ? 'it ends with its last whole frame' : `what followed was removed: ${loss}`;
+  const outcome = loss === undefined ? 'it ends at its last complete frame' : `trailing data was truncated: ${loss}`;
   const before =
     oldStopPosition === NULL_POSITION ? withFields`wasActive=${true}` : withFields`oldStopPosition=${oldStopPosition}`;
-  return withFields`repaired a recording: recordingId=${recordingId} stopPosition=${stopPosition} ${before}: ${outcome}`;
+  return withFields`recording repaired: recordingId=${recordingId} stopPosition=${stopPosition} ${before}: ${outcome}`;
 }

@@ -178,7 +178,7 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
   let offset = start;
   for (const entry of entries) {
     if (entry.offset > offset) {
-      gaps.push({ recordingId: undefined, offset, reason: `${entry.offset - offset} bytes are damaged` });
+      gaps.push({ recordingId: undefined, offset, reason: `${entry.offset - offset} bytes are corrupt` });
     }
     offset = entry.offset + entry.length;
   }

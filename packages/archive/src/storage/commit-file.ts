@@ -114,7 +114,7 @@ const RECORD = storedCodec<CommitRecord>({
 });
 
 export function corruptionText(recordingId: number, { position, end, reason }: Corruption): MessageText {
-  return withFields`recording is damaged: recordingId=${recordingId} position=${position} end=${end}: ${reason}`;
+  return withFields`recording is corrupt: recordingId=${recordingId} position=${position} end=${end}: ${reason}`;
 }
 
 export function commitFilePath(directory: string, recordingId: number): string {

@@ -57,7 +57,7 @@ const CORRUPTION_ROWS = {
       : findCorruption(info.tail, wasActive(info) ? 'unknown' : 'corrupt'),
   COMMIT_FILE_LOST: (info) =>
     wasActive(info) && isCommitFileLost(info)
-      ? { position: info.tail.position, end: 'unknown', reason: 'the commit file is damaged or old' }
+      ? { position: info.tail.position, end: 'unknown', reason: 'the commit file is corrupt or stale' }
       : undefined,
   SEGMENT_SHORT: ({ shortSegment }) =>
     shortSegment && findCorruption(shortSegment.range, shortSegment.isLast ? 'corrupt' : 'intact'),
@@ -120,7 +120,10 @@ export function planProtectedRepair(info: ProtectedInfo): ProtectedPlan {
   );
   const hasCorruptFrame =
     info.lastAcked?.problem !== undefined || (info.tail.problem !== undefined && !info.isTailTorn);
-  assert(!hasCorruptFrame || corruption !== undefined, 'a repair must note each flaw that is no torn tail as damage');
+  assert(
+    !hasCorruptFrame || corruption !== undefined,
+    'a repair must report every defect except a torn tail as corruption',
+  );
   return { ...end, corruptionRows, corruption };
 }
 
@@ -143,9 +146,9 @@ function assertNoDataLoss(info: CommonInfo, { row, stopPosition }: End, durableP
   const text = `row=${row} stopPosition=${stopPosition} oldStopPosition=${oldStopPosition} durablePosition=${durablePosition}`;
   assert(
     stopPosition >= Math.min(durablePosition, oldStopPosition),
-    `a repair must not cut off confirmed data: ${text}`,
+    `a repair must not truncate acknowledged data: ${text}`,
   );
-  assert(stopPosition <= oldStopPosition, `a repair must not make a stopped recording longer: ${text}`);
+  assert(stopPosition <= oldStopPosition, `a repair must not lengthen a stopped recording: ${text}`);
 }
 
 function planSync({ descriptor, mark, boot }: UnprotectedInfo, stopPosition: number) {

@@ -32,7 +32,7 @@ const SEGMENT_MAX_LENGTH = 1024 * 1024 * 1024;
 export function descriptorProblem(descriptor: RecordingDescriptorFields): string | undefined {
   const { startPosition, stopPosition, termBufferLength, segmentFileLength, mtuLength } = descriptor;
   if (!isTermLength(termBufferLength)) {
-    return `termBufferLength=${termBufferLength} is not a term length`;
+    return `termBufferLength=${termBufferLength} is not a valid term length`;
   }
   if (
     !(segmentFileLength <= SEGMENT_MAX_LENGTH && segmentFileLength > 0 && segmentFileLength % termBufferLength === 0)
@@ -46,7 +46,7 @@ export function descriptorProblem(descriptor: RecordingDescriptorFields): string
     return `startPosition=${startPosition} is not the start of a frame`;
   }
   if (stopPosition !== NULL_POSITION && !(isPosition(stopPosition) && stopPosition >= startPosition)) {
-    return `stopPosition=${stopPosition} can't be the end of a recording from startPosition=${startPosition}`;
+    return `stopPosition=${stopPosition} is invalid for a recording with startPosition=${startPosition}`;
   }
   return undefined;
 }

@@ -186,7 +186,7 @@ class Recovery {
     }
     const keepsTrailingData = this.#catalog.commitRecords.get(recordingId)?.corruption?.end === 'unknown';
     const hadTrailingData = !keepsTrailingData && this.#removeTrailingData(descriptor, stopPosition, segments);
-    const loss = hadTrailingData ? 'data that was never confirmed as durable' : undefined;
+    const loss = hadTrailingData ? 'data that was never acknowledged as durable' : undefined;
     return stopPosition === oldStopPosition ? undefined : { recordingId, oldStopPosition, stopPosition, loss };
   }
 
@@ -218,7 +218,7 @@ class Recovery {
     if (this.#dependencies.isStrict && (corruption !== undefined || position < stopPosition)) {
       const details = withFields`recordingId=${recordingId} position=${position}: ${corruption ?? 'its end is missing'}`;
       const advice = 'Copy its files if you need them, then start once without aeron.archive.recovery.strict.';
-      throw new ArchiveError('GENERIC', withFields`recording is damaged: ${details}. ${advice}`);
+      throw new ArchiveError('GENERIC', withFields`recording is corrupt: ${details}. ${advice}`);
     }
   }
 

@@ -146,7 +146,7 @@ function restoreEntry(
     return invalidateRecording(catalog, recordingId, entry); // Java Aeron has purged it, and compacted the catalog
   }
   catalog.putProtected(isIntact || entry === undefined ? record : withExternalChanges(store, record, entry), 'always');
-  return 'restored a catalog entry that was old, damaged, or changed by another implementation';
+  return 'restored a catalog entry that was stale, corrupt, or changed by another implementation';
 }
 
 /**
@@ -191,7 +191,7 @@ function invalidateRecording(
   }
   catalog.makeDurable();
   catalog.commitRecords.remove(recordingId);
-  return wasProtected ? 'a recording is not listed any more, because no intact description of it is left' : undefined;
+  return wasProtected ? 'recording removed from the catalog because it has no intact descriptor' : undefined;
 }
 
 /**

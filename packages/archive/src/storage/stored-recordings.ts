@@ -104,9 +104,11 @@ function* readFrames(
         if (!isRead && to === Number.POSITIVE_INFINITY) {
           return;
         }
-        const problem = isRead ? 'its checksum is wrong' : (frame.problem ?? 'it is missing, or was deleted meanwhile');
+        const problem = isRead
+          ? 'its checksum does not match'
+          : (frame.problem ?? 'it is missing, or was deleted concurrently');
         const details = withFields`directory=${directory} recordingId=${recordingId} position=${frame.position}`;
-        throw new AeronError('FILE_ACCESS', withFields`a frame can't be read, because ${problem}: ${details}`);
+        throw new AeronError('FILE_ACCESS', withFields`cannot read a frame because ${problem}: ${details}`);
       }
       if (position <= to) {
         yield frame;

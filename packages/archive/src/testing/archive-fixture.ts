@@ -201,7 +201,7 @@ export class ArchiveFixture {
   async until(condition: () => boolean, limitMs = DEFAULT_LIMIT_MS, stepMs = 1): Promise<void> {
     for (let elapsedMs = 0; !condition(); elapsedMs += stepMs) {
       if (elapsedMs > limitMs) {
-        throw new Error(`condition did not come to hold: limitMs=${limitMs} condition=${condition}`);
+        throw new Error(`timed out waiting for a condition: limitMs=${limitMs} condition=${condition}`);
       }
       await this.tick(stepMs);
     }
@@ -211,7 +211,7 @@ export class ArchiveFixture {
   async poll(condition: () => Promise<boolean>, limitMs = DEFAULT_LIMIT_MS): Promise<void> {
     for (const endNs = this.world.nowNs + limitMs * NS_PER_MS; !(await this.settle(condition())); await this.tick()) {
       if (this.world.nowNs > endNs) {
-        throw new Error(`condition did not come to hold: limitMs=${limitMs} condition=${condition}`);
+        throw new Error(`timed out waiting for a condition: limitMs=${limitMs} condition=${condition}`);
       }
     }
   }

@@ -48,7 +48,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   'describe-all': {
     group: 'Inspect',
-    doc: 'Does the same, and adds the recordings that are not VALID.',
+    doc: 'Describes the archive and all its recordings, including those that are not VALID.',
     run: (call) => describeAll(call),
   },
   'count-entries': {
@@ -82,7 +82,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   verify: {
     group: 'Check and repair',
     usage: '[recordingId]',
-    doc: 'Checks the last segment of each recording, with -a all segments; hides faulty recordings, which mark-valid undoes.',
+    doc: 'Verifies the last segment of each recording, or all segments with -a. Hides faulty recordings; mark-valid undoes that.',
     options: ['all', 'checksum', 'yes', 'force'],
     run: (call, [id], { isComplete, checksum }) =>
       verify(call, { recordingId: parseOptionalId(id), isComplete, checksum }),
@@ -90,7 +90,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   checksum: {
     group: 'Check and repair',
     usage: '<name> [recordingId]',
-    doc: 'Stores checksums in the last segment of each recording, with -a in all segments; CRC-32, CRC-32C, or your module.',
+    doc: 'Stores checksums (CRC-32, CRC-32C, or a custom module) in the last segment of each recording, or all segments with -a.',
     options: ['all', 'force'],
     run: (call, [name = '', id], { isComplete }) =>
       addChecksums(call, { checksum: name, recordingId: parseOptionalId(id), isComplete }),
@@ -105,7 +105,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   'mark-valid': {
     group: 'Check and repair',
     usage: '<recordingId>',
-    doc: 'Shows a hidden recording again.',
+    doc: 'Makes a hidden recording visible again.',
     options: ['force'],
     run: (call, [id = '']) => changeState(call, parseId(id), 'VALID'),
   },
@@ -138,7 +138,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   migrate: {
     group: 'Change the catalog',
-    doc: 'Converts a directory of an older version.',
+    doc: 'Upgrades a directory from an older version.',
     options: ['dryRun', 'yes', 'force'],
     run: (call, _args, options) => migrate(call, options),
   },
@@ -157,7 +157,7 @@ function parseOptionalId(text: string | undefined): number | undefined {
 function parseId(text: string): number {
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
   if (!Number.isSafeInteger(value)) {
-    throw new AeronError('INVALID_ARGUMENT', `not a whole number: ${text}`);
+    throw new AeronError('INVALID_ARGUMENT', `not an integer: ${text}`);
   }
   return value;
 }

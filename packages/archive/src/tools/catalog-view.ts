@@ -42,7 +42,7 @@ export interface CatalogView {
 export function readCatalog({ platform, directory }: ArchiveToolContext): CatalogView {
   const path = `${directory}/${CATALOG_FILE_NAME}`;
   if (platform.files.kind(path) !== 'file') {
-    throw new AeronError('FILE_ACCESS', `not an archive directory: there is no ${path}`);
+    throw new AeronError('FILE_ACCESS', `not an archive directory: missing ${path}`);
   }
   checkNoNewerFiles(platform.files, directory);
   const content = new AtomicBuffer(platform.files.read(path));

@@ -17,7 +17,7 @@ export async function compact(call: ArchiveToolContext): Promise<void> {
   checkToolContext(call);
   const hidden = readCatalog(call).recordings.filter(({ state }) => state === RecordingState.INVALID);
   const details = `hiddenRecordingIds=${hidden.map(({ recordingId }) => recordingId).join() || 'none'}`;
-  const question = `All recordings that are not VALID will be deleted with their segment files: ${details}. This can not be undone. Continue?`;
+  const question = `All recordings that are not VALID will be deleted with their segment files: ${details}. This cannot be undone. Continue?`;
   if (!(await call.confirm(question))) {
     return;
   }

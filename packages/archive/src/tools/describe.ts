@@ -84,7 +84,7 @@ export function describeAll(call: ArchiveToolContext): void {
 
 export function printCatalogProblems(call: ArchiveToolContext, problems: CatalogView['problems']): void {
   for (const { recordingId, offset, reason } of problems) {
-    call.print(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
+    call.print(`corrupt catalog entry: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
   }
 }
 
@@ -106,7 +106,7 @@ function printAbandoned(call: ArchiveToolContext, recordings: readonly Recording
   for (const recording of active) {
     const position = findStopPosition(listSegmentFiles(call), recording);
     call.print(
-      `(recordingId=${recording.recordingId}) active, but its archive is dead: stopPosition=${position} after the next start`,
+      `(recordingId=${recording.recordingId}) active, but the archive is not running: stopPosition=${position} after the next start`,
     );
   }
 }

@@ -68,7 +68,7 @@ async function dumpRecording(
     }
   }
   if (frame.problem !== undefined) {
-    call.print(`Frame at position [${frame.position}] can't be read: ${frame.problem}`);
+    call.print(`Frame at position [${frame.position}] cannot be read: ${frame.problem}`);
   }
   frame.close();
 }

@@ -62,7 +62,7 @@ export async function migrate(
   call: ArchiveToolContext,
   { isDryRun = false }: { readonly isDryRun?: boolean } = {},
 ): Promise<void> {
-  const question = 'Old versions can not read the archive afterwards. Is there a copy of the directory? Continue?';
+  const question = 'Older versions cannot read the archive after the migration. Back up the directory first. Continue?';
   if (isDryRun) {
     forEachStep(call, () => call.print('skipped: dry run'));
   } else if (await call.confirm(question)) {
@@ -131,7 +131,7 @@ function planRenames(call: ArchiveToolContext, newPosition: MigrationStep['newPo
     if (names.includes(target) && !free.has(target)) {
       throw new AeronError(
         'FILE_ACCESS',
-        `segment file can't be renamed, the new name is taken: ${source} to ${target}`,
+        `cannot rename segment file, the target already exists: ${source} to ${target}`,
       );
     }
     free.add(source);
@@ -154,8 +154,8 @@ function readJournal({ platform }: ArchiveToolContext, journal: string): readonl
     }
     return renames;
   } catch (cause) {
-    const advice = 'restore the directory from a copy';
-    throw new AeronError('FILE_ACCESS', withFields`another tool has begun this migration: path=${journal}: ${advice}`, {
+    const advice = 'restore the directory from a backup';
+    throw new AeronError('FILE_ACCESS', withFields`another tool started this migration: path=${journal}: ${advice}`, {
       cause,
     });
   }

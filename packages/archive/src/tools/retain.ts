@@ -37,8 +37,8 @@ export async function retain(call: ArchiveToolContext, options: RetainOptions): 
   const { recordings } = readCatalog(call);
   const deletions = plan(call, recordings, options);
   for (const { recordingId, newStartPosition, deletedBytes } of deletions) {
-    const remains = newStartPosition === undefined ? 'all of it' : `up to position ${newStartPosition}`;
-    call.print(`(recordingId=${recordingId}) ${remains} goes: ${deletedBytes} bytes`, {
+    const remains = newStartPosition === undefined ? 'all data' : `data up to position ${newStartPosition}`;
+    call.print(`(recordingId=${recordingId}) to delete: ${remains}, ${deletedBytes} bytes`, {
       recordingId,
       newStartPosition: newStartPosition ?? null,
       deletedBytes,
@@ -51,7 +51,7 @@ export async function retain(call: ArchiveToolContext, options: RetainOptions): 
       if (JSON.stringify(readCatalog(call).recordings) !== JSON.stringify(recordings)) {
         throw new ArchiveError(
           'GENERIC',
-          'the recordings have changed meanwhile. Nothing was deleted. Run retain again.',
+          'the recordings changed concurrently. Nothing was deleted. Run retain again.',
         );
       }
       applyDeletions(call, deletions);

@@ -129,13 +129,13 @@ export function readOwner(call: ArchiveToolContext): ArchiveOwner {
   const { files } = call.platform;
   const markFile = markFilePath(call);
   if (files.kind(markFile) !== 'file') {
-    throw new AeronError('FILE_ACCESS', `no archive has run in this directory: there is no ${markFile}`);
+    throw new AeronError('FILE_ACCESS', `no archive has run in this directory: missing ${markFile}`);
   }
   const buffer = new AtomicBuffer(files.read(markFile));
   const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), ARCHIVE_MARK_SCHEMA.id, buffer);
   const problem = markHeaderProblem(message, ARCHIVE_FILES_VERSION);
   if (problem !== undefined) {
-    throw new AeronError('FILE_ACCESS', withFields`mark file can't be read: path=${markFile} ${problem}`);
+    throw new AeronError('FILE_ACCESS', withFields`cannot read the mark file: path=${markFile} ${problem}`);
   }
   const header = message.toObject();
   const errorLogLength = Math.min(header.errorBufferLength, buffer.capacity - header.headerLength);

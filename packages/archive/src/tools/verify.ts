@@ -102,7 +102,7 @@ class Verifier {
       return false;
     }
     if (checksumStats?.isComplete === false) {
-      const missingText = `${checksumStats.isUsed ? 'a part of the recording' : 'the recording'} has no checksums of this kind`;
+      const missingText = `${checksumStats.isUsed ? 'a part of the recording' : 'the recording'} has no checksums of this type`;
       const advice =
         'Nothing was changed. Verify it without --checksum, or with the checksum that it was recorded with';
       this.#call.print(`(recordingId=${recordingId}) NOT VERIFIED: ${missingText}. ${advice}`, {
@@ -113,11 +113,11 @@ class Verifier {
     }
     const computed = await this.#computeStopPosition(recording, checksum);
     if (computed !== stopPosition) {
-      const effect = `the recording now ends where its files end: stopPosition=${computed} oldStopPosition=${stopPosition}`;
+      const effect = `the stop position now matches the segment files: stopPosition=${computed} oldStopPosition=${stopPosition}`;
       this.#change(recordingId, { stopPosition: computed, stopTimestamp: this.#call.platform.clock.epochMs() }, effect);
     }
     if (state === RecordingState.INVALID && this.#segments.has(recordingId)) {
-      this.#change(recordingId, { state: RecordingState.VALID }, 'the recording was hidden, and clients see it again');
+      this.#change(recordingId, { state: RecordingState.VALID }, 'the hidden recording is visible to clients again');
     }
     this.#call.print(`(recordingId=${recordingId}) OK`, { recordingId, isValid: true });
     return true;
@@ -221,7 +221,7 @@ class Verifier {
       return position;
     }
     const path = store.pathOf(recordingId, lastBase);
-    if (!(await this.#call.confirm(`${corruption}: position=${position} file=${path}. Cut it off?`))) {
+    if (!(await this.#call.confirm(`${corruption}: position=${position} file=${path}. Truncate it?`))) {
       return stopPosition === NULL_POSITION ? frameEnd : stopPosition;
     }
     store.clearTail(recording, position);

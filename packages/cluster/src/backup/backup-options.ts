@@ -154,27 +154,27 @@ export const clusterBackupSettings = settingsTable(
     }),
     catchupEndpoint: text({
       property: 'aeron.cluster.backup.catchup.endpoint',
-      doc: 'Where members send snapshots and log: a host:port of this machine. Port 0 is any free one. Required unless all members are on localhost.',
+      doc: 'Local host:port to which members send snapshots and the log. Port 0 selects an ephemeral port. Required unless all members are on localhost.',
     }),
     catchupChannel: text({
       property: 'aeron.cluster.backup.catchup.channel',
       default: 'aeron:udp?alias=backup|cc=cubic|so-sndbuf=512k|so-rcvbuf=512k|rcv-wnd=512k',
-      doc: 'Channel for snapshots and log. It gets catchupEndpoint.',
+      doc: 'Channel for receiving snapshots and the log. Its endpoint is catchupEndpoint.',
     }),
     consensusChannel: text({
       property: 'aeron.cluster.consensus.channel',
       default: 'aeron:udp?term-length=64k',
-      doc: 'Channel on which members answer queries. Without an endpoint it gets a free port at the host of catchupEndpoint.',
+      doc: 'Channel on which members respond to backup queries. Without an endpoint, it uses an ephemeral port on the host of catchupEndpoint.',
     }),
     consensusStreamId: integer({
       property: 'aeron.cluster.consensus.stream.id',
       default: 108,
-      doc: 'Stream id of queries and answers.',
+      doc: 'Stream id of backup queries and responses.',
     }),
     logStreamId: integer({
       property: 'aeron.cluster.log.stream.id',
       default: 100,
-      doc: 'Stream id of the log, as on the members.',
+      doc: "Stream id of the log. It must match the members' setting.",
     }),
     sourceType: choice(['ANY', 'LEADER', 'FOLLOWER'], {
       property: 'aeron.cluster.backup.source.type',
@@ -184,43 +184,43 @@ export const clusterBackupSettings = settingsTable(
     initialReplayStart: choice(['BEGINNING', 'LATEST_SNAPSHOT'], {
       property: 'cluster.backup.initial.replay.start',
       default: 'BEGINNING',
-      doc: 'Where the log of a new backup begins. The property has no aeron prefix, as in Java Aeron.',
+      doc: 'Where a new backup starts copying the log. The property has no aeron prefix, as in Java Aeron.',
     }),
     intervalNs: duration({
       property: 'aeron.cluster.backup.interval',
       default: '3600s',
       min: '1ms',
-      doc: 'How often to ask for new snapshots. The log is copied all the time.',
+      doc: 'Interval between queries for new snapshots. The log is copied continuously.',
     }),
     responseTimeoutNs: duration({
       property: 'aeron.cluster.backup.response.timeout',
       default: '5s',
       min: '1ms',
-      doc: 'How long to wait for a member before the next one is asked.',
+      doc: "Timeout for a member's response, after which the next member is queried.",
     }),
     progressTimeoutNs: duration({
       property: 'aeron.cluster.backup.progress.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'How long the copy of the log may stand still while the member has more.',
+      doc: 'Timeout for log replication that makes no progress while the member has more data.',
     }),
     replicationProgressTimeoutNs: duration({
       property: 'aeron.cluster.replication.progress.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'How long the copy of a snapshot may stand still.',
+      doc: 'Timeout for snapshot replication that makes no progress.',
     }),
     archiveControlChannel: channelSettings.rows.archiveControlChannel,
     archiveControlStreamId: channelSettings.rows.archiveControlStreamId,
     coolDownIntervalNs: duration({
       property: 'aeron.cluster.backup.cool.down.interval',
       default: '30s',
-      doc: 'How long to wait after a failure or an election.',
+      doc: 'Retry delay after a failure or an election.',
     }),
     clusterId: integer({
       property: 'aeron.cluster.id',
       default: 0,
-      doc: 'Tells the counters of backups apart that share a media driver.',
+      doc: 'Distinguishes the counters of backups that share a media driver.',
     }),
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',
@@ -235,7 +235,7 @@ export const clusterBackupSettings = settingsTable(
     aeronDirectoryName: text({
       property: 'aeron.dir',
       isBasic: true,
-      doc: 'Directory of the media driver. Unset: the default directory of this user.',
+      doc: "Directory of the media driver. Unset: the current user's default directory.",
     }),
     fileAccess: fileAccessSetting,
     errorBufferLength: size({

@@ -173,7 +173,7 @@ export class BackupSession {
     try {
       return yield* readFileLists(this.#archive, REPLAY_TARGET, set);
     } catch (cause) {
-      const text = `a snapshot in the backup can't be read: ${toError(cause).message}`;
+      const text = `cannot read a snapshot in the backup: ${toError(cause).message}`;
       this.#dependencies.onError(new AeronError('SNAPSHOT_DISCARDED', text, { cause }));
       return [];
     }
@@ -192,7 +192,7 @@ export class BackupSession {
     const sources = [from, ...others].map((each) => new ArchiveFileSource(this.#archive, each, config.clusterId));
     const copied = yield* new FileCopier(platform, config.clusterDirectoryName, known).copy(wanted, sources);
     if (copied.fileCount > 0) {
-      logger.log('BACKUP_PROGRESS', withFields`the backup has copied files of the services: ${copiedText(copied)}`);
+      logger.log('BACKUP_PROGRESS', withFields`the backup copied service files: ${copiedText(copied)}`);
     }
     this.#hasCheckedFiles = true;
   }
@@ -253,7 +253,7 @@ export class BackupSession {
   *#catchUp(source: RecordedLog): Task<void> {
     const { config, counters, platform } = this.#dependencies;
     const goal = yield* recordedPosition(source.archive, source.recordingId);
-    const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'the copy of the log has stalled:');
+    const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'log replication stalled:');
     while (counters.logPosition.get() < goal) {
       checkProgress(counters.logPosition.get());
       yield 'CATCH_UP';
@@ -320,7 +320,7 @@ class LiveLog {
     }
     const { failure: cause, position } = this.#recording;
     if (cause !== undefined) {
-      const text = 'the member has stopped sending the log: it may be in an election, down or out of reach';
+      const text = 'the member stopped sending the log: it may be in an election, down or unreachable';
       throw isAeronError(cause, 'RECORDING_STOPPED') ? new AeronError('BACKUP_NO_SOURCE', text) : cause;
     }
     if (this.recordingId !== undefined && position > counters.logPosition.get()) {

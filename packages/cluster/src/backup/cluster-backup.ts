@@ -197,7 +197,8 @@ async function createAgent(
       events.log('CLUSTER_BACKUP_STATE_CHANGE', { memberId: NULL_VALUE, oldState, newState, reason: '' });
     }
     if (newState !== oldState && (newState === 'BACKING_UP' || oldState === 'BACKING_UP')) {
-      const text = newState === 'BACKING_UP' ? 'has the snapshots, and follows the log' : 'asks the members again';
+      const text =
+        newState === 'BACKING_UP' ? 'has the snapshots and is following the log' : 'is querying the members again';
       dependencies.logger.log('BACKUP_STATE', withFields`the backup ${text}: state=${newState}`);
     }
     oldState = newState;
@@ -278,7 +279,9 @@ class BackupAgent implements Agent {
     const nowNs = platform.clock.nanoTime();
     const workCount = (aeron.conductorAgentInvoker?.invoke() ?? 0) + this.#archive.poll();
     if (aeron.isClosed || this.#archive.state !== 'CONNECTED') {
-      throw new AgentTerminationError(`the ${aeron.isClosed ? 'media driver' : 'archive'} of the backup is gone`);
+      throw new AgentTerminationError(
+        `the backup lost the connection to its ${aeron.isClosed ? 'media driver' : 'archive'}`,
+      );
     }
     if (nowNs >= this.#heartbeatAtNs) {
       this.#heartbeatAtNs = nowNs + HEARTBEAT_INTERVAL_NS;
@@ -317,7 +320,7 @@ class BackupAgent implements Agent {
   #reset(error: Error, nowNs: number): void {
     const { config, emit, enter, onError } = this.#dependencies;
     if (isDiskFailure(error)) {
-      throw new AgentTerminationError(`the backup can't write: ${error.message}`, { cause: error });
+      throw new AgentTerminationError(`the backup cannot write: ${error.message}`, { cause: error });
     }
     const round = this.#round;
     this.#round = undefined;

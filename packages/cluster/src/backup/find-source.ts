@@ -64,7 +64,7 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
         return source;
       }
       problems.push(
-        withFields`the member has another role: endpoint=${endpoint} role=${role} sourceType=${sourceType}`,
+        withFields`the member has the wrong role: endpoint=${endpoint} role=${role} sourceType=${sourceType}`,
       );
       // A follower reports the leader, so the leader is queried too. Like a client, a backup then needs to know only
       // one running member.
@@ -76,10 +76,10 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
       problems.push(toError(error).message);
     }
   }
-  const advice = 'Check the endpoints. If the members have keys, the backup needs one with the role replica';
+  const advice = 'Check the endpoints. If the members have keys, the backup needs a key with the replica role';
   throw new AeronError(
     'BACKUP_NO_SOURCE',
-    withFields`no member serves the backup: ${joinMessages(problems, '; ')}. ${advice}`,
+    withFields`no member is available as a backup source: ${joinMessages(problems, '; ')}. ${advice}`,
   );
 }
 
@@ -112,7 +112,7 @@ export function* queryMember(
   if (member === undefined) {
     throw new AeronError(
       'CLUSTER',
-      withFields`the answer does not name its sender: endpoint=${endpoint} memberId=${memberId}`,
+      withFields`the response does not identify its sender: endpoint=${endpoint} memberId=${memberId}`,
     );
   }
   // A Java member sends no configuration, because its members never change, and all of them vote.
@@ -183,7 +183,7 @@ function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
   const { aeron, channel, streamId, timeoutNs } = query;
   const { clock } = aeron.platform;
   const pending = addPublication(aeron, channel, streamId);
-  const problem = withFields`the member did not answer the backup query: channel=${channel}`;
+  const problem = withFields`the member did not respond to the backup query: channel=${channel}`;
   try {
     const publication = yield* until('ADD_PUBLICATION', () => pending.poll(clock.nanoTime()));
     return yield* withTimeout(clock, timeoutNs, problem, exchange(query, publication));
@@ -248,7 +248,7 @@ function* nextResponse(
         const reason = `${eventCodeName(event.code)}: ${event.detail}`;
         response = new AeronError(
           'CLUSTER',
-          withFields`the member refused the backup query: channel=${channel}: ${reason}`,
+          withFields`the member rejected the backup query: channel=${channel}: ${reason}`,
         );
       }
     },

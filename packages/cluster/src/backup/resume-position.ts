@@ -20,7 +20,7 @@ import { describeRecording, recordedPosition, stopRecording } from '../recording
 import type { BackupDependencies } from './backup-dependencies.ts';
 
 const FRAGMENT_LIMIT = 1000;
-const ADVICE = 'keep this backup, and begin a new one in an empty directory';
+const ADVICE = 'keep this backup, and start a new one in an empty directory';
 
 /** A log in an archive. */
 export interface RecordedLog {
@@ -42,7 +42,7 @@ export function* resumePosition(
   const end = yield* withTimeout(
     platform.clock,
     config.progressTimeoutNs,
-    'timed out waiting for the copy of the log to stop:',
+    'timed out waiting for log replication to stop:',
     stopRecording(archive, recordingId),
   );
   const own = yield* describe(copy);
@@ -52,7 +52,7 @@ export function* resumePosition(
   if (startPosition > end) {
     throw new AeronError(
       'LOG_GAP',
-      withFields`the member has purged a part of the log that the backup needs: ${details}; ${ADVICE}`,
+      withFields`the member purged a part of the log that the backup needs: ${details}; ${ADVICE}`,
     );
   }
   if (sourceEnd < end) {
@@ -69,7 +69,7 @@ export function* resumePosition(
     (yield* hash(dependencies, copy, 'aeron:ipc', range)) !==
       (yield* hash(dependencies, source, config.catchupChannel, range))
   ) {
-    throw new AeronError('CLUSTER', withFields`the logs of the member and the backup differ: ${details}; ${ADVICE}`);
+    throw new AeronError('CLUSTER', withFields`the member's log differs from the backup's: ${details}; ${ADVICE}`);
   }
   return end;
 }
@@ -77,7 +77,7 @@ export function* resumePosition(
 function* describe({ archive, recordingId }: RecordedLog): Task<RecordingDescriptor> {
   const descriptor = yield* describeRecording(archive, recordingId);
   if (descriptor === undefined) {
-    throw new AeronError('ARCHIVE', withFields`the archive does not have the log: recordingId=${recordingId}`);
+    throw new AeronError('ARCHIVE', withFields`log recording not found in the archive: recordingId=${recordingId}`);
   }
   return descriptor;
 }
@@ -90,11 +90,7 @@ function* hash(
 ): Task<number> {
   const target: ReplayTarget = { recordingId, replayChannel, replayStreamId: config.logStreamId, params };
   const replay = yield* openReplay(archive, target);
-  const checkProgress = watchProgress(
-    platform.clock,
-    config.progressTimeoutNs,
-    'the comparison of the logs has stalled:',
-  );
+  const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'log comparison stalled:');
   let value = 0;
   const onFragment = ({ bytes }: AtomicBuffer, offset: number, length: number): void => {
     value = fnv1a(value, bytes, offset, offset + length);

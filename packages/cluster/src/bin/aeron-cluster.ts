@@ -52,19 +52,22 @@ const settings = settingsTable({
     default: DEFAULT_BASE_PORT,
     min: 1024,
     max: 64_000,
-    doc: 'Ports of a development cluster: 100 for each node, from this one on.',
+    doc: 'First port of a development cluster. Each node uses a range of 100 ports.',
   }),
   directory: text({
     default: 'aeron-dev-cluster',
-    doc: 'Directory of a development cluster. Delete it to begin anew.',
+    doc: 'Directory of a development cluster. Delete it to start from scratch.',
   }),
   watch: boolean({
     default: false,
     doc: 'Restart the services when one of their files changes. The new code replays the log.',
   }),
-  inspect: boolean({ default: false, doc: 'Let a debugger attach to the services. A breakpoint may last an hour.' }),
+  inspect: boolean({
+    default: false,
+    doc: 'Let a debugger attach to the services. They may pause at a breakpoint for up to an hour.',
+  }),
   inspectAddress: text({
-    doc: `Like --inspect, but not at ${DEFAULT_INSPECT_ADDRESS}. Each further service and node takes the next port. Whoever reaches it can run any code.`,
+    doc: `Like --inspect, but at another address than ${DEFAULT_INSPECT_ADDRESS}. Each additional service and node uses the next port. Anyone who can connect can run arbitrary code.`,
   }),
 });
 
@@ -72,7 +75,7 @@ const COMMANDS = {
   node: {
     group: 'Run',
     usage: '[services...]',
-    doc: 'Runs one node, which its settings describe.',
+    doc: 'Runs one node with the given settings.',
     options: ['parts', 'health'],
     onlyLogs: true,
     run: runNode,
@@ -85,7 +88,7 @@ const COMMANDS = {
     onlyLogs: true,
     run: runDevCluster,
   },
-  'config doctor': { group: 'Check', doc: 'Checks the settings of a node, and the machine for it.', run: runDoctor },
+  'config doctor': { group: 'Check', doc: "Checks a node's settings and its host.", run: runDoctor },
 };
 
 type Call = ProgramContext<typeof settings>;
@@ -94,7 +97,7 @@ void runProgram({
   name: 'aeron-cluster',
   description: 'Runs a node of an Aeron cluster: media driver, archive, consensus module and service',
   arguments: [
-    { usage: '<command>', doc: 'what to do' },
+    { usage: '<command>', doc: 'the command to run' },
     {
       usage: '[services...]',
       doc: 'JavaScript or TypeScript modules whose export `createService` returns a replicated service; also files and presets that end with .properties',
@@ -142,9 +145,7 @@ async function runNode({
   const { health, parts } = resolveOptions();
   await serveNodeProbes(health, sources, programLogger);
   if (parts.length === 0 || !parts.every((part) => NODE_PARTS.includes(part as NodePart))) {
-    throw new ConfigurationError(
-      `unknown parts of a node: --parts ${parts.join()} (expected some of ${NODE_PARTS.join()})`,
-    );
+    throw new ConfigurationError(`unknown node parts: --parts ${parts.join()} (expected some of ${NODE_PARTS.join()})`);
   }
   const properties = { ...sources.properties };
   // A member that joins gets no default endpoints. With the default, localhost, no other machine could reach it.
@@ -205,7 +206,7 @@ async function runDevCluster({
   const watches = watch || isWatched();
   // `tsx watch` can't be distinguished from `tsx`.
   if (!watches && execArgv.some((each) => /[\\/]tsx[\\/]dist[\\/]preflight/.test(each))) {
-    programLogger.log('SETTINGS', '`tsx watch` does not see edits of a service; use `aeron-cluster dev --watch`');
+    programLogger.log('SETTINGS', '`tsx watch` does not detect changes to a service; use `aeron-cluster dev --watch`');
   }
   const cluster = watches
     ? new WatchedCluster(

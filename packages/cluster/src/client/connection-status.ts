@@ -74,7 +74,7 @@ export class ConnectionStatus {
     if (this.#config.aeron === undefined && nowNs - this.#driverLostAtNs < settings.driverTimeoutMs * NS_PER_MS) {
       return undefined;
     }
-    const reason = cause?.message ?? 'the application has closed it';
+    const reason = cause?.message ?? 'closed by the application';
     return new AeronError(
       'CLUSTER_SESSION_LOST',
       `no session is possible, because the Aeron client is closed: ${reason}`,

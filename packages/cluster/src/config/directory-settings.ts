@@ -66,7 +66,7 @@ export const directorySettings = settingsTable(
     aeronDirectoryName: text({
       property: 'aeron.dir',
       isBasic: true,
-      doc: 'Directory of the media driver. Unset: the default directory of this user.',
+      doc: "Directory of the media driver. Unset: the current user's default directory.",
     }),
     driverTimeoutMs: durationInMs({
       property: 'aeron.driver.timeout',

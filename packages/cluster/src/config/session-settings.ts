@@ -71,7 +71,7 @@ export const sessionSettings = settingsTable(
       default: 'io.aeron.security.DefaultAuthenticatorSupplier',
       doc:
         'Who decides which clients may connect: a module, as URL or package name, whose export `createAuthenticator` returns an ' +
-        'Authenticator. The default accepts everybody.',
+        'Authenticator. The default accepts all clients.',
     }),
     authorisationServiceSupplier: text({
       property: 'aeron.cluster.authorisation.service.supplier',

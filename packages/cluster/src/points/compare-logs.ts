@@ -180,7 +180,7 @@ export class LogComparison {
     // The archive rejects a position at which its log has no frame, and ends a replay at a corrupt frame.
     yield* ignoreErrorCode(
       'ARCHIVE',
-      withTimeout(platform.clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
+      withTimeout(platform.clock, config.progressTimeoutNs, 'log comparison stalled:', comparing),
     );
     return isFound;
   }

@@ -129,7 +129,7 @@ export class PartStore {
   /** @param target gets the bytes. @throws AeronError FILE_ACCESS if the part is missing or corrupt. */
   read({ name, length }: BackupPart, target: Uint8Array = new Uint8Array(length)): Uint8Array {
     const path = this.#pathOf(name);
-    let problem = 'its checksum is wrong';
+    let problem = 'its checksum does not match';
     try {
       const bytes = target.subarray(
         0,

@@ -21,7 +21,7 @@ export const clusterToolProgram: Program<typeof clusterToolSettings> = {
   commands: CLUSTER_COMMANDS,
   arguments: [
     { usage: '<cluster-dir>', doc: 'the cluster directory of a member or a backup' },
-    { usage: '<command>', doc: 'what to do' },
+    { usage: '<command>', doc: 'the command to run' },
     { usage: '[arguments...]', doc: 'arguments of the command' },
   ],
   settings: clusterToolSettings,

@@ -36,8 +36,8 @@ export const archiveClientSettings = settingsTable(
     controlResponseChannel: text({
       property: 'aeron.archive.control.response.channel',
       doc:
-        'Channel on which the archive answers this client. Unset: IPC for an archive that is reached over IPC, and a free port of ' +
-        'localhost for an archive on localhost. For any other archive, `ArchiveClient` takes the address of this machine in that network, or its only address. Otherwise set an address at which the archive can reach this client.',
+        'Channel on which the archive responds to this client. Unset: IPC for an archive that is reached over IPC, and an ephemeral port on ' +
+        "localhost for an archive on localhost. For any other archive, `ArchiveClient` uses this machine's address in the archive's network, or its only address. Otherwise set an address at which the archive can reach this client.",
     }),
     controlResponseStreamId: integer({
       property: 'aeron.archive.control.response.stream.id',
@@ -47,49 +47,49 @@ export const archiveClientSettings = settingsTable(
     controlTermBufferLength: size({
       property: 'aeron.archive.control.term.buffer.length',
       default: '64k',
-      doc: 'Term length of requests and responses, unless their channel says otherwise.',
+      doc: 'Term length of requests and responses, unless set in the channel URI.',
     }),
     controlTermBufferSparse: boolean({
       property: 'aeron.archive.control.term.buffer.sparse',
       default: true,
-      doc: 'Whether the logs of requests and responses take space only where they were written.',
+      doc: 'Whether the log buffers for requests and responses are sparse files.',
     }),
     controlMtuLength: size({
       property: 'aeron.archive.control.mtu.length',
-      doc: 'MTU of requests and responses, unless their channel says otherwise. Unset: that of the media driver.',
+      doc: "MTU of requests and responses, unless set in the channel URI. Unset: the media driver's MTU.",
     }),
     reconnectTimeoutNs: duration({
       property: 'aeron.archive.client.reconnect.timeout',
       default: '30s',
-      doc: 'How long loops over messages, and calls without a timeout, wait for an archive or a media driver that has gone. Then they fail. `extendRecording` waits as long for its recording to stop. A publication with `autoRecover` survives each outage that is shorter.',
+      doc: 'Timeout for reconnecting to the archive or the media driver. Message iterators and calls without their own timeout fail when it expires. It also limits how long `extendRecording` waits for the recording to stop. A publication with `autoRecover` survives any shorter outage.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',
       debugFactor: 1,
       default: '10s',
       min: '1ms',
-      doc: 'How long to wait for a response of the archive, and for each step of connecting.',
+      doc: 'Timeout for a response from the archive, and for each connection step.',
     }),
     debugTimeoutNs: debugTimeoutSetting('the message timeout'),
     messageRetryAttempts: integer({
       property: 'aeron.archive.message.retry.attempts',
       min: 1,
-      doc: 'How often a request is offered while the archive does not take it. Unset: until the message timeout.',
+      doc: 'Maximum number of attempts to offer a request while back pressured. Unset: retry until the message timeout.',
     }),
     recordingEventsChannel: text({
       property: 'aeron.archive.recording.events.channel',
-      doc: 'Channel on which the archive publishes when recordings start, progress and stop. The client only keeps it in `AeronArchive.settings`, for an application that subscribes to the events.',
+      doc: 'Channel on which the archive publishes recording start, progress and stop events. The client only exposes it in `AeronArchive.settings`, for applications that subscribe to the events.',
     }),
     recordingEventsStreamId: integer({
       property: 'aeron.archive.recording.events.stream.id',
       default: 30,
-      doc: 'Stream id of these events, kept in the same way.',
+      doc: 'Stream id of the recording events. The client only exposes it in `AeronArchive.settings`.',
     }),
     clientName: text({
       property: 'aeron.archive.client.name',
       default: '',
       maxLength: MAX_CLIENT_NAME_LENGTH,
-      doc: 'Name of this client in the counters and logs of the archive.',
+      doc: "Name of this client in the archive's counters and logs.",
     }),
   },
   'Archive client',

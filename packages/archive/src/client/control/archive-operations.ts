@@ -319,7 +319,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   ): Promise<number> {
     checkOptions('params', params, REPLICATION_PARAMS);
     if (params.liveDestination !== undefined && params.replicationSessionId !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', 'liveDestination and replicationSessionId exclude each other');
+      throw new AeronError('INVALID_ARGUMENT', 'liveDestination and replicationSessionId are mutually exclusive');
     }
     const fields = { srcRecordingId, srcControlStreamId, srcControlChannel, ...replicationFields(params) };
     return (await this.request('ReplicateRequest2', fields, options)).relevantId;
@@ -348,7 +348,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     checkNewRequest(name, fields);
     const response = this.request(name, fields, options);
     const next = this.request('ArchiveIdRequest', {}, options).then(() => {
-      throw new AeronError('ARCHIVE', `this request needs an archive of @aeron/archive: ${name}`);
+      throw new AeronError('ARCHIVE', `this request is only supported by an @aeron/archive server: ${name}`);
     });
     return (await Promise.race([response, next])).relevantId;
   }

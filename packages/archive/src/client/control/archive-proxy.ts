@@ -36,7 +36,7 @@ export type ArchiveRequestFields<Name extends ArchiveRequestName> = Omit<AllFiel
 const FIXED_LENGTH = 256;
 const INITIAL_LENGTH = 1024;
 const REQUEST_NAME: ArgumentKind = {
-  expected: 'the name of a request of the archive, such as "ListRecordingRequest"',
+  expected: 'the name of an archive request, such as "ListRecordingRequest"',
   accepts: (name) => typeof name === 'string' && Object.hasOwn(ARCHIVE_FIELD_TYPES, name),
 };
 const HANDLERS = Object.fromEntries(Object.keys(ARCHIVE_SCHEMA.messages).map((name) => [name, Expect.function]));

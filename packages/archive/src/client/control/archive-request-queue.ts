@@ -167,7 +167,7 @@ export class ArchiveRequestQueue {
 function timeoutError({ request, timeoutNs, isSent }: Entry): AeronError {
   const details = withFields`correlationId=${request.correlationId} timeoutMs=${Math.round(timeoutNs / NS_PER_MS)}`;
   const problem = isSent
-    ? 'the archive did not respond. It has stopped, is overloaded, or can no longer reach this client'
-    : 'the archive did not take the request. It is overloaded or not running';
+    ? 'no response from the archive. It stopped, is overloaded, or can no longer reach this client'
+    : 'failed to send the request. The archive is overloaded or not running';
   return new AeronError('TIMEOUT', withFields`${request.operation}: ${problem}: ${details}`);
 }

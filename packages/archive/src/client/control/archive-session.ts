@@ -268,7 +268,7 @@ export class ArchiveSession {
         const error = toArchiveError(
           message,
           archiveErrorCode(message.relevantId),
-          'a request failed after it had succeeded',
+          'request was accepted but failed later',
         );
         (this.#observerFor(correlationId)?.onAsyncError ?? this.listener.onError)?.(error);
       }
@@ -330,7 +330,7 @@ export class ArchiveSession {
       ? new AeronError('CLOSED', withFields`${operation}: the archive client is closed: ${details}`)
       : new AeronError(
           'ARCHIVE_DISCONNECTED',
-          withFields`${operation}: the connection to the archive is lost: ${details}${cause ? `: ${cause.message}` : ''}`,
+          withFields`${operation}: lost the connection to the archive: ${details}${cause ? `: ${cause.message}` : ''}`,
           { cause },
         );
   }

@@ -172,7 +172,7 @@ export class AsyncConnect {
     if (rejection !== undefined) {
       return new AeronError(
         'TIMEOUT',
-        withFields`no connection to the archive: it rejects this client: ${rejection}: ${details}${natAdvice}`,
+        withFields`Archive connect timeout: the archive rejected this client: ${rejection}: ${details}${natAdvice}`,
       );
     }
     const awaited: Partial<Record<ConnectStep, string>> = {
@@ -182,7 +182,7 @@ export class AsyncConnect {
     const causes = awaited[step] === undefined ? '' : connectionAdvice(awaited[step]);
     return new AeronError(
       'TIMEOUT',
-      withFields`no connection to the archive: ${CONNECT_STEPS[step]}: ${details}${causes}${natAdvice}`,
+      withFields`Archive connect timeout: ${CONNECT_STEPS[step]}: ${details}${causes}${natAdvice}`,
     );
   }
 }
@@ -198,18 +198,18 @@ export class AsyncConnect {
 export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
   ADD_STREAMS: 'the media driver did not add the control streams',
   AWAIT_PUBLICATION_CONNECTED:
-    'no archive accepts requests: is one running, and is controlRequestChannel the channel on which it accepts clients?',
-  SEND_CONNECT_REQUEST: "can't send the connect request: the archive is overloaded",
+    'the request publication is not connected: is the archive running, and does controlRequestChannel match its control channel?',
+  SEND_CONNECT_REQUEST: 'cannot send the connect request: the archive is overloaded',
   AWAIT_CONNECT_RESPONSE:
-    'the connect request was sent, but no response arrives: the archive may be frozen, overloaded or restarting. If it serves other clients, can it reach controlResponseChannel?',
-  SEND_CHALLENGE_RESPONSE: "can't send the challenge response: the archive is overloaded",
-  AWAIT_CHALLENGE_RESPONSE: "the archive's authenticator did not answer the challenge response",
+    'the connect request was sent, but no response arrived: the archive may be hung, overloaded or restarting. If it serves other clients, can it reach controlResponseChannel?',
+  SEND_CHALLENGE_RESPONSE: 'cannot send the challenge response: the archive is overloaded',
+  AWAIT_CHALLENGE_RESPONSE: "the archive's authenticator did not respond to the challenge response",
   AWAIT_ARCHIVE_ID_RESPONSE: 'the archive did not send its id: it is overloaded',
   DONE: '',
 } as const);
 
 const NAT_ADVICE =
-  ". An archive in a container or behind NAT may be unable to call this client. Then publish a second UDP port of the archive, and set controlResponseChannel to aeron:udp?control-mode=response|control=<archive's host name>:<that port>";
+  ". An archive in a container or behind NAT may be unable to reach this client. If so, publish a second UDP port of the archive, and set controlResponseChannel to aeron:udp?control-mode=response|control=<archive's host name>:<that port>";
 
 /** Name of a step. */
 export type ConnectStep = keyof typeof CONNECT_STEPS;

@@ -46,7 +46,7 @@ export function checkNotControlStream(
     (streamId === controlRequestStreamId && isIpc(channels.request)) ||
     (streamId === controlResponseStreamId && isIpc(channels.response));
   if (isTaken && isIpc(channel)) {
-    const text = withFields`this is a control stream of the archive, use another stream id: channel=${channel} streamId=${streamId}`;
+    const text = withFields`the stream is reserved for archive control, use another stream id: channel=${channel} streamId=${streamId}`;
     throw new AeronError('INVALID_ARGUMENT', text);
   }
 }
@@ -73,7 +73,7 @@ function chooseResponseChannel(request: ChannelUri): string {
   }
   throw new ConfigurationError(
     joinMessages([
-      withFields`controlResponseChannel is not set: the archive needs an address of this machine to answer: controlRequestChannel=${request};`,
+      withFields`controlResponseChannel is not set: the archive needs an address of this machine to send responses to: controlRequestChannel=${request};`,
       'set aeron:udp?endpoint=<address>:0 with an address that the archive can reach',
     ]),
   );

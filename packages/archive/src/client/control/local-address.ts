@@ -29,7 +29,7 @@ export async function findLocalAddress(
   }
   const target = preferredAddress(lookup.addresses);
   if (target === undefined) {
-    const text = withFields`the name of the archive's machine is unknown: endpoint=${endpoint}: ${lookup.error?.message}`;
+    const text = withFields`cannot resolve the archive's host name: endpoint=${endpoint}: ${lookup.error?.message}`;
     throw new ConfigurationError(text, { cause: lookup.error });
   }
   const own = chooseInterface(datagrams.interfaces(), target);

@@ -63,7 +63,7 @@ export function retentionFields(
   checkArgument('retention', options, Expect.record);
   checkOptions('retention', options, OPTIONS);
   if (LIMITS.every((name) => options[name] === undefined)) {
-    throw new AeronError('INVALID_ARGUMENT', `applyRetention needs at least one of ${LIMITS.join(', ')}`);
+    throw new AeronError('INVALID_ARGUMENT', `applyRetention requires at least one of ${LIMITS.join(', ')}`);
   }
   return {
     maxAgeMs: toMilliseconds('maxAgeMs', options.maxAgeMs) ?? NULL_VALUE,

@@ -87,11 +87,11 @@ export class CheckpointFile {
     if (result === 'busy') {
       file.close();
       const advice =
-        'End that loop, or choose another name. For a standby or for shared work, use a topic of @aeron/topics';
-      throw new ConfigurationError(withFields`another loop consumes under this name: ${details}. ${advice}`);
+        'Stop that loop, or choose another name. For failover or work sharing, use a topic from @aeron/topics';
+      throw new ConfigurationError(withFields`the consumer name is in use by another loop: ${details}. ${advice}`);
     }
     if (result === 'unsupported') {
-      const text = withFields`the file system has no locks, so nothing keeps a second loop from using this name: ${details}`;
+      const text = withFields`the file system does not support locks, so a second loop could use this consumer name: ${details}`;
       warn(new AeronError('NO_FILE_LOCKS', text));
     }
     return file;

@@ -126,7 +126,7 @@ export class Consumer implements AsyncIterable<Message> {
     if (this.#reading === undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`a consumer has a checkpoint only once its loop runs: name=${this.#options.name}`,
+        withFields`the consumer has no checkpoint until iteration starts: name=${this.#options.name}`,
       );
     }
     const { start, stream } = this.#reading;
@@ -151,9 +151,9 @@ export class Consumer implements AsyncIterable<Message> {
   get #advice(): string {
     const { name, loadCheckpoint } = this.#options;
     const action = loadCheckpoint
-      ? `let loadCheckpoint return undefined for name=${name}`
+      ? `make loadCheckpoint return undefined for name=${name}`
       : `delete ${this.#file.path}`;
-    return `To go on, ${action}. The consumer then begins at its option from: by default with the oldest message that the recording has.`;
+    return `To continue, ${action}. The consumer then starts at its "from" option, which defaults to the recording's oldest message.`;
   }
 
   async #findStart(): Promise<Checkpoint> {
@@ -161,11 +161,11 @@ export class Consumer implements AsyncIterable<Message> {
     const recordingId = this.#recordingId;
     const stored = loadCheckpoint ? await loadCheckpoint() : this.#file.load();
     if (stored !== undefined && !isCheckpoint(stored)) {
-      throw new ConfigurationError(withFields`not a checkpoint of a consumer: name=${name}. ${this.#advice}`);
+      throw new ConfigurationError(withFields`invalid consumer checkpoint: name=${name}. ${this.#advice}`);
     }
     const descriptor = await this.#client.listRecording(recordingId, { signal });
     if (descriptor === undefined) {
-      const advice = `To go on with another recording, choose another name, or ${this.#advice.replace('To go on, ', '')}`;
+      const advice = `To continue with another recording, choose another name, or ${this.#advice.replace('To continue, ', '')}`;
       throw recordingNotFound(recordingId, stored && advice);
     }
     if (stored === undefined) {
@@ -183,8 +183,8 @@ export class Consumer implements AsyncIterable<Message> {
       throw recordingRewritten(withFields`recordingId=${recordingId} ${differences}`, this.#advice);
     }
     const details = withFields`name=${name} recordingId=${recordingId} expected=${stored.recordingId}`;
-    const advice = `Give each recording a name of its own. If the consumer is done with the other recording: ${this.#advice}`;
-    throw new ConfigurationError(withFields`the name belongs to another recording: ${details}. ${advice}`);
+    const advice = `Use a separate consumer name for each recording. If the consumer is done with the other recording: ${this.#advice}`;
+    throw new ConfigurationError(withFields`the consumer name belongs to another recording: ${details}. ${advice}`);
   }
 
   async #newStart(descriptor: RecordingDescriptor): Promise<Checkpoint> {

@@ -16,13 +16,13 @@ import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.
  * @source aeron-archive/PersistentSubscriptionException.Reason
  */
 export const FOLLOW_FAILURES = /* @__PURE__ */ widenStrings({
-  GENERIC: 'Everything that has no reason of its own. The message says what.',
+  GENERIC: 'An error without a specific reason. See the message for details.',
   RECORDING_NOT_FOUND: 'The archive has no recording with this id.',
-  STREAM_ID_MISMATCH: 'The recording is of another stream than the live one.',
+  STREAM_ID_MISMATCH: "The recording's stream id differs from the live stream's.",
   INVALID_START_POSITION:
-    'The recording does not have the next position to read: it was truncated or purged, or never had it.',
+    'The recording does not contain the next position to read: it was truncated or purged, or never contained that position.',
   RECORDING_REWRITTEN:
-    'The archive no longer has the messages that were read last: it was restored or replaced, it lost power, or the recording was truncated.',
+    'The archive no longer contains the most recently read messages: it was restored or replaced, it lost power, or the recording was truncated.',
 } as const);
 
 /** Name of a reason. */
@@ -53,7 +53,7 @@ export class FollowError extends AeronError {
 
 /** @param advice tells the user how to recover. */
 export function recordingRewritten(details: MessageText, advice: string): FollowError {
-  const problem = 'the archive no longer has what was read last, so messages would be skipped';
+  const problem = 'the archive no longer contains the most recently read messages, so data would be skipped';
   const causes = 'It was restored or replaced, it lost power, or the recording was truncated';
   return new FollowError('RECORDING_REWRITTEN', withFields`${problem}: ${details}. ${causes}. ${advice}`);
 }
@@ -61,7 +61,7 @@ export function recordingRewritten(details: MessageText, advice: string): Follow
 /** @param advice tells the user how to recover. */
 export function recordingNotFound(recordingId: number, advice?: string): FollowError {
   const more =
-    advice === undefined ? '' : `. Retention or a purge may have deleted it, also with unread messages. ${advice}`;
+    advice === undefined ? '' : `. Retention or a purge may have deleted it, including unread messages. ${advice}`;
   return new FollowError('RECORDING_NOT_FOUND', `unknown recording id: ${recordingId}${more}`);
 }
 

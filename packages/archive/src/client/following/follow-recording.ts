@@ -147,7 +147,7 @@ export class RecordingFollower {
       this.#listener.onError(error);
     } else if (this.#nowNs >= this.#nextReportNs) {
       this.#nextReportNs = this.#nowNs + REPORT_INTERVAL_NS;
-      const text = withFields`a reader is held up, and tries again: recordingId=${this.#options.recordingId}: ${error.message}`;
+      const text = withFields`reading was interrupted, retrying: recordingId=${this.#options.recordingId}: ${error.message}`;
       const code = error instanceof AeronError ? error.code : 'AERON';
       this.#client.config.errorHandler(new AeronError(code, text, { cause: error, category: 'WARN' }));
     }
@@ -304,7 +304,9 @@ export class RecordingFollower {
         replay.image.isClosed &&
         !replay.image.isEndOfStream
       ) {
-        this.#reportRetry(new AeronError('AERON', withFields`the replay was lost: position=${this.#replayedPosition}`));
+        this.#reportRetry(
+          new AeronError('AERON', withFields`replay closed unexpectedly: position=${this.#replayedPosition}`),
+        );
       }
       this.#stream.replay = undefined;
       replay.close();
@@ -418,7 +420,7 @@ export class RecordingFollower {
 function replacedError({ recordingId }: RecordingDescriptor, other: Image, position: number): FollowError {
   const { sessionId, joinPosition } = other;
   const problem =
-    'another publisher has replaced the recorded one on the live channel, and does not extend its recording';
+    'another publisher replaced the recorded publisher on the live channel without extending its recording';
   const details = withFields`recordingId=${recordingId} position=${position} liveSessionId=${sessionId} livePosition=${joinPosition}`;
   // This wording is Java Aeron's, because applications match on it.
   const javaMessage = `. The live stream joined at position ${joinPosition} which is earlier than last seen position ${position}`;

@@ -31,7 +31,7 @@ type QueryTask<Result> = Task<Result, typeof QUERY_STATE>;
 const QUERY_INTERVAL_MS = 200;
 /** A publisher that is connected to the archive extends its recording within this time. A longer wait is reported. */
 const EXTENSION_NS = 2_000_000_000;
-const REREAD_ADVICE = 'To go on, read the recording from its start, or from a time before that happened.';
+const REREAD_ADVICE = 'To continue, read the recording from its start, or from a time before that happened.';
 
 /** The recording to follow, and the range to read. */
 export interface FollowOptions {
@@ -92,7 +92,7 @@ export class FollowedRecording {
     const { streamId, startTimestamp } = descriptor;
     if (live !== undefined && streamId !== live.streamId) {
       const details = withFields`recordingId=${recordingId} streamId=${streamId} liveStreamId=${live.streamId}`;
-      throw new FollowError('STREAM_ID_MISMATCH', withFields`the recording is of another stream: ${details}`);
+      throw new FollowError('STREAM_ID_MISMATCH', withFields`the recording belongs to a different stream: ${details}`);
     }
     this.#firstSession ??= session;
     this.#startTimestamp ??= startTimestamp;
@@ -171,7 +171,8 @@ export class FollowedRecording {
     for (let idleNs = 0; extent.endPosition < position && idleNs < this.#maxWaitNs(session, extent); ) {
       if (idleNs >= EXTENSION_NS && !isReported) {
         isReported = true;
-        const text = 'the recording ends too early, so the reader waits for the publisher to send the rest again';
+        const text =
+          'the recording ends too early, so the reader is waiting for the publisher to resend the missing messages';
         this.#onStalled(new AeronError('READER_AHEAD', withFields`${text}: ${this.#details(extent)}`));
       }
       yield* pause(clock, QUERY_STATE, QUERY_INTERVAL_MS);
@@ -202,19 +203,20 @@ export class FollowedRecording {
     }
     return fingerprint.spans.length > 0
       ? this.rewritten(withFields`endPosition=${extent.endPosition}`)
-      : this.#invalidPosition(extent, 'It may be of another recording, or from before a truncation or a restore');
+      : this.#invalidPosition(extent, 'It may belong to another recording, or predate a truncation or a restore');
   }
 
   #notRecorded(extent: Extent, livePosition: number): FollowError {
-    const problem = 'the live stream went beyond the end of the recording, and no publisher has sent the rest again';
-    const { advice = 'A recorded publication does so with the option resume.' } = this.#options;
+    const problem =
+      'the live stream is ahead of the end of the recording, and no publisher resent the missing messages';
+    const { advice = 'A recorded publication resends them if the autoRecover option is set.' } = this.#options;
     const details = withFields`${this.#details(extent)} livePosition=${livePosition}`;
     return new FollowError('INVALID_START_POSITION', withFields`${problem}: ${details}. ${advice}`);
   }
 
   #invalidPosition(extent: Extent, cause: string): FollowError {
     const { advice = 'Choose another position.' } = this.#options;
-    const problem = withFields`the recording does not have this position: ${this.#details(extent)}`;
+    const problem = withFields`the recording does not contain this position: ${this.#details(extent)}`;
     return new FollowError('INVALID_START_POSITION', withFields`${problem}. ${cause}. ${advice}`);
   }
 

@@ -97,7 +97,7 @@ export class LiveStream {
     const advice = `The recorded publisher may be down${connectionAdvice(this.#channel, 'subscription')}`;
     return new AeronError(
       'LIVE_NOT_JOINED',
-      withFields`${problem}, so the reader follows the archive: ${details}. ${advice}`,
+      withFields`${problem}, so the reader replays from the archive: ${details}. ${advice}`,
     );
   }
 

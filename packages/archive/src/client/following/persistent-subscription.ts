@@ -224,7 +224,7 @@ export class PersistentSubscription {
     this.#aeron.conductorAgentInvoker?.invoke();
     if (this.#aeron.isClosed) {
       const cause = this.#aeron.closeReason;
-      const reason = cause?.message ?? 'the application has closed it';
+      const reason = cause?.message ?? 'closed by the application';
       throw new AeronError('CLOSED', `the Aeron client is closed: ${reason}`, { cause });
     }
     this.#events.refresh();

@@ -27,10 +27,10 @@ export function checkReplayChannel(replayChannel: string, { request }: ControlCh
   if (uri.hasControlModeResponse && uri.media !== ChannelUri.parse(request).media) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`response and control channel must both be UDP or both IPC: ${details}`,
+      withFields`response and control channels must both be UDP or both IPC: ${details}`,
     );
   }
   if (uri.hasControlModeResponse && uri.containsKey('session-id')) {
-    throw new AeronError('INVALID_ARGUMENT', withFields`a response channel can't have a session-id: ${details}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`a response channel cannot have a session-id: ${details}`);
   }
 }

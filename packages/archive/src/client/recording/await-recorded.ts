@@ -173,7 +173,7 @@ export class QueriedRecording {
     // message at the same position.
     if (this.#isSessionLost) {
       const advice =
-        'call extendRecording, then offer again each message with a higher position than the new publication. The option resume does both';
+        "call extendRecording, then resend each message beyond the new publication's position. The autoRecover option does both";
       const text = withFields`lost the connection to the archive, so the message may be lost: ${details()}; ${advice}`;
       return new AeronError('ARCHIVE_DISCONNECTED', text);
     }
@@ -186,7 +186,7 @@ export class QueriedRecording {
       return new AeronError('ARCHIVE', withFields`${TRUNCATED}: ${details()}`);
     }
     if (stopPosition !== NULL_VALUE && stopPosition < waiter.position) {
-      const problem = withFields`the recording has stopped before this position: stopPosition=${stopPosition} ${details()}`;
+      const problem = withFields`the recording stopped before this position: stopPosition=${stopPosition} ${details()}`;
       return new AeronError('ARCHIVE', withFields`${problem}; call extendRecording to continue the recording`);
     }
     return undefined;
@@ -211,7 +211,7 @@ export class QueriedRecording {
         .descriptors[0] as PositionReport;
     }
     if (this.#stage === 'durable') {
-      throw new AeronError('ARCHIVE', 'this request needs an archive of @aeron/archive: awaitDurable');
+      throw new AeronError('ARCHIVE', 'this request is only supported by an @aeron/archive server: awaitDurable');
     }
     const stopPosition = await client.getStopPosition(recordingId, { signal });
     const isActive = stopPosition === NULL_VALUE;

@@ -63,7 +63,7 @@ export function notRecordedError(
   position: number,
   cause: Error,
 ): AeronError {
-  const problem = 'a recorded publication is closed, and its messages after ackedPosition may not be recorded';
+  const problem = 'recorded publication closed: messages after ackedPosition may not be recorded';
   const details = withFields`recordingId=${recordingId} ackedPosition=${ackedPosition} position=${position}`;
   return new AeronError('NOT_RECORDED', withFields`${problem}: ${details}: ${cause.message}`, { cause });
 }
@@ -106,9 +106,9 @@ export async function addRecordedPublication(
  */
 function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channel: string): void {
   if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
-    const problem = withFields`the archive uses another media driver, so it can't receive over IPC: channel=${channel}`;
+    const problem = withFields`the archive uses another media driver, so it cannot receive over IPC: channel=${channel}`;
     const advice =
-      "Name a free port of the archive's machine, as in aeron:udp?endpoint=archive-host:9000. extendRecording takes it as the option channel";
+      "Specify a free port on the archive's host, such as aeron:udp?endpoint=archive-host:9000. For extendRecording, use the channel option";
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${advice}`);
   }
 }
@@ -183,14 +183,14 @@ export async function awaitStopped(
     await client.awaitSession({ ...options, timeoutMs: remainingMs });
     const descriptor = await client.listRecording(recordingId, options);
     if (descriptor === undefined) {
-      throw new ArchiveError('UNKNOWN_RECORDING', withFields`no such recording: recordingId=${recordingId}`);
+      throw new ArchiveError('UNKNOWN_RECORDING', withFields`unknown recording id: recordingId=${recordingId}`);
     }
     return descriptor.stopPosition === NULL_VALUE ? undefined : descriptor;
   };
   const { messageTimeoutNs, reconnectTimeoutNs } = client.config.settings;
   const timeoutMs = options.timeoutMs ?? Math.max(messageTimeoutNs, reconnectTimeoutNs) / NS_PER_MS;
   return await queryUntil(client, query, { ...options, timeoutMs }, () => {
-    const advice = 'close the publication that it records, or stop the recording';
+    const advice = 'close the recorded publication, or stop the recording';
     return new ArchiveError(
       'ACTIVE_RECORDING',
       withFields`the recording is active: ${advice}: recordingId=${recordingId}`,

@@ -244,7 +244,7 @@ export class RecordedPublications {
       const details = withFields`recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
       throw new AeronError(
         'ARCHIVE',
-        withFields`another publication has continued the recording, so the position may hold other data: ${details}`,
+        withFields`another publication extended the recording, so the position may hold different data: ${details}`,
       );
     }
   }

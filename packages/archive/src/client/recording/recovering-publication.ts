@@ -490,7 +490,7 @@ export class RecoveringPublication {
       this.#isRecorded = false;
       this.#cancelTimer();
       void this.#resume(cause);
-      const text = withFields`offers wait until the recording is extended: recordingId=${this.recordingId}: ${cause.message}`;
+      const text = withFields`offers are blocked until the recording is extended: recordingId=${this.recordingId}: ${cause.message}`;
       this.#client.config.errorHandler(new AeronError('RECORDING_INTERRUPTED', text, { cause }));
     }
   }
@@ -537,7 +537,7 @@ export class RecoveringPublication {
     const { signal } = this.#end;
     await client.awaitSession({ signal, timeoutMs: this.#remainingMs() });
     if (this.#claims.hasOpen) {
-      const problem = "a claim was neither committed nor aborted, so the messages after it can't be sent again";
+      const problem = 'a claim was neither committed nor aborted, so the messages after it cannot be resent';
       throw new AeronError('ARCHIVE', withFields`${problem}: claimPosition=${this.#claims.unsentPosition}`);
     }
     await this.#stopOwnRecording();
@@ -557,7 +557,8 @@ export class RecoveringPublication {
     this.#watch(added);
     const { publication } = added;
     const task = this.#messages.resend(publication, this.#position);
-    const closed = (): Error => publication.failure ?? new AeronError('CLOSED', 'the media driver has gone');
+    const closed = (): Error =>
+      publication.failure ?? new AeronError('CLOSED', 'lost the connection to the media driver');
     await client.until(() => publication.isClosed || task.next().done || undefined, { timeoutMs: NEVER }, closed);
     if (publication.isClosed) {
       throw closed();

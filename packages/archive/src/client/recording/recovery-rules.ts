@@ -3,7 +3,7 @@
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import type { DurabilityLevel } from './await-recorded.ts';
 
-export const PADDED_CLAIM = 'the media driver has replaced a claim by padding, because the publisher had stood still';
+export const PADDED_CLAIM = 'the media driver replaced a claim with padding because the publisher stalled';
 
 /** An archive's response to a wait for a position. */
 interface AckResult {
@@ -69,15 +69,15 @@ export function findConflict(
   { initialTermId, sessionId, stopPosition }: Pick<RecordingDescriptor, 'initialTermId' | 'sessionId' | 'stopPosition'>,
 ): string | undefined {
   if (initialTermId !== own.initialTermId) {
-    return 'the archive has given the id to another recording';
+    return 'the archive reassigned the id to another recording';
   }
   if (stopPosition < own.retainedPosition) {
-    return 'the archive has lost messages that the publication does not keep';
+    return 'the archive lost messages that the publication no longer buffers';
   }
   if (stopPosition > own.latePosition && own.sessionIds.has(sessionId)) {
     return PADDED_CLAIM;
   }
   const isOwn = own.sessionIds.has(sessionId) && stopPosition <= own.position;
   const isUnchanged = sessionId === own.previous.sessionId && stopPosition === own.previous.stopPosition;
-  return isOwn || isUnchanged ? undefined : 'another publication has continued the recording';
+  return isOwn || isUnchanged ? undefined : 'another publication extended the recording';
 }

@@ -77,7 +77,7 @@ export async function startRecording(
         start ??= signal;
         if (signal.signal === 'STOP') {
           client.session?.abandon({ correlationId: Number(signal.correlationId) });
-          const cause = failure ?? new AeronError('ARCHIVE', 'the archive has stopped the recording');
+          const cause = failure ?? new AeronError('ARCHIVE', 'the archive stopped the recording');
           onEnd?.({ cause, stopPosition: signal.position });
         }
       },
@@ -156,7 +156,7 @@ function notStartedError(
     : (client.failure ??
         new AeronError(
           'ARCHIVE_DISCONNECTED',
-          withFields`lost the connection to the archive before the recording began: ${details}`,
+          withFields`lost the connection to the archive before the recording started: ${details}`,
         ));
 }
 

@@ -228,7 +228,7 @@ function* resendMessage(publication: ExclusivePublication, message: Uint8Array, 
 }
 
 function endsWithinFrame({ position }: ExclusivePublication): AeronError {
-  return new AeronError('ARCHIVE', withFields`the recording ends within a frame: stopPosition=${position}`);
+  return new AeronError('ARCHIVE', withFields`the recording ends in the middle of a frame: stopPosition=${position}`);
 }
 
 /** Repeats the padding at the end of a term. The next message might fit there, if a longer one caused the padding. */

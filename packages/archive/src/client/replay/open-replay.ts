@@ -159,7 +159,7 @@ class ReplayOpening {
 
   #replayTimeoutError({ channel }: Subscription): AeronError {
     const timeoutMs = this.#session.config.settings.messageTimeoutNs / NS_PER_MS;
-    const problem = 'the archive has started the replay, but nothing arrives: can it reach replayChannel?';
+    const problem = 'the archive started the replay, but no data arrived: can it reach replayChannel?';
     const details = withFields`recordingId=${this.#target.recordingId} replayChannel=${channel} messageTimeoutMs=${timeoutMs}`;
     return new AeronError('TIMEOUT', withFields`${problem} ${details}${connectionAdvice(channel)}`);
   }
@@ -226,7 +226,7 @@ export function* startResponseReplay(session: ArchiveSession, target: ReplayTarg
   const { recordingId, replayChannel, replayStreamId, params } = target;
   const { subscriptionRegistrationId: registrationId } = params;
   if (registrationId === undefined) {
-    const problem = 'a replay over a response channel needs the parameter subscriptionRegistrationId';
+    const problem = 'a replay over a response channel requires the subscriptionRegistrationId parameter';
     throw new ArchiveError('GENERIC', withFields`${problem}: replayChannel=${replayChannel}`);
   }
   const token = yield* settled('AWAIT_REPLAY_TOKEN', session.request('ReplayTokenRequest', { recordingId }));

@@ -274,7 +274,7 @@ export class ReplayMerge {
   #catchUp(): void {
     this.#image ??= this.#findImage();
     if (this.#image?.isClosed) {
-      throw new AeronError('AERON', withFields`the image of the replay was lost: ${this.#details}`);
+      throw new AeronError('AERON', withFields`ReplayMerge Image closed unexpectedly: ${this.#details}`);
     }
     if (this.#image === undefined || this.#image.position < this.#recorded.position) {
       return;
@@ -296,7 +296,7 @@ export class ReplayMerge {
     if (image !== undefined && startPosition !== FROM_START && image.joinPosition !== startPosition) {
       throw new AeronError(
         'AERON',
-        withFields`unexpected join position of the image: joinPosition=${image.joinPosition} ${this.#details}`,
+        withFields`unexpected image join position: joinPosition=${image.joinPosition} ${this.#details}`,
       );
     }
     return image;
@@ -321,7 +321,7 @@ export class ReplayMerge {
     } else if (nowNs >= this.#liveDeadlineNs) {
       throw new AeronError(
         'TIMEOUT',
-        withFields`the replay goes on, but can't be merged: ${this.#details}${this.#liveAdvice}`,
+        withFields`the replay is progressing but cannot merge with the live stream: ${this.#details}${this.#liveAdvice}`,
       );
     } else {
       this.#liveDeadlineNs = Math.min(this.#liveDeadlineNs, nowNs + this.#progressTimeoutNs);
@@ -336,9 +336,9 @@ export class ReplayMerge {
     if (!this.#isLiveAdded || this.#hasLiveTransport) {
       return '';
     }
-    const missing = withFields`. Nothing with session-id=${this.#image?.sessionId} arrives at liveDestination=${liveDestination}`;
+    const missing = withFields`. No data with session-id=${this.#image?.sessionId} arrived at liveDestination=${liveDestination}`;
     return joinMessages(
-      [missing, otherIds.length > 0 ? `. The sessions that arrive are ${otherIds}` : connectionAdvice(liveDestination)],
+      [missing, otherIds.length > 0 ? `. Data arrived for sessions ${otherIds}` : connectionAdvice(liveDestination)],
       '',
     );
   }
@@ -366,7 +366,7 @@ export class ReplayMerge {
       const timeoutMs = this.#progressTimeoutNs / NS_PER_MS;
       throw new AeronError(
         'TIMEOUT',
-        withFields`the merge makes no progress: mergeProgressTimeoutMs=${timeoutMs} ${this.#details}${this.#liveAdvice}`,
+        withFields`ReplayMerge no progress: mergeProgressTimeoutMs=${timeoutMs} ${this.#details}${this.#liveAdvice}`,
       );
     }
   }
@@ -385,15 +385,15 @@ function checkChannels(options: ReplayMergeOptions): void {
   const { subscription, replayChannel, replayDestination, liveDestination } = options;
   for (const channel of [subscription.channel, replayChannel, replayDestination, liveDestination]) {
     if (!ChannelUri.parse(channel).isUdp) {
-      throw new AeronError('INVALID_ARGUMENT', withFields`a merge needs UDP channels: channel=${channel}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`ReplayMerge requires UDP channels: channel=${channel}`);
     }
   }
   if (ChannelUri.parse(subscription.channel).get('control-mode') !== 'manual') {
-    const problem = 'the subscription of a merge needs control-mode=manual';
+    const problem = 'the ReplayMerge subscription must have control-mode=manual';
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: channel=${subscription.channel}`);
   }
   if (!ChannelUri.parse(replayChannel).containsKey('session-id')) {
-    const problem = 'the replay of a merge needs the session-id of the live stream, which the recording has too';
+    const problem = 'the ReplayMerge replay channel must have the session-id of the recorded live stream';
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: replayChannel=${replayChannel}`);
   }
 }

@@ -109,7 +109,7 @@ function checkExisting(buffer: AtomicBuffer, isOwnVersion: boolean): MarkFileLay
     const versions = withFields`version=${formatVersion(version)} expected=${formatVersion(ARCHIVE_FILES_VERSION)}`;
     throw new ArchiveError(
       'GENERIC',
-      withFields`archive directory has an incompatible version: ${versions}: convert an older one by archive-tool <directory> migrate`,
+      withFields`archive directory has an incompatible version: ${versions}: upgrade an older directory with archive-tool <directory> migrate`,
     );
   }
   return layout === MARK_FILE_LAYOUT ? undefined : OLD_LAYOUT;

@@ -84,11 +84,11 @@ export class Durability {
       const details = withFields`recordingId=${recordingId} durablePosition=${position}`;
       throw new ArchiveError(
         'GENERIC',
-        withFields`a sync has failed, so the rest of the recording is not durable: ${details}`,
+        withFields`disk sync failed, so the rest of the recording is not durable: ${details}`,
       );
     }
     if (catalog.pollDurable(recordingId)) {
-      assert(position >= this.lastResult(recording), 'only a truncation takes a confirmed position back');
+      assert(position >= this.lastResult(recording), 'only a truncation may lower an acknowledged position');
       this.#confirmed.set(recordingId, position);
     }
     return this.lastResult(recording);
@@ -201,7 +201,7 @@ export class Durability {
     if (position < stopPosition) {
       throw new ArchiveError(
         'GENERIC',
-        withFields`unsynced data is lost, truncate the recording: recordingId=${recordingId} position=${position}`,
+        withFields`unsynced data was lost, truncate the recording: recordingId=${recordingId} position=${position}`,
       );
     }
     const to = Math.min(segmentBasePosition(recording, from) + segmentFileLength, stopPosition);

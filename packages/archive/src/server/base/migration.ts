@@ -111,7 +111,7 @@ export function finishMigration(migration: PendingMigration, dependencies: Migra
     return recording !== undefined && (isSameRange(recording, before) || isSameRange(recording, after));
   });
   if (!isExpected) {
-    return withFields`did not finish a migration of segments, since its recordings have changed: recordingIds=${ids}`;
+    return withFields`abandoned an interrupted segment migration because its recordings changed: recordingIds=${ids}`;
   }
   applyMigration(migration, dependencies);
   dependencies.catalog.makeDurable();
@@ -121,7 +121,7 @@ export function finishMigration(migration: PendingMigration, dependencies: Migra
       dependencies.catalog.commitRecords.store(commitRecord, true);
     }
   }
-  return withFields`finished a migration of segments: recordingIds=${ids}`;
+  return withFields`completed an interrupted segment migration: recordingIds=${ids}`;
 }
 
 /** A destination that was active when the migration started may have stopped since. */

@@ -105,7 +105,7 @@ export class PendingChanges {
         const details = withFields`type=${change.type} recordingIds=${recordingIdsOf(change)}`;
         logger.log(
           'ARCHIVE',
-          withFields`a change of segment files could not be finished: ${details}: ${toError(error).message}`,
+          withFields`failed to complete a pending segment file change: ${details}: ${toError(error).message}`,
         );
       }
     }
@@ -135,7 +135,7 @@ export class PendingChanges {
       }
       logger.log(
         'FILE_CORRUPT',
-        withFields`unfinished changes of segment files can't be read: path=${this.#path}: ${toError(error).message}`,
+        withFields`cannot read the pending segment file changes: path=${this.#path}: ${toError(error).message}`,
       );
       return [];
     }
@@ -215,7 +215,9 @@ function finishDeletion(
   for (const path of paths) {
     files.deleteFile(path);
   }
-  return paths.length === 0 ? undefined : withFields`finished a deletion of segment files: count=${paths.length}`;
+  return paths.length === 0
+    ? undefined
+    : withFields`completed an interrupted segment file deletion: count=${paths.length}`;
 }
 
 /** Whether a recording has data in this file. If so, a pending deletion must leave the file alone. */

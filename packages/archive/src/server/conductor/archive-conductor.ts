@@ -124,7 +124,7 @@ export class ArchiveConductor implements Agent {
     events.refresh();
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
-      throw new AgentTerminationError('archive has lost its media driver: the Aeron client is closed');
+      throw new AgentTerminationError('the archive lost its media driver connection: the Aeron client is closed');
     }
     counters.controlSessions.set(this.#controlSessions.count);
     counters.recordingSessions.set(recordings.activeCount);

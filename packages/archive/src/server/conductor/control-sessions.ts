@@ -225,7 +225,7 @@ export class ControlSessions {
       if (message.encodedLength > MAX_REQUEST_LENGTH) {
         throw new ArchiveError(
           'GENERIC',
-          withFields`the request is too long: length=${message.encodedLength} max=${MAX_REQUEST_LENGTH}`,
+          withFields`the request is too large: length=${message.encodedLength} max=${MAX_REQUEST_LENGTH}`,
         );
       }
       this.#authorise(session, message, name);
@@ -255,7 +255,10 @@ export class ControlSessions {
 
   #logChange(name: RequestName, { recordingId }: SessionMessage, { sourceIdentity }: Image): void {
     const details = withFields`request=${name}${recordingId === undefined ? '' : withFields` recordingId=${recordingId}`} source=${sourceIdentity}`;
-    this.#archive.dependencies.logger.log('RECORDING_CHANGED', withFields`a client changes recordings: ${details}`);
+    this.#archive.dependencies.logger.log(
+      'RECORDING_CHANGED',
+      withFields`client requested a recording change: ${details}`,
+    );
   }
 
   /** A request counts only if it arrives on the image that opened the session. */
@@ -311,7 +314,7 @@ export class ControlSessions {
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
     const { correlationId, responseStreamId, version, encodedCredentials, clientInfo } = fields;
     if (clientInfo.length > MAX_CLIENT_INFO_LENGTH) {
-      this.#warn(`the clientInfo of a connect request has more than ${MAX_CLIENT_INFO_LENGTH} characters`, image);
+      this.#warn(`the clientInfo of a connect request exceeds ${MAX_CLIENT_INFO_LENGTH} characters`, image);
       return ControlledAction.CONTINUE;
     }
     const permissions = new Permissions(identity, this.#hasKeys, dependencies.config.grants);

@@ -156,26 +156,26 @@ export function checkPermissions(
   catalog: Catalog,
 ): void {
   if (requirement === 'local' && !permissions.isLocal) {
-    permissions.reject("only a client on the archive's machine may share files");
+    permissions.reject("only a client on the archive's host may share files");
   }
   if (permissions.isUnlimited) {
     return;
   }
   if (requirement === 'unlimited') {
-    permissions.reject("only a member or a client on the archive's machine may replicate");
+    permissions.reject("only a member or a client on the archive's host may replicate");
   } else if (requirement === 'readsAll' && !permissions.readsAll) {
-    permissions.reject("it can't bound a replay by a counter of the archive's machine");
+    permissions.reject("this client cannot bound a replay by a counter on the archive's host");
   } else if (requirement === 'readsFiles' && !permissions.readsAll) {
-    permissions.reject('only a member or a replica may read the files of a service');
+    permissions.reject('only a member or a replica may read service files');
   } else if (requirement === 'record' && !permissions.mayRecord) {
-    permissions.reject('the key of a replica may only read');
+    permissions.reject('a replica key is read-only');
   } else if (requirement === 'read' || requirement === 'change') {
     for (const recordingId of referencedIds(message)) {
       const owned = toOwnedResource(requireRecording(catalog, recordingId));
       if (!(requirement === 'read' ? permissions.mayRead(owned) : permissions.mayChange(owned))) {
-        const advice = `It needs a grant in aeron.archive.grants, such as ${permissions.name}:${requirement}:stream=ID`;
+        const advice = `The client needs a grant in aeron.archive.grants, such as ${permissions.name}:${requirement}:stream=ID`;
         permissions.reject(
-          withFields`it may not ${requirement} a recording that it has not made: recordingId=${recordingId}. ${advice}`,
+          withFields`this client may not ${requirement} a recording that it does not own: recordingId=${recordingId}. ${advice}`,
         );
       }
     }

@@ -43,7 +43,7 @@ type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
  * A handler returns this value if no response is to be sent now. The request either gets its response when its work is
  * done, or needs none.
  */
-export const DEFERRED = Symbol('answered later');
+export const DEFERRED = Symbol('deferred response');
 
 /** Serves one kind of request. The message is valid only during the call. */
 type RequestHandler<Message, Result> = (message: Message, archive: ServerOperations, request: ControlRequest) => Result;

@@ -104,7 +104,7 @@ function effectiveLimits(
     segmentTimes.isPauseReported = true;
     dependencies.logger.log(
       'RETENTION_DELAYED',
-      withFields`retention deletes nothing by age for an hour after this start, because by the wall clock nothing was recorded for more than a day before it: gapMs=${gapMs}. If that clock is ahead, correct it now. Otherwise there is nothing to do`,
+      withFields`age-based retention is suspended for one hour after this start, because the wall clock shows more than a day since the last recorded data: gapMs=${gapMs}. If the clock is ahead, correct it now. Otherwise no action is needed`,
     );
   }
   return { ...limits, maxAgeMs: undefined };
@@ -224,8 +224,8 @@ export class Retention implements Session {
       }
       const overduePosition = positionInIndex(store, recording, platform.clock.epochMs() - maxAgeMs);
       if (overduePosition > Math.max(segmentBasePosition(recording, position), recording.startPosition)) {
-        const problem = withFields`retention keeps data beyond its age limit, because it is in the last segment of an active recording: recordingId=${recordingId}`;
-        const advice = 'Let the publisher begin a new recording regularly, or use a topic of @aeron/topics';
+        const problem = withFields`retention cannot delete expired data because it is in the last segment of an active recording: recordingId=${recordingId}`;
+        const advice = 'Have the publisher start a new recording regularly, or use a topic from @aeron/topics';
         this.#notify(recordingId, 'RETENTION_DELAYED', withFields`${problem}. ${advice}`);
       }
     }
@@ -259,9 +259,9 @@ function formatNotice({
   const part = newStartPosition === undefined ? 'all' : `before position ${newStartPosition}`;
   const what = withFields`recordingId=${recordingId} part=${part} bytes=${deletedBytes}`;
   if (problem !== undefined) {
-    return withFields`retention will try again to delete: ${what}: ${problem}`;
+    return withFields`retention failed to delete, will retry: ${what}: ${problem}`;
   }
-  return withFields`retention ${isDeleted ? 'deletes' : 'would delete'}: ${what}`;
+  return withFields`retention ${isDeleted ? 'deleted' : 'would delete'}: ${what}`;
 }
 
 /**

@@ -78,7 +78,7 @@ export class SharedFiles {
     const details = withFields`serviceId=${serviceId} fileName=${JSON.stringify(fileName.slice(0, 300))} position=${position} length=${length}`;
     const isRange = Number.isSafeInteger(position) && position >= 0 && length >= 0 && length <= MAX_READ_LENGTH;
     if (!isRange || serviceId < 0 || !FILE_NAME.test(fileName)) {
-      throw new ArchiveError('GENERIC', withFields`the request for a file is invalid: ${details}`);
+      throw new ArchiveError('GENERIC', withFields`invalid file request: ${details}`);
     }
     // The cluster id matters only if several clusters share this archive. With a single share it is ignored, so that a
     // backup need not know it.
@@ -99,7 +99,7 @@ export class SharedFiles {
         readLength = withOpenFile(files, path, 'read', (file) => readAroundBadSectors(file, position, bytes));
       }
     } catch (error) {
-      throw new ArchiveError('GENERIC', withFields`the file can't be read: ${details}: ${toError(error).message}`);
+      throw new ArchiveError('GENERIC', withFields`cannot read the file: ${details}: ${toError(error).message}`);
     }
     if (readLength > 0) {
       share.readNs = clock.nanoTime();

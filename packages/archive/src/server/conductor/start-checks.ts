@@ -36,7 +36,8 @@ export class ArchiveIdCheck implements Session {
     }
     this.isDone = true;
     if (this.#isIdShared()) {
-      const problem = 'another archive on this media driver has the same id: give each its own aeron.archive.id';
+      const problem =
+        'another archive on this media driver has the same id: give each archive a unique aeron.archive.id';
       throw new AeronError('ARCHIVE', withFields`${problem}: archiveId=${this.#dependencies.archiveId}`);
     }
     return 1;
@@ -80,7 +81,7 @@ export function checkEndpoints(dependencies: ConductorDependencies, logger: Comp
     if (isLocal && isPublic) {
       logger.log(
         'SETTINGS',
-        `to replicate from another machine, set an address at which it can reach this one: ${setting}`,
+        `to replicate from a remote archive, set an address at which it can reach this host: ${setting}`,
       );
     }
     // The host of the control channel needs no check, because the driver has already bound it.

@@ -82,7 +82,7 @@ class ResponseChannel {
       const lengths = withFields`length=${length} max=${maxMessageLength}`;
       throw new ArchiveError(
         'GENERIC',
-        withFields`response is too long: use a response channel with longer terms: ${lengths}`,
+        withFields`response is too large: use a response channel with a larger term length: ${lengths}`,
       );
     }
     return !this.isBlocked && this.#tryOffer(message, length);

@@ -119,7 +119,7 @@ export class ControlSession implements Session, SessionProxy {
 
   /** Sends responses and signals. The client must have connected. */
   get responses(): ControlResponses {
-    assert(this.#responses !== undefined, `client has not connected: controlSessionId=${this.sessionId}`);
+    assert(this.#responses !== undefined, `client did not connect: controlSessionId=${this.sessionId}`);
     return this.#responses;
   }
 
@@ -186,7 +186,7 @@ export class ControlSession implements Session, SessionProxy {
 
   doWork(nowNs: number): number {
     if (this.info.image.isClosed) {
-      this.end('request image is gone');
+      this.end('request image is unavailable');
     }
     if (this.isDone) {
       return 1;

@@ -190,10 +190,7 @@ export class ActiveRecording implements Session {
       replayer.send({ type: 'recordingEnded', recordingPosition, stopPosition });
       this.#signal('STOP', stopPosition);
       const details = withFields`recordingId=${this.recordingId} stopPosition=${stopPosition} durationMs=${this.#elapsedMs()}`;
-      logger.log(
-        'RECORDING_FINISHED',
-        withFields`a recording has ended: ${details}${this.#reason && `: ${this.#reason}`}`,
-      );
+      logger.log('RECORDING_FINISHED', withFields`recording stopped: ${details}${this.#reason && `: ${this.#reason}`}`);
       recordingEvents?.stopped(this.recordingId, this.#info.image.joinPosition, stopPosition);
     }
     this.#pendingCounter?.cancel();
@@ -263,7 +260,7 @@ export class ActiveRecording implements Session {
     const details = withFields`recordingId=${this.recordingId} position=${joinPosition} streamId=${recording.streamId} channel=${recording.strippedChannel}`;
     logger.log(
       'RECORDING_STARTED',
-      withFields`a recording ${this.#info.startSignal === 'START' ? 'has begun' : 'goes on'}: ${details}`,
+      withFields`recording ${this.#info.startSignal === 'START' ? 'started' : 'extended'}: ${details}`,
     );
     recordingEvents?.started(recording, image);
     this.#state.transition('RECORDING');

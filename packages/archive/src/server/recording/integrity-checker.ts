@@ -65,7 +65,7 @@ export class IntegrityChecker {
     if (outcome === undefined) {
       throw new ArchiveError(
         'INVALID_POSITION',
-        withFields`no frame begins here: recordingId=${recordingId} position=${position}`,
+        withFields`position is not the start of a frame: recordingId=${recordingId} position=${position}`,
       );
     }
     const known = catalog.commitRecords.get(recordingId)?.corruption;

@@ -149,7 +149,7 @@ export class RecordingSubscription implements Session {
   close(): void {
     if (!this.#request.hasResponded) {
       this.#request.fail(
-        new ArchiveError('GENERIC', withFields`recording was stopped before it began: channel=${this.info.channel}`),
+        new ArchiveError('GENERIC', withFields`recording was stopped before it started: channel=${this.info.channel}`),
       );
     }
     this.#pending.cancel();

@@ -95,7 +95,7 @@ export class Recordings {
     permissions.restrictChannel(uri);
     if (isLocal && !permissions.isUnlimited) {
       permissions.reject(
-        withFields`it can't spy on the archive's driver. Record with the source location REMOTE: channel=${channel}`,
+        withFields`this client cannot spy on the archive's driver. Record with the source location REMOTE: channel=${channel}`,
       );
     }
     const key = requested.key ?? recordingKey(streamId, uri);
@@ -218,7 +218,7 @@ export class Recordings {
     } else if (reply.type === 'recordingDurable') {
       this.#dependencies.durability.onDurable(reply);
     } else if (reply.type === 'syncFailed') {
-      this.find(reply.recordingId)?.stop('a sync has failed');
+      this.find(reply.recordingId)?.stop('disk sync failed');
       this.#dependencies.durability.onSyncFailed(reply.recordingId);
     } else {
       if (reply.warning.kind === 'lowSpace') {
@@ -287,7 +287,7 @@ export class Recordings {
     if (corruption !== undefined && corruption.end !== 'intact') {
       throw new ArchiveError(
         'GENERIC',
-        withFields`cannot extend before it is truncated: ${corruptionText(recordingId, corruption)}`,
+        withFields`cannot extend the recording until it is truncated: ${corruptionText(recordingId, corruption)}`,
       );
     }
     this.#deletions.checkEndIdle(recordingId);

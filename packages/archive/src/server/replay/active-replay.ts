@@ -158,7 +158,7 @@ export class ActiveReplay implements Session {
     if (hasOwnEnd && !this.#request.hasResponded) {
       const { recordingId } = this.info.recording;
       this.#request.fail(
-        new ArchiveError('GENERIC', withFields`replay was stopped before it began: recordingId=${recordingId}`),
+        new ArchiveError('GENERIC', withFields`replay was stopped before it started: recordingId=${recordingId}`),
       );
     }
     // The publication of an incomplete replay is normally revoked. Revoking signals the end of the stream, so the

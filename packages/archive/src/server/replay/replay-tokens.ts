@@ -49,7 +49,7 @@ export class ReplayTokens {
     if (!this.#quotas.consume(identity, nowNs / NS_PER_MS)) {
       throw new ArchiveError(
         'GENERIC',
-        withFields`too many replay tokens in one second: identity=${identity}: ask again later`,
+        withFields`too many replay tokens in one second: identity=${identity}: retry later`,
       );
     }
     for (const [token, { deadlineNs }] of this.#issued) {

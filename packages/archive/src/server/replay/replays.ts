@@ -117,7 +117,7 @@ export class Replays {
   stop(request: ControlRequest, replaySessionId: bigint): Completion {
     const session = this.#find(replaySessionId);
     if (session !== undefined && !this.#mayStop(request, 'StopReplayRequest', session)) {
-      request.permissions.reject(withFields`it may not stop this replay: replaySessionId=${replaySessionId}`);
+      request.permissions.reject(withFields`this client may not stop this replay: replaySessionId=${replaySessionId}`);
     }
     session?.stop('stop replay');
     return () => session?.isDone !== false;
@@ -182,7 +182,7 @@ export class Replays {
     if (bound === undefined) {
       throw new ArchiveError(
         'GENERIC',
-        `unable to create replay limit counter id= ${counterId} because of: there is no such counter`,
+        `unable to create replay limit counter id= ${counterId} because of: counter not found`,
       );
     }
     return bound;

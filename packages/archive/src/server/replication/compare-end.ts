@@ -61,10 +61,13 @@ export function* compareEnd(
       yield 'REPLICATE_DESCRIPTOR';
     }
     if (!step.done || step.value === undefined) {
-      throw new AeronError('TIMEOUT', withFields`the source archive does not replay the end of the copy: ${details}`);
+      throw new AeronError(
+        'TIMEOUT',
+        withFields`timed out waiting for the source archive to replay the end of the replicated range: ${details}`,
+      );
     }
     if (!step.value) {
-      const text = `source recording ${recording.recordingId} does not continue recording ${destination.recordingId}`;
+      const text = `source recording ${recording.recordingId} is not a continuation of recording ${destination.recordingId}`;
       const advice = 'The source was restored or truncated. Replicate it into a new recording';
       throw new ArchiveError('GENERIC', withFields`${text}: their data differs: ${details}. ${advice}`);
     }

@@ -75,7 +75,7 @@ function checkContinuation(destination: RecordingDescriptor, source: SourceDescr
     );
   }
   if (differences.length > 0) {
-    const text = `source recording ${source.recordingId} does not continue recording ${recordingId}`;
+    const text = `source recording ${source.recordingId} is not a continuation of recording ${recordingId}`;
     throw new ArchiveError('GENERIC', withFields`${text}: ${joinMessages(differences)}`);
   }
 }

@@ -69,7 +69,7 @@ export function planReplication(requested: RequestedReplication, replicationId: 
   }
   const isMultiDestination = isTagged || isLive;
   if (isMultiDestination && uri.get('endpoint') === undefined) {
-    const text = 'tagged replication and live destinations need a replication channel with an endpoint';
+    const text = 'tagged replication and live destinations require a replication channel with an endpoint';
     throw new ArchiveError('GENERIC', withFields`${text}: channel=${replicationChannel}`);
   }
   // Treat a stop position beyond the safe integers as none. No recording reaches it, and after rounding it would

@@ -192,7 +192,7 @@ export class ReplicationSession implements Session {
     const sessionId = replaySessionIdOf(plan, recording);
     const subscription = yield* this.#record(recording.streamId, sessionId);
     if (subscription === undefined) {
-      return 'replication channel could not be opened';
+      return 'failed to open the replication channel';
     }
     if (plan.liveDestination !== '') {
       return yield* this.#joinLive(source, { subscription, sessionId, position: stopPosition });

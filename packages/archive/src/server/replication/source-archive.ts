@@ -115,7 +115,7 @@ export function* replayFromSource(
       replayToken = token.relevantIdExact;
       requestStream = yield* openRequestStream(source, subscription, 'GET_ARCHIVE_PROXY');
     }
-    const notOpened = withFields`replication channel can't be opened: is it an address of this machine? channel=${replicationChannel}`;
+    const notOpened = withFields`cannot open the replication channel: is it an address of this machine? channel=${replicationChannel}`;
     const endpoint = uri.isUdp
       ? yield* untilTimeout(source, 'REPLAY', () => subscription.resolvedEndpoint, notOpened)
       : undefined;
@@ -130,7 +130,7 @@ export function* replayFromSource(
     const request = source.request('ReplayRequest', fields, { proxy: requestStream, onAsyncError });
     onRequest(request);
     yield* settled('REPLAY', request);
-    const notArrived = withFields`replay does not arrive: can the source archive reach this channel? channel=${channel}`;
+    const notArrived = withFields`no replay data received: can the source archive reach this channel? channel=${channel}`;
     yield* untilTimeout(source, 'AWAIT_IMAGE', () => hasArrived() || undefined, notArrived);
   } finally {
     requestStream?.publication.close();

@@ -104,7 +104,7 @@ export class TimeIndexCopier {
     } catch (thrown) {
       this.#hasFailed = true;
       const details = withFields`recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
-      const text = withFields`a copy lacks its times from this position on, until it is replicated again: ${details}`;
+      const text = withFields`the replicated recording has no time index from this position until the next replication: ${details}`;
       onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
     }
     return this.#timedPosition > position;

@@ -99,16 +99,20 @@ export class Permissions {
     }
     const reject = (problem: string): never => this.reject(withFields`${problem}: channel=${uri}`);
     if (!uri.isUdp || uri.prefix) {
-      reject("it can't use the shared memory of the archive's machine. Name a UDP channel");
+      reject("this client cannot use shared memory on the archive's host. Specify a UDP channel");
     }
     const sharing = SHARING_PARAMETERS.find((name) => uri.containsKey(name));
     if (sharing !== undefined || typeof uriParameter(uri, 'sessionId') === 'string') {
-      reject(`it can't refer to other channels of the archive's driver by ${sharing ?? 'the tag of a session'}`);
+      reject(`this client cannot refer to other channels of the archive's driver by ${sharing ?? 'a session tag'}`);
     }
     const isKeyless = this.name === KEYLESS;
     const security = uriParameter(uri, 'security');
     if (security !== undefined && (security === 'off') !== isKeyless) {
-      reject(isKeyless ? "it can't use the key of the archive" : "it can't have the archive use plain text");
+      reject(
+        isKeyless
+          ? "this client cannot use the archive's key"
+          : 'this client cannot make the archive use an unencrypted channel',
+      );
     }
     // Set the channel's security to match the client. A replica gets `members`, because its subscriptions use that
     // value and would reject a publication with `clients`.
@@ -117,7 +121,7 @@ export class Permissions {
 
   /** @throws ArchiveError UNAUTHORISED_ACTION, always. */
   reject(problem: MessageText): never {
-    throw new ArchiveError('UNAUTHORISED_ACTION', withFields`unauthorised action of ${this.#identity}: ${problem}`);
+    throw new ArchiveError('UNAUTHORISED_ACTION', withFields`unauthorised action by ${this.#identity}: ${problem}`);
   }
 }
 

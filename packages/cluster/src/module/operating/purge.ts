@@ -54,7 +54,7 @@ export function* purge(
   const { archive, config, memberFiles, recording, recordingLog, membership } = dependencies;
   const { recordingId } = recording;
   const log = yield* describeRecording(archive, recordingId);
-  assert(log !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
+  assert(log !== undefined, `log recording not found in the archive: recordingId=${recordingId}`);
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
   const reports = yield* recoveryProbe.queryMembers(membership.others.map(({ id }) => id));

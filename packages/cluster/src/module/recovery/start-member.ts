@@ -387,7 +387,7 @@ function* openLog(
   const { archive, memberFiles, recordingLog } = disk;
   const recordingId = recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(disk, 0, clusterFormat));
   const descriptor = yield* describeRecording(archive, recordingId);
-  assert(descriptor !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
+  assert(descriptor !== undefined, `log recording not found in the archive: recordingId=${recordingId}`);
   const logOrigin = keepsOrigin ? { recordingId, origin: recordingIdentity(descriptor) } : undefined;
   if (JSON.stringify(logOrigin) !== JSON.stringify(memberFiles.record.logOrigin)) {
     yield* memberFiles.storeInBackground({ logOrigin });
