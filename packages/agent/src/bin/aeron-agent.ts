@@ -10,31 +10,35 @@ import { CONTROL_ACTIONS, type ControlAction, type ControlResponse } from '../co
 const settings = settingsTable({
   aeronDirectoryName: text({
     property: 'aeron.dir',
-    doc: 'Directory of a driver, an archive or a cluster member. Default: that of the current user’s driver.',
+    doc: 'Directory of a driver, an archive or a cluster member. Default: the current user’s driver directory.',
   }),
   component: text({
     default: 'driver',
-    doc: 'Component whose events to switch: driver, archive, cluster, or your own.',
+    doc: 'Component whose events to configure: driver, archive, cluster, or a custom one.',
   }),
   timeoutMs: durationInMs({
     default: '5s',
-    doc: 'How long to wait for the reply of the process, in ms or with a unit.',
+    doc: 'Timeout for the response of the process, in ms or with a unit.',
   }),
 });
 
 const SWITCHING = { usage: '[events]', options: ['aeronDirectoryName', 'timeoutMs', 'component'] };
 const COMMANDS = {
-  on: { group: 'Switch', doc: 'Also logs these events.', ...SWITCHING },
-  set: { group: 'Switch', doc: 'Logs only these events.', ...SWITCHING },
-  off: { group: 'Switch', doc: 'Stops logging these events.', ...SWITCHING },
-  status: { group: 'Inspect', doc: 'Shows what all components log.', options: ['aeronDirectoryName', 'timeoutMs'] },
+  on: { group: 'Switch', doc: 'Enables these events in addition.', ...SWITCHING },
+  set: { group: 'Switch', doc: 'Enables only these events.', ...SWITCHING },
+  off: { group: 'Switch', doc: 'Disables these events.', ...SWITCHING },
+  status: {
+    group: 'Inspect',
+    doc: 'Shows the enabled events of all components.',
+    options: ['aeronDirectoryName', 'timeoutMs'],
+  },
 };
 
 void runProgram({
   name: 'aeron-agent',
-  description: 'Switches event logging of a running process',
+  description: 'Enables or disables event logging in a running process',
   arguments: [
-    { usage: '<command>', doc: 'what to do', choices: CONTROL_ACTIONS },
+    { usage: '<command>', doc: 'command to run', choices: CONTROL_ACTIONS },
     { usage: '[events]', doc: 'groups, names and ids, separated by commas (default: all)' },
   ],
   commands: COMMANDS,

@@ -102,7 +102,7 @@ function readerModule(): string {
     .map((name) => fileURLToPath(new URL(name, import.meta.url)))
     .find((path) => existsSync(path));
   if (file === undefined) {
-    throw new ConfigurationError('script of the event reader is missing: reader-thread.js');
+    throw new ConfigurationError('event reader script not found: reader-thread.js');
   }
   return file;
 }

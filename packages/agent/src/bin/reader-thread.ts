@@ -13,7 +13,7 @@ const sleepWord = new Int32Array(new SharedArrayBuffer(4));
 
 const port = parentPort;
 if (port === null) {
-  throw new Error('reader-thread is started by @aeron/agent');
+  throw new Error('reader-thread must be started by @aeron/agent');
 }
 const post = (response: ReaderResponse): void => port.postMessage(response);
 const dependencies = { platform: nodePlatform(), print, post, load: loadModule };

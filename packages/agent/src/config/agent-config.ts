@@ -78,7 +78,10 @@ const events = (property: string, component: string) =>
     doc: `Events of ${component} to log: \`all\`, names and ids, separated by commas; for the driver also \`admin\` (all but frames). Case matters. Unknown events are reported and ignored.`,
   });
 const disabled = (property: string, component: string) =>
-  text({ property, doc: `Events of ${component} to leave out of that selection, in the same format.` });
+  text({
+    property,
+    doc: `Events of ${component} to exclude from the enabled events: \`all\`, names and ids, separated by commas.`,
+  });
 
 const selectionSettings = settingsTable(
   {
@@ -114,12 +117,12 @@ const outputSettings = settingsTable(
     }),
     eventLogFileMaxLength: text({
       property: 'aeron.event.log.file.max.length',
-      doc: 'Length at which the file is renamed to `<file>.<n>` and a new one is started, such as `64m`. Unset or invalid: no limit.',
+      doc: 'File size at which the file is renamed to `<file>.<n>` and a new one is started, such as `64m`. Unset or invalid: no limit.',
     }),
     eventLogReader: text({
       property: 'aeron.event.log.reader.classname',
       default: 'default',
-      doc: "What happens to the events: `default` writes lines, `collecting` keeps them in memory, `counting` counts them. Java Aeron's class names work, too. Or a module that exports `createEventWriter`.",
+      doc: "Event reader: `default` writes lines, `collecting` keeps them in memory, `counting` counts them. Also accepts Java Aeron's class names, or a module that exports `createEventWriter`.",
     }),
     eventLogRenderData: boolean({
       property: 'aeron.event.log.render.data',
@@ -149,12 +152,12 @@ const extensionSettings = settingsTable(
       property: 'aeron.event.log.style',
       default: '1.53',
       aliases: { cbor: '1.53', classic: '1.52', c: '1.52', ndjson: 'json' },
-      doc: 'Format of the lines: that of Java Aeron from 1.53 on, that of its earlier versions and the C driver, or JSON with one document per line.',
+      doc: 'Line format: Java Aeron 1.53 and later, earlier Java Aeron and the C driver, or JSON with one document per line.',
     }),
     eventLogExtensions: list({
       property: 'aeron.event.log.extensions',
       default: '',
-      doc: 'Modules that export `eventTables`, which define events of your own. Paths or URLs. Each table has its own property to select events.',
+      doc: 'Modules that export `eventTables`, which define custom events. Paths or URLs. Each table has its own property to select events.',
     }),
   },
   'Our extensions',

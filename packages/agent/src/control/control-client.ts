@@ -41,14 +41,14 @@ function openFile({ platform, aeronDirectory }: ControlCall): ControlFile {
     if (!platform.host.isProcessAlive(file.pid)) {
       const { pid } = file;
       file.close();
-      throw new AeronError('AERON', withFields`process has ended: pid=${pid} aeron.dir=${aeronDirectory}`);
+      throw new AeronError('AERON', withFields`process exited: pid=${pid} aeron.dir=${aeronDirectory}`);
     }
     return file;
   } catch (error) {
     if (isAeronError(error, 'FILE_ACCESS')) {
       const advice =
-        "start the driver with --import @aeron/agent/register if it runs in Node. This program can't switch " +
-        'the events of a Java or C driver: give that driver aeron.event.log or AERON_EVENT_LOG at its start';
+        'start the driver with --import @aeron/agent/register if it runs in Node. This command cannot change ' +
+        'the events of a Java or C driver: start that driver with aeron.event.log or AERON_EVENT_LOG';
       throw new AeronError(
         'AERON',
         withFields`no process with event logging found: aeron.dir=${aeronDirectory}; ${advice}`,
@@ -102,7 +102,10 @@ async function awaitResponse(call: ControlCall, file: ControlFile, generation: n
 
 async function sleep({ platform, aeronDirectory, timeoutMs }: ControlCall, deadlineMs: number): Promise<void> {
   if (platform.clock.epochMs() >= deadlineMs) {
-    throw new AeronError('TIMEOUT', withFields`no reply in time: aeron.dir=${aeronDirectory} timeoutMs=${timeoutMs}`);
+    throw new AeronError(
+      'TIMEOUT',
+      withFields`event control request timed out: aeron.dir=${aeronDirectory} timeoutMs=${timeoutMs}`,
+    );
   }
   await new Promise<void>((resolve) => {
     platform.scheduler.after(POLL_INTERVAL_MS, resolve, true);

@@ -98,7 +98,7 @@ export class ControlFile {
       control.close();
       throw new AeronError(
         'CONFIGURATION',
-        withFields`invalid event control file, or another version: path=${file.path} magic=${magic} version=${version} expected=${VERSION}`,
+        withFields`invalid or incompatible event control file: path=${file.path} magic=${magic} version=${version} expected=${VERSION}`,
       );
     }
     return control;
@@ -165,7 +165,7 @@ export class ControlFile {
     if (bytes.length > maxLength) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`too long for the control file: length=${bytes.length} max=${maxLength}`,
+        withFields`message too large for the control file: length=${bytes.length} max=${maxLength}`,
       );
     }
     this.#buffer.putUint8Array(offset, bytes);
@@ -177,7 +177,7 @@ export class ControlFile {
     if (!(length >= 0 && length <= maxLength)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`invalid text length: length=${length} max=${maxLength} path=${this.path}`,
+        withFields`invalid string length: length=${length} max=${maxLength} path=${this.path}`,
       );
     }
     return this.#buffer.getUtf8(offset, length);

@@ -49,7 +49,7 @@ export function parseResponse(text: string): ControlResponse {
   const found = parseObject(text);
   const { components, problem } = found;
   if (!Array.isArray(components)) {
-    throw new AeronError('INVALID_ARGUMENT', 'reply without components');
+    throw new AeronError('INVALID_ARGUMENT', 'invalid reply: components are missing');
   }
   return {
     ...(typeof problem === 'string' && { problem }),
@@ -91,7 +91,7 @@ function asObject(value: unknown): Fields {
 function requireString(fields: Fields, name: string): string {
   const value = fields[name];
   if (typeof value !== 'string') {
-    throw new AeronError('INVALID_ARGUMENT', `expected a text: ${name}=${String(value)}`);
+    throw new AeronError('INVALID_ARGUMENT', `expected a string: ${name}=${String(value)}`);
   }
   return value;
 }

@@ -41,7 +41,7 @@ export function decodeRecord(
   const timeNs = Number(input.number());
   const ownTypeId = Number(input.number());
   if (ownTypeId !== typeId) {
-    throw new MalformedRecordError(`type id differs from that of the message: typeId=${typeId} record=${ownTypeId}`);
+    throw new MalformedRecordError(`type id mismatch between message and record: typeId=${typeId} record=${ownTypeId}`);
   }
   const name = input.text();
   input.expectHead(MajorType.MAP, INDEFINITE);

@@ -143,7 +143,7 @@ export class EventLog {
         RESPONSE_TIMEOUT_MS,
         () => {
           this.#waiting.delete(id);
-          reject(new AeronError('TIMEOUT', withFields`event reader did not reply: timeoutMs=${RESPONSE_TIMEOUT_MS}`));
+          reject(new AeronError('TIMEOUT', withFields`event reader timed out: timeoutMs=${RESPONSE_TIMEOUT_MS}`));
         },
         true,
       );

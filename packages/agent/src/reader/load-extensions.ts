@@ -17,7 +17,7 @@ export function loadEventTables(specifiers: readonly string[], load: LoadModule)
     const tables = findExport(load, 'aeron.event.log.extensions', specifier, 'eventTables');
     if (!Array.isArray(tables)) {
       throw new ConfigurationError(
-        withFields`module exports no array eventTables: aeron.event.log.extensions=${specifier}`,
+        withFields`module does not export the array eventTables: aeron.event.log.extensions=${specifier}`,
       );
     }
     return tables as readonly EventTable[];
@@ -33,7 +33,7 @@ export function findExport(load: LoadModule, property: string, specifier: string
   try {
     loaded = load(specifier) as typeof loaded;
   } catch (cause) {
-    throw new ConfigurationError(`module can't be loaded: ${property}=${specifier}`, { cause });
+    throw new ConfigurationError(`failed to load module: ${property}=${specifier}`, { cause });
   }
   const inDefault = loaded['default'] as typeof loaded | undefined; // a CommonJS module may only have a default export
   return loaded[name] ?? inDefault?.[name];

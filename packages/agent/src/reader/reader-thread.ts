@@ -149,6 +149,8 @@ export class ReaderThread {
   }
 
   #throwWrongWriter(expected: string): never {
-    throw new Error(`request needs another event reader: reader=${this.#config.eventLogReader} expected=${expected}`);
+    throw new Error(
+      `request requires a different event reader: reader=${this.#config.eventLogReader} expected=${expected}`,
+    );
   }
 }

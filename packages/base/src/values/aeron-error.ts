@@ -13,57 +13,57 @@ export type ErrorCategory = 'FATAL' | 'ERROR' | 'WARN';
 
 /** One row per code: its default category and its meaning. */
 export const ERROR_CODES = /* @__PURE__ */ widenStrings({
-  AERON: { category: 'ERROR', doc: 'An operation failed or was rejected. The message says why.' },
+  AERON: { category: 'ERROR', doc: 'An operation failed or was rejected. The message gives the reason.' },
   CONFIGURATION: {
     category: 'ERROR',
-    doc: 'A setting is missing, malformed, out of range, or conflicts with another one.',
+    doc: 'A setting is missing, malformed, out of range, or conflicts with another setting.',
   },
   REGISTRATION: { category: 'ERROR', doc: 'The driver rejected a command. `errorCode` has the reason.' },
-  DRIVER_TIMEOUT: { category: 'FATAL', doc: 'There is no media driver, or it did not reply in time.' },
+  DRIVER_TIMEOUT: { category: 'FATAL', doc: 'No media driver is running, or the driver did not respond in time.' },
   CLIENT_TIMEOUT: {
     category: 'FATAL',
-    doc: 'The driver did not hear from this client in time, and released its resources.',
+    doc: "The driver received no heartbeat from this client in time, and released the client's resources.",
   },
   CONDUCTOR_SERVICE_TIMEOUT: {
     category: 'FATAL',
-    doc: 'The driver removed the client, which did not run within the liveness timeout: the event loop was blocked, or the process was suspended.',
+    doc: 'The driver removed the client because the client did not run within the liveness timeout: the event loop was blocked, or the process was suspended.',
   },
   IMAGE_LOST: {
     category: 'ERROR',
-    doc: 'A publisher has gone without ending its stream. Its last messages may be missing.',
+    doc: 'A publisher disconnected without ending its stream. Its last messages may be missing.',
   },
   ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` has the reason.' },
   NOT_RECORDED: {
     category: 'ERROR',
-    doc: 'A recorded publication has lost its recording, and is closed.',
+    doc: 'A recorded publication lost its recording and was closed.',
   },
   ARCHIVE_DISCONNECTED: {
     category: 'ERROR',
-    doc: 'The connection to the archive was lost. It is unknown whether the request was carried out.',
+    doc: 'The connection to the archive was lost. It is unknown whether the request was executed.',
   },
   CLUSTER: {
     category: 'ERROR',
-    doc: 'A cluster rejected a request, or a part of it has failed. The message says why.',
+    doc: 'A cluster rejected a request, or a cluster component failed. The message gives the reason.',
   },
   CLUSTER_RESTART: {
     category: 'ERROR',
-    doc: 'The `cause` of the error with which a member ends to rebuild its state. Launch its consensus module and new services again.',
+    doc: 'The `cause` of the error with which a member stops in order to rebuild its state. Relaunch its consensus module with new service instances.',
   },
   CLUSTER_SERVICE: {
     category: 'ERROR',
-    doc: 'A replicated service has thrown the `cause`. Its changes up to there stay, and it goes on with the next entry.',
+    doc: 'A replicated service threw the error in `cause`. The changes that it made before the error remain, and it continues with the next entry.',
   },
   CLUSTER_NOT_STANDBY: {
     category: 'ERROR',
-    doc: 'A client with `readFromStandby` has reached a member that is no standby, or whose service has no `onStandbyQuery`.',
+    doc: 'A client with `readFromStandby` connected to a member that is not a standby, or whose service has no `onStandbyQuery`.',
   },
   CLUSTER_SESSION_LOST: {
     category: 'ERROR',
-    doc: 'The session with the cluster has ended. It is unknown whether the cluster has handled the last messages.',
+    doc: 'The cluster session was lost. It is unknown whether the cluster processed the last messages.',
   },
   CLUSTER_INCARNATION_CHANGED: {
     category: 'ERROR',
-    doc: 'The client has changed to a cluster that was restored or bootstrapped again. That cluster may lack what the old one has confirmed.',
+    doc: 'The client reconnected to a cluster that was restored or bootstrapped again. Writes that the old cluster acknowledged may be missing.',
   },
   CLUSTER_PEER_REJECTED: {
     category: 'ERROR',
@@ -71,33 +71,33 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   CLUSTER_DIVERGED: {
     category: 'ERROR',
-    doc: 'The services of the members have different state or output. Look for code that is not deterministic.',
+    doc: "The members' services have diverged in state or output. Look for non-deterministic code.",
   },
   CLUSTER_VERSIONS_DIVERGED: {
     category: 'ERROR',
-    doc: 'Members with different versions of the service have different state or output. They keep their data. Undo the last deployment: start each member with the version that it had before.',
+    doc: 'Members that run different service versions have diverged in state or output. They keep their data. Roll back the last deployment: start each member with its previous version.',
   },
   CLUSTER_APP_VERSION: {
     category: 'ERROR',
-    doc: 'The leader, a snapshot or the log has an incompatible version of the service. Run a compatible version.',
+    doc: 'The leader, a snapshot or the log has an incompatible service version. Run a compatible version.',
   },
   CLUSTER_CALL_NOT_ALLOWED: {
     category: 'ERROR',
-    doc: 'A service has called its cluster at a place where that is not allowed. Correct the service.',
+    doc: 'A service called the cluster API from a context where the call is not allowed. Fix the service.',
   },
   LOG_GAP: {
     category: 'ERROR',
-    doc: 'A part of the log that a member or a backup needs is missing. The message has the positions.',
+    doc: 'A log range that a member or a backup needs is missing. The message gives the positions.',
   },
   SNAPSHOT_FAILED: {
     category: 'ERROR',
-    doc: 'A snapshot was not taken. The log and the earlier snapshots stay valid. Remove the cause, and take another one.',
+    doc: 'A snapshot failed. The log and earlier snapshots remain valid. Fix the cause, and take another snapshot.',
   },
   SNAPSHOT_UNUSABLE: {
     category: 'ERROR',
-    doc: 'A snapshot is incomplete, or of another kind. If no repair follows, use `cluster-tool invalidate-latest-snapshot`.',
+    doc: 'A snapshot is incomplete or of the wrong type. If no repair follows, run `cluster-tool invalidate-latest-snapshot`.',
   },
-  AUTHENTICATION_REJECTED: { category: 'ERROR', doc: 'A cluster does not accept the credentials of this client.' },
+  AUTHENTICATION_REJECTED: { category: 'ERROR', doc: "The cluster rejected this client's credentials." },
   CHANNEL_ENDPOINT: {
     category: 'ERROR',
     doc: 'A channel endpoint failed. `statusIndicatorId` is the id of its status counter.',
@@ -106,21 +106,24 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
     category: 'ERROR',
     doc: 'A command or reply is invalid, or the driver is too old for the command.',
   },
-  ACTIVE_DRIVER: { category: 'ERROR', doc: 'Another media driver uses this directory.' },
+  ACTIVE_DRIVER: { category: 'ERROR', doc: 'Another media driver is active in this directory.' },
   ACTIVE_MARK_FILE: {
     category: 'ERROR',
-    doc: 'Another process uses the directory of this archive, or of this member or service of a cluster.',
+    doc: 'Another process is using the directory of this archive, cluster member or clustered service.',
   },
   CNC_NOT_READY: {
     category: 'ERROR',
-    doc: 'There is no command-and-control file, or the driver is still creating it.',
+    doc: 'The command-and-control file does not exist, or the driver is still creating it.',
   },
   CNC_VERSION: { category: 'ERROR', doc: 'The command-and-control file was written by an incompatible version.' },
   CNC_CORRUPT: { category: 'ERROR', doc: 'The command-and-control file is truncated or has invalid lengths.' },
   LOG_BUFFER_CORRUPT: { category: 'ERROR', doc: 'A log buffer file is truncated or has invalid metadata.' },
   STORAGE_SPACE: { category: 'ERROR', doc: 'The file system is full, or a memory limit is reached.' },
   FILE_ACCESS: { category: 'ERROR', doc: 'A file or directory is missing, or access is denied.' },
-  FORMAT_TOO_NEW: { category: 'ERROR', doc: 'A newer release has written the file or message. Install that release.' },
+  FORMAT_TOO_NEW: {
+    category: 'ERROR',
+    doc: 'The file or message was written by a newer release. Install that release.',
+  },
   MAPPING: { category: 'ERROR', doc: 'A file could not be mapped into memory.' },
   INVALID_URI: { category: 'ERROR', doc: 'A channel URI is malformed.' },
   INVALID_MESSAGE: {
@@ -135,12 +138,12 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   TIMEOUT: { category: 'ERROR', doc: 'An operation took longer than its `timeoutMs`.' },
   REQUEST_FAILED: {
     category: 'ERROR',
-    doc: 'A responder failed to handle a request. The message contains its error.',
+    doc: "A responder failed to handle a request. The message contains the responder's error.",
   },
-  MAX_POSITION_EXCEEDED: { category: 'ERROR', doc: 'A stream has reached its maximum position.' },
+  MAX_POSITION_EXCEEDED: { category: 'ERROR', doc: 'A stream reached its maximum position.' },
   CLOSED: { category: 'ERROR', doc: 'The object, or the client that owns it, is closed.' },
   REENTRANT_CALL: { category: 'ERROR', doc: 'A client was called from within one of its callbacks.' },
-  TERMINATED: { category: 'FATAL', doc: 'An agent has terminated itself.' },
+  TERMINATED: { category: 'FATAL', doc: 'An agent terminated itself.' },
   BROADCAST_LAPPED: {
     category: 'FATAL',
     doc: 'Messages from the driver were overwritten before the client read them.',

@@ -59,7 +59,7 @@ const argumentKinds = () =>
     text: kind('a string', (value) => typeof value === 'string'),
     ascii: kind('a string of ASCII characters', (value) => typeof value === 'string' && !/\P{ASCII}/u.test(value)),
     /** Also a path, which would be the working directory if it were empty. */
-    name: kind('a string that is not empty', (value) => typeof value === 'string' && value !== ''),
+    name: kind('a non-empty string', (value) => typeof value === 'string' && value !== ''),
     bytes: { ...kind('a Uint8Array', isBytes), isSecret: true } as ArgumentKind,
     date: kind('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
     signal: kind('an AbortSignal', (value) => isObject(value) && 'aborted' in value),
@@ -73,10 +73,10 @@ const argumentKinds = () =>
     int32: kind('a signed 32-bit integer', (value) => isIntegerIn(value, -INT32_MAX - 1, INT32_MAX)),
     /** A larger number may have been rounded. */
     safeInteger: kind('an integer below 2^53', Number.isSafeInteger),
-    int64: kind('a signed 64-bit integer, and a bigint from 2^53 on', (value) =>
+    int64: kind('a signed 64-bit integer, as a bigint if 2^53 or more', (value) =>
       typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value),
     ),
-    bigint64: kind('a bigint of 64 bits', (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value),
+    bigint64: kind('a 64-bit bigint', (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value),
     /** A position, an id, an index or a length. */
     nonNegativeInteger: integer(0),
     /** The most that a call may do. Any huge value means all that there is. */
@@ -205,8 +205,8 @@ export function pickWaitOptions<Timeout>(options: {
 export function unknownOption(name: string, value: unknown, known: readonly string[]): string {
   const nearest = nearestName(name, known) ?? known.find((each) => each.toLowerCase().startsWith(name.toLowerCase()));
   const advice = nearest === undefined ? '' : `. Did you mean ${nearest}?`;
-  const list = nearest === undefined && known.length <= 12 ? `. The options are ${known.join(', ')}` : '';
-  return `there is no such option: ${name}=${typeof value === 'string' ? 'a string' : describeValue(value)}${advice}${list}`;
+  const list = nearest === undefined && known.length <= 12 ? `. Valid options are ${known.join(', ')}` : '';
+  return `unknown option: ${name}=${typeof value === 'string' ? 'a string' : describeValue(value)}${advice}${list}`;
 }
 
 /**

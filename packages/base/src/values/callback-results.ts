@@ -57,5 +57,8 @@ export function workCountOf(name: string, result: unknown): number {
 }
 
 function throwAsyncCallback(name: string, details: string): never {
-  throw new AeronError('INVALID_ARGUMENT', `${name} must be synchronous, because nothing waits for it: ${details}`);
+  throw new AeronError(
+    'INVALID_ARGUMENT',
+    `${name} must be synchronous, because its result is not awaited: ${details}`,
+  );
 }

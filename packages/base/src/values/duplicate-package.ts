@@ -18,7 +18,7 @@ export function checkDuplicatePackage(value: unknown, ...classes: readonly { rea
     throw new AeronError(
       'INVALID_ARGUMENT',
       joinMessages([
-        withFields`the object comes from a second copy of an @aeron package: class=${name}.`,
+        withFields`duplicate @aeron package: the object was created by a second copy: class=${name}.`,
         'Install each package only once (npm dedupe), and do not bundle only some of them',
       ]),
     );

@@ -53,5 +53,5 @@ export function truncateMiddle(text: string, { maxLength, maxLineCount }: TextLi
     .split('\n')
     .slice(-lineCount)
     .join('\n');
-  return `${head} [${text.length - head.length - tail.length} characters are left out] ${tail}`;
+  return `${head} [${text.length - head.length - tail.length} characters omitted] ${tail}`;
 }

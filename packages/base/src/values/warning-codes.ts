@@ -11,119 +11,126 @@ import { widenStrings } from './widen-strings.ts';
  */
 export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   // Any client.
-  NOT_DELIVERED: 'A connected receiver has not confirmed the last messages of a stream. It may not have them.',
-  CLUSTER_UNREACHABLE: 'A client has lost the cluster. The message has the cause. It is reported once for each outage.',
-  CLUSTER_REACHABLE: 'The outage that CLUSTER_UNREACHABLE has reported is over.',
-  LIMIT_REACHED: 'A peer has asked for more than it may have. The message names the limit, the peer and the setting.',
+  NOT_DELIVERED:
+    'A connected receiver did not acknowledge the last messages of a stream, and may not have received them.',
+  CLUSTER_UNREACHABLE:
+    'A client lost its connection to the cluster. The message gives the cause. Reported once per outage.',
+  CLUSTER_REACHABLE: 'The cluster is reachable again after CLUSTER_UNREACHABLE.',
+  LIMIT_REACHED: 'A peer exceeded a resource limit. The message names the limit, the peer and the setting.',
 
   // The start and the end of any component.
-  SETTING_NOT_APPLIED: 'A setting or a default has no effect, or another value is used. The message says why.',
-  THREAD_MODULE_MISSING: 'A bundle lacks the module of a thread, so its work runs in the event loop.',
-  DIRECTORY_EXISTS: 'The directory of a driver existed at its start, and `aeron.dir.warn.if.exists` is set.',
-  PREVIOUS_RUN_ERRORS: 'The last run in this directory has logged errors.',
-  CLEANUP_FAILED: 'A driver that ends could not finish a step. The message names it.',
-  LOG_DROPPED: 'Log records were lost, because the output was full or closed, or the logger threw or was blocked.',
+  SETTING_NOT_APPLIED:
+    'A setting or a default has no effect, or a different value is used. The message gives the reason.',
+  THREAD_MODULE_MISSING: "A thread's module is missing from the bundle, so the thread's work runs in the event loop.",
+  DIRECTORY_EXISTS: 'The driver directory already existed at startup, and `aeron.dir.warn.if.exists` is set.',
+  PREVIOUS_RUN_ERRORS: 'The previous run in this directory logged errors.',
+  CLEANUP_FAILED: 'A cleanup step failed during driver shutdown. The message names the step.',
+  LOG_DROPPED: 'Log messages were dropped because the output was full or closed, or the logger threw or was blocked.',
   ERROR_LOG_UNAVAILABLE: 'An error could not be recorded in the error log, which is full or closed.',
   WEAK_DURABILITY:
-    'The archive is not known to sync and verify the recordings of a cluster, or a majority is not known to have recorded a new `minReaderVersion`.',
-  PUBLIC_WITHOUT_KEYS: 'A driver without keys listens on a public address.',
+    "The archive is not known to sync and verify the cluster's recordings, or a majority is not known to have recorded a new `minReaderVersion`.",
+  PUBLIC_WITHOUT_KEYS: 'A driver without keys is listening on a public address.',
 
   // The media driver.
-  LARGE_DATAGRAMS_DROPPED: 'A long datagram was lost again and again, while short ones arrived.',
+  LARGE_DATAGRAMS_DROPPED: 'A large datagram was lost repeatedly, while small ones arrived.',
   SUBSCRIBER_BLOCKING: 'A subscriber has not read for 30 s, and its window is at least three quarters full.',
-  MULTICAST_INTERFACE: 'The interface of a multicast channel has gone, or is back.',
-  IMAGE_REJECTED: 'A receiver has rejected a stream of this driver.',
-  NAME_UNRESOLVED: 'The last lookup of a host name has failed.',
-  NAME_SERVER_SLOW: 'The lookup of a host name has not ended after 2 s.',
-  SEND_FAILED: 'The operating system has refused to send a datagram.',
+  MULTICAST_INTERFACE: 'The interface of a multicast channel became unavailable, or is available again.',
+  IMAGE_REJECTED: 'A receiver rejected a stream from this driver.',
+  NAME_UNRESOLVED: 'The latest lookup of a host name failed.',
+  NAME_SERVER_SLOW: 'A host name lookup is still pending after 2 s.',
+  SEND_FAILED: 'The operating system failed to send a datagram.',
 
   // Transport security.
   SECURITY:
-    'Transport security has refused a peer or a channel, or a key file has a problem. The message says what to do.',
-  SECURITY_PLAINTEXT_PEER: 'An unencrypted datagram has reached a channel with security.',
-  SECURITY_ENCRYPTED_PEER: 'An encrypted datagram has reached a channel without security.',
-  SECURITY_KEY_MISMATCH: 'Handshakes keep arriving from an address, and none is for the key of this driver.',
-  SECURITY_UNKNOWN_KEY: 'A peer has a key that the peers file of this driver does not list.',
-  SECURITY_REJECTED: 'The peers file does not allow the key of a peer on this channel, or from this address.',
-  SECURITY_MISDIRECTED: 'A handshake names an address or a port that this driver does not know as its own.',
-  SECURITY_NO_RESPONSE: 'A peer has not answered handshakes for a while. The cause is not known yet.',
-  SECURITY_NEWER_PEER: 'A handshake has the format of a newer release.',
-  SECURITY_SEND_FAILED: 'The operating system has refused to send a handshake or a keepalive.',
+    'Transport security rejected a peer or a channel, or a key file has a problem. The message says what to do.',
+  SECURITY_PLAINTEXT_PEER: 'An unencrypted datagram arrived on a secure channel.',
+  SECURITY_ENCRYPTED_PEER: 'An encrypted datagram arrived on a channel without security.',
+  SECURITY_KEY_MISMATCH: "Handshakes keep arriving from an address, but none of them is for this driver's key.",
+  SECURITY_UNKNOWN_KEY: "A peer's key is not listed in this driver's peers file.",
+  SECURITY_REJECTED: "The peers file does not allow a peer's key on this channel, or from this address.",
+  SECURITY_MISDIRECTED: 'A handshake was sent to an address or port that this driver does not recognise as its own.',
+  SECURITY_NO_RESPONSE: 'A peer is not responding to handshakes. The cause is not yet known.',
+  SECURITY_NEWER_PEER: 'A handshake uses the format of a newer release.',
+  SECURITY_SEND_FAILED: 'The operating system failed to send a handshake or a keepalive.',
 
   // The archive and its client.
-  ARCHIVE_REACHABLE: 'The outage that ARCHIVE_DISCONNECTED has reported is over.',
-  READER_AHEAD: 'A reader is beyond the end of its recording, and waits for the publisher to extend it.',
+  ARCHIVE_REACHABLE: 'The archive is reachable again after ARCHIVE_DISCONNECTED.',
+  READER_AHEAD:
+    "A reader's position is beyond the end of its recording. It is waiting for the publisher to extend the recording.",
   RECORDING_INTERRUPTED:
-    'The recording of a publication with `resume` has ended, or the archive has failed to confirm it. Offers wait.',
-  LIVE_NOT_JOINED:
-    'A reader has caught up with a recording, but its live channel has not delivered the recorded stream.',
-  NO_FILE_LOCKS: 'The file system that holds the checkpoint of a consumer does not support locks.',
-  REQUEST_REJECTED: 'A server has refused a request that was invalid or not allowed. It goes on serving.',
-  CONTROL_SESSION_CLOSED: 'An archive has ended a session that its client had not closed.',
-  RETENTION_DELAYED: "Retention can't yet delete data that is beyond its limits.",
-  ENDPOINT_UNAVAILABLE: 'A server could not open an endpoint that its settings name.',
+    'The recording of a publication with `autoRecover` stopped, or the archive failed to acknowledge it. Offers wait in the meantime.',
+  LIVE_NOT_JOINED: 'A reader caught up with a recording, but its live channel has not delivered the recorded stream.',
+  NO_FILE_LOCKS: "The file system that holds a consumer's checkpoint does not support locks.",
+  REQUEST_REJECTED: 'A server rejected an invalid or unauthorised request. It continues to serve other requests.',
+  CONTROL_SESSION_CLOSED: 'An archive closed a control session that the client had not closed.',
+  RETENTION_DELAYED: 'Retention cannot yet delete data that exceeds the retention limits.',
+  ENDPOINT_UNAVAILABLE: 'A server failed to open a configured endpoint.',
 
   // A member that waits for others.
   ADDRESS_MISCONFIGURED:
-    'A starting member or backup has found a mistake in its addresses, such as its own name on loopback. The doctor makes the same checks before a start.',
+    'At startup, a member or backup found a misconfigured address, such as its own host name resolving to loopback. The `doctor` command runs the same checks before startup.',
   WAITING_FOR_MEMBERS:
-    "A start or an election can't complete without the members in `memberIds`. No committed entry is known to be lost.",
-  WAITING_FOR_RESTORE: 'This member was restored, and has not yet heard a majority with the same backup.',
-  RESTORE_MISMATCH: 'This member was restored, and so many voters run without its backup that the rest is no majority.',
-  MAJORITY_LOST: 'A majority of the voters has lost its data. Waiting does not help.',
-  NO_INTACT_COPY: "This member is damaged. All other voters have answered, and can't repair it.",
+    'Startup or an election cannot complete without the members in `memberIds`. No committed entry is known to be lost.',
+  WAITING_FOR_RESTORE:
+    'This member was restored, and has not yet reached a majority that was restored from the same backup.',
+  RESTORE_MISMATCH:
+    'This member was restored, but so many voters are running without its backup that the rest cannot form a majority.',
+  MAJORITY_LOST: 'A majority of the voters lost their data. Waiting does not help.',
+  NO_INTACT_COPY: "This member's data is corrupt. All other voters responded, and none can repair it.",
   QUORUM_UNREACHABLE:
-    'For 5 s, neither a leader nor the voters in `unreachableIds` were heard, and the rest is no majority.',
+    'For 5 s, this member had no contact with a leader or with the voters in `unreachableIds`, and the remaining voters are not a majority.',
   NO_LEADER:
-    'For 5 s, this member has heard a majority of the voters, but no leader. The message says what it waits for.',
-  MOVED_MEMBER_ISOLATED: 'This member has a new address, and has not reached another member since its start.',
-  JOIN_UNKNOWN_MEMBER: 'A new member was called by a member that `aeron.cluster.join` does not name.',
+    'For 5 s, this member had contact with a majority of the voters, but not with a leader. The message says what it is waiting for.',
+  MOVED_MEMBER_ISOLATED: 'This member has a new address, and has not reached any other member since it started.',
+  JOIN_UNKNOWN_MEMBER: 'A new member was contacted by a member that `aeron.cluster.join` does not list.',
 
   // A running member.
-  DEV_NODE_FAILED: 'A node of a development cluster was killed, or has ended with an error.',
-  MEMBER_FAILING: 'The code of this member keeps throwing errors, and the member makes no progress.',
+  DEV_NODE_FAILED: 'A node of a development cluster was killed, or exited with an error.',
+  MEMBER_FAILING: 'This member keeps throwing errors and is making no progress.',
   CLUSTER_CLOCK:
-    'The wall clock of a member is wrong, or its messages arrive seconds late. Check the time service of that machine. If the clock is right, an earlier wrong clock has left cluster time ahead. It is also logged when cluster time jumps ahead by more than a day, which needs no action after a real downtime.',
-  CLUSTER_ELECTION: 'A member has started an election. The message says why. Look for the cause if this happens often.',
+    "A member's wall clock is skewed, or its messages arrive seconds late. Check time synchronisation on that machine. If the clock is correct, an earlier clock skew left cluster time ahead. Also logged when cluster time jumps ahead by more than a day, which needs no action after real downtime.",
+  CLUSTER_ELECTION: 'A member started an election. The message gives the reason. Investigate if this happens often.',
   MEMBER_UNREACHABLE:
-    'The leader does not hear the member `peerId`, which has not stopped in order within the last minute.',
-  LONG_PAUSE: 'A member or a service has paused for 1 s or more. The message has the measured causes.',
-  SETTINGS_MISMATCH: 'Another member has different settings for answering clients.',
-  LOG_STALLED:
-    "The log of this member has not advanced for half of the leader's heartbeat timeout, although it should.",
-  QUORUM_LAGGING: 'The members that the leader hears have confirmed less than it has committed.',
+    'The leader cannot reach the member `peerId`, and that member did not shut down gracefully within the last minute.',
+  LONG_PAUSE: 'A member or a service paused for 1 s or more. The message gives the measured causes.',
+  SETTINGS_MISMATCH: 'Another member has different settings for responding to clients.',
+  LOG_STALLED: "This member's log should be advancing, but has stalled for half of the leader heartbeat timeout.",
+  QUORUM_LAGGING:
+    'The members that the leader can reach have acknowledged less of the log than the leader has committed.',
   LEADER_MISSING_ENTRIES: 'This member has committed entries that the leader does not have.',
   SESSIONS_NEAR_LIMIT: '90 % of the allowed sessions are open.',
-  SESSIONS_LOST: 'At least 20 sessions have timed out within 10 s.',
-  RECORDING_STOPPED: 'The archive has stopped recording a stream that a member or a backup still needs.',
-  REPAIR_NEEDED: 'The data of this member is damaged or incomplete, or too old to catch up from the log.',
-  COPY_FAILED: 'Snapshots or files could not be copied from another member this time.',
-  SNAPSHOT_DISCARDED: "A snapshot can't be read, and is no longer used.",
+  SESSIONS_LOST: 'At least 20 sessions timed out within 10 s.',
+  RECORDING_STOPPED: 'The archive stopped recording a stream that a member or a backup still needs.',
+  REPAIR_NEEDED: "This member's data is corrupt, incomplete, or too old to catch up from the log.",
+  COPY_FAILED: 'An attempt to copy snapshots or files from another member failed.',
+  SNAPSHOT_DISCARDED: 'A snapshot is unreadable and is no longer used.',
   DATA_DISCARDED:
-    'A member discards its own log or snapshots, and rebuilds its state from older data or from other members.',
-  FILE_CORRUPT: 'A file was unreadable or had wrong content. The message says whether it has been replaced.',
-  BACKUP_NO_SOURCE: 'No member sends the log to a backup at present.',
+    'A member is discarding its own log or snapshots, and rebuilding its state from older data or from other members.',
+  FILE_CORRUPT: 'A file was unreadable or corrupt. The message says whether it was replaced.',
+  BACKUP_NO_SOURCE: 'No member is currently sending the log to a backup.',
 
   // A service.
-  SERVICE_STALLED: 'A service has spent longer than its limit on one entry. It may still finish.',
+  SERVICE_STALLED: 'A service exceeded its time limit for one log entry. It may still finish.',
   SERVICE_LAGGING: 'A service has not applied entries that were committed seconds ago.',
   SNAPSHOT_VERSION_OVERRIDDEN:
-    'A member loads a snapshot or replays a log that needs a newer version, because `aeron.cluster.accept.snapshot.version` allows it.',
+    'A member is loading a snapshot or replaying a log that requires a newer version, because `aeron.cluster.accept.snapshot.version` allows it.',
   SERVICE_VERSION_MISMATCH:
-    'A service applies entries that were appended under another version of it. It is a warning only if more than the patch differs.',
-  SERVICE_UNKNOWN_SESSION: 'The log closes a session that the service does not know as open.',
-  SERVICE_NOT_ANNOUNCED: 'A member could not yet tell the cluster which version of a typed service it runs.',
-  SERVICE_HEAP_SMALL: 'The limits of a typed service allow more state than the heap of this member holds.',
-  SERVICE_NEAR_LIMIT: 'A typed service uses most of what one of its limits allows.',
+    'A service is applying entries that were appended under a different service version. This is a warning only if the major or minor version differs.',
+  SERVICE_UNKNOWN_SESSION: 'The log closes a session that the service does not have open.',
+  SERVICE_NOT_ANNOUNCED: 'A member could not yet announce its typed service version to the cluster.',
+  SERVICE_HEAP_SMALL: "The limits of a typed service allow more state than fits in this member's heap.",
+  SERVICE_NEAR_LIMIT: 'A typed service is close to one of its limits.',
 
   // Topics.
-  TOPIC_SETTINGS_DIFFER: 'A topic exists with other settings than a program has given.',
-  CONSUMER_TAKEN_OVER: 'An instance of a consumer has lost its name before it had finished. Messages may come again.',
-  MESSAGE_FAILED: 'A worker or a sink has not handled a message. The text says whether it comes again.',
-  MESSAGES_EXPIRED: 'Retention has deleted messages that workers had not done.',
-  SINK_INTERRUPTED: 'A call of a sink has failed, and the sink tries again.',
+  TOPIC_SETTINGS_DIFFER: 'A topic already exists with settings that differ from those the application specified.',
+  CONSUMER_TAKEN_OVER:
+    'A consumer instance lost ownership of its name before it finished. Messages may be redelivered.',
+  MESSAGE_FAILED:
+    'A worker or a sink failed to process a message. The warning says whether the message will be redelivered.',
+  MESSAGES_EXPIRED: 'Retention deleted messages that workers had not acknowledged.',
+  SINK_INTERRUPTED: 'A call by a sink failed, and the sink is retrying.',
 
   // The gateway.
-  TOKENS_REJECTED: 'The gateway has refused tokens, or requests without one. They are summed up once a minute.',
-  GATEWAY_KEYS: "The gateway can't fetch, read or use some keys or certificates.",
+  TOKENS_REJECTED: 'The gateway rejected tokens, or requests without a token. A summary is logged once a minute.',
+  GATEWAY_KEYS: 'The gateway cannot fetch, read or use some keys or certificates.',
 });

@@ -63,11 +63,11 @@ export interface RequestLimits {
 }
 
 export function incarnationChangedError(incarnationId: string | undefined, lastIncarnationId: string): AeronError {
-  const problem = 'the cluster has another incarnation, because it was restored or bootstrapped again';
+  const problem = 'the cluster incarnation changed, because the cluster was restored or bootstrapped again';
   const details = withFields`incarnationId=${incarnationId} lastIncarnationId=${lastIncarnationId}`;
   return new AeronError(
     'CLUSTER_INCARNATION_CHANGED',
-    withFields`${problem}: ${details}. It may lack what it has confirmed before`,
+    withFields`${problem}: ${details}. Previously acknowledged writes may be missing`,
   );
 }
 
@@ -118,7 +118,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       timeoutError: ({ timeoutMs, timeoutOptionText = withFields`timeoutMs=${Math.ceil(timeoutMs)}` }) =>
         new AeronError(
           'TIMEOUT',
-          withFields`timed out waiting for the answer of the cluster: ${timeoutOptionText}${dependencies.describeStall()}`,
+          withFields`timed out waiting for a response from the cluster: ${timeoutOptionText}${dependencies.describeStall()}`,
         ),
       extend: (request) => {
         if (request.extendsTimeoutOnProgress) {
@@ -227,7 +227,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
         request.list !== this.#unsent &&
         waitedNs >= POISON_QUERY_AFTER_NS
       ) {
-        const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
+        const problem = 'the leader stopped without responding to this query, so it is not retried on the next leader';
         this.#calls.fail(
           request,
           new AeronError('TIMEOUT', withFields`${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
@@ -243,14 +243,14 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     const sent = this.#calls.all().filter(({ list }) => list !== this.#unsent);
     const [oldest] = sent;
     if (isClosedByService && oldest !== undefined && ++oldest.closeCount === MAX_SESSION_CLOSES) {
-      const advice = "the leader's error log tells if the answer is too long for the egress channel";
+      const advice = "the leader's error log shows whether the response is too large for the egress channel";
       this.#calls.fail(
         oldest,
-        lost(`the service has closed ${MAX_SESSION_CLOSES} sessions instead of answering (${advice})`),
+        lost(`the service closed ${MAX_SESSION_CLOSES} sessions instead of responding (${advice})`),
       );
     }
     for (const request of sent.filter(({ idempotent }) => !idempotent)) {
-      this.#calls.fail(request, lost('the session was lost before the answer of the cluster came'));
+      this.#calls.fail(request, lost('the session was lost before the cluster responded'));
     }
     this.requeueIdempotent();
   }
@@ -273,7 +273,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     if (typeof key !== 'number' && typeof key !== 'string' && typeof key !== 'bigint') {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`expected a key, or a function that finds the answer: match=${key}`,
+        withFields`expected a key, or a function that matches the response: match=${key}`,
       );
     }
     if (this.#dependencies.correlationIdOf === undefined && this.envelope === undefined) {
@@ -283,7 +283,10 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       );
     }
     if (this.#calls.get(key) !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', withFields`another request with this key is pending: key=${key}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`another request with this key is already pending: key=${key}`,
+      );
     }
   }
 
@@ -322,8 +325,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   #checkLength(length: number): void {
     const maxLength = this.#dependencies.maxLength();
     if (maxLength !== undefined && length > maxLength) {
-      const problem = withFields`the message is too long for this cluster: length=${length} maxLength=${maxLength}`;
-      const reason = 'The limit is an eighth of the term length, which is shorter where shared memory is small';
+      const problem = withFields`message is too large for this cluster: length=${length} maxLength=${maxLength}`;
+      const reason = 'The limit is an eighth of the term length, which is smaller on hosts with little shared memory';
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${reason}`);
     }
   }

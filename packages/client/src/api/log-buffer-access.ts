@@ -212,7 +212,7 @@ export class TermReader {
     }
     if (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > term.capacity - offset) {
       const details = withFields`termOffset=${offset} frameLength=${frameLength}`;
-      throw new AeronError('LOG_BUFFER_CORRUPT', withFields`a frame has an impossible length: ${details}`);
+      throw new AeronError('LOG_BUFFER_CORRUPT', withFields`invalid frame length: ${details}`);
     }
     this.#header.offset = offset;
     this.offset += alignFrame(frameLength);

@@ -69,7 +69,7 @@ export class Requester {
       clock,
       scheduler,
       timeoutError: ({ timeoutMs }) =>
-        new AeronError('TIMEOUT', withFields`no response to a request: timeoutMs=${timeoutMs} ${stream}`),
+        new AeronError('TIMEOUT', withFields`request timed out without a response: timeoutMs=${timeoutMs} ${stream}`),
       onRemoved: () => this.#pending.size === 0 && this.#polling.setAwaited(false),
     });
     const assembler = new FragmentAssembler((buffer, offset, length, header) =>
@@ -200,7 +200,7 @@ export class Requester {
     if (id > 0) {
       pending.resolve(response);
     } else {
-      pending.reject(new AeronError('REQUEST_FAILED', `the responder has failed: ${response.text()}`));
+      pending.reject(new AeronError('REQUEST_FAILED', `responder failed: ${response.text()}`));
     }
   }
 }

@@ -155,7 +155,7 @@ export class Responder {
     if (!hasResponded()) {
       const details = withFields`activeCount=${this.#activeCount} waitingRequesterCount=${this.#waiting.requesterCount}`;
       callbacks.reportError(
-        new AeronError('NOT_DELIVERED', withFields`the responder closes before all responses were sent: ${details}`),
+        new AeronError('NOT_DELIVERED', withFields`responder closed with unsent responses: ${details}`),
       );
     }
     const publications = [...this.#publications.values()];

@@ -19,7 +19,7 @@ export function validateCounterTypeId(counters: CountersReader, counterId: numbe
   const typeId = counters.getCounterTypeId(counterId);
   if (typeId !== expectedTypeId) {
     throw new ConfigurationError(
-      withFields`counter has another type: counterId=${counterId} typeId=${typeId} expected=${expectedTypeId}`,
+      withFields`counter type mismatch: counterId=${counterId} typeId=${typeId} expected=${expectedTypeId}`,
     );
   }
 }

@@ -189,11 +189,11 @@ const IMAGE = ['image', 'sessionId', 'sourceIdentity', 'position', ...SUBSCRIPTI
 
 /** All diagnostics channels of a client. */
 export const CLIENT_CHANNELS = /* @__PURE__ */ widenStrings({
-  'aeron:client:connect': { doc: 'A client has connected to its driver.', fields: [] },
-  'aeron:client:close': { doc: 'A client has closed, for whatever reason.', fields: [] },
-  'aeron:client:error': { doc: 'An error that did not occur during a call of the application.', fields: ['error'] },
+  'aeron:client:connect': { doc: 'A client connected to its driver.', fields: [] },
+  'aeron:client:close': { doc: 'A client closed, for any reason.', fields: [] },
+  'aeron:client:error': { doc: 'An error occurred outside any application call.', fields: ['error'] },
   'aeron:client:rejection': {
-    doc: 'The driver has refused a command, or its answer was invalid.',
+    doc: 'The driver rejected a command, or its response was invalid.',
     fields: ['error', 'command', 'correlationId', 'channel'],
   },
   'aeron:publication:add': { doc: 'A publication was added.', fields: PUBLICATION },
@@ -202,17 +202,17 @@ export const CLIENT_CHANNELS = /* @__PURE__ */ widenStrings({
   'aeron:subscription:remove': { doc: 'A subscription was closed.', fields: SUBSCRIPTION },
   'aeron:image:available': { doc: 'A subscription has a new publisher.', fields: IMAGE },
   'aeron:image:unavailable': {
-    doc: 'A publisher has gone, or the subscription was closed.',
+    doc: 'A publisher disconnected, or the subscription was closed.',
     fields: IMAGE,
   },
   'aeron:counter:add': {
-    doc: 'This client has added a counter.',
+    doc: 'This client added a counter.',
     fields: ['counter', 'counterId', 'registrationId'],
   },
   'aeron:counter:remove': {
-    doc: 'This client has closed a counter.',
+    doc: 'This client closed a counter.',
     fields: ['counter', 'counterId', 'registrationId'],
   },
-  'aeron:counter:available': { doc: 'Any client has added a counter.', fields: ['counterId', 'registrationId'] },
+  'aeron:counter:available': { doc: 'A counter was added by any client.', fields: ['counterId', 'registrationId'] },
   'aeron:counter:unavailable': { doc: 'A counter of any client was freed.', fields: ['counterId', 'registrationId'] },
 } as const satisfies Readonly<Record<ClientChannelName, DiagnosticChannelRow>>);

@@ -154,7 +154,7 @@ export function resolveClientOptions(options: AeronOptions): ClientConfig {
     ...(dependencies.properties === undefined ? {} : { properties: dependencies.properties }),
   });
   if (dependencies.driverAgentInvoker !== undefined && dependencies.useConductorAgentInvoker !== true) {
-    throw new ConfigurationError('driverAgentInvoker needs useConductorAgentInvoker=true');
+    throw new ConfigurationError('driverAgentInvoker requires useConductorAgentInvoker=true');
   }
   // A counter's label holds only ASCII.
   const scriptName = (platform.host.entryScriptName ?? '').replace(/[^ -~]/g, '?').slice(0, MAX_CLIENT_NAME_LENGTH);

@@ -33,7 +33,7 @@ export const clientSettings = settingsTable(
       debugFactor: 1e-6,
       default: '10s',
       min: '1ms',
-      doc: 'How long to wait for the driver: for its start, for its answers, and for its next heartbeat. A number without a unit is ms.',
+      doc: "Timeout for the driver's startup, its responses, and its next heartbeat. A number without a unit is in ms.",
     }),
     debugTimeoutNs: debugTimeoutSetting('the driver timeout'),
     clientName: text({
@@ -47,37 +47,37 @@ export const clientSettings = settingsTable(
       property: 'aeron.client.idle.sleep.duration',
       default: '16ms',
       max: '1s',
-      doc: 'How long the conductor sleeps when idle, and how often it checks timeouts. With a driver that wakes it, it sleeps for a quarter of the keep-alive interval if that is longer.',
+      doc: 'Sleep time of the idle conductor, and interval between its timeout checks. If the driver sends wake-ups, the conductor sleeps for a quarter of the keep-alive interval if that is longer.',
     }),
     keepAliveIntervalNs: duration({
       default: '500ms',
       min: '1ms',
-      doc: 'How often the client writes its heartbeat and checks the driver’s.',
+      doc: 'Interval at which the client writes its heartbeat and checks the driver’s heartbeat.',
     }),
     resourceLingerDurationNs: duration({
       property: 'aeron.client.resource.linger.duration',
       default: '3s',
-      doc: 'How long a log stays mapped after its image has gone or the client has closed because of an error.',
+      doc: 'Time for which a log stays mapped after its image becomes unavailable or the client closes because of an error.',
     }),
     closeTimeoutNs: duration({
       property: 'aeron.client.close.timeout',
-      doc: 'How long closing waits until the connected receivers have what was offered. By default 3 s, and 0 with `useConductorAgentInvoker`.',
+      doc: 'Timeout on close for connected receivers to receive all offered messages. Default: 3 s, and 0 with `useConductorAgentInvoker`.',
     }),
     closeLingerDurationNs: duration({
       property: 'aeron.client.close.linger.duration',
       default: '0ns',
-      doc: 'How long `close` waits before it unmaps the logs.',
+      doc: 'Delay before `close` unmaps the logs.',
     }),
     preTouchMappedMemory: boolean({
       property: 'aeron.pre.touch.mapped.memory',
       environment: 'AERON_CLIENT_PRE_TOUCH_MAPPED_MEMORY',
       default: false,
-      doc: 'Touch every page of a log after mapping it, so that no later access causes a page fault. The sparse logs of `aeronmd` are left out, because they may use only memory that is booked.',
+      doc: 'Touch every page of a log after mapping it, so that no later access causes a page fault. The sparse logs of `aeronmd` are skipped, because they may use only reserved memory.',
     }),
     enableExperimentalFeatures: ignored(
       boolean({
         property: 'aeron.enable.experimental.features',
-        doc: 'Allows the experimental features of Java Aeron.',
+        doc: 'Enables the experimental features of Java Aeron.',
       }),
       'no feature depends on it',
       'false',
@@ -85,7 +85,7 @@ export const clientSettings = settingsTable(
     fallbackLogger: choice(['stderr', 'stdout', 'no_op'], {
       property: 'aeron.fallback.logger',
       default: 'stderr',
-      doc: 'Where to print errors when there is neither an error handler nor a listener, and notices of ignored settings.',
+      doc: 'Where to print notices of ignored settings, and errors that have neither an error handler nor a listener.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',

@@ -156,7 +156,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     checkArgument('reason', reason, Expect.text);
     if (reason.length > MAX_REASON_LENGTH) {
       const lengths = withFields`length=${reason.length} max=${MAX_REASON_LENGTH}`;
-      throw new AeronError('INVALID_ARGUMENT', withFields`reason for rejecting an image is too long: ${lengths}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`image rejection reason is too long: ${lengths}`);
     }
     this.#checkDriverVersion('rejecting an image');
     await this.#conductor.commands.request(

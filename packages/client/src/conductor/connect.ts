@@ -112,13 +112,13 @@ function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: Cli
   if (ageMs > driverTimeoutMs) {
     const text =
       heartbeatMs < 0
-        ? 'the driver has been shut down'
+        ? 'the driver was shut down'
         : withFields`no driver heartbeat detected: ageMs=${ageMs} driverTimeoutMs=${driverTimeoutMs}`;
     return { reason: new DriverTimeoutError(text), delayMs: STALE_POLL_MS };
   }
   if (hasDriverProcessExited(cnc, config.platform.host)) {
     return {
-      reason: new DriverTimeoutError(withFields`the driver's process has ended: pid=${cnc.pid}`),
+      reason: new DriverTimeoutError(withFields`the driver process exited: pid=${cnc.pid}`),
       delayMs: STALE_POLL_MS,
     };
   }
@@ -145,7 +145,7 @@ function finalError(reason: AeronError, config: ClientConfig): AeronError {
 
 function adviceFor(reason: AeronError, { platform, aeronDirectory }: ClientConfig): string {
   if (isPermissionError(reason)) {
-    return 'its driver runs as another user. Use the same user, or join its group and start the driver with aeron.file.access=group';
+    return 'the driver runs as another user. Use the same user, or join its group and start the driver with aeron.file.access=group';
   }
   const nearby = siblingDriverDirectories(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
   const others = nearby.length === 0 ? '' : `. Other driver directories: ${nearby.join(' ')}`;

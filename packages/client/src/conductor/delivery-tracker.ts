@@ -72,10 +72,7 @@ export class DeliveryTracker {
       if (publication.isClosed) {
         throw (
           publication.failure ??
-          closedError(
-            withFields`the publication is closed: ${describeStream(publication)}`,
-            callbacks.guard.closeReason,
-          )
+          closedError(withFields`publication is closed: ${describeStream(publication)}`, callbacks.guard.closeReason)
         );
       }
       probe ??= arePublished() ? this.#createProbe(publication) : undefined;
@@ -234,10 +231,10 @@ function notDeliveredError(
 ): AeronError {
   const advice =
     state === 'abandoned'
-      ? 'A receiver has fallen silent or has failed'
-      : 'A subscriber is too slow, or a receiver can not be reached. Call flush with a longer timeout before closing';
+      ? 'A receiver is unreachable or has failed'
+      : 'A subscriber is too slow, or a receiver is unreachable. Call flush with a longer timeout before closing';
   return new AeronError(
     'NOT_DELIVERED',
-    withFields`the last messages were not confirmed: ${describeStream(publication)} position=${position} ${details}. ${advice}`,
+    withFields`the last messages were not acknowledged: ${describeStream(publication)} position=${position} ${details}. ${advice}`,
   );
 }

@@ -105,7 +105,10 @@ export class DriverProxy {
     }
     this.#waitQueue.file?.markClientSignalling(this.clientId);
     if (!this.#ring.write(row.id, command.buffer, 0, command.encodedLength)) {
-      throw new AeronError('INSUFFICIENT_CAPACITY', withFields`the driver's command buffer is full: command=${name}`);
+      throw new AeronError(
+        'INSUFFICIENT_CAPACITY',
+        withFields`failed to write command, the driver's command buffer is full: command=${name}`,
+      );
     }
     this.#waitQueue.signal();
     return correlationId;

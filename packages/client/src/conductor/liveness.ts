@@ -141,7 +141,7 @@ export class Liveness {
       throw new DriverShutdownError(`MediaDriver (${aeronDirectory}) has been shutdown`);
     }
     if (hasDriverProcessExited(this.#cnc, platform.host)) {
-      throw new DriverTimeoutError(withFields`MediaDriver (${aeronDirectory}) process has ended: pid=${this.#cnc.pid}`);
+      throw new DriverTimeoutError(withFields`MediaDriver (${aeronDirectory}) process exited: pid=${this.#cnc.pid}`);
     }
     if (heartbeatMs !== this.#driverHeartbeatMs) {
       this.#driverHeartbeatMs = heartbeatMs;
@@ -162,7 +162,7 @@ export class Liveness {
       if (this.#isRemoved()) {
         throw new ClientTimeoutError(
           joinMessages([
-            withFields`unexpected close of heartbeat timestamp counter: counterId=${heartbeat.id}: the driver has removed this client:`,
+            withFields`unexpected close of heartbeat timestamp counter: counterId=${heartbeat.id}: the driver removed this client:`,
             BLOCKED_ADVICE,
           ]),
         );

@@ -160,7 +160,10 @@ export class Registrations {
     if (name === undefined || !names.includes(name)) {
       return false;
     }
-    const reason = new AeronError('CLOSED', withFields`removed while being added: correlationId=${correlationId}`);
+    const reason = new AeronError(
+      'CLOSED',
+      withFields`resource was removed while being added: correlationId=${correlationId}`,
+    );
     commands.take(correlationId)?.waiter?.reject(reason);
     return true;
   }

@@ -257,13 +257,11 @@ export class BufferClaim {
 }
 
 function throwOutsideClaim(offset: number, length: number, claimed: number): never {
-  throw new RangeError(
-    `the write does not fit into the claimed bytes: offset=${offset} length=${length} claimed=${claimed}`,
-  );
+  throw new RangeError(`write exceeds the claimed range: offset=${offset} length=${length} claimed=${claimed}`);
 }
 
 function throwNotActive(): never {
-  throw new AeronError('INVALID_ARGUMENT', 'no active claim: it was committed or aborted already, or tryClaim failed');
+  throw new AeronError('INVALID_ARGUMENT', 'no active claim: it was already committed or aborted, or tryClaim failed');
 }
 
 /** A frame that is claimed for nobody would never be committed, and would block its stream. */

@@ -297,12 +297,9 @@ export class OfferQueue {
 
   #finalError(result: number): Error {
     return result === MAX_POSITION_EXCEEDED
-      ? new AeronError(
-          'MAX_POSITION_EXCEEDED',
-          withFields`the stream has reached its last possible position: ${this.#stream()}`,
-        )
+      ? new AeronError('MAX_POSITION_EXCEEDED', withFields`publication at max position: ${this.#stream()}`)
       : (this.failure ??
-          closedError(withFields`the publication is closed: ${this.#stream()}`, this.#conductor.closeReason));
+          closedError(withFields`publication is closed: ${this.#stream()}`, this.#conductor.closeReason));
   }
 
   #fail(entry: Entry, reason: unknown): void {

@@ -30,20 +30,20 @@ export const OFFER_RESULTS: readonly OfferResultRow[] = [
     name: 'NOT_CONNECTED',
     isRetryable: true,
     advice:
-      'no subscriber is connected. Check that a subscription uses the same channel and stream id, that its driver runs, and that no firewall is in between',
+      'no subscriber is connected. Check that a subscription uses the same channel and stream id, that its driver is running, and that no firewall blocks the traffic',
   },
   {
     code: BACK_PRESSURED,
     name: 'BACK_PRESSURED',
     isRetryable: true,
     advice:
-      'usually a subscriber polls too slowly or not at all. backlog-stat shows which one, on the machine of that subscriber',
+      "usually a subscriber polls too slowly or not at all. backlog-stat shows which one, when run on the subscriber's machine",
   },
   {
     code: ADMIN_ACTION,
     name: 'ADMIN_ACTION',
     isRetryable: true,
-    advice: 'the log has moved on to its next term. Offer the message again',
+    advice: 'the log rotated to its next term. Offer the message again',
   },
   {
     code: CLOSED,
@@ -56,7 +56,7 @@ export const OFFER_RESULTS: readonly OfferResultRow[] = [
     name: 'MAX_POSITION_EXCEEDED',
     isRetryable: false,
     advice:
-      'the stream has used up its positions. Add a new publication, with a larger term length if this happened soon',
+      'the stream reached its maximum position. Add a new publication, with a larger term length if this happened quickly',
   },
 ];
 

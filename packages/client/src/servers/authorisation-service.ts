@@ -101,7 +101,7 @@ export class SimpleAuthorisationService implements AuthorisationService {
       if (type !== undefined && actionId === undefined) {
         throw new AeronError(
           'INVALID_ARGUMENT',
-          withFields`a rule about a type needs an actionId: protocolId=${protocolId} type=${String(type)}`,
+          withFields`a rule for a type requires an actionId: protocolId=${protocolId} type=${String(type)}`,
         );
       }
       const key = ruleKey(encodedPrincipal, protocolId, actionId, type);
@@ -270,7 +270,7 @@ export class Authentication {
       this.#fail(result);
     } else if (result === false && (method === 'onConnectRequest' || method === 'onChallengeResponse')) {
       this.#fail(
-        new AeronError('AUTHENTICATION_REJECTED', `client refused: ${method} returned false`, { category: 'WARN' }),
+        new AeronError('AUTHENTICATION_REJECTED', `client rejected: ${method} returned false`, { category: 'WARN' }),
       );
     }
   }
@@ -281,7 +281,7 @@ export class Authentication {
     const isBytes = type === '[object Uint8Array]';
     if (!isBytes) {
       this.#fail(
-        new AeronError('INVALID_ARGUMENT', withFields`client refused: ${method} takes a Uint8Array: given=${type}`),
+        new AeronError('INVALID_ARGUMENT', withFields`client rejected: ${method} takes a Uint8Array: given=${type}`),
       );
     }
     return isBytes;

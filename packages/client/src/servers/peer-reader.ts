@@ -357,7 +357,7 @@ class PeerAssembler {
   /** Refuses an image whose message is longer than any publication can send. @cold */
   #rejectOversized(image: Image): void {
     const maxLength = computeMaxMessageLength(image.termBufferLength);
-    this.#reject(image, `a message is longer than its term length allows: maxMessageLength=${maxLength}`);
+    this.#reject(image, `message exceeds the maximum for its term length: maxMessageLength=${maxLength}`);
   }
 
   /**
@@ -378,7 +378,10 @@ class PeerAssembler {
         const lead = quotas.usedBy(each[0].identity) - quotas.usedBy(most[0].identity);
         return (lead || each[1].capacity - most[1].capacity) > 0 ? each : most;
       });
-      this.#reject(image, `the incomplete messages of all peers take too much memory: limit=${quotas.allPeers}`);
+      this.#reject(
+        image,
+        `memory limit exceeded for partially assembled messages of all peers: limit=${quotas.allPeers}`,
+      );
       held = held.filter(([other]) => other !== image);
     }
   }

@@ -168,6 +168,6 @@ function throwLimitOutOfRange(limit: number, capacity: number): never {
 function throwTooLong(limit: number, length: number): never {
   throw new AeronError(
     'INSUFFICIENT_CAPACITY',
-    withFields`message too long to assemble: limit=${limit} additionalLength=${length} maxCapacity=${MAX_CAPACITY}`,
+    withFields`message too large to assemble: limit=${limit} additionalLength=${length} maxCapacity=${MAX_CAPACITY}`,
   );
 }

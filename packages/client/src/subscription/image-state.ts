@@ -207,7 +207,7 @@ export abstract class ImageState {
     if (channel.startsWith(SPY_PREFIX)) {
       throw new AeronError(
         'AERON',
-        withFields`a spy subscription can't reject an image: channel=${channel} sessionId=${this.sessionId}`,
+        withFields`a spy subscription cannot reject an image: channel=${channel} sessionId=${this.sessionId}`,
       );
     }
     if (this.closed) {
@@ -293,7 +293,7 @@ export function corruptFrameError(image: ImageErrorInfo, termOffset: number, fra
   return new AeronError(
     'LOG_BUFFER_CORRUPT',
     joinMessages([
-      withFields`frame length out of range, the image has stopped: frameLength=${frameLength} termOffset=${termOffset}`,
+      withFields`frame length out of range, the image is no longer readable: frameLength=${frameLength} termOffset=${termOffset}`,
       withFields`termLength=${image.termBufferLength} sessionId=${image.sessionId} file=${image.filePath}`,
     ]),
   );
@@ -306,7 +306,7 @@ export function corruptPositionError(image: ImageErrorInfo, position: number): A
   return new AeronError(
     'LOG_BUFFER_CORRUPT',
     joinMessages([
-      withFields`invalid subscriber position, the image has stopped: position=${position}`,
+      withFields`invalid subscriber position, the image is no longer readable: position=${position}`,
       withFields`counterId=${image.subscriberPositionId} sessionId=${image.sessionId}`,
     ]),
   );

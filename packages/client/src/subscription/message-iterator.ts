@@ -251,7 +251,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     const lost = this.#lastImages.find((image) => image.isClosed && !image.isEndOfStream);
     if (lost !== undefined) {
       const details = withFields`sessionId=${lost.sessionId} position=${lost.position} source=${lost.sourceIdentity}`;
-      throw new AeronError('IMAGE_LOST', withFields`a publisher was lost before the end of its stream: ${details}`);
+      throw new AeronError('IMAGE_LOST', withFields`publisher lost before the end of its stream: ${details}`);
     }
     this.#lastImages = images.length > 0 ? images : this.#lastImages;
     return this.#lastImages.length > 0 && images.every((image) => image.isEndOfStream);

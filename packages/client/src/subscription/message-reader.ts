@@ -75,7 +75,7 @@ export class MessageReader {
    */
   acquire(owner: object): void {
     if (this.#owner !== undefined && this.#owner !== owner) {
-      throw new AeronError('AERON', 'the subscription has an active iteration already: end that one first');
+      throw new AeronError('AERON', 'the subscription already has an active iterator: close it first');
     }
     this.#owner = owner;
   }

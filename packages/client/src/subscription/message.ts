@@ -160,7 +160,7 @@ export class Message {
 
 function throwOutOfBounds(offset: number, length: number, messageLength: number): never {
   throw new RangeError(
-    `access outside of the message: offset=${offset} length=${length} messageLength=${messageLength}`,
+    `message access out of bounds: offset=${offset} length=${length} messageLength=${messageLength}`,
   );
 }
 

@@ -60,7 +60,7 @@ const NO_IMAGES: readonly Image[] = [];
 const CHANNEL_ACTIVE = 1;
 const WILDCARD_PORT = ':0';
 const NO_IMAGE_ADVICE =
-  'no publisher is connected. Check that a publication uses the same channel and stream id, that its driver runs, and that no firewall is in between';
+  'no publisher is connected. Check that a publication uses the same channel and stream id, that its driver is running, and that no firewall blocks the traffic';
 
 /**
  * Receives the messages of a stream from all its publishers. Each publisher is an {@link Image}.

@@ -13,7 +13,7 @@ export type ClientState = 'active' | 'terminating' | 'closed';
 export function closedError(problem: MessageText, cause: Error | undefined): AeronError {
   return cause === undefined
     ? new AeronError('CLOSED', problem)
-    : new AeronError('CLOSED', withFields`${problem}, because the client has failed: ${cause.message}`, { cause });
+    : new AeronError('CLOSED', withFields`${problem}, because the client failed: ${cause.message}`, { cause });
 }
 
 export class ClientGuard {

@@ -165,7 +165,7 @@ export function mapCncFile(
 ): CncFile {
   const length = existingLength(platform.files, path);
   if (length === undefined) {
-    throw new AeronError('CNC_NOT_READY', withFields`no CnC file: path=${path}`);
+    throw new AeronError('CNC_NOT_READY', withFields`CnC file not found: path=${path}`);
   }
   if (length <= CNC_BLOCK_LENGTH) {
     throw new AeronError('CNC_NOT_READY', withFields`CnC file is not initialised: path=${path} length=${length}`);

@@ -114,7 +114,7 @@ export function renumberedCommandsProblem({ controlProtocol, aeron }: DriverVers
   if (controlProtocol >= CONTROL_PROTOCOL_VERSION || aeron >= COMMANDS_RENUMBERED) {
     return undefined;
   }
-  return withFields`needs a driver of version ${formatVersion(COMMANDS_RENUMBERED)} or later: driver=${formatVersion(aeron)}`;
+  return withFields`requires driver version ${formatVersion(COMMANDS_RENUMBERED)} or later: driver=${formatVersion(aeron)}`;
 }
 
 /** Means "none" in place of an id, a position or a tag. */

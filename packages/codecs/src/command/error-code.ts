@@ -22,33 +22,33 @@ export const ERROR_CODE_ROWS = /* @__PURE__ */ widenStrings({
     value: 1,
     doc: 'The channel is malformed, or its parameters conflict with each other, with another channel, or with a limit.',
   },
-  UNKNOWN_SUBSCRIPTION: { value: 2, doc: 'No suitable subscription has this registration id.' },
+  UNKNOWN_SUBSCRIPTION: { value: 2, doc: 'No matching subscription has this registration id.' },
   UNKNOWN_PUBLICATION: { value: 3, doc: 'No publication has this registration id.' },
   CHANNEL_ENDPOINT_ERROR: {
     value: 4,
-    doc: 'A channel endpoint has failed after it was opened. The correlation id is the id of its status counter.',
+    doc: 'A channel endpoint failed after it was opened. The correlation id is the id of its status counter.',
   },
   UNKNOWN_COUNTER: { value: 5, doc: 'No counter of this client has this registration id.' },
   UNKNOWN_COMMAND_TYPE_ID: {
     value: 6,
-    doc: 'The driver does not know the command. The client may be newer than the driver.',
+    doc: 'The driver does not recognise the command. The client may be newer than the driver.',
   },
   MALFORMED_COMMAND: { value: 7, doc: 'A command is too short or contains an invalid length.' },
   NOT_SUPPORTED: { value: 8, doc: 'The driver does not support the request. Drivers of this project never send it.' },
   UNKNOWN_HOST: {
     value: 9,
-    doc: 'A host name can’t be resolved. Drivers of this project send INVALID_CHANNEL instead.',
+    doc: 'A host name cannot be resolved. Drivers of this project send INVALID_CHANNEL instead.',
   },
   RESOURCE_TEMPORARILY_UNAVAILABLE: {
     value: 10,
-    doc: 'The resource is still being closed. Try again. A warning, which is not recorded in the error log.',
+    doc: 'The resource is still being closed. Retry the command. This is a warning, and is not recorded in the error log.',
   },
   GENERIC_ERROR: {
     value: 11,
     doc: 'Any other error. The message describes it, for example EADDRINUSE with the channel.',
   },
-  STORAGE_SPACE: { value: 12, doc: 'The file system of the driver’s directory has not enough space for a log.' },
-  IMAGE_REJECTED: { value: 13, doc: 'A subscriber has rejected the image. The publisher gets the reason.' },
+  STORAGE_SPACE: { value: 12, doc: 'The file system of the driver’s directory has insufficient space for a log.' },
+  IMAGE_REJECTED: { value: 13, doc: 'A subscriber rejected the image. The publisher receives the reason.' },
   PUBLICATION_REVOKED: { value: 14, doc: 'A publication was revoked. Neither implementation sends it.' },
 } as const satisfies Readonly<Record<string, ErrorCodeRow>>);
 

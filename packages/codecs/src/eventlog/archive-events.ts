@@ -14,7 +14,7 @@ const SUBSCRIPTION = {
 } as const;
 
 const message = (id: number, doc: string) => event(id, doc, MESSAGE, MESSAGE_FORM);
-const request = (id: number, what: string) => message(id, `request of a client: ${what}`);
+const request = (id: number, what: string) => message(id, `client request: ${what}`);
 
 export const archiveEvents = eventTable(
   { context: 'ARCHIVE', typeCode: EventTypeCode.ARCHIVE, property: 'aeron.event.archive.log' },
@@ -44,7 +44,7 @@ export const archiveEvents = eventTable(
     CMD_IN_PURGE_SEGMENTS: request(24, 'purge segments'),
     CMD_IN_ATTACH_SEGMENTS: request(25, 'attach segments'),
     CMD_IN_MIGRATE_SEGMENTS: request(26, 'migrate segments'),
-    CMD_IN_AUTH_CONNECT: request(27, 'connect, with credentials, which are blanked out'),
+    CMD_IN_AUTH_CONNECT: request(27, 'connect, with credentials, which are redacted'),
     CMD_IN_KEEP_ALIVE: request(28, 'keep its session alive'),
     CMD_IN_TAGGED_REPLICATE: request(29, 'replicate with tags'),
     CMD_OUT_RESPONSE: message(30, 'response to a client'),
@@ -53,7 +53,7 @@ export const archiveEvents = eventTable(
     CMD_IN_STOP_RECORDING_BY_IDENTITY: request(33, 'stop a recording'),
     REPLICATION_SESSION_STATE_CHANGE: event(
       34,
-      'a replication changes its state',
+      'a replication changes state',
       {
         ...STATES,
         replicationId: 'i64',
@@ -69,7 +69,7 @@ export const archiveEvents = eventTable(
     ),
     CONTROL_SESSION_STATE_CHANGE: event(
       35,
-      'a session of a client changes its state',
+      'a control session changes state',
       { ...STATES, controlSessionId: 'i64', reason: 'text' },
       {
         body: 'controlSessionId oldState>newState reason',
@@ -86,7 +86,7 @@ export const archiveEvents = eventTable(
     CMD_IN_PURGE_RECORDING: request(38, 'purge a recording'),
     CMD_IN_REPLICATE2: request(39, 'replicate a recording'),
     RECORDING_SIGNAL: message(40, 'signal to a client that a recording has changed'),
-    REPLICATION_SESSION_DONE: event(41, 'a replication has ended', {
+    REPLICATION_SESSION_DONE: event(41, 'a replication finishes', {
       controlSessionId: 'i64',
       replicationId: 'i64',
       srcRecordingId: 'i64',
@@ -102,7 +102,7 @@ export const archiveEvents = eventTable(
     CMD_IN_REQUEST_REPLAY_TOKEN: request(42, 'get a token for a replay'),
     REPLAY_SESSION_STATE_CHANGE: event(
       43,
-      'a replay changes its state',
+      'a replay changes state',
       { ...STATES, sessionId: 'i64', recordingId: 'i64', position: 'i64', reason: 'text' },
       {
         body: 'sessionId recordingId position oldState>newState reason',
@@ -111,7 +111,7 @@ export const archiveEvents = eventTable(
     ),
     RECORDING_SESSION_STATE_CHANGE: event(
       44,
-      'a recording changes its state',
+      'a recording changes state',
       { ...STATES, recordingId: 'i64', position: 'i64', reason: 'text' },
       {
         body: 'recordingId position oldState>newState reason',
@@ -121,14 +121,14 @@ export const archiveEvents = eventTable(
     CMD_IN_MAX_RECORDED_POSITION: request(45, 'get the maximum recorded position'),
     PERSISTENT_SUBSCRIPTION_STATE_CHANGE: event(
       46,
-      'a persistent subscription of this client changes its state',
+      'a persistent subscription of this client changes state',
       { ...STATES, ...SUBSCRIPTION },
       {
         body: 'recordingId replayChannel replayStreamId liveChannel liveStreamId oldState>newState',
         text: 'recordingId replayChannel replayStreamId liveChannel liveStreamId {oldState} -> {newState}',
       },
     ),
-    PERSISTENT_SUBSCRIPTION_JOINED_LIVE: event(47, 'a persistent subscription follows the live stream', {
+    PERSISTENT_SUBSCRIPTION_JOINED_LIVE: event(47, 'a persistent subscription joins the live stream', {
       ...SUBSCRIPTION,
       liveSessionId: 'i32',
       joinPosition: 'i64',

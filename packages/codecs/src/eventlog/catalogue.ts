@@ -26,7 +26,7 @@ export class EventCatalogue {
       const other = tables.find((each) => each !== table && each.typeCode === table.typeCode);
       if (other !== undefined) {
         throw new RangeError(
-          `two components have the same type code: typeCode=${table.typeCode} contexts=${other.context}, ${table.context}`,
+          `duplicate component type code: typeCode=${table.typeCode} contexts=${other.context}, ${table.context}`,
         );
       }
       for (const [name, row] of Object.entries(table.rows)) {

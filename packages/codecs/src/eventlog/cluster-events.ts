@@ -13,7 +13,7 @@ export const clusterEvents = eventTable(
   {
     ELECTION_STATE_CHANGE: event(
       1,
-      'an election changes its state',
+      'an election changes state',
       {
         ...STATES,
         leaderId: 'i32',
@@ -56,8 +56,8 @@ export const clusterEvents = eventTable(
         text: 'memberId logLeadershipTermId nextLeadershipTermId nextTermBaseLogPosition nextLogPosition leadershipTermId termBaseLogPosition logPosition commitPosition leaderRecordingId timestamp leaderId logSessionId appVersion={appVersion:version} isStartup',
       },
     ),
-    STATE_CHANGE: event(3, 'a member changes its state', { ...STATES, reason: 'text' }, STATES_FORM),
-    ROLE_CHANGE: event(4, 'a member changes its role', { ...STATES, reason: 'text' }, STATES_FORM),
+    STATE_CHANGE: event(3, 'a member changes state', { ...STATES, reason: 'text' }, STATES_FORM),
+    ROLE_CHANGE: event(4, 'a member changes role', { ...STATES, reason: 'text' }, STATES_FORM),
     CANVASS_POSITION: event(
       5,
       'a member sends its position before an election',
@@ -76,7 +76,7 @@ export const clusterEvents = eventTable(
     ),
     REQUEST_VOTE: event(
       6,
-      'a candidate asks for a vote',
+      'a candidate requests a vote',
       {
         memberId: 'i32',
         logLeadershipTermId: 'i64',
@@ -107,7 +107,7 @@ export const clusterEvents = eventTable(
     ),
     STOP_CATCHUP: event(
       8,
-      'the leader has sent the missing part of the log to a follower',
+      'the leader finishes sending the missing part of the log to a follower',
       { memberId: 'i32', leadershipTermId: 'i64', followerMemberId: 'i32' },
       { body: 'leadershipTermId followerMemberId memberId', text: 'memberId leadershipTermId followerMemberId' },
     ),
@@ -169,7 +169,7 @@ export const clusterEvents = eventTable(
     ),
     APPEND_SESSION_CLOSE: event(
       14,
-      'the end of a session is appended to the log',
+      'a session close is appended to the log',
       {
         memberId: 'i32',
         sessionId: 'i64',
@@ -183,7 +183,7 @@ export const clusterEvents = eventTable(
         text: 'memberId sessionId closeReason leadershipTermId timestamp timeUnit',
       },
     ),
-    CLUSTER_BACKUP_STATE_CHANGE: event(16, 'a backup changes its state', { ...STATES, reason: 'text' }, STATES_FORM),
+    CLUSTER_BACKUP_STATE_CHANGE: event(16, 'a backup changes state', { ...STATES, reason: 'text' }, STATES_FORM),
     TERMINATION_POSITION: event(
       17,
       'the cluster will terminate at a position',
@@ -201,7 +201,7 @@ export const clusterEvents = eventTable(
     ),
     SERVICE_ACK: event(
       19,
-      'a service has reached a position',
+      'a service acknowledges a position',
       {
         memberId: 'i32',
         logPosition: 'i64',
@@ -218,7 +218,7 @@ export const clusterEvents = eventTable(
     ),
     REPLICATION_ENDED: event(
       20,
-      'a replication of a recording has ended',
+      'the replication of a recording finishes',
       {
         memberId: 'i32',
         purpose: 'text',
@@ -235,7 +235,7 @@ export const clusterEvents = eventTable(
     ),
     STANDBY_SNAPSHOT_NOTIFICATION: event(
       21,
-      'a standby has taken a snapshot',
+      'a standby took a snapshot',
       {
         memberId: 'i32',
         recordingId: 'i64',
@@ -254,7 +254,7 @@ export const clusterEvents = eventTable(
     ),
     NEW_ELECTION: event(
       22,
-      'an election begins',
+      'an election starts',
       { memberId: 'i32', leadershipTermId: 'i64', logPosition: 'i64', appendPosition: 'i64', reason: 'text' },
       {
         body: 'leadershipTermId logPosition appendPosition memberId reason',
@@ -279,7 +279,7 @@ export const clusterEvents = eventTable(
     ),
     CLUSTER_SESSION_STATE_CHANGE: event(
       24,
-      'a session of a client changes its state',
+      'a control session changes state',
       { memberId: 'i32', sessionId: 'i64', action: 'enum', oldState: 'enum', newState: 'enum', reason: 'text' },
       {
         body: 'sessionId memberId action oldState>newState reason',
@@ -305,7 +305,7 @@ export const clusterEvents = eventTable(
     ),
     SNAPSHOT_ENTRY_INVALIDATION: event(
       26,
-      'an entry of the recording log becomes invalid',
+      'a recording log entry is invalidated',
       { memberId: 'i32', entryIndex: 'i32', recordingId: 'i64', logPosition: 'i64', serviceId: 'i32' },
       {
         body: 'memberId entryIndex recordingId logPosition serviceId',

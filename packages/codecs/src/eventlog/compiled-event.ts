@@ -50,7 +50,7 @@ export function classicParts(row: LogEventRow): readonly ClassicPart[] {
   const kindOf = (field: string): FieldKind => {
     const kind = row.fields[field];
     if (kind === undefined) {
-      throw new RangeError(`no such field: field=${field} fields=${Object.keys(row.fields).join(',')}`);
+      throw new RangeError(`unknown field: field=${field} fields=${Object.keys(row.fields).join(',')}`);
     }
     return kind;
   };

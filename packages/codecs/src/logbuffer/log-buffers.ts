@@ -68,7 +68,7 @@ export class LogBuffers {
   constructor(file: MappedFile, isReadOnly = false) {
     const { path, length } = file;
     if (!(length >= LOG_META_DATA_LENGTH + PARTITION_COUNT * TERM_MIN_LENGTH)) {
-      throw corrupt(path, withFields`too short: length=${length}`);
+      throw corrupt(path, withFields`message too short: length=${length}`);
     }
     const metadata = wrapMetadata(file);
     checkMetadata(path, length, metadata);
