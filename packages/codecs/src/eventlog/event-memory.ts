@@ -103,7 +103,7 @@ export class EventMemory {
     if (version !== VERSION) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`the event memory of this process has another version: version=${version} expected=${VERSION} length=${shared.byteLength}`,
+        withFields`incompatible version of this process's event memory: version=${version} expected=${VERSION} length=${shared.byteLength}`,
       );
     }
     this.shared = shared;

@@ -155,7 +155,7 @@ export class EventSource<R extends EventRows> {
     if (event === undefined) {
       const row = this.#table.rows[name];
       if (row === undefined) {
-        throw new RangeError(`no such event: context=${this.#table.context} event=${name}`);
+        throw new RangeError(`unknown event: context=${this.#table.context} event=${name}`);
       }
       event = compileEvent(this.#table, name, row);
       this.#compiled.set(name, event);

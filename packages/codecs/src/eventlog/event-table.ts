@@ -143,7 +143,7 @@ export function eventTable<const R extends EventRows>(
     }
     const other = taken.get(id);
     if (other !== undefined) {
-      throw new RangeError(`two events have the same id: context=${context} id=${id} events=${other}, ${name}`);
+      throw new RangeError(`duplicate event id: context=${context} id=${id} events=${other}, ${name}`);
     }
     taken.set(id, name);
   }

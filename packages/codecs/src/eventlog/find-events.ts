@@ -41,8 +41,8 @@ export function missingAgentNotices(
     return [];
   }
   return [
-    `${property}=${selection} has no effect, because event logging is not loaded: install @aeron/agent. A program ` +
-      'of your own must also be started with node --import @aeron/agent/register',
+    `${property}=${selection} has no effect, because event logging is not loaded: install @aeron/agent. Your own ` +
+      'application must also be started with node --import @aeron/agent/register',
   ];
 }
 

@@ -106,7 +106,7 @@ export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonl
     if (typeof entry === 'string') {
       problems.push(`line ${index + 1}: ${entry}`);
     } else if (entry !== undefined && byKey.has(entry.key)) {
-      problems.push(`line ${index + 1}: an earlier line has the same key`);
+      problems.push(`line ${index + 1}: duplicate of a key on an earlier line`);
       byKey.set(entry.key, undefined);
     } else if (entry !== undefined) {
       byKey.set(entry.key, entry);
@@ -126,14 +126,14 @@ export function parsePeer(line: string): PeerEntry | string | undefined {
     return 'the first word must be member, replica or client';
   }
   if (!KEY_TEXT.test(key)) {
-    return 'the second word must be a public key, as `aeron-key show` prints it';
+    return 'the second word must be a public key, as printed by `aeron-key show`';
   }
   if (!NAME.test(name) || parseIpAddress(name) !== undefined) {
     return 'the third word must be a name of 1 to 40 letters, digits and . _ @ -';
   }
   const cluster = rest[0]?.startsWith(CLUSTER_PREFIX) ? parseCluster(rest[0]) : '';
   if (cluster === undefined) {
-    return 'the name of a cluster must have 1 to 40 letters, digits and . _ @ -';
+    return 'the cluster name must have 1 to 40 letters, digits and . _ @ -';
   }
   const addresses = rest.slice(cluster === '' ? 0 : 1);
   return addresses.every((address) => parseIpAddress(address) !== undefined)

@@ -36,7 +36,7 @@ export function verifyingKeyOf(publicKey: Uint8Array): Uint8Array {
     publicKey.reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n),
   );
   if (WEAK_KEYS.includes(u % PRIME)) {
-    throw new RangeError(`the public key has no private key: u=${u}`);
+    throw new RangeError(`invalid public key, no matching private key exists: u=${u}`);
   }
   let y = u + PRIME - 1n;
   // Divide by u + 1. Modulo PRIME, that is the same as multiplying by (u + 1) to the power of PRIME - 2.

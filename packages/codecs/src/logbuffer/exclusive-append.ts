@@ -219,7 +219,7 @@ export function commitBlockExclusive(log: PublicationLog, firstFrameLength: numb
 function checkBlock(log: PublicationLog, source: AtomicBuffer, offset: number, length: number): void {
   const remaining = log.termLength - log.termOffset;
   if (length > remaining) {
-    throwLength('block exceeds the rest of the term', length, remaining);
+    throwLength('block exceeds the remaining space in the term', length, remaining);
   }
   if (length < DATA_HEADER_LENGTH || (length & (FRAME_ALIGNMENT - 1)) !== 0) {
     throwLength('block does not consist of whole frames', length, remaining);

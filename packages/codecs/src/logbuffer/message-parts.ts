@@ -46,5 +46,5 @@ export function copyParts(target: AtomicBuffer, targetOffset: number, parts: rea
 }
 
 function throwOverflow(total: number): never {
-  throw new AeronError('INVALID_ARGUMENT', withFields`the parts of the message are too long: length=${total}`);
+  throw new AeronError('INVALID_ARGUMENT', withFields`total length of the message parts is too large: length=${total}`);
 }

@@ -80,6 +80,6 @@ function throwRange(source: PayloadSource, offset: number, length: number): neve
   const available = source instanceof AtomicBuffer ? source.capacity : source.length;
   throw new AeronError(
     'INVALID_ARGUMENT',
-    withFields`message outside of its buffer: offset=${offset} length=${length} available=${available}`,
+    withFields`message exceeds its buffer's bounds: offset=${offset} length=${length} available=${available}`,
   );
 }

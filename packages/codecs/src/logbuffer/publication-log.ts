@@ -93,7 +93,7 @@ export class PublicationLog {
     if (termBuffer === undefined || terms.length !== PARTITION_COUNT || mtu <= DATA_HEADER_LENGTH) {
       throw new AeronError(
         'LOG_BUFFER_CORRUPT',
-        withFields`can't append to this log: terms=${terms.length} mtuLength=${mtu}`,
+        withFields`cannot append to this log: terms=${terms.length} mtuLength=${mtu}`,
       );
     }
     this.metadata = metadata;

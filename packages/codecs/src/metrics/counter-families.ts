@@ -78,21 +78,21 @@ export const HEARTBEAT_AGE_FAMILY: CounterFamily = createFamily({
   name: 'DRIVER_HEARTBEAT_AGE',
   kind: 'gauge',
   unit: 'ms',
-  doc: 'Time since the last heartbeat of the driver.',
+  doc: "Time since the driver's last heartbeat.",
 });
 
 /** Follows from the state of the consensus module. */
 export const CLUSTER_UP_FAMILY: CounterFamily = createFamily({
   name: 'CLUSTER_UP',
   kind: 'gauge',
-  doc: '1 if the member runs.',
+  doc: '1 if the member is running.',
 });
 
 /** Follows from the states of the consensus module and of the election, and from the member's problems. */
 export const CLUSTER_READY_FAMILY: CounterFamily = createFamily({
   name: 'CLUSTER_READY',
   kind: 'gauge',
-  doc: '1 if the member leads, or has caught up with a leader.',
+  doc: '1 if the member is the leader, or has caught up with a leader.',
 });
 
 const SYSTEM_FAMILIES: readonly CounterFamily[] = SYSTEM_COUNTERS.map(createFamily);
@@ -124,7 +124,7 @@ const NAMED_FAMILIES: readonly NamedFamily[] = [
 const OTHER_FAMILY: CounterFamily = createFamily({
   name: 'COUNTER',
   kind: 'gauge',
-  doc: 'Counters of applications without a metric of their own, and counters that this version does not know.',
+  doc: 'Application counters without a dedicated metric, and counters that this version does not recognise.',
 });
 
 /** The families that every driver has. */

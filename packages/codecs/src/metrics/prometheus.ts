@@ -134,7 +134,7 @@ function checkLabels(
         const advice = "give each driver its own labels, such as { driver: 'left' }";
         throw new AeronError(
           'INVALID_ARGUMENT',
-          withFields`the registry has a driver with these labels: labels=${text}: ${advice}`,
+          withFields`the registry already has a driver with these labels: labels=${text}: ${advice}`,
         );
       }
     }

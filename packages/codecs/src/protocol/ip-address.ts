@@ -10,7 +10,7 @@ export function formatIpAddress(bytes: Uint8Array, minGroupDigits = 1): string {
     return bytes.join('.');
   }
   if (bytes.length !== IPV6_ADDRESS_LENGTH) {
-    throw new RangeError(`an address has 4 or 16 bytes: length=${bytes.length}`);
+    throw new RangeError(`address must be 4 or 16 bytes: length=${bytes.length}`);
   }
   const groups = Array.from({ length: 8 }, (_, i) => groupAt(bytes, i));
   const { start, length } = longestZeroRun(groups);

@@ -21,7 +21,12 @@ export function throwInvalidField(owner: string, field: string, value: unknown, 
 }
 
 function throwNullValue(owner: string, field: string, value: unknown): never {
-  return throwInvalidField(owner, field, value, 'another value, or undefined: this one is the null value of the field');
+  return throwInvalidField(
+    owner,
+    field,
+    value,
+    "a different value or undefined, because this is the field's null value",
+  );
 }
 
 /** Accepts an integer of up to 32 bits. */
@@ -194,7 +199,7 @@ export function checkVersion(owner: string, field: string, actingVersion: number
   if (actingVersion < sinceVersion) {
     const versions = `version=${actingVersion} sinceVersion=${sinceVersion}`;
     throw new RangeError(
-      `the message has no ${owner}.${field}: ${versions}; leave it out, or write a message of version ${sinceVersion} or later`,
+      `the message has no ${owner}.${field}: ${versions}; omit it, or write a message of version ${sinceVersion} or later`,
     );
   }
 }
@@ -227,7 +232,7 @@ export function checkWritableVersion(message: string, version: number, newest: n
     const shown = typeof version === 'string' ? JSON.stringify(version) : String(version);
     const why = version >= 0 && version < oldest ? `; before version ${oldest}, ${reason}` : '';
     throw new RangeError(
-      `${message} can't be written in this schema version: version=${shown}, expected an integer from ${oldest} to ${newest}${why}`,
+      `${message} cannot be written in this schema version: version=${shown}, expected an integer from ${oldest} to ${newest}${why}`,
     );
   }
 }

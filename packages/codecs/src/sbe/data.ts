@@ -65,7 +65,7 @@ function readLength(buffer: AtomicBuffer, offset: number, encoding: DataLength):
 
 function writeLength(buffer: AtomicBuffer, dataOffset: number, length: number, encoding: DataLength): void {
   if (length > MAX_LENGTH[encoding]) {
-    throw new RangeError(`data is too long: length=${length} max=${MAX_LENGTH[encoding]}`);
+    throw new RangeError(`data is too large: length=${length} max=${MAX_LENGTH[encoding]}`);
   }
   const offset = dataOffset - PREFIX_LENGTH[encoding];
   switch (encoding) {

@@ -75,7 +75,7 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
     )) {
       const row = schema.messages[name];
       if (row === undefined) {
-        throw new RangeError(`the schema has no message for this handler: name=${name} schemaId=${schema.id}`);
+        throw new RangeError(`handler matches no message in the schema: name=${name} schemaId=${schema.id}`);
       }
       if (handle !== undefined) {
         this.#routes.set(row.templateId, { name, message: new row.Flyweight(), handle });
@@ -111,7 +111,7 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
     const templateId = this.#templateIdOf(buffer, 0, bytes.length);
     const route = this.#routes.get(templateId);
     if (route === undefined) {
-      const text = withFields`a message has no handler, so its content would be lost: schemaId=${id} templateId=${templateId}`;
+      const text = withFields`no handler for message, so its content would be lost: schemaId=${id} templateId=${templateId}`;
       throw new AeronError(
         'INVALID_MESSAGE',
         withFields`${text}; add a handler, or run the release that wrote the message`,
@@ -119,7 +119,7 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
     }
     const message = wrapChecked(route, buffer, 0, bytes.length);
     if (message.actingVersion > version) {
-      const text = withFields`a message is of a newer schema version, so its new fields would be lost: message=${route.name}`;
+      const text = withFields`message has a newer schema version, so its new fields would be lost: message=${route.name}`;
       const versions = withFields`version=${message.actingVersion} knownVersion=${version}`;
       throw new AeronError('INVALID_MESSAGE', withFields`${text} ${versions}; run the release that wrote the message`);
     }

@@ -84,7 +84,7 @@ export function putFixedOctets(buffer: AtomicBuffer, offset: number, length: num
 /** Checks an array index. @returns `index`. @throws RangeError unless it is an integer from 0 to `count - 1`. */
 export function arrayIndex(index: number, count: number): number {
   if (!(Number.isInteger(index) && index >= 0 && index < count)) {
-    throw new RangeError(`no such element: index=${index} count=${count}`);
+    throw new RangeError(`element index out of range: index=${index} count=${count}`);
   }
   return index;
 }

@@ -34,7 +34,7 @@ const channel = (typeId: number, label: string, doc: string) =>
 
 /** All counters of streams, channels and clients. @source aeron-client/AeronCounters */
 export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
-  PUBLISHER_LIMIT: position(1, 'pub-lmt', 'Position up to which flow control allows to publish.'),
+  PUBLISHER_LIMIT: position(1, 'pub-lmt', 'Position up to which flow control allows publishing.'),
   SENDER_POSITION: position(2, 'snd-pos', 'Position up to which the sender has sent.'),
   RECEIVER_HWM: position(3, 'rcv-hwm', 'Highest received position of an image.'),
   SUBSCRIBER_POSITION: position(4, 'sub-pos', 'Position up to which a subscriber has consumed.'),
@@ -49,7 +49,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     'rcv-channel',
     'Status of a receiving channel: -1 errored, 0 initialising, 1 active, 2 closing.',
   ),
-  SENDER_LIMIT: position(9, 'snd-lmt', 'Position up to which flow control allows to send.'),
+  SENDER_LIMIT: position(9, 'snd-lmt', 'Position up to which flow control allows sending.'),
   CUBIC_RTT: {
     typeId: 10,
     label: 'rcv-cc-cubic-rtt',
@@ -75,7 +75,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     owner: 'client',
     kind: 'gauge',
     unit: 'ms',
-    doc: 'Time of the last heartbeat of a client, since 1970.',
+    doc: "Time of a client's last heartbeat, since the Unix epoch.",
   },
   PUBLISHER_POSITION_CONCURRENT: position(
     12,
@@ -87,7 +87,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     'pub-pos (exclusive)',
     'Position of an exclusive publication. Updated periodically.',
   ),
-  SENDER_BACK_PRESSURE_EVENTS: count(13, 'snd-bpe', 'Number of times that flow control has stopped the sender.'),
+  SENDER_BACK_PRESSURE_EVENTS: count(13, 'snd-bpe', 'Number of times that flow control stopped the sender.'),
   SEND_LOCAL_SOCKET_ADDRESS: {
     typeId: 14,
     label: 'snd-local-sockaddr',
@@ -110,7 +110,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     key: 'empty',
     owner: 'driver',
     kind: 'gauge',
-    doc: 'Number of other drivers that the name resolver knows.',
+    doc: 'Number of other drivers known to the name resolver.',
   },
   RESOLVER_CACHE_ENTRIES: {
     typeId: 16,
@@ -126,11 +126,11 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     key: 'stream',
     owner: 'driver',
     kind: 'gauge',
-    doc: 'Number of receivers that flow control considers.',
+    doc: 'Number of receivers tracked by flow control.',
   },
   MDC_DESTINATIONS: channel(18, 'mdc-num-dest', 'Number of destinations of a channel.'),
-  SENDER_NAKS_RECEIVED: count(19, 'snd-naks-received', 'Number of NAKs that a publication has received.'),
-  RECEIVER_NAKS_SENT: count(20, 'rcv-naks-sent', 'Number of NAKs that an image has sent.'),
+  SENDER_NAKS_RECEIVED: count(19, 'snd-naks-received', 'Number of NAKs received by a publication.'),
+  RECEIVER_NAKS_SENT: count(20, 'rcv-naks-sent', 'Number of NAKs sent by an image.'),
   RESOLVER_BOOTSTRAP_NEIGHBOR: {
     typeId: 21,
     label: 'Bootstrap neighbor',
@@ -142,7 +142,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
   LOG_MEMORY: position(
     10_002,
     'log-mem',
-    'Memory that the log of a publication or an image holds. Updated periodically. Java Aeron has no such counter.',
+    'Memory used by the log of a publication or an image. Updated periodically. Java Aeron has no such counter.',
   ),
 } as const satisfies Readonly<Record<string, DriverCounterRow>>);
 

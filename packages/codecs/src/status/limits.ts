@@ -35,7 +35,7 @@ export type LimitValue =
   | { readonly setting?: undefined; readonly fallback: string };
 
 /** See `quotaBoundsOf`. */
-const DEFAULT_QUOTA = 'nine tenths of all, but all for 127.0.0.1 and ::1';
+const DEFAULT_QUOTA = '90 % of the limit for all peers, or 100 % for 127.0.0.1 and ::1';
 
 /**
  * The maximum length of the `clientInfo` of a connect request, which archive and cluster keep in memory. The clients of
@@ -46,22 +46,22 @@ export const MAX_CLIENT_INFO_LENGTH = 1024;
 export const LIMITS = {
   TERM_LENGTH: {
     owner: 'driver',
-    resource: 'bytes of a term',
+    resource: 'bytes per term',
     perPeer: { setting: 'aeron.driver.peer.max.term.length' },
-    doc: 'The stream is refused. The publisher of an image gets an error frame with the reason.',
+    doc: 'The stream is rejected. The publisher of a rejected image receives an error frame with the reason.',
   },
   STREAMS: {
     owner: 'driver',
     resource: 'streams',
     perPeer: { setting: 'aeron.driver.peer.max.streams', fallback: '4096' },
     allPeers: { setting: 'aeron.driver.all.peers.max.streams', fallback: '8192' },
-    doc: 'The stream is refused in the same way. Images count, and so do the replies and replays that a peer has asked for, until their logs are deleted. A stream counts once for each 16 MiB of its term.',
+    doc: 'The stream is rejected, and the publisher of an image receives an error frame. Images count, as do the replies and replays that a peer requested, until their logs are deleted. A stream counts once per 16 MiB of term length.',
   },
   INGRESS_IMAGES: {
     owner: 'driver',
-    resource: 'images of one subscription',
+    resource: 'images per subscription',
     perPeer: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'for ingress, 200, or twice this setting,' },
-    doc: 'The stream is refused in the same way. An image counts once for each 16 MiB of its term. Only subscriptions with `peer-images` have this limit, and a cluster sets that for its ingress. It does not apply to 127.0.0.1 and ::1.',
+    doc: 'The stream is rejected, and its publisher receives an error frame. An image counts once per 16 MiB of term length. The limit applies only to subscriptions with `peer-images`, which a cluster sets for its ingress. It does not apply to 127.0.0.1 and ::1.',
   },
   MEMORY: {
     owner: 'driver',
@@ -71,15 +71,15 @@ export const LIMITS = {
       fallback: '1g, or half of the memory budget',
     },
     doc:
-      'Above half of it, streams stop growing and reuse their pages, which costs processor time. Near the limit, long messages to the peer wait. ' +
-      'At the limit, new streams are rejected, and accepted streams keep flowing. An image takes at most four times what it has received.',
+      'Above half of the limit, streams stop growing and reuse their pages, which costs CPU time. Near the limit, large messages to the peer wait. ' +
+      'At the limit, new streams are rejected, and accepted streams keep flowing. An image uses at most four times the bytes that it received.',
   },
   PAGE_TABLES: {
     owner: 'driver',
     resource: 'bytes of page tables',
-    perPeer: { setting: 'aeron.driver.peer.max.memory.bytes', fallback: 'fifteen sixteenths of all' },
-    allPeers: { fallback: 'an eighth of a small memory, rising to 768m at 2g, and a quarter of the memory from 3g' },
-    doc: 'The stream is rejected. Each stream reserves the page tables of its whole log, which is a 57th of its term length. They count against the memory of the container or the machine, and not against the file system.',
+    perPeer: { setting: 'aeron.driver.peer.max.memory.bytes', fallback: '15/16 of the limit for all peers' },
+    allPeers: { fallback: '1/8 of the memory on small hosts, rising to 768m at 2g, and 1/4 of the memory from 3g' },
+    doc: 'The stream is rejected. Each stream reserves the page tables of its whole log, which take 1/57 of its term length. Page tables count against the memory of the container or the machine, and not against the file system.',
   },
   LARGE_TERMS: {
     owner: 'driver',
@@ -87,7 +87,7 @@ export const LIMITS = {
     perPeer: 1,
     allPeers: 2,
     periodMs: 750,
-    doc: 'Further streams wait for their turn, because each such log can cost a full garbage collection.',
+    doc: 'Further streams are queued, because each such log can trigger a full garbage collection.',
   },
   NEW_STREAMS: {
     owner: 'driver',
@@ -95,42 +95,42 @@ export const LIMITS = {
     perPeer: 1024,
     allPeers: 8192,
     periodMs: 1000,
-    doc: 'Frames of further streams are ignored. Their senders repeat them. A refused stream counts eight times.',
+    doc: 'Frames of further streams are ignored. Their senders resend them. A rejected stream counts eight times.',
   },
   FEEDBACK: {
     owner: 'driver',
-    resource: 'bytes of feedback for each byte received',
+    resource: 'feedback bytes per received byte',
     perPeer: 3,
-    doc: 'Status messages and NAKs of an image wait, until the address has answered a handshake or a round-trip measurement.',
+    doc: "An image's status messages and NAKs are deferred until the address responds to a handshake or a round-trip measurement.",
   },
   UNSOLICITED_SETUPS: {
     owner: 'driver',
-    resource: 'invitations to a silent address',
+    resource: 'unsolicited SETUP frames to an unresponsive address',
     perPeer: 10,
     periodMs: 10_000,
-    doc: 'For each publication that a peer has asked for, the pause between SETUP frames doubles up to 1.6 s. With keys, only the key of that peer is tried, four times in 10 s.',
+    doc: "For each publication that a peer requested, the interval between SETUP frames doubles up to 1.6 s. With keys, only that peer's key is tried, four times in 10 s.",
   },
   PENDING_LOOKUPS: {
     owner: 'driver',
-    resource: 'publications that wait for a name',
+    resource: 'publications waiting for name resolution',
     perPeer: 512,
     allPeers: 1024,
-    doc: 'Further replies and replays to a host name are put off until a lookup ends. The limit for one peer does not apply to 127.0.0.1 and ::1.',
+    doc: 'Further replies and replays to a host name are deferred until a lookup completes. The per-peer limit does not apply to 127.0.0.1 and ::1.',
   },
   DRIVER_WARNINGS: {
     owner: 'driver',
-    resource: 'warnings of the driver',
+    resource: 'driver warnings',
     perPeer: 20,
     allPeers: 200,
     periodMs: 10_000,
-    doc: 'Further refusals are only counted. They get no error frame and no entry in the error log.',
+    doc: 'Further rejections are only counted. They get no error frame and no entry in the error log.',
   },
   CONTROL_SESSIONS: {
     owner: 'archive',
     resource: 'control sessions',
     perPeer: { setting: 'aeron.archive.peer.max.sessions' },
     allPeers: { setting: 'aeron.archive.all.peers.max.sessions' },
-    doc: 'The client gets an error. While 16 more wait for theirs, further requests are dropped.',
+    doc: 'The client receives an error. While 16 more clients are waiting for that error, further requests are dropped.',
   },
   RECORDINGS: {
     owner: 'archive',
@@ -166,18 +166,18 @@ export const LIMITS = {
     resource: 'bytes of incomplete requests',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: 'The requests of that peer are assembled one after the other. One that is longer than its term allows ends its image. At the limit for all, the peer that holds most loses the image with its longest buffer.',
+    doc: "The peer's requests are assembled one at a time. A request that is too large for its term length closes its image. At the limit for all peers, the peer that uses the most memory loses the image with its largest buffer.",
   },
   POSITION_WAITS: {
     owner: 'archive',
-    resource: 'waits for positions',
+    resource: 'long polls for positions',
     perPeer: 10_000,
     allPeers: 30_000,
-    doc: 'Further requests are answered at once, and their clients ask again. A wait counts until its client has room for the answer.',
+    doc: 'Further requests get an immediate response, and their clients poll again. A long poll counts until its client has capacity for the response.',
   },
   ARCHIVE_WARNINGS: {
     owner: 'archive',
-    resource: 'warnings of the archive',
+    resource: 'archive warnings',
     perPeer: 20,
     allPeers: 200,
     periodMs: 10_000,
@@ -188,20 +188,20 @@ export const LIMITS = {
     resource: 'cluster sessions',
     perPeer: {
       setting: 'aeron.cluster.peer.max.sessions',
-      fallback: 'nine tenths of all and at most 90, but all for 127.0.0.1 and ::1',
+      fallback: '90 % of the limit for all peers and at most 90, or 100 % for 127.0.0.1 and ::1',
     },
     allPeers: { setting: 'aeron.cluster.max.sessions' },
-    doc: 'The client is refused with `concurrent session limit`. Clients that are being authenticated count, too.',
+    doc: 'The client is rejected with `concurrent session limit`. Clients that are being authenticated count, too.',
   },
   CONNECT_REQUESTS: {
     owner: 'module',
     resource: 'connect requests',
     perPeer: {
       setting: 'aeron.cluster.peer.max.sessions',
-      fallback: '200, but any number for 127.0.0.1 and ::1; or twice this setting,',
+      fallback: '200, but unlimited for 127.0.0.1 and ::1; or twice this setting,',
     },
     periodMs: 4000,
-    doc: 'Each answer needs a publication. So further requests of that peer are dropped if another peer has a session, or if they would be refused. Our client repeats its request. A request counts once for each 16 MiB of the term of its replies.',
+    doc: "Each response needs a publication, so the peer's further requests are dropped if another peer has a session, or if they would be rejected. This implementation's client retries. A request counts once per 16 MiB of the term length of its responses.",
   },
   INGRESS_ASSEMBLY: {
     owner: 'module',
@@ -211,18 +211,18 @@ export const LIMITS = {
       setting: 'aeron.cluster.peer.max.assembly.bytes',
       fallback: 'a quarter of the heap, and at least 32m more than this setting',
     },
-    doc: 'The messages of that peer are assembled one after the other. One that is longer than its term allows ends its image. At the limit for all, the peer that holds most loses the image with its longest buffer.',
+    doc: "The peer's messages are assembled one at a time. A message that is too large for its term length closes its image. At the limit for all peers, the peer that uses the most memory loses the image with its largest buffer.",
   },
   CONSENSUS_ASSEMBLY: {
     owner: 'module',
     resource: 'bytes of incomplete consensus messages',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: 'The same for the consensus channel, which anybody can reach if the members have no keys.',
+    doc: "The peer's consensus messages are assembled one at a time. At the limit for all peers, the peer that uses the most memory loses the image with its largest buffer. Any host can reach the consensus channel if the members have no keys.",
   },
   MODULE_WARNINGS: {
     owner: 'module',
-    resource: 'warnings of the consensus module',
+    resource: 'consensus module warnings',
     perPeer: 20,
     allPeers: 200,
     periodMs: 10_000,

@@ -120,10 +120,10 @@ export class PeerQuotas {
     }
     this.countRejection();
     const value = this.#row[scope];
-    const whose = scope === 'perPeer' ? 'one peer' : 'all peers together';
+    const whose = scope === 'perPeer' ? 'one peer' : 'all peers';
     const advice =
-      typeof value === 'object' ? `: use less, or raise ${value.setting ?? 'the memory'} at the other end` : '';
-    return withFields`the limit on ${this.#row.resource} for ${whose} is reached: limit=${this[scope]} identity=${identity}${advice}`;
+      typeof value === 'object' ? `: reduce usage, or raise ${value.setting ?? 'the memory'} on the remote side` : '';
+    return withFields`limit on ${this.#row.resource} reached for ${whose}: limit=${this[scope]} identity=${identity}${advice}`;
   }
 
   /**

@@ -16,13 +16,13 @@ type Side = 'publication' | 'subscription';
 const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false | undefined)[] = [
   ({ endpoint = '' }) =>
     isMulticastGroup(endpoint) &&
-    `The network must pass two multicast groups: ${endpoint} for data, and ${controlGroupOf(endpoint)} for status messages`,
+    `The network must allow two multicast groups: ${endpoint} for data, and ${controlGroupOf(endpoint)} for status messages`,
   ({ endpoint = '', interface: name }) =>
     isMulticastGroup(endpoint) &&
     name === undefined &&
     'Without interface=, the driver may have chosen another network',
   ({ endpoint = '', ttl }) =>
-    isMulticastGroup(endpoint) && ttl === undefined && 'Multicast passes a router only with a ttl above 1',
+    isMulticastGroup(endpoint) && ttl === undefined && 'Multicast crosses a router only with a ttl above 1',
   ({ endpoint = '', control = '' }) => {
     const address = [endpoint, control].find(isLoopbackEndpoint);
     return address && `${address} is a loopback address, which works only within one machine or container`;
@@ -40,7 +40,7 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
     );
   },
   ({ 'control-mode': mode }) =>
-    mode === 'manual' && 'With control-mode=manual, each destination needs a call of addDestination',
+    mode === 'manual' && 'With control-mode=manual, each destination requires a call to addDestination',
   ({ 'control-mode': mode, control }, side) =>
     side === 'publication' && mode === 'dynamic' && `A subscription must have control=${control}`,
   ({ 'session-id': id }, side) =>
@@ -73,7 +73,7 @@ export function connectionAdvice(channel: string, side?: Side): string {
 export function secondAddressAdvice(endpoint: string): string | undefined {
   return endpoint === '' || isMulticastGroup(endpoint) || NO_SECOND_ADDRESS.test(endpoint)
     ? undefined
-    : `If the receiver listens on 0.0.0.0, and ${endpoint} is a second address of its machine, such as a floating one, its answers come from another address. Then set aeron.driver.connect=false in the sender's media driver`;
+    : `If the receiver listens on 0.0.0.0, and ${endpoint} is a secondary address of its machine, such as a floating IP, its responses come from a different address. In that case, set aeron.driver.connect=false in the sender's media driver`;
 }
 
 /** The names of parameters that drivers ignore. They may be an application's own, or those of a later version. */

@@ -68,7 +68,7 @@ function boundsProblem(value: number, bounds: Bounds, format: (value: number) =>
 /** Any text without `|`, which separates parameters. */
 export function text(): ParameterKind<string> {
   const accept = (given: string) =>
-    typeof given === 'string' && !given.includes('|') ? given : new ParameterProblem("must be text without '|'");
+    typeof given === 'string' && !given.includes('|') ? given : new ParameterProblem("must be a string without '|'");
   return { name: 'text', parse: accept, accept, format: (value) => value };
 }
 
@@ -113,7 +113,7 @@ export function int32(bounds: Bounds = {}): ParameterKind<number> {
 export function int64(): ParameterKind<bigint, bigint | number> {
   const accept = (given: bigint | number) => {
     if (typeof given !== 'bigint' && !Number.isSafeInteger(given)) {
-      return new ParameterProblem('must be a whole number; pass a bigint above 2^53');
+      return new ParameterProblem('must be an integer; pass a bigint above 2^53');
     }
     const value = BigInt(given);
     return value >= INT64_MIN && value <= INT64_MAX ? value : new ParameterProblem('must be a 64-bit number');

@@ -71,7 +71,7 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
 
   #memoryOf(name: keyof Contents): SharedArrayBuffer {
     const memory = this.#memory[name];
-    assert(memory !== undefined, `no memory for queue: name=${String(name)}`);
+    assert(memory !== undefined, `no shared memory was provided for queue: name=${String(name)}`);
     return memory;
   }
 }

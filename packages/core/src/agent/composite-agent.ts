@@ -25,7 +25,7 @@ export class CompositeAgent implements Agent {
     roleName?: string,
     platform?: ScheduleDependencies & { readonly threads: Threads },
   ) {
-    assert(agents.length > 0, 'a composite agent needs at least one agent');
+    assert(agents.length > 0, 'a composite agent requires at least one agent');
     this.#agents = agents.slice();
     this.roleName = roleName ?? `[${agents.map((agent) => agent.roleName).join(',')}]`;
     this.schedule = platform && new Schedule(platform);

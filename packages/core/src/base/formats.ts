@@ -66,7 +66,7 @@ const CHECKED_LENGTH = 22;
 export function formatTooNewError(details: MessageText): AeronError {
   return new AeronError(
     'FORMAT_TOO_NEW',
-    withFields`a newer release has written this: ${details}. Install that release here`,
+    withFields`data was written by a newer release: ${details}. Install that release on this host`,
   );
 }
 

@@ -18,7 +18,10 @@ export function isApproved(who: string, ask: () => unknown, onError: (error: Err
     Promise.resolve(response).catch((error) => onError(toError(error)));
     const type = Object.prototype.toString.call(response);
     onError(
-      new AeronError('INVALID_ARGUMENT', withFields`request refused: ${who} must return true or false: result=${type}`),
+      new AeronError(
+        'INVALID_ARGUMENT',
+        withFields`request rejected: ${who} must return true or false: result=${type}`,
+      ),
     );
   } catch (error) {
     onError(toError(error));

@@ -29,7 +29,7 @@ export class StateMachine<S extends string> {
   /** @throws AssertionError if the table does not allow the transition; the state stays as it is. */
   transition(to: S): void {
     const from = this.current;
-    assert(this.#allowed[from].includes(to), `forbidden transition: resource=${this.#name} from=${from} to=${to}`);
+    assert(this.#allowed[from].includes(to), `invalid state transition: resource=${this.#name} from=${from} to=${to}`);
     (this as { current: S }).current = to;
     this.#onTransition?.(from, to);
   }

@@ -293,6 +293,6 @@ export class ManyToOneRingBuffer {
 function throwNoClaim(bodyOffset: number, length: number): never {
   throw new AeronError(
     'AERON',
-    withFields`no such claim, it was committed, aborted or unblocked: offset=${bodyOffset} recordLength=${length}`,
+    withFields`claim not found, it was already committed, aborted or unblocked: offset=${bodyOffset} recordLength=${length}`,
   );
 }

@@ -67,7 +67,7 @@ export function checkMessage(typeId: number, length: number, maxMessageLength: n
   if (!(length >= 0 && length <= maxMessageLength)) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`message is too long: length=${length} maxMessageLength=${maxMessageLength}`,
+      withFields`message is too large: length=${length} maxMessageLength=${maxMessageLength}`,
     );
   }
 }

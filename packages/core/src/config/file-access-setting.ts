@@ -7,6 +7,6 @@ export const fileAccessSetting = choice(['owner', 'group', 'umask'], {
   isBasic: true,
   default: 'owner',
   doc:
-    'Who may use new files and directories: only this user (modes 600 and 700), also its group (660 and 2770), or whoever the umask allows. ' +
-    'Existing ones keep their modes. For the program `aeronmd` without keys, the default is `umask`.',
+    'Access to new files and directories: only this user (modes 600 and 700), also its group (660 and 2770), or as the umask allows. ' +
+    'Existing ones keep their modes. For `aeronmd` without keys, the default is `umask`.',
 });

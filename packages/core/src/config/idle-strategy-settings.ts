@@ -37,7 +37,7 @@ export function idleStrategySetting<const D extends string | undefined>(
     property,
     check: (name: string) =>
       idleStrategyAlias(name) === undefined ? `expected one of ${IDLE_STRATEGY_ALIASES.join(', ')}` : undefined,
-    doc: `What ${thread} does when there is no work: ${IDLE_STRATEGY_ALIASES.join(', ')}.`,
+    doc: `Idle strategy of ${thread}: ${IDLE_STRATEGY_ALIASES.join(', ')}.`,
   };
   const setting = defaultName === undefined ? text(info) : text({ ...info, default: defaultName });
   return setting as Setting<undefined extends D ? string | undefined : string, string>;
@@ -47,7 +47,7 @@ export function idleStrategySetting<const D extends string | undefined>(
 export function idleStrategyArgsSetting(property: string): Setting<string | undefined, string> {
   return text({
     property: `${property}.init.args`,
-    doc: 'Arguments of that strategy: spins-yields-minPark-maxPark for backoff (10-20-1us-1ms), one duration for the sleeping ones.',
+    doc: 'Idle strategy arguments: spins-yields-minPark-maxPark for backoff (10-20-1us-1ms), one duration for the sleeping strategies.',
   });
 }
 
@@ -162,7 +162,7 @@ function createBackoff(initArgs: string | undefined): IdleStrategy {
   const maxParkPeriodNs = durationNs('backoff', maxPark);
   if (!(minParkPeriodNs >= 1 && minParkPeriodNs <= maxParkPeriodNs)) {
     throw new ConfigurationError(
-      withFields`idle strategy backoff needs 1 ns <= minPark <= maxPark: minParkPeriodNs=${minParkPeriodNs} maxParkPeriodNs=${maxParkPeriodNs}`,
+      withFields`idle strategy backoff requires 1 ns <= minPark <= maxPark: minParkPeriodNs=${minParkPeriodNs} maxParkPeriodNs=${maxParkPeriodNs}`,
     );
   }
   return new BackoffIdleStrategy({
@@ -175,7 +175,7 @@ function createBackoff(initArgs: string | undefined): IdleStrategy {
 
 function createControllable(dependencies: IdleStrategyDependencies): IdleStrategy {
   if (dependencies.controllableStatus === undefined) {
-    throw new ConfigurationError('idle strategy controllable needs a status counter');
+    throw new ConfigurationError('idle strategy controllable requires a status counter');
   }
   dependencies.controllableStatus.set(ControllableIdle.PARK);
   return new ControllableIdleStrategy(dependencies.controllableStatus);

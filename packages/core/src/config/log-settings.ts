@@ -8,7 +8,11 @@ export const logSettings = settingsTable({
   logLevel: choice(LOG_LEVELS, {
     property: 'aeron.log.level',
     default: 'info',
-    doc: 'Logs from info, warn or error up.',
+    doc: 'Minimum log level: info, warn or error.',
   }),
-  logFormat: choice(['text', 'json'], { property: 'aeron.log.format', default: 'text', doc: 'Logs as text or json.' }),
+  logFormat: choice(['text', 'json'], {
+    property: 'aeron.log.format',
+    default: 'text',
+    doc: 'Log format: text or json.',
+  }),
 });

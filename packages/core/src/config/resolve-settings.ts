@@ -49,7 +49,7 @@ export function debugTimeoutSetting(replaced: string) {
   return duration({
     property: 'aeron.debug.timeout',
     min: '1ms',
-    doc: `Replaces ${replaced} if this process accepts a debugger, as with node --inspect.`,
+    doc: `Replaces ${replaced} if this process runs with a debugger enabled, as with node --inspect.`,
   });
 }
 

@@ -95,7 +95,7 @@ interface IntegerInfo extends Info<number> {
 export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S, number>, number> {
   return quantity(info, parseInteger, {
     kind: 'integer',
-    expected: 'a whole number',
+    expected: 'an integer',
     format: String,
     // Ids and counts have 32 bits in Aeron's messages, so a larger value would stand for another one.
     min: info.min ?? -INT32_MAX - 1,
@@ -157,7 +157,7 @@ export function int64<const S extends Info<bigint>>(info: S): Setting<Unless<S, 
     const value = WHOLE_NUMBER.test(text) ? BigInt(text.replace('+', '')) : undefined;
     return value !== undefined && BigInt.asIntN(64, value) === value
       ? { value }
-      : { problem: 'expected a whole number of at most 64 bits' };
+      : { problem: 'expected an integer of at most 64 bits' };
   };
   return define(info, {
     kind: 'int64',
@@ -166,7 +166,7 @@ export function int64<const S extends Info<bigint>>(info: S): Setting<Unless<S, 
     accept: (option: unknown) =>
       typeof option === 'bigint' || Number.isSafeInteger(option)
         ? parse(String(option))
-        : { problem: 'expected a bigint or a whole number' },
+        : { problem: 'expected a bigint or an integer' },
     format: String,
   });
 }
@@ -211,7 +211,7 @@ export function text<const S extends TextInfo>(info: S): Setting<Unless<S, strin
     kind: 'text',
     bounds: info.maxLength === undefined ? '' : `at most ${maxLength} characters`,
     parse,
-    accept: (option: unknown) => (typeof option === 'string' ? parse(option) : { problem: 'expected a text' }),
+    accept: (option: unknown) => (typeof option === 'string' ? parse(option) : { problem: 'expected a string' }),
     format: String,
   });
 }
@@ -260,7 +260,7 @@ export function list<const S extends Info<string>>(info: S): Setting<Unless<S, r
     bounds: '',
     parse,
     accept: (option: unknown) =>
-      isStringArray(option) ? { value: Object.freeze([...option]) } : { problem: 'expected a list of texts' },
+      isStringArray(option) ? { value: Object.freeze([...option]) } : { problem: 'expected a list of strings' },
     format: (value) => value.join(','),
   });
 }
@@ -333,7 +333,7 @@ function define<const S extends Info<unknown>, V, I>(info: S, behaviour: Behavio
   const given: unknown = info.default;
   const initial = given === undefined ? undefined : parseStringOrValue(behaviour, given);
   if (initial?.problem !== undefined) {
-    throw new TypeError(`invalid default of a setting: ${property}=${String(given)}: ${initial.problem}`);
+    throw new TypeError(`invalid default for setting: ${property}=${String(given)}: ${initial.problem}`);
   }
   const setting: Setting<V | undefined, I> = {
     doc,

@@ -115,7 +115,7 @@ export function joinSettings<const T extends readonly SettingsTable[]>(...tables
   for (const table of tables) {
     for (const [key, row] of Object.entries(table.rows)) {
       if (key in rows) {
-        throw new TypeError(`duplicate key of a setting: ${key}`);
+        throw new TypeError(`duplicate setting key: ${key}`);
       }
       rows[key] = row;
     }

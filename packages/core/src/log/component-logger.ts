@@ -35,7 +35,7 @@ export function levelOf(code: LogCode): LogLevel {
 
 /** The record that stands in the place of lost ones. */
 export function droppedLogMessage(count: number, timeMs: number): LogMessage {
-  const message = `the log could not take some records: count=${count}`;
+  const message = `log messages were dropped: count=${count}`;
   return { timeMs, level: 'warn', code: 'LOG_DROPPED', component: 'log', message, fields: { count } };
 }
 
@@ -60,7 +60,7 @@ export class ComponentLogger implements Logger {
   /** @throws ConfigurationError if the target is no logger, since all records would be lost without a sign. */
   constructor(component: string, target: Logger, clock: LogClock = SYSTEM_CLOCK) {
     if (LOG_LEVELS.some((level) => typeof target?.[level] !== 'function')) {
-      throw new ConfigurationError(`the option logger needs the methods ${LOG_LEVELS.join(', ')}`);
+      throw new ConfigurationError(`the logger option must have the methods ${LOG_LEVELS.join(', ')}`);
     }
     this.#component = component;
     this.#target = target;
@@ -81,8 +81,8 @@ export class ComponentLogger implements Logger {
   /** @param subject such as `the archive`. @returns the function that logs the stop. */
   logStart(subject: string, details: MessageText): () => void {
     const elapsedMs = this.startTimer();
-    this.log('STARTED', withFields`${subject} has started: version=${VERSION} ${details}`);
-    return () => this.log('STOPPED', withFields`${subject} has stopped: uptimeMs=${elapsedMs()}`);
+    this.log('STARTED', withFields`${subject} started: version=${VERSION} ${details}`);
+    return () => this.log('STOPPED', withFields`${subject} stopped: uptimeMs=${elapsedMs()}`);
   }
 
   /** Call it when a problem is reported. @returns the function that logs its end. */

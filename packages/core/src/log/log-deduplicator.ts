@@ -64,7 +64,7 @@ function deduplicationKey({ code, message, fields }: LogMessage): string {
 
 function summarizeRepeats({ count, last }: Period, timeMs: number): LogMessage[] {
   const repeatCount = count - REPEATS_PER_PERIOD;
-  const message = `this record has repeated within a minute (repeatCount=${repeatCount}): ${last.message}`;
+  const message = `message repeated within a minute (repeatCount=${repeatCount}): ${last.message}`;
   return repeatCount > 0
     ? [{ ...last, timeMs, message, fields: { repeatCount, ...last.fields }, stack: undefined }]
     : [];

@@ -172,7 +172,7 @@ function openErrorLog(
   }
   options.logger.log(
     'STORAGE_SPACE',
-    withFields`no space for the error log in the mark file, tools won't see errors: path=${options.path}`,
+    withFields`no space for the error log in the mark file, so tools cannot show errors: path=${options.path}`,
   );
   return AtomicBuffer.allocate(ERROR_LOG_MIN_LENGTH);
 }
@@ -225,7 +225,7 @@ const POLL_MS = 100;
 export function lockFile(file: OpenFile): boolean {
   const result = file.tryLock();
   if (result === 'busy') {
-    throw activeMarkFileError(file.path, 'another process has locked it');
+    throw activeMarkFileError(file.path, 'locked by another process');
   }
   return result === 'locked';
 }
@@ -252,14 +252,14 @@ export async function awaitClaim(
   if (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs)) {
     logger.log(
       'PREVIOUS_RUN',
-      withFields`waiting to see whether the last owner is alive: path=${path} pid=${header.pid}`,
+      withFields`waiting to check whether the mark file's previous owner is still running: path=${path} pid=${header.pid}`,
     );
   }
   while (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs) && clock.nanoTime() < endNs) {
     signal?.throwIfAborted();
     const activityMs = header.activityTimestampMs;
     if (activityMs !== seenMs && activityMs > 0) {
-      throw activeMarkFileError(path, withFields`its owner is alive: pid=${header.pid}`);
+      throw activeMarkFileError(path, withFields`its owner is still running: pid=${header.pid}`);
     }
     await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, true));
   }
@@ -270,14 +270,14 @@ export async function awaitClaim(
   const lastMs = header.activityTimestampMs;
   const isUnchanged = lastMs === seenMs || header.isFree(clock.epochMs(), livenessTimeoutMs);
   if (!isUnchanged || !header.tryClaim(lastMs, clock.epochMs())) {
-    throw activeMarkFileError(path, withFields`another process has just claimed it: pid=${header.pid}`);
+    throw activeMarkFileError(path, withFields`another process just claimed it: pid=${header.pid}`);
   }
 }
 
 function activeMarkFileError(path: string, reason: MessageText): AeronError {
   return new AeronError(
     'ACTIVE_MARK_FILE',
-    withFields`active mark file detected: ${reason}: path=${path}: stop it, or use another directory`,
+    withFields`active mark file detected: ${reason}: path=${path}: stop that process, or use another directory`,
   );
 }
 
@@ -310,7 +310,7 @@ export function saveOldErrors(
   } catch (error) {
     logger.log(
       'PREVIOUS_RUN_ERRORS',
-      `could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`,
+      `failed to save the previous run's errors, they remain in the mark file: ${toError(error).message}`,
     );
     return usedLength;
   }
@@ -319,9 +319,9 @@ export function saveOldErrors(
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   if (hasOnlyWarnings) {
-    logger.log('PREVIOUS_RUN', withFields`the notes of the last run are saved: path=${path}`);
+    logger.log('PREVIOUS_RUN', withFields`warnings from the previous run saved to: path=${path}`);
   } else {
-    logger.log('PREVIOUS_RUN_ERRORS', withFields`errors of the last run saved to: path=${path}`);
+    logger.log('PREVIOUS_RUN_ERRORS', withFields`errors from the previous run saved to: path=${path}`);
   }
   return 0;
 }

@@ -63,7 +63,7 @@ export class MarkFile {
     const { header, platform, file } = this.#claimed;
     if (isRemoved(platform.files, file)) {
       throw new AgentTerminationError(
-        withFields`the mark file was removed while in use, probably with its directory: path=${this.path}: check the volume, and start again`,
+        withFields`the mark file was removed while in use, probably with its directory: path=${this.path}: check the volume, and restart`,
       );
     }
     if (this.#isReady) {

@@ -24,7 +24,7 @@ export function checkedMapRange(path: string, options: MapOptions, fileLength: n
     );
   }
   if (!Number.isSafeInteger(length) || length <= 0) {
-    throw new AeronError('MAPPING', withFields`can't map an empty range: ${where}`);
+    throw new AeronError('MAPPING', withFields`cannot map an empty range: ${where}`);
   }
   if (offset + length > fileLength) {
     throw new AeronError('MAPPING', withFields`range extends beyond the end of the file: ${where}`);
@@ -35,7 +35,7 @@ export function checkedMapRange(path: string, options: MapOptions, fileLength: n
 /** @throws AeronError MAPPING if a new file of this length can't be mapped. */
 export function checkNewLength(path: string, length: number): void {
   if (!Number.isSafeInteger(length) || length <= 0) {
-    throw new AeronError('MAPPING', withFields`can't create and map an empty file: path=${path} length=${length}`);
+    throw new AeronError('MAPPING', withFields`cannot create and map an empty file: path=${path} length=${length}`);
   }
 }
 
@@ -54,7 +54,7 @@ export function asFileError(error: unknown, action: string, path: string, length
   const code = String((error as { code?: unknown }).code ?? error);
   const kind = SPACE_CODES.has(code) ? 'STORAGE_SPACE' : 'FILE_ACCESS';
   const size = length === undefined ? '' : withFields` length=${length}`;
-  return new AeronError(kind, withFields`can't ${action} file: ${code} path=${path}${size}`, { cause: error });
+  return new AeronError(kind, withFields`failed to ${action} file: ${code} path=${path}${size}`, { cause: error });
 }
 
 /**

@@ -31,7 +31,7 @@ export function replaceIfUnreadable(files: Files, path: string): MessageText | u
   files.rename(path, `${path}.unreadable`);
   files.rename(newPath, path);
   files.syncDirectory(parentDirectory(path));
-  return withFields`a file has unreadable blocks, and counts as damaged: path=${path}`;
+  return withFields`file has unreadable blocks and is treated as corrupt: path=${path}`;
 }
 
 /** @returns undefined if all of the file can be read. */

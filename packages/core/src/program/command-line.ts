@@ -82,7 +82,7 @@ export class ProgramExit extends Error {
   readonly status: number;
 
   constructor(status: number) {
-    super(`exit status ${status}`);
+    super(`exit code ${status}`);
     this.status = status;
   }
 }
@@ -170,7 +170,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
           ? text
           : text.replace(/^Options:/m, () =>
               chosen === undefined
-                ? `${commandsText(commands)}\n\nEach command takes only some options. Add --help to a command to see them.\n\nOptions:`
+                ? `${commandsText(commands)}\n\nEach command accepts only some options. Add --help to a command to see them.\n\nOptions:`
                 : `${commandsText({ [chosen.name]: chosen.row })}\n\nOptions:`,
             );
       },
@@ -301,7 +301,7 @@ function orderHint(definition: CommandLineDefinition, args: readonly string[]): 
   }
   const directory = rest.find((word) => !/^\d+$|:\d/.test(word)) ?? rows[0]?.usage;
   const words = [name, directory, first, ...rest.filter((word) => word !== directory)];
-  return `the directory comes before the command. Did you mean: ${words.join(' ')}`;
+  return `the directory must come before the command. Did you mean: ${words.join(' ')}`;
 }
 
 function foreignOptions(row: CommandInfo, { command, options }: CreatedCommand): Option[] {
@@ -320,7 +320,7 @@ function rejectForeignOptions(definition: CommandLineDefinition, created: Create
   const chosen = chosenCommand(definition, command.args);
   for (const option of chosen === undefined ? [] : foreignOptions(chosen.row, created)) {
     if (command.getOptionValueSource(option.attributeName()) === 'cli') {
-      command.error(`the command ${chosen?.name} has no such option: option=${option.long ?? option.short}`);
+      command.error(`unknown option for command ${chosen?.name}: option=${option.long ?? option.short}`);
     }
   }
 }

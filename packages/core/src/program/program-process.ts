@@ -51,11 +51,11 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
       }
       if (!stopping.signal.aborted) {
         onSignal(EXIT_BY_SIGNAL + os.constants.signals[signal]);
-        stop(stopping, withFields`it has received signal=${signal}`);
+        stop(stopping, withFields`received signal=${signal}`);
       }
     });
   }
-  process.on('message', (message) => message === 'close' && stop(stopping, 'its parent process has asked for that'));
+  process.on('message', (message) => message === 'close' && stop(stopping, 'requested by the parent process'));
   process.channel?.unref(); // the channel must not keep this process alive
 }
 
@@ -71,14 +71,14 @@ export function stopWithNpx(stopping: AbortController): void {
   const timer = realTime.setInterval(() => {
     if (process.ppid !== ppid) {
       realTime.clearInterval(timer);
-      stop(stopping, 'its parent process has ended');
+      stop(stopping, 'the parent process exited');
     }
   }, PARENT_CHECK_INTERVAL_MS);
   timer.unref();
 }
 
 function stop(stopping: AbortController, cause: MessageText): void {
-  const { text, fields } = withFields`the program stops, because ${cause}`;
+  const { text, fields } = withFields`shutting down: ${cause}`;
   stopping.abort(Object.assign(new DOMException(text, 'AbortError'), { fields }));
 }
 
@@ -109,13 +109,13 @@ export function onOutputError(error: NodeJS.ErrnoException): never {
   if (error.code === 'EPIPE') {
     process.exit(EXIT_SUCCESS);
   }
-  printDiagnostic(`can't write to standard output: ${error.message}`);
+  printDiagnostic(`failed to write to standard output: ${error.message}`);
   process.exit(EXIT_FAILURE);
 }
 
 /** The second line of a usage error. The first line says what is wrong, and this line says where to find help. */
 
-export const USAGE_ADVICE = '--help shows what is expected.';
+export const USAGE_ADVICE = 'Run with --help for usage.';
 
 /**
  * Formats a usage error as two lines. They replace the full help text, in which the user would overlook the error.

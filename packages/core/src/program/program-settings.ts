@@ -54,7 +54,9 @@ async function readSource(source: string, presets: URL | undefined): Promise<str
       ? readFile(fileURLToPath(source), 'utf8')
       : readFileOrPreset(source, presets));
   } catch (cause) {
-    throw new ConfigurationError(withFields`can't load properties: source=${source}: ${reasonOf(cause)}`, { cause });
+    throw new ConfigurationError(withFields`failed to load properties: source=${source}: ${reasonOf(cause)}`, {
+      cause,
+    });
   }
 }
 

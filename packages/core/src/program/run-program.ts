@@ -40,8 +40,8 @@ const AGENT_MODULE = '@aeron/agent/register';
 /** Matches the variables that select events, such as `AERON_EVENT_LOG` and `AERON_EVENT_CLUSTER_LOG`. */
 const EVENT_SELECTION = /^AERON_EVENT_(\w+_)?LOG$/;
 
-const JSON_FLAG = { '--json': 'prints the results as JSON, one object on each line' };
-const STACK_TRACE_FLAG = { '--stack-trace': 'prints the stack of an error that ends the program' };
+const JSON_FLAG = { '--json': 'prints the results as JSON, one object per line' };
+const STACK_TRACE_FLAG = { '--stack-trace': 'prints the stack trace of a fatal error' };
 
 export interface ProgramContext<T extends SettingsTable = SettingsTable> extends CommandLine<T> {
   /** Aborted by SIGINT and SIGTERM: the program should end. */
@@ -174,7 +174,10 @@ function errorLines(error: Error, advice: readonly string[] | undefined, wantsSt
   if (advice !== undefined || system === error) {
     return [error.message, ...(advice ?? (system?.path === undefined ? [] : ['Check the path and its permissions.']))];
   }
-  return [`${error.name}: ${error.message}`, ...(wantsStack ? [] : ['--stack-trace shows where this has happened.'])];
+  return [
+    `${error.name}: ${error.message}`,
+    ...(wantsStack ? [] : ['Run with --stack-trace to see where the error occurred.']),
+  ];
 }
 
 async function prepare<T extends SettingsTable>(

@@ -135,9 +135,7 @@ export function serveAgentThread<Data>(
     const agent = await start(thread.data, onError, thread.log.logger);
     const closed = agent.closed.then(() => {
       if (!isClosing) {
-        throw (
-          termination ?? new AeronError('AERON', 'the agents of a thread ended unexpectedly', { category: 'FATAL' })
-        );
+        throw termination ?? new AeronError('AERON', "a thread's agents stopped unexpectedly", { category: 'FATAL' });
       }
     });
     const close = (): Promise<void> => {

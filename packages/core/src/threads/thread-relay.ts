@@ -149,7 +149,7 @@ export class ThreadRelay {
   #spawn({ id, name, module, data }: Extract<ThreadRequest, { step: 'spawn' }>): void {
     try {
       if (this.#isClosing) {
-        throw new AeronError('AERON', withFields`can't start a thread for a server that has ended: name=${name}`);
+        throw new AeronError('AERON', withFields`cannot start a thread for a stopped server: name=${name}`);
       }
       const thread = this.#platform.threads.spawn(name, module, data);
       this.#running.set(id, thread);

@@ -188,7 +188,7 @@ export class ThreadedServer {
 
   #onCloseTimeout(): void {
     this.#fail(
-      new AeronError('AERON', withFields`${this.#role} thread did not end in time: name=${this.#thread.name}`),
+      new AeronError('AERON', withFields`${this.#role} thread did not exit in time: name=${this.#thread.name}`),
     );
     this.terminate();
   }
@@ -203,7 +203,7 @@ export class ThreadedServer {
       this.#platform.scheduler.cancel(this.#closeTimer);
     }
     if (this.#failure === undefined && !this.#hasClosed) {
-      const text = withFields`${this.#role} thread ended unexpectedly: name=${this.#thread.name} exitCode=${exitCode}`;
+      const text = withFields`${this.#role} thread exited unexpectedly: name=${this.#thread.name} exitCode=${exitCode}`;
       this.#fail(new AeronError('AERON', text, { category: 'FATAL' }));
     }
     if (this.#failure !== undefined) {

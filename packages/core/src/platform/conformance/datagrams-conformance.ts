@@ -61,7 +61,11 @@ function collect(socket: DatagramSocket, into: Delivery[], context = 0, limit = 
 
 /** Repeats a send until the socket accepts it. */
 async function send(subject: Subject, socket: DatagramSocket, content: Uint8Array, to?: SocketAddress): Promise<void> {
-  await eventually(subject, 'datagram is taken', () => socket.send(content, 0, content.length, to) === content.length);
+  await eventually(
+    subject,
+    'datagram is accepted',
+    () => socket.send(content, 0, content.length, to) === content.length,
+  );
 }
 
 async function receive(subject: Subject, socket: DatagramSocket, count: number): Promise<Delivery[]> {
@@ -143,7 +147,7 @@ function exchanging(make: MakeSubject): void {
     const receiver = await openSocket(subject, { bind: LOOPBACK });
     const content = pattern(100);
     expect(collect(receiver, [])).toBe(0);
-    await eventually(subject, 'part is taken', () => sender.send(content, 10, 50, addressOf(receiver)) === 50);
+    await eventually(subject, 'part is accepted', () => sender.send(content, 10, 50, addressOf(receiver)) === 50);
     const received: Delivery[] = [];
     let bytes = 0;
     await eventually(subject, 'datagram arrives', () => {
@@ -358,13 +362,13 @@ async function exchangeBatch(
   const target = addressOf(receiver);
   const received: Delivery[] = [];
   let sentCount = 0;
-  await eventually(subject, 'run is taken', () => {
+  await eventually(subject, 'batch is accepted', () => {
     const lengths = Int32Array.from(run.slice(sentCount));
     sentCount += sender.sendBatch(source, start + sum(run.slice(0, sentCount)), lengths, lengths.length, target);
     collect(receiver, received);
     return sentCount === run.length;
   });
-  await eventually(subject, 'run arrives', () => {
+  await eventually(subject, 'batch arrives', () => {
     collect(receiver, received);
     return received.length >= run.length;
   });
@@ -454,7 +458,7 @@ function connecting(make: MakeSubject): void {
     expect(socket.state).toBe('open');
     const back = await openSocket(subject, { bind: address });
     const received: Delivery[] = [];
-    await eventually(subject, 'the peer that came back hears', () => {
+    await eventually(subject, 'the restarted peer receives', () => {
       socket.send(pattern(4), 0, 4);
       return collect(back, received) > 0;
     });

@@ -67,7 +67,7 @@ export function namesConformance(name: string, make: MakeSubject): void {
     test('resolves the name of this host', async (subject) => {
       const lookup = subject.platform.dns.lookup('localhost');
       expect(lookup.state).toBe('pending');
-      await eventually(subject, 'look-up ends', () => lookup.state !== 'pending');
+      await eventually(subject, 'lookup completes', () => lookup.state !== 'pending');
       expect(lookup.state).toBe('resolved');
       const [first] = lookup.addresses;
       expect(['127.0.0.1', '::1']).toContain(first?.address);
@@ -84,7 +84,7 @@ export function namesConformance(name: string, make: MakeSubject): void {
 
     test('fails for a name that does not exist', async (subject) => {
       const lookup = subject.platform.dns.lookup('no-such-host.invalid');
-      await eventually(subject, 'look-up ends', () => lookup.state !== 'pending');
+      await eventually(subject, 'lookup completes', () => lookup.state !== 'pending');
       expect(lookup.state).toBe('failed');
       expect(['ENOTFOUND', 'EAI_AGAIN']).toContain((lookup.error as { code?: string } | undefined)?.code);
       expect(lookup.addresses).toEqual([]);
@@ -113,7 +113,7 @@ export function threadsConformance(name: string, make: MakeSubject, modules: Thr
       const message = { list: [1, 2] };
       thread.post(message);
       message.list.push(3);
-      await eventually(subject, 'the answer comes', () => received.length > 0);
+      await eventually(subject, 'the response arrives', () => received.length > 0);
       expect(received).toEqual([[{ value: 5 }, { list: [1, 2] }]]);
       await thread.terminate();
       expect(typeof (await thread.exited)).toBe('number');
@@ -125,7 +125,7 @@ export function threadsConformance(name: string, make: MakeSubject, modules: Thr
       const received: unknown[] = [];
       thread.onMessage((message) => received.push(message));
       thread.post('there?');
-      await eventually(subject, 'the answer comes', () => received.length > 0);
+      await eventually(subject, 'the response arrives', () => received.length > 0);
       const [[shared]] = received as [[SharedArrayBuffer]];
       new Int32Array(memory)[1] = 42;
       expect(new Int32Array(shared)[1]).toBe(42);
@@ -138,7 +138,7 @@ export function threadsConformance(name: string, make: MakeSubject, modules: Thr
       void thread.exited.then((value) => {
         code = value;
       });
-      await eventually(subject, 'the thread ends', () => code !== undefined);
+      await eventually(subject, 'the thread exits', () => code !== undefined);
       expect(code).not.toBe(0);
       const messages: string[] = [];
       thread.onError((error) => messages.push(error.message));

@@ -36,7 +36,7 @@ export async function importConfigured(
   try {
     loaded = await load(specifier);
   } catch (cause) {
-    const text = `module can't be loaded: ${property}=${module}: ${String(cause)}`;
+    const text = `failed to load module: ${property}=${module}: ${String(cause)}`;
     throw new ConfigurationError({ text, fields: { property, module } }, { cause });
   }
   // A CommonJS module may appear with only a default export, which then holds its named exports.

@@ -18,10 +18,12 @@ export function resolveHost(host: string): Promise<string> {
         all.map(({ address, family }) => ({ address, family: family === 6 ? 'IPv6' : 'IPv4' })),
       );
       if (found === undefined) {
-        reject(error ?? new ConfigurationError(withFields`the name has no address: host=${host}`));
+        reject(error ?? new ConfigurationError(withFields`host name did not resolve to an address: host=${host}`));
       } else if (isLoopback(host) && !isLoopback(found.address)) {
         const details = withFields`host=${host} address=${found.address}`;
-        reject(new ConfigurationError(withFields`the name must stand for loopback: ${details}. Correct /etc/hosts`));
+        reject(
+          new ConfigurationError(withFields`host name must resolve to a loopback address: ${details}. Fix /etc/hosts`),
+        );
       } else {
         resolve(found.address);
       }

@@ -213,7 +213,7 @@ function bind(koffi: Koffi): NativeCalls {
   const loop = [null];
   const status = library.func('int napi_get_uv_event_loop(void *, _Out_ void **)')(koffi.node.env, loop);
   if (status !== 0) {
-    throw new Error(`can't find the event loop: status=${status}`);
+    throw new Error(`failed to get the event loop: status=${status}`);
   }
   return {
     mkfifo: library.func('int mkfifo(const char *, uint32_t)'),

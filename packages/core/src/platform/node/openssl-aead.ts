@@ -117,5 +117,5 @@ export class OpenSslAead implements Aead {
 }
 
 function throwFailed(action: string): never {
-  throw new Error(`can't ${action}: the cipher is closed, or OpenSSL has failed`);
+  throw new Error(`failed to ${action}: the cipher is closed, or OpenSSL reported an error`);
 }

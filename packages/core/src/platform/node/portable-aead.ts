@@ -67,9 +67,7 @@ export class PortableAead implements Aead {
 
 function rangeOf(source: Uint8Array, offset: number, length: number): Uint8Array {
   if (!(offset >= 0 && length >= 0 && offset + length <= source.length)) {
-    throw new RangeError(
-      `range is outside of the memory: offset=${offset} length=${length} available=${source.length}`,
-    );
+    throw new RangeError(`memory range out of bounds: offset=${offset} length=${length} available=${source.length}`);
   }
   return source.subarray(offset, offset + length);
 }

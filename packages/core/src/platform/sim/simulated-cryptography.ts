@@ -17,7 +17,7 @@ export class UsedNonces {
     this.usedCount++;
     if (counter <= (this.#lastCounters.get(keyText) ?? -1)) {
       this.reusedCount++;
-      throw new Error(`a nonce is used twice with one key: counter=${counter}`);
+      throw new Error(`nonce reused with the same key: counter=${counter}`);
     }
     this.#lastCounters.set(keyText, counter);
   }

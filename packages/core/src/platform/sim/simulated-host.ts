@@ -120,7 +120,7 @@ export class SimulatedProcess {
   /** @throws Error if the process has ended, which means that a test still uses the platform of a dead process. */
   assertAlive(): void {
     if (!this.#isAlive) {
-      throw new Error(`simulated process has ended: host=${this.host.name} pid=${this.pid}`);
+      throw new Error(`simulated process exited: host=${this.host.name} pid=${this.pid}`);
     }
   }
 

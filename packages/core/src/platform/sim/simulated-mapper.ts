@@ -65,7 +65,7 @@ export class SimulatedMapper implements FileMapper {
       const where = withFields`path=${path} offset=${offset} length=${length}`;
       throw new AeronError(
         'MAPPING',
-        withFields`the simulation can't map a range that partly overlaps another mapping: ${where}`,
+        withFields`the simulation cannot map a range that partly overlaps another mapping: ${where}`,
       );
     }
     const release = this.#process.own(pinned.release);

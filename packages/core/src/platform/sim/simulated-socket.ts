@@ -139,7 +139,7 @@ export class SimulatedSocket implements DatagramSocket {
     }
     const to = this.peer ?? target;
     if (to === undefined) {
-      throw new Error('a socket that is not connected needs a target address');
+      throw new Error('an unconnected socket requires a target address');
     }
     return this.#network.send(this, pooledCopy(source, offset, length), to) === length ? length : 0;
   }

@@ -42,7 +42,7 @@ export function invokeWithSyncLimit(invoker: { invoke(): number; readonly isClos
     syncs = outer;
   }
   if (own.length > MAX_SYNC_COUNT && invoker.isClosed !== true) {
-    throw new Error(`one duty cycle has waited for more than ${MAX_SYNC_COUNT} syncs, of these paths: ${own}`);
+    throw new Error(`one duty cycle waited for more than ${MAX_SYNC_COUNT} syncs, for these paths: ${own}`);
   }
   return workCount;
 }

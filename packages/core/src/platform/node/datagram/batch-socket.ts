@@ -245,7 +245,7 @@ function totalLength(lengths: Int32Array, count: number): number {
 }
 
 function throwNoTarget(): never {
-  throw new Error('a socket that is not connected needs a target address');
+  throw new Error('an unconnected socket requires a target address');
 }
 
 function throwSystemCallError(call: string, errno: number, length: number): never {

@@ -91,7 +91,7 @@ function createDependencies(native: NativeSockets): BatchDependencies {
 }
 
 function unusable(kind: BatchTransportKind, reason: string, cause: unknown): AeronError {
-  return new AeronError('CONFIGURATION', withFields`datagram transport can't be used: transport=${kind}: ${reason}`, {
+  return new AeronError('CONFIGURATION', withFields`datagram transport is unavailable: transport=${kind}: ${reason}`, {
     cause,
   });
 }
@@ -144,9 +144,7 @@ function exchange(dependencies: BatchDependencies): void {
       receiver.poll((_bytes, _offset, length) => received.push(length), 0, LENGTHS.length);
     }
     if (received.join() !== LENGTHS.join()) {
-      throw new Error(
-        `test datagrams did not arrive as they were sent: sent=${LENGTHS.join()} received=${received.join()}`,
-      );
+      throw new Error(`test datagrams did not arrive intact: sent=${LENGTHS.join()} received=${received.join()}`);
     }
   } finally {
     sender.close();

@@ -167,7 +167,7 @@ export class DgramSocket implements DatagramSocket {
     } else if (this.#isConnected) {
       this.#socket.send(content, completion);
     } else if (target === undefined) {
-      throw new Error('a socket that is not connected needs a target address');
+      throw new Error('an unconnected socket requires a target address');
     } else {
       this.#socket.send(content, target.port, target.address, completion);
     }
@@ -369,7 +369,7 @@ function scoped(multicast: { readonly interfaceAddress: string; readonly interfa
 }
 
 function tooLongError(length: number, lengthMax: number): Error {
-  const error = new Error(`EMSGSIZE: datagram is too long: length=${length} lengthMax=${lengthMax}`);
+  const error = new Error(`EMSGSIZE: datagram is too large: length=${length} lengthMax=${lengthMax}`);
   return Object.assign(error, { code: 'EMSGSIZE' });
 }
 

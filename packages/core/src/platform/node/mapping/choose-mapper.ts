@@ -41,7 +41,7 @@ export function chooseMapper(options: ChooseMapperOptions = {}, access?: FileAcc
     return new KoffiMapper(access);
   }
   const koffiProblem = native instanceof Error ? `; koffi: ${native.message}` : '';
-  const message = withFields`mapping provider can't be used: provider=${provider}: mmap-io: ${firstLine(mmapIo)}${koffiProblem}`;
+  const message = withFields`mapping provider is unavailable: provider=${provider}: mmap-io: ${firstLine(mmapIo)}${koffiProblem}`;
   throw new AeronError('MAPPING', message, { cause: mmapIo });
 }
 

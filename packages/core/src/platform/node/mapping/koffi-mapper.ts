@@ -37,7 +37,7 @@ export class KoffiMapper implements FileMapper {
     this.#access = access;
     const native = nativeMemory();
     if (native instanceof Error) {
-      throw new AeronError('MAPPING', `mapping provider can't be used: provider=koffi: ${native.message}`, {
+      throw new AeronError('MAPPING', `mapping provider is unavailable: provider=koffi: ${native.message}`, {
         cause: native,
       });
     }
@@ -110,7 +110,7 @@ class KoffiMappedFile implements MappedFile {
     if (!region.native.sync(region.address, region.length)) {
       throw new AeronError(
         'FILE_ACCESS',
-        withFields`can't write mapped pages to the disk: ${region.native.errorCode()} path=${this.path}`,
+        withFields`failed to sync mapped pages to disk: ${region.native.errorCode()} path=${this.path}`,
       );
     }
     flushDrive(this.path);

@@ -141,7 +141,7 @@ class MmapIoMappedFile implements MappedFile {
     try {
       (this.#mmapIo[FIRST_SYNC] ?? this.#mmapIo.sync)(this.#buffer, true);
     } catch (cause) {
-      throw new AeronError('FILE_ACCESS', withFields`can't write mapped pages to the disk: path=${this.path}`, {
+      throw new AeronError('FILE_ACCESS', withFields`failed to sync mapped pages to disk: path=${this.path}`, {
         cause,
       });
     }

@@ -20,7 +20,7 @@ export function reserveSpace(path: string, descriptor: number, length: number, s
     if (code === 'unsupported') {
       writeZeros(descriptor, presentLength, length);
     } else if (code !== undefined) {
-      throw Object.assign(new Error(`${code}: can't reserve disk space: path=${path} length=${length}`), { code });
+      throw Object.assign(new Error(`${code}: failed to reserve disk space: path=${path} length=${length}`), { code });
     }
   } catch (error) {
     restoreLength(descriptor, presentLength);

@@ -72,7 +72,7 @@ export function openForWriting(name: string, flags: number, access?: FileAccess)
   }
   const directory = fs.statSync(path.dirname(name), { bigint: true });
   if (isOwnedByOtherUser(directory) || (Number(directory.mode) & (GROUP_WRITES | ALL_WRITE)) !== 0) {
-    const text = withFields`refusing to write through a symbolic link in a directory that other users can change: path=${name}`;
+    const text = withFields`refusing to write through a symbolic link in a directory that other users can modify: path=${name}`;
     throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use the path of its target`);
   }
   rejectForeignLinks(path.resolve(name));
@@ -113,8 +113,8 @@ export function rejectForeignLinks(absolute: string, linkCount = 0): void {
     }
     if (stats.isSymbolicLink()) {
       if (isPublic && isOwnedByOtherUser(stats)) {
-        const text = withFields`refusing to follow a symbolic link of another user: path=${current} uid=${stats.uid}`;
-        throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use another path`);
+        const text = withFields`refusing to follow a symbolic link owned by another user: path=${current} uid=${stats.uid}`;
+        throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use a different path`);
       }
       rejectForeignLinks(path.resolve(directory, fs.readlinkSync(current), ...parts.slice(index + 1)), linkCount + 1);
       return;
@@ -146,7 +146,7 @@ export function findOwnedFileInParents(moduleUrl: string, name: string): FoundFi
       continue;
     }
     if (isOwnedByOtherUser(stats) && (Number(visibleStats(directory)?.mode) & ALL_WRITE) !== 0) {
-      const text = withFields`refusing to use a ${name} of another user, in a directory in which all users can write: path=${found} uid=${stats.uid}`;
+      const text = withFields`refusing to use a ${name} owned by another user, in a world-writable directory: path=${found} uid=${stats.uid}`;
       throw new AeronError(
         'FILE_ACCESS',
         withFields`${text}. Remove the file, or move the module into a project that has its own ${name}`,

@@ -41,5 +41,5 @@ export class MemoryAddresses {
 
 /** @cold */
 function throwOutOfBounds(source: Uint8Array, offset: number, length: number): never {
-  throw new RangeError(`range is outside of the memory: offset=${offset} length=${length} available=${source.length}`);
+  throw new RangeError(`memory range out of bounds: offset=${offset} length=${length} available=${source.length}`);
 }

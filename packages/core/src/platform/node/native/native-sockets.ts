@@ -60,7 +60,7 @@ export function systemCallError(syscall: string, errno: number, details: string)
 function load(): NativeSockets | Error {
   const { platform, arch } = process;
   if (platform !== 'linux' || !ARCHITECTURES.has(arch)) {
-    return new Error(`the batch transport needs Linux on x64 or arm64: platform=${platform} arch=${arch}`);
+    return new Error(`the batch transport requires Linux on x64 or arm64: platform=${platform} arch=${arch}`);
   }
   return bindKoffi(bind);
 }

@@ -64,7 +64,7 @@ function load(): Hooks | Error {
   const { platform, arch, versions } = process;
   const isNode = !(isBunOrDeno() || 'electron' in versions);
   if (isMainThread || platform !== 'linux' || !['x64', 'arm64'].includes(arch) || !isNode) {
-    return new Error('this thread needs no hooks for its end, or has none');
+    return new Error('thread exit hooks are unnecessary or unavailable in this thread');
   }
   return bindKoffi(bind);
 }
