@@ -42,7 +42,7 @@ export function App() {
   const source = useSource(flowKey);
   const model = useMemo(() => source.snapshot && createViewModel(source.snapshot), [source.snapshot]);
   if (model === undefined) {
-    return <Empty title={source.isOffline ? 'aeron-view does not answer' : 'Loading'} />;
+    return <Empty title={source.isOffline ? 'aeron-view is not responding' : 'Loading'} />;
   }
   const { timeMs, plots } = model;
   const knownMs = Math.max(timeMs - (plots.timesMs[0] ?? timeMs), MIN_RANGE_MS);
@@ -76,13 +76,13 @@ export function App() {
         )}
         {source.isOffline && (
           <p role="alert" class="card banner warning">
-            aeron-view does not answer. This is the last state that it has sent.
+            aeron-view is not responding. This is the last state that it sent.
           </p>
         )}
         <Findings model={model} onShow={show} />
         {model.drivers.length === 0 && (
           <Empty title="No driver is running">
-            Start one with <code>npx --no-install aeronmd</code>. It appears here by itself.
+            Start one with <code>npx --no-install aeronmd</code>. It appears here automatically.
           </Empty>
         )}
         {tab === 'Streams' && model.drivers.length > 0 && (

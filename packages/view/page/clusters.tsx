@@ -40,7 +40,7 @@ export function Clusters({ model }: { model: ViewModel }) {
     <>
       {ids.length === 0 && (
         <Empty title="No cluster is running">
-          A cluster runs copies of a service, which survive the loss of a machine.
+          A cluster runs replicas of a service, which survive the loss of a machine.
         </Empty>
       )}
       {ids.map((id) => (
@@ -121,10 +121,10 @@ function MissingMember({ memberId, spans }: { memberId: number; spans: readonly 
         <span class="badge">down</span>
       </header>
       <p>
-        It has stopped, or can't be reached.{' '}
+        It has stopped, or is unreachable.{' '}
         {last
           ? `It was last seen at ${formatClockTime(last.toMs)}, as ${last.phase}.`
-          : 'This view has not seen it run.'}
+          : 'This view has not seen it running.'}
       </p>
     </article>
   );

@@ -47,7 +47,7 @@ export function Tools({ source, timeMs, children }: { source: Source; timeMs: nu
       <button type="button" onClick={() => picker.current?.click()}>
         Open
       </button>
-      <button type="button" aria-label="Switch between light and dark" onClick={switchTheme}>
+      <button type="button" aria-label="Switch between light and dark mode" onClick={switchTheme}>
         <span class="half-moon" />
       </button>
       <input ref={picker} hidden type="file" accept=".json" onChange={(event) => open(event.currentTarget)} />
@@ -59,7 +59,7 @@ export function Tools({ source, timeMs, children }: { source: Source; timeMs: nu
           </p>
           <label>
             <input type="checkbox" checked={isRemoving} onChange={() => setRemoving(!isRemoving)} /> Remove addresses,
-            paths, names and error texts
+            paths, names and error messages
           </label>
           <div class="tools">
             <button type="submit">Cancel</button>

@@ -59,13 +59,13 @@ export function useSource(flowKey: string) {
     async open(file: File): Promise<void> {
       try {
         if (file.size > FILE_LENGTH_MAX) {
-          throw new Error('it is too long');
+          throw new Error('the file is too large');
         }
         setOpened(parseSnapshot(await file.text()));
         setMode('file');
         setProblem('');
       } catch (error) {
-        setProblem(`Can't open ${file.name}: ${(error as Error).message}`);
+        setProblem(`Cannot open ${file.name}: ${(error as Error).message}`);
       }
     },
     async save(hasAddresses: boolean): Promise<void> {

@@ -31,8 +31,8 @@ export function createViewModel(snapshot: Snapshot): ViewModel {
       code: 'VIEW_UNREACHABLE',
       severity: 'warning',
       driverId: '',
-      text: `Can't get data from the view of ${machine}: ${problem}`,
-      advice: 'Check that it runs, that the tunnel is open, and that the token is the current one.',
+      text: `Cannot fetch data from the view on ${machine}: ${problem}`,
+      advice: 'Check that it is running, that the tunnel is open, and that the token is current.',
     }),
   );
   const findings = [...unreachable, ...explain(snapshot.drivers, flows)];

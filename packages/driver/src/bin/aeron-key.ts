@@ -48,11 +48,13 @@ const ROLES_TEXT =
 
 const settings = settingsTable({
   peersFile: text({ property: 'aeron.security.peers.file', doc: 'The peers file to add to, list or remove from.' }),
-  role: choice(KEY_ROLES, { doc: `What the keys may do. It has no default. ${ROLES_TEXT}.` }),
-  cluster: text({ doc: 'The name of the cluster, such as production. A key and its tokens are valid only there.' }),
-  keyName: text({ doc: 'The name of the key, also if another key has it. Default: that of its file.' }),
-  addresses: list({ default: '', doc: 'IP addresses at which the key is valid. Default: all.' }),
-  lifetimeMs: durationInMs({ default: '1h', min: '1s', max: '366d', doc: 'How long the token is valid.' }),
+  role: choice(KEY_ROLES, { doc: `Role of the keys. No default. ${ROLES_TEXT}.` }),
+  cluster: text({
+    doc: 'The name of the cluster, such as production. A key and its tokens are valid only in that cluster.',
+  }),
+  keyName: text({ doc: 'Name of the key, even if another key has the same name. Default: the name of its file.' }),
+  addresses: list({ default: '', doc: 'IP addresses from which the key is valid. Default: all.' }),
+  lifetimeMs: durationInMs({ default: '1h', min: '1s', max: '366d', doc: 'Lifetime of the token.' }),
 });
 
 type Options = ReturnType<ProgramContext<typeof settings>['resolve']>;
@@ -64,21 +66,21 @@ const COMMANDS = {
   new: {
     group: 'Key files',
     usage: '<file> [file...]',
-    doc: 'Makes key files. With --members, it adds them to that file.',
+    doc: 'Generates key files. With --members, also adds them to that file.',
     options: ['peersFile', 'cluster', 'role', 'keyName', 'addresses'],
     run: createKeys,
   },
   show: {
     group: 'Key files',
     usage: '<file> [file...]',
-    doc: 'Prints their lines for the peers file.',
+    doc: 'Prints the peers file lines for the key files.',
     options: ['role', 'keyName', 'addresses'],
     run: showKeys,
   },
   token: {
     group: 'Key files',
     usage: '<file>',
-    doc: 'Prints a token for a gateway. Its caller is the name of the key, which needs the role client.',
+    doc: 'Prints a gateway token. The key must have the role client, and its name becomes the caller name.',
     options: ['lifetimeMs'],
     run: createToken,
   },
@@ -100,9 +102,9 @@ const COMMANDS = {
 void runProgram({
   name: 'aeron-key',
   description:
-    'Makes keys for encrypted and authenticated UDP and tokens for gateways, and edits the file of trusted peers',
+    'Generates keys for encrypted and authenticated UDP and tokens for gateways, and edits the file of trusted peers',
   arguments: [
-    { usage: '<command>', doc: 'what to do' },
+    { usage: '<command>', doc: 'command to run' },
     { usage: '[arguments...]', doc: 'arguments of the command' },
   ],
   commands: COMMANDS,
@@ -135,7 +137,7 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
   const { peersFile, cluster = '' } = options;
   const keys = paths.map((path) => {
     if (fs.existsSync(path)) {
-      throw new ConfigurationError(withFields`the file exists, and a key is never overwritten: file=${path}`);
+      throw new ConfigurationError(withFields`refusing to overwrite an existing key file: file=${path}`);
     }
     const key = cryptography.randomBytes(KEY_LENGTH);
     return { path, key, entry: createPeerEntry(path, key, options) };
@@ -144,15 +146,15 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
   const addTo = (before: string): string => {
     const { peers } = parsePeers(before);
     if (cluster === '' && peers.length > 0 && !distinctClusters(peers).includes('')) {
-      throw missingCluster('the keys in the peers file name their cluster', peers);
+      throw missingCluster('the keys in the peers file specify a cluster', peers);
     }
     const sameCluster = peers.filter((each) => each.cluster === cluster);
     const names = [...sameCluster, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
     const repeated = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
     if (repeated !== undefined && options.keyName === undefined) {
       const advice =
-        'Revoking that name would remove both. Choose another name for the file, or give --name for a key that replaces the other';
-      throw new ConfigurationError(withFields`another key has this name: name=${repeated.entry.name}. ${advice}`);
+        'Revoking that name would remove both. Choose a different file name, or pass --name if this key replaces the other';
+      throw new ConfigurationError(withFields`duplicate key name: name=${repeated.entry.name}. ${advice}`);
     }
     for (const { path, key } of keys) {
       fs.writeFileSync(path, formatPrivateKey(key, cluster), { flag: 'wx', mode: 0o600 });
@@ -225,7 +227,9 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
         .filter((each) => [each.name, idOf(each)].includes(name))
         .filter(({ cluster }) => cluster === (options.cluster ?? cluster));
       if (found.length === 0) {
-        throw new ConfigurationError(withFields`no peer has this name or fingerprint: name=${name} file=${path}`);
+        throw new ConfigurationError(
+          withFields`no peer found with this name or fingerprint: name=${name} file=${path}`,
+        );
       }
       if (distinctClusters(found).length > 1) {
         throw missingCluster(`several clusters have a key with the name ${name}, so nothing was revoked`, found);
@@ -239,7 +243,9 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
 
 function missingCluster(reason: string, peers: readonly PeerEntry[]): ConfigurationError {
   const names = distinctClusters(peers).map(describeCluster);
-  return new ConfigurationError(withFields`the option --cluster is missing, but ${reason}: clusters=${names}`);
+  return new ConfigurationError(
+    withFields`missing option --cluster, which is required because ${reason}: clusters=${names}`,
+  );
 }
 
 function createPeerEntry(
@@ -248,16 +254,16 @@ function createPeerEntry(
   { role, keyName, cluster = '', addresses }: Options,
 ): PeerEntry {
   if (role === undefined) {
-    throw new ConfigurationError(`the option --role is missing: add --role client, replica or member. ${ROLES_TEXT}`);
+    throw new ConfigurationError(`missing option --role: add --role client, replica or member. ${ROLES_TEXT}`);
   }
   const key = encodeKey(nodePlatform().cryptography.keyPair(privateKey).publicKey);
   const name = keyName ?? basename(path, '.key').replace(/[^\w.@-]/g, '_');
   const entry: PeerEntry = { role, key, name, cluster, addresses };
   const parsed = parsePeer(formatPeer(entry));
   if (typeof parsed === 'string' || parsed?.name !== name || parsed.cluster !== cluster) {
-    const problem = typeof parsed === 'string' ? parsed : 'a name is one word';
+    const problem = typeof parsed === 'string' ? parsed : 'a name must be a single word';
     const details = withFields`name=${name} cluster=${describeCluster(cluster)} addresses=${addresses}`;
-    throw new ConfigurationError(withFields`no valid line for the peers file: ${details}: ${problem}`);
+    throw new ConfigurationError(withFields`invalid peers file entry: ${details}: ${problem}`);
   }
   return entry;
 }
@@ -292,7 +298,7 @@ function editFile(path: string, edit: (text: string) => string): void {
       if (Date.now() > deadlineMs) {
         throw new AeronError(
           'FILE_ACCESS',
-          withFields`another process has locked the peers file. Try again when it has ended: file=${path}`,
+          withFields`peers file is locked by another process. Retry after it exits: file=${path}`,
         );
       }
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_RETRY_DELAY_MS);
@@ -315,10 +321,10 @@ function openToEdit(path: string): OpenFile {
   try {
     return nodePlatform().files.open(path, 'read-write');
   } catch (cause) {
-    const advice = 'Nothing has changed. If the file is mounted or managed by a tool, change its source';
+    const advice = 'Nothing was changed. If the file is mounted or managed by a tool, change its source';
     throw new AeronError(
       'FILE_ACCESS',
-      withFields`can't change the peers file: file=${path}: ${toError(cause).message}. ${advice}`,
+      withFields`failed to update the peers file: file=${path}: ${toError(cause).message}. ${advice}`,
     );
   }
 }

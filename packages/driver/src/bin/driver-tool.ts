@@ -14,11 +14,11 @@ const COMMANDS = {
   },
   alive: {
     group: 'Inspect',
-    doc: 'Does the same, but fails if the driver is not running.',
+    doc: 'Like describe, but fails if the driver is not running.',
     options: ['aeronDirectoryName', 'timeoutMs'],
   },
   pid: { group: 'Inspect', doc: 'Prints only the process id.', options: ['aeronDirectoryName', 'timeoutMs'] },
-  terminate: { group: 'Control', doc: 'Asks the driver to end.', options: ['aeronDirectoryName', 'timeoutMs'] },
+  terminate: { group: 'Control', doc: 'Asks the driver to shut down.', options: ['aeronDirectoryName', 'timeoutMs'] },
 } satisfies Record<DriverToolTask, CommandInfo>;
 
 void runToolProgram({
@@ -29,7 +29,7 @@ void runToolProgram({
     'kill $(driver-tool pid)',
     'driver-tool alive > /dev/null && echo yes',
   ],
-  arguments: [{ usage: '[command]', doc: 'what to do; default: describe' }],
+  arguments: [{ usage: '[command]', doc: 'command to run; default: describe' }],
   commands: COMMANDS,
   settings: driverToolSettings,
   options: { pid: '-P', terminate: '-T' },

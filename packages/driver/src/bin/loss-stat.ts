@@ -6,6 +6,6 @@ import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({
   name: 'loss-stat',
-  description: 'Shows the data that this driver has lost, by stream, as comma-separated values',
+  description: "Shows this driver's data loss, by stream, as comma-separated values",
   run: (call) => lossStat(call),
 });

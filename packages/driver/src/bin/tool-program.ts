@@ -21,7 +21,7 @@ const commonSettings = joinSettings(
   settingsTable({
     timeoutMs: durationInMs({
       default: '1s',
-      doc: 'How long to wait for a driver that is starting, in ms or with a unit.',
+      doc: 'Timeout for a driver that is still starting, in ms or with a unit.',
     }),
   }),
 );

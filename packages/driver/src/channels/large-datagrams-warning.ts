@@ -4,7 +4,7 @@
  * nothing.
  */
 
-export const LARGE_DATAGRAMS = 'the network seems to drop long datagrams';
+export const LARGE_DATAGRAMS = 'the network seems to drop large datagrams';
 
 export interface DroppedStream {
   readonly streamId: number;

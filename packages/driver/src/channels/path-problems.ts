@@ -29,8 +29,8 @@ export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
 export function largeDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
   const mtuLength = COMMON_MTU_LENGTHS.find((length) => length < lostLength) ?? SMALL_DATAGRAM_BYTES;
   const text = joinMessages([
-    `${LARGE_DATAGRAMS}: short ones arrive, but lost data is never repaired, so the stream has stopped.`,
-    withFields`Heavy loss can look the same, and then the stream goes on by itself. Add the publication again with mtu=${mtuLength} in its channel, or repair the path, if this warning repeats:`,
+    `${LARGE_DATAGRAMS}: small ones arrive, but lost data is never recovered, so the stream is stalled.`,
+    withFields`Heavy packet loss can look the same, but then the stream recovers automatically. If this warning repeats, add the publication again with mtu=${mtuLength} in its channel, or fix the network path:`,
     withFields`streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`,
   ]);
   return new AeronError('LARGE_DATAGRAMS_DROPPED', text);
@@ -59,12 +59,12 @@ export class MulticastMembership {
       const hasJoined = sockets.map((socket) => socket.rejoin?.()).includes(true);
       this.#isMissing = false;
       return hasJoined || wasMissing
-        ? this.#warning('the multicast interface is back, and the driver has joined its group again')
+        ? this.#warning('the multicast interface is back, and the driver rejoined its group')
         : undefined;
     } catch (error) {
       this.#isMissing = true;
       const problem =
-        'the multicast interface has gone. The driver joins its group again when it is back with its address';
+        'the multicast interface is unavailable. The driver rejoins its group when the interface is back with the same address';
       return wasMissing ? undefined : this.#warning(`${problem}: ${(error as Error).message}`);
     }
   }

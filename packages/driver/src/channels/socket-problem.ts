@@ -6,11 +6,11 @@
 import { toError } from '@aeron/core/internal';
 
 const ADVICE: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'Address already in use: choose another port, or stop the program that uses this one',
-  EADDRNOTAVAIL: 'Cannot assign requested address: no network interface of this machine has it',
+  EADDRINUSE: 'Address already in use: choose another port, or stop the process that uses this one',
+  EADDRNOTAVAIL: 'Cannot assign requested address: no network interface on this machine has this address',
   EINVAL:
     "Invalid argument: usually the socket is bound to a loopback address, from which no packet can reach another machine. Check the channel's own address, and whether /etc/hosts maps this machine's name to 127.0.1.1",
-  EACCES: 'Permission denied: ports below 1024 need a privileged user',
+  EACCES: 'Permission denied: ports below 1024 require a privileged user',
 };
 
 /** Returns the error message of the operating system, with an explanation if the code is known. */

@@ -67,7 +67,7 @@ export class UdpChannelResolution {
     this.#parameters = udpChannelParameters(uri);
     const { security = 'off' } = this.#parameters;
     if (security !== 'off' && dependencies.hasKeys !== true) {
-      throwInvalidUri(uri, withFields`security=${security} needs a driver with aeron.security.key.file`);
+      throwInvalidUri(uri, withFields`security=${security} requires a driver with aeron.security.key.file`);
     }
     this.#endpoint = this.#startAddress(this.#parameters.endpointText, 'endpoint');
     this.#control = this.#startAddress(this.#parameters.controlText, 'control');
@@ -145,7 +145,7 @@ export class UdpChannelResolution {
 
   #multicast(endpoint: SocketAddress, found: FoundInterface): UdpChannel {
     if (this.#parameters.path !== undefined) {
-      throwInvalidUri(this.#parameters.uri, 'path-id needs a unicast endpoint');
+      throwInvalidUri(this.#parameters.uri, 'path-id requires a unicast endpoint');
     }
     const ttl = uriParameter(parseChannel(this.#parameters.uri, 'udp'), 'ttl');
     const local = this.#localAddress(endpoint.family, found);
@@ -320,14 +320,14 @@ function pathParameters(uri: ChannelUri): Pick<UdpChannel, 'path' | 'acceptsPath
   const id = uriParameter(uri, 'pathId');
   const acceptsPaths = uriParameter(uri, 'acceptsPaths');
   if (acceptsPaths && !uri.containsKey('control')) {
-    throwInvalidUri(uri, 'accepts-paths=true needs a control address');
+    throwInvalidUri(uri, 'accepts-paths=true requires a control address');
   }
   if (id === undefined) {
     return acceptsPaths ? { acceptsPaths } : {};
   }
   const conflict = ['control', 'control-mode', 'gtag'].find((name) => uri.containsKey(name));
   if (conflict !== undefined) {
-    throwInvalidUri(uri, `path-id can't be combined with ${conflict}=${uri.get(conflict)}`);
+    throwInvalidUri(uri, `path-id cannot be combined with ${conflict}=${uri.get(conflict)}`);
   }
   const owner = parseIdentity(uriParameter(uri, 'owner'));
   return { path: { id, keyName: owner && keyNameOf(owner) } };

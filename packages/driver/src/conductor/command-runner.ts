@@ -160,7 +160,7 @@ export class CommandRunner {
     // Start this command's name lookup now, while it waits. Otherwise the lookups of queued commands would run one
     // after another, and their delays would add up.
     if (startsWithLookup(subject)) {
-      assert(steps.next().value === AWAITS_LOOKUP, 'a command must look up its names before it changes anything');
+      assert(steps.next().value === AWAITS_LOOKUP, 'a command must resolve its host names before it changes anything');
     }
     this.#deferred.add({ ...started, ...order, steps });
   }
@@ -259,7 +259,7 @@ export class CommandRunner {
     if (!command.isReported && this.#ageNs(command) > SLOW_LOOKUP_NS) {
       command.isReported = true;
       const problem =
-        'the name server is slow, so a command waits for the address of its host while other commands go on';
+        'the name server is slow, so a command is waiting for name resolution while other commands continue';
       this.#dependencies.onError(
         new AeronError('NAME_SERVER_SLOW', withFields`${problem}: channel=${command.channel}`),
       );

@@ -163,7 +163,7 @@ function throwInvalidSetup({ streamId, sessionId, sourceAddress }: ImageSetup, p
   const source = `${sourceAddress.address}:${sourceAddress.port}`;
   throw new AeronError(
     'INVALID_ARGUMENT',
-    withFields`can't create image: ${problem}: streamId=${streamId} sessionId=${sessionId} source=${source}`,
+    withFields`cannot create image: ${problem}: streamId=${streamId} sessionId=${sessionId} source=${source}`,
   );
 }
 

@@ -77,7 +77,8 @@ function findSendEndpoint(
 ): SendEndpointRecord {
   const publication = networkPublications.byId(registrationId);
   if (publication === undefined) {
-    const advice = 'no open UDP publication has this registration id. Change destinations only while it is open';
+    const advice =
+      'no open UDP publication has this registration id. Change destinations only while the publication is open';
     throw new ControlProtocolError(ErrorCode.UNKNOWN_PUBLICATION, `unknown publication: ${registrationId}: ${advice}`);
   }
   checkAllowsManualControl(publication.endpoint.channel);
@@ -135,7 +136,7 @@ function tryChangePath(
   if (endpoint?.channel.path === undefined) {
     return throwInvalidUri(
       channel,
-      withFields`path-to needs a subscription with path-id: registrationId=${registrationId}`,
+      withFields`path-to requires a subscription with path-id: registrationId=${registrationId}`,
     );
   }
   receiver.send({ kind: 'change-path', endpointId: endpoint.endpointId, target, isAdded });

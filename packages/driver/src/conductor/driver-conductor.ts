@@ -210,8 +210,8 @@ export class DriverConductor implements Agent {
     if (resources.isDirectoryRemoved?.()) {
       throw new AgentTerminationError(
         joinMessages([
-          withFields`the directory of the media driver was removed, so no client can reach it: aeron.dir=${config.aeronDirectoryName}:`,
-          'start the driver again. If systemd has removed it at a logout, set RemoveIPC=no or use a system user',
+          withFields`the media driver directory was removed, so no client can connect: aeron.dir=${config.aeronDirectoryName}:`,
+          'restart the driver. If systemd removed the directory at logout, set RemoveIPC=no or use a system user',
         ]),
       );
     }

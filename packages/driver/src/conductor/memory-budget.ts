@@ -192,7 +192,7 @@ export class MemoryBudget {
     const isShrunk = this.#length < this.#spaceLength;
     return limit !== undefined && (isShrunk || limit.freeBytes <= platform.files.usableSpace(directory))
       ? withFields`the memory limit of the media driver's container (cgroup) allows no more shared memory: memoryLimit=${formatSize(limit.limitBytes)}: ${advice}, or raise that limit`
-      : withFields`the file system is full: size=${formatSize(totalLength)} directory=${directory}: ${advice}, or increase the file system`;
+      : withFields`the file system is full: size=${formatSize(totalLength)} directory=${directory}: ${advice}, or enlarge the file system`;
   }
 
   #levelOf(purpose: ReservationPurpose): number {

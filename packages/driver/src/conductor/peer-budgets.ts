@@ -220,7 +220,7 @@ export class PeerBudgets {
   }
 
   #warnOfWait(code: 'STORAGE_SPACE' | 'LIMIT_REACHED', reason: MessageText): void {
-    const message = withFields`a publisher waits for the memory of a long message, because ${reason}`;
+    const message = withFields`a publisher is waiting for memory for a large message: ${reason}`;
     this.#resources.onError(new AeronError(code, message, { category: 'WARN' }));
   }
 

@@ -36,7 +36,7 @@ export function checkMtuFitsSendBuffer(
     const note = socketSendBufferLength === 0 ? ' (OS default)' : '';
     throwConflict(
       withFields`MTU greater than SO_SNDBUF for channel: mtu=${mtuLength} so-sndbuf=${limit}${note}`,
-      'reduce the mtu, or increase so-sndbuf (aeron.socket.so_sndbuf) and the limit of the system (net.core.wmem_max)',
+      'reduce the mtu, or increase so-sndbuf (aeron.socket.so_sndbuf) and the OS limit (net.core.wmem_max)',
       channels,
     );
   }
@@ -57,7 +57,7 @@ export function checkWindowFitsReceiveBuffer(
     const note = socketReceiveBufferLength === 0 ? ' (OS default)' : '';
     throwConflict(
       withFields`Initial window greater than SO_RCVBUF for channel: rcv-wnd=${windowLength} so-rcvbuf=${limit}${note}`,
-      'reduce rcv-wnd, or increase so-rcvbuf (aeron.socket.so_rcvbuf) and the limit of the system (net.core.rmem_max)',
+      'reduce rcv-wnd, or increase so-rcvbuf (aeron.socket.so_rcvbuf) and the OS limit (net.core.rmem_max)',
       channels,
     );
   }

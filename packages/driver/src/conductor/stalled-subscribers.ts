@@ -47,7 +47,7 @@ export class StalledSubscribers {
       const stalledMs = Math.round((nowNs - stall.sinceNs) / NS_PER_MS);
       this.#logger.log(
         'SUBSCRIBER_BLOCKING',
-        withFields`a subscriber has stopped reading, and back pressures its stream: ${details} stalledMs=${stalledMs}. Poll or close the subscription, or add tether=false to its channel`,
+        withFields`a subscriber stopped reading and is back pressuring its stream: ${details} stalledMs=${stalledMs}. Poll or close the subscription, or add tether=false to its channel`,
       );
       const logEnd = this.#logger.beginProblem('SUBSCRIBER_BLOCKING');
       stall.logEnd = () => logEnd(withFields`the subscriber no longer back pressures its stream: ${details}`);

@@ -20,8 +20,8 @@ import { SubscriptionLink, type SubscriptionLinkFields } from './subscription-li
 
 const REASON_MAX_LENGTH = 1023;
 const NOTHING_TO_REMOVE =
-  'a client removes a publication with this registration id, which was refused or is already removed. ' +
-  'That is normal if it has given up waiting, as when a connect times out, and needs no action';
+  'a client tried to remove a publication that was rejected or already removed. ' +
+  'This is normal if the client stopped waiting, for example after a connect timeout. No action is needed';
 
 /** @source aeron-driver/DriverConductor (onRemovePublication) */
 export function removePublication(

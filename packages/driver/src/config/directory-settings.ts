@@ -28,12 +28,12 @@ export const directorySettings = settingsTable(
     dirWarnIfExists: boolean({
       property: 'aeron.dir.warn.if.exists',
       default: false,
-      doc: 'Prints a warning to stderr if the directory exists at start, with the age of the heartbeat in it.',
+      doc: 'Prints a warning to stderr if the directory exists at startup, with the age of its heartbeat.',
     }),
     dirDeleteOnStart: boolean({
       property: 'aeron.dir.delete.on.start',
       default: false,
-      doc: 'Empties the directory at start, even if another driver is active in it.',
+      doc: 'Empties the directory at startup, even if another driver is active in it.',
     }),
     dirDeleteOnShutdown: boolean({
       property: 'aeron.dir.delete.on.shutdown',
@@ -44,12 +44,12 @@ export const directorySettings = settingsTable(
       property: 'aeron.driver.timeout',
       default: '10s',
       min: '0ms',
-      doc: 'Another driver in the same directory is active if its heartbeat is not older than this. A number without a unit is ms.',
+      doc: 'Maximum heartbeat age at which another driver in the same directory counts as active. A number without a unit is in ms.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',
       default: false,
-      doc: 'Prints all settings at start.',
+      doc: 'Prints all settings at startup.',
     }),
     threadNaming: choice(['classic', 'new'], {
       property: 'aeron.thread.naming',
@@ -78,7 +78,7 @@ export const directorySettings = settingsTable(
       doc: 'Whether clients can stop the driver.',
     }),
   },
-  'Directory and life cycle',
+  'Directory and lifecycle',
 );
 
 // Settings for the command-and-control file, counters, error log, loss report and storage.
@@ -113,7 +113,7 @@ export const cncSettings = settingsTable(
       min: '1m',
       max: '500m',
       check: (length) => (length % 128 === 0 ? undefined : 'must be a multiple of 128, the length of a counter'),
-      doc: 'Length of the counter values. Each counter uses 128 bytes, and four times as much for its metadata.',
+      doc: 'Length of the counter values buffer. Each counter uses 128 bytes, and four times as much for its metadata.',
     }),
     errorBufferLength: size({
       property: 'aeron.error.buffer.length',
@@ -144,17 +144,17 @@ export const cncSettings = settingsTable(
       min: '4k',
       max: '1g',
       check: powerOfTwo,
-      doc: 'Page size. The lengths of files are multiples of it.',
+      doc: 'Page size. File lengths are multiples of it.',
     }),
     performStorageChecks: boolean({
       property: 'aeron.perform.storage.checks',
       default: true,
-      doc: 'Keeps the logs within the free space of the file system and within a memory limit. Without that, a process crashes when it writes to a sparse log and the space has run out.',
+      doc: 'Keeps the logs within the free space of the file system and within a memory limit. Otherwise, a process crashes when it writes to a sparse log and no space is left.',
     }),
     lowStorageWarningThreshold: size({
       property: 'aeron.low.file.store.warning.threshold',
       default: '160m',
-      doc: 'If less disk space is free when a log buffer is created, the driver reports a warning.',
+      doc: 'Free disk space below which the driver logs a warning when it creates a log buffer.',
     }),
   },
   'Command-and-control file, counters and storage',

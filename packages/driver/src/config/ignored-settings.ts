@@ -2,7 +2,7 @@
 /** Settings of the Java and C drivers that have no effect here. A driver that is given one says so at its start. */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
-const NO_PINNING = "Node can't pin threads to cores; taskset pins the process";
+const NO_PINNING = 'Node cannot pin threads to cores; taskset pins the process';
 const NO_C_CODE = 'aeron.driver.suppliers.module loads such code';
 const NO_BINDINGS = 'aeron.driver.datagram.transport selects the transport';
 const NO_EXECUTOR = 'the native-resource agent does that work';
@@ -36,7 +36,7 @@ export const ignoredSettings = settingsTable(
       'false',
     ),
     cpusetWarningsAsErrors: ignored(
-      text({ property: 'aeron.driver.cpuset.warnings.as.errors', doc: 'Refuses a poor cpuset.' }),
+      text({ property: 'aeron.driver.cpuset.warnings.as.errors', doc: 'Treats cpuset warnings as errors.' }),
       NO_PINNING,
       'false',
     ),
@@ -66,7 +66,7 @@ export const ignoredSettings = settingsTable(
       'the transport decides that, up to 64',
     ),
     csvLookupTableArgs: ignored(
-      text({ property: 'aeron.name.resolver.csv.lookup.table.args', doc: 'Table of names.' }),
+      text({ property: 'aeron.name.resolver.csv.lookup.table.args', doc: 'Name lookup table.' }),
       'aeron.name.resolver.init.args holds the table',
     ),
     asyncExecutorEnabled: ignored(
@@ -84,8 +84,8 @@ export const ignoredSettings = settingsTable(
       NO_EXECUTOR,
     ),
     minFlowControlReceiverTimeout: ignored(
-      text({ property: 'aeron.MinMulticastFlowControl.receiverTimeout', doc: 'Timeout of silent receivers.' }),
-      'Aeron has replaced it by aeron.flow.control.receiver.timeout',
+      text({ property: 'aeron.MinMulticastFlowControl.receiverTimeout', doc: 'Timeout for inactive receivers.' }),
+      'Aeron replaced it with aeron.flow.control.receiver.timeout',
     ),
     enableExperimentalFeatures: ignored(
       text({ property: 'aeron.enable.experimental.features', doc: 'Enables experimental features.' }),
@@ -107,5 +107,5 @@ export const ignoredSettings = settingsTable(
       'false',
     ),
   },
-  'Without effect',
+  'Settings without effect',
 );

@@ -25,10 +25,10 @@ import type { socketSettings } from './socket-settings.ts';
 // Settings for simulated loss.
 
 const rate = (property: string, what: string) =>
-  decimal({ property, default: 0, min: 0, max: 1, doc: `Share of ${what} that is dropped, from 0 to 1.` });
+  decimal({ property, default: 0, min: 0, max: 1, doc: `Fraction of ${what} that is dropped, from 0 to 1.` });
 
 const seed = (property: string) =>
-  integer({ property, default: -1, doc: 'Seed of the random numbers for this loss. -1: random.' });
+  integer({ property, default: -1, doc: 'Random seed for this simulated loss. -1: random.' });
 
 export const lossSettings = settingsTable(
   {
@@ -235,7 +235,7 @@ function required<const Keys extends readonly string[]>(
   const found = keys.map((key) => {
     const value = values.get(key);
     if (value === undefined) {
-      throw new ConfigurationError(`interceptor ${name} lacks an argument: ${key}`);
+      throw new ConfigurationError(`interceptor ${name} is missing an argument: ${key}`);
     }
     return value;
   });

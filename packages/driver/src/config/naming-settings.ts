@@ -22,7 +22,7 @@ export const namingSettings = settingsTable(
     resolverName: text({
       property: 'aeron.driver.resolver.name',
       maxLength: 512,
-      doc: 'Name of this driver for other drivers. Required if `resolverInterface` is set.',
+      doc: 'Name by which other drivers resolve this driver. Required if `resolverInterface` is set.',
     }),
     resolverInterface: text({
       property: 'aeron.driver.resolver.interface',
@@ -39,7 +39,7 @@ export const namingSettings = settingsTable(
       isClamped: true,
       default: '10s',
       min: '1ms',
-      doc: 'Time after which a silent driver and its names are removed.',
+      doc: 'Time after which an unresponsive neighbor driver and its names are removed.',
     }),
     resolverSelfResolutionIntervalNs: duration({
       property: 'aeron.driver.resolver.self.resolution.interval',
@@ -60,12 +60,12 @@ export const namingSettings = settingsTable(
       isClamped: true,
       default: '10s',
       min: '1ms',
-      doc: 'Interval at which the name of a silent bootstrap neighbor is resolved again.',
+      doc: 'Interval at which the name of an unresponsive bootstrap neighbor is resolved again.',
     }),
     reResolutionCheckIntervalNs: duration({
       property: 'aeron.driver.reresolution.check.interval',
       default: '1s',
-      doc: 'Interval at which the driver resolves the names of silent endpoints again, and renews its multicast memberships. 0: never.',
+      doc: 'Interval at which the driver re-resolves the names of inactive endpoints, and renews its multicast memberships. 0: never.',
     }),
   },
   'Name resolution',

@@ -75,7 +75,7 @@ function resolverSettings(config: NetworkConfig): string | undefined {
       return nameResolverInitArgs === undefined ? 'aeron.name.resolver.init.args is required for csv_table' : undefined;
     case 'driver':
       if (resolverInterface === undefined) {
-        return 'aeron.driver.resolver.interface is required for driver';
+        return 'aeron.driver.resolver.interface is required for the driver name resolver';
       }
       return resolverName === ''
         ? 'aeron.driver.resolver.name is required with aeron.driver.resolver.interface'

@@ -40,7 +40,7 @@ export const publicationSettings = settingsTable(
       isClamped: true,
       ...sizeParameter('mtu'),
       default: '1408',
-      doc: 'Maximum frame length of an IPC publication, including the header of 32 bytes. Must be a multiple of 32. Longer messages are fragmented.',
+      doc: 'Maximum frame length of an IPC publication, including the header of 32 bytes. Must be a multiple of 32. Larger messages are fragmented.',
     }),
     publicationTermWindowLength: size({
       property: 'aeron.publication.term.window.length',
@@ -48,7 +48,7 @@ export const publicationSettings = settingsTable(
       uriParameter: 'pub-wnd',
       default: '0',
       max: '1g',
-      doc: 'How far a publisher can be ahead of the sender. The limit is half a term, which is also the meaning of 0.',
+      doc: 'Maximum bytes by which a publisher can be ahead of the sender. At most half a term. 0 means half a term.',
     }),
     ipcPublicationTermWindowLength: size({
       property: 'aeron.ipc.publication.term.window.length',
@@ -56,24 +56,24 @@ export const publicationSettings = settingsTable(
       uriParameter: 'pub-wnd',
       default: '0',
       max: '1g',
-      doc: 'How far a publisher can be ahead of the slowest subscriber. The limit is half a term, which is also the meaning of 0.',
+      doc: 'Maximum bytes by which an IPC publisher can be ahead of the slowest subscriber. At most half a term. 0 means half a term.',
     }),
     publicationLingerTimeoutNs: duration({
       property: 'aeron.publication.linger.timeout',
       uriParameter: 'linger',
       default: '5s',
-      doc: 'How long a closed publication can retransmit data after all of it was sent.',
+      doc: 'Time for which a closed publication can retransmit data after all of it was sent.',
     }),
     closeTimeoutNs: duration({
       property: 'aeron.driver.close.timeout',
       default: '3s',
-      doc: 'How long `close` waits until receivers have, and local subscribers have read, what our clients have published. It does not wait in INVOKER mode.',
+      doc: "Timeout in `close` for published messages to reach receivers and be read by local subscribers. It covers only this implementation's clients. `close` does not wait in INVOKER mode.",
     }),
     publicationUnblockTimeoutNs: duration({
       property: 'aeron.publication.unblock.timeout',
       debugFactor: 1.5,
       default: '15s',
-      doc: 'Time after which the driver skips an unfinished message of a dead publisher. Must be longer than the client liveness timeout.',
+      doc: 'Time after which the driver skips an incomplete message from a dead publisher. Must be longer than the client liveness timeout.',
     }),
     publicationConnectionTimeoutNs: duration({
       property: 'aeron.publication.connection.timeout',
@@ -85,14 +85,14 @@ export const publicationSettings = settingsTable(
       default: -1,
       min: INT32_MIN,
       max: INT32_MAX,
-      doc: 'First session id that the driver never chooses itself.',
+      doc: 'Lowest id of the reserved session id range, which the driver never assigns automatically.',
     }),
     publicationReservedSessionIdHigh: integer({
       property: 'aeron.publication.reserved.session.id.high',
       default: 1000,
       min: INT32_MIN,
       max: INT32_MAX,
-      doc: 'Last session id that the driver never chooses itself.',
+      doc: 'Highest id of the reserved session id range, which the driver never assigns automatically.',
     }),
     spiesSimulateConnection: boolean({
       property: 'aeron.spies.simulate.connection',

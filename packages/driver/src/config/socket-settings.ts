@@ -13,7 +13,7 @@ export const socketSettings = settingsTable(
       default: 'auto',
       doc:
         'How datagrams are sent and received. `dgram` works on all systems. `batch` (Linux) transfers several datagrams per system call. ' +
-        '`offload` (Linux) also lets the kernel split and join them (UDP_SEGMENT, UDP_GRO). `auto` uses the fastest available one, or ' +
+        '`offload` (Linux) also lets the kernel segment and coalesce them (UDP_SEGMENT, UDP_GRO). `auto` uses the fastest available one, or ' +
         '`dgram` if the driver runs in the event loop of the application. The counter `Datagram transport` shows the result.',
     }),
     socketReceiveBufferLength: size({
@@ -60,8 +60,8 @@ export const socketSettings = settingsTable(
       min: 1,
       max: 16,
       doc:
-        'Maximum number of datagrams per receive call. The receiver repeats calls with this many datagrams, until a duty cycle has ' +
-        'taken the content of the receive buffer.',
+        'Maximum number of datagrams per receive call. The receiver repeats full calls within a duty cycle until it has ' +
+        'read as much as the receive buffer holds.',
     }),
     sendChannelEndpointSupplier: choice(['default', 'debug'], {
       property: 'aeron.SendChannelEndpoint.supplier',

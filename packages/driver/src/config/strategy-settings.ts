@@ -30,7 +30,7 @@ export const strategySettings = settingsTable(
           [`${JAVA}.DefaultUnicastFlowControlSupplier`]: 'default',
           aeron_unicast_flow_control_strategy_supplier: 'unicast',
         },
-        doc: 'Flow control of streams with one receiver. An application passes its own in the option `suppliers`.',
+        doc: 'Flow control for unicast streams. An application can pass a custom strategy in the option `suppliers`.',
       }),
       ONE_STRATEGY,
       'default',
@@ -51,7 +51,7 @@ export const strategySettings = settingsTable(
         aeron_min_flow_control_strategy_supplier: 'min',
         aeron_tagged_flow_control_strategy_supplier: 'tagged',
       },
-      doc: 'Flow control of streams to a group if the channel has no `fc`. `default` uses `multicastFlowControlStrategy`.',
+      doc: 'Flow control for streams to a group if the channel has no `fc`. `default` uses `multicastFlowControlStrategy`.',
     }),
     unicastFlowControlStrategy: ignored(
       choice(['unicast'], {
@@ -82,7 +82,7 @@ export const strategySettings = settingsTable(
       property: 'aeron.PreferredMulticastFlowControl.asf',
       default: 'FFFFFFFFFFFFFFFF',
       check: groupTagBytes,
-      doc: 'Older form of `flowControlGroupTag`: 16 hexadecimal digits, least significant byte first.',
+      doc: 'Legacy form of `flowControlGroupTag`: 16 hexadecimal digits, least significant byte first.',
     }),
     flowControlGroupMinSize: integer({
       property: 'aeron.flow.control.group.min.size',

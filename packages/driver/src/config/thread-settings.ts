@@ -16,7 +16,8 @@ import {
   text,
 } from '@aeron/core/internal';
 
-const cycleDoc = (agent: string): string => `The driver counts duty cycles of the ${agent} that take longer.`;
+const cycleDoc = (agent: string): string =>
+  `Threshold above which the driver counts a duty cycle of the ${agent} as slow.`;
 
 const THREADING_MODES = ['DEDICATED', 'SHARED_NETWORK', 'SHARED', 'INVOKER'] as const;
 
@@ -41,29 +42,29 @@ export const threadSettings = settingsTable(
     }),
     suppliersModule: text({
       property: 'aeron.driver.suppliers.module',
-      doc: 'A module (package, URL or path) whose export `suppliers` replaces parts of the driver. A relative path begins with `./`. See `DriverSuppliers`.',
+      doc: 'A module (package, URL or path) whose export `suppliers` replaces parts of the driver. A relative path starts with `./`. See `DriverSuppliers`.',
     }),
-    conductorIdleStrategy: idleStrategySetting('aeron.conductor.idle.strategy', 'wake', 'the thread of the conductor'),
+    conductorIdleStrategy: idleStrategySetting('aeron.conductor.idle.strategy', 'wake', 'the conductor thread'),
     conductorIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.conductor.idle.strategy'),
-    senderIdleStrategy: idleStrategySetting('aeron.sender.idle.strategy', 'wake', 'the thread of the sender'),
+    senderIdleStrategy: idleStrategySetting('aeron.sender.idle.strategy', 'wake', 'the sender thread'),
     senderIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.sender.idle.strategy'),
-    receiverIdleStrategy: idleStrategySetting('aeron.receiver.idle.strategy', 'wake', 'the thread of the receiver'),
+    receiverIdleStrategy: idleStrategySetting('aeron.receiver.idle.strategy', 'wake', 'the receiver thread'),
     receiverIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.receiver.idle.strategy'),
-    nativeResourceAgentIdleStrategy: idleStrategySetting(NATIVE_IDLE, 'wake', 'the thread of native resources'),
+    nativeResourceAgentIdleStrategy: idleStrategySetting(NATIVE_IDLE, 'wake', 'the native resource thread'),
     nativeResourceAgentIdleStrategyInitArgs: idleStrategyArgsSetting(NATIVE_IDLE),
     sharedNetworkIdleStrategy: idleStrategySetting(
       'aeron.sharednetwork.idle.strategy',
       'wake',
-      'the thread of sender and receiver in SHARED_NETWORK mode',
+      'the sender and receiver thread in SHARED_NETWORK mode',
     ),
     sharedNetworkIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.sharednetwork.idle.strategy'),
-    sharedIdleStrategy: idleStrategySetting('aeron.shared.idle.strategy', 'wake', 'the thread of SHARED mode'),
+    sharedIdleStrategy: idleStrategySetting('aeron.shared.idle.strategy', 'wake', 'the shared thread in SHARED mode'),
     sharedIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.shared.idle.strategy'),
     dormantParkPeriodNs: duration({
       property: 'aeron.driver.dormant.park.period',
       default: '20ms',
       doc:
-        'How early or late heartbeats and other long timers may be in a thread with the idle strategy `wake`, to share their ' +
+        'Timer slack for heartbeats and other long timers in a thread with the idle strategy `wake`, used to coalesce their ' +
         'wake-ups. The first command of a Java or C client waits up to twice this time, or up to 1 ms if that is longer.',
     }),
     timerIntervalNs: duration({
@@ -78,7 +79,9 @@ export const threadSettings = settingsTable(
       default: '10s',
       doc: 'Time without heartbeats after which the driver releases the resources of a client.',
     }),
-    debugTimeoutNs: debugTimeoutSetting('the client liveness timeout, and times 1.5 the unblock timeout,'),
+    debugTimeoutNs: debugTimeoutSetting(
+      'the client liveness timeout, and sets the unblock timeout to 1.5 times this value,',
+    ),
     resourceFreeLimit: integer({
       property: 'aeron.driver.resource.free.limit',
       isClamped: true,
@@ -105,7 +108,7 @@ export const threadSettings = settingsTable(
       property: 'aeron.name.resolver.threshold',
       environment: 'AERON_DRIVER_NAME_RESOLVER_THRESHOLD',
       default: '5s',
-      doc: 'The driver counts name resolutions that take longer.',
+      doc: 'Threshold above which the driver counts a name resolution as slow.',
     }),
   },
   'Threads and timing',

@@ -12,7 +12,7 @@ import { gaugeLines, type Health, type HealthTarget, unhealthy, withProblems } f
 
 const HEALTHY = { isHealthy: true, isReady: true } as const;
 const LOW_STORAGE =
-  'the disk is almost full, so the archive starts no recording (aeron.archive.low.storage.space.threshold)';
+  'the disk is almost full, so the archive cannot start recordings (aeron.archive.low.storage.space.threshold)';
 
 interface ArchiveInfo {
   readonly archiveId: bigint;
@@ -51,8 +51,8 @@ export function driverHealthTarget(archive: ArchiveInfo | undefined): HealthTarg
     directories: [archive.archiveDirectoryName],
     healthOf: (counters, nowMs) => archiveHealth(counters, archive.archiveId, nowMs),
     metricLines: ({ isHealthy, isReady }) => [
-      ...gaugeLines('aeron_archive_up', '1 if the archive runs.', isHealthy),
-      ...gaugeLines('aeron_archive_ready', '1 if the threads and the disk of the archive make progress.', isReady),
+      ...gaugeLines('aeron_archive_up', '1 if the archive is running.', isHealthy),
+      ...gaugeLines('aeron_archive_ready', "1 if the archive's threads and disk are making progress.", isReady),
     ],
   };
 }
@@ -65,7 +65,7 @@ function archiveHealth(counters: CountersReader, archiveId: bigint, nowMs: numbe
   );
   // The driver frees the counters of an archive that has ended.
   if (storageLevels.length === 0) {
-    return unhealthy('the archive does not run');
+    return unhealthy('the archive is not running');
   }
   const health: Health = storageLevels.includes(1) ? { ...HEALTHY, warning: LOW_STORAGE } : HEALTHY;
   return withProblems(health, stuckAgents(counters, HEARTBEAT.typeId, nowMs, isOwn));

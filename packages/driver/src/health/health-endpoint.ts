@@ -29,7 +29,7 @@ const NICENESS = 10;
 export const healthSettings = settingsTable({
   health: text({
     isBasic: true,
-    doc: 'Where the process answers GET /health, /ready and /metrics over HTTP. Unset: nowhere.',
+    doc: 'Address of the HTTP endpoint that serves GET /health, /ready and /metrics. Unset: disabled.',
   }),
 });
 
@@ -67,7 +67,7 @@ export async function serveProbes<Info>(
   if (!isModulePresent(module)) {
     logger.log(
       'THREAD_MODULE_MISSING',
-      withFields`the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
+      withFields`the health endpoint runs in this event loop, because its thread module is missing from the bundle: module=${module}`,
     );
     const server = await serveTarget(plan, subjectOf(plan.info));
     return { close: async () => server.close() };
@@ -89,7 +89,7 @@ export async function serveProbes<Info>(
   const problem = await new Promise<unknown>((resolve) => {
     thread.onMessage(resolve);
     thread.onError((error) => {
-      logger.log('ENDPOINT_UNAVAILABLE', `the health endpoint has failed: ${error.message}`);
+      logger.log('ENDPOINT_UNAVAILABLE', `health endpoint failed: ${error.message}`);
       resolve(error.message);
     });
   });

@@ -70,7 +70,7 @@ export class HealthReader<State extends Health = Health> {
       const cnc = this.#currentCnc();
       return isDriverRunning(this.#platform, cnc, DRIVER_TIMEOUT_MS)
         ? this.#healthOf(cnc, this.#platform.clock.epochMs())
-        : unhealthy('the media driver does not run');
+        : unhealthy('the media driver is not running');
     } catch (error) {
       this.close();
       return unhealthy(toError(error).message);
@@ -107,12 +107,12 @@ export class HealthReader<State extends Health = Health> {
     return [
       gaugeLines(
         'aeron_disk_free_bytes',
-        'Free space on the fullest disk that holds its data.',
+        "Free space on the fullest disk that holds this process's data.",
         minFreeBytes(this.#subject.directories),
       ),
       gaugeLines(
         'aeron_shared_memory_free_bytes',
-        'Free space in the directory of the driver.',
+        'Free space in the driver directory.',
         minFreeBytes([this.#aeronDirectoryName]),
       ),
       gaugeLines('process_resident_memory_bytes', 'Resident memory of the process.', process.memoryUsage.rss()),

@@ -93,7 +93,7 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
     await once(server.listen({ port: Number(port), host: await resolveHost(host), backlog: BACKLOG }), 'listening');
   } catch (error) {
     throw new ConfigurationError(
-      withFields`can't listen for probes: healthEndpoint=${endpoint}: ${toError(error).message}`,
+      withFields`failed to listen for health probes: healthEndpoint=${endpoint}: ${toError(error).message}`,
     );
   }
   // After the start, an error is one connection that could not be accepted. Its prober sees that, and asks again.
@@ -202,7 +202,7 @@ class ResponseProvider {
       socket.on('close', () => this.#scrapers.delete(socket));
       this.#scheduleMetrics();
     } else {
-      const text = `known requests: GET ${[...PROBES.keys(), METRICS_PATH].join(', ')}\n`;
+      const text = `supported requests: GET ${[...PROBES.keys(), METRICS_PATH].join(', ')}\n`;
       send(createResponse(path === undefined ? STATUS.bad : STATUS.notFound, TEXT, text));
     }
   }

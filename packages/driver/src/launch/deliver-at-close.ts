@@ -76,7 +76,7 @@ export async function deliverAtClose(
       const details = withFields`registrationId=${registrationId} position=${position} closeTimeoutMs=${config.closeTimeoutNs / NS_PER_MS}`;
       return new AeronError(
         'NOT_DELIVERED',
-        withFields`the driver closes although ${problem}: ${details}. Raise closeTimeoutNs to wait longer`,
+        withFields`closing the driver although ${problem}: ${details}. Raise closeTimeoutNs to wait longer`,
       );
     });
   } finally {
@@ -131,7 +131,7 @@ function undeliveredStreams(streams: readonly Stream[], counters: CountersReader
     } else if (receipts.isSupported && receipts.isDeliveredAtClose && receipts.stateAt(position) !== 'delivered') {
       // `isDeliveredAtClose` is checked again, because a stream can end during the wait. The sender then clears that
       // flag, and answers no more requests for receipts.
-      late.set(stream, 'a receiver has not confirmed the end of a stream');
+      late.set(stream, 'a receiver has not acknowledged the end of a stream');
     }
   }
   return late;

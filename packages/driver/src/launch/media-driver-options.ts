@@ -143,7 +143,7 @@ export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
 }
 
 const BUNDLED =
-  'a bundle lacks the modules of its threads: mark @aeron/* as external (Next.js: serverExternalPackages)';
+  'its thread modules are missing from the bundle: mark @aeron/* as external (Next.js: serverExternalPackages)';
 
 /**
  * Whether the driver must run in the caller's event loop, because a bundle lacks the module of the driver's thread.
@@ -157,7 +157,7 @@ function mustShareEventLoop(config: DriverConfig, { callingThread }: DriverDepen
   }
   if (hasAgentThreads(config)) {
     throw new ConfigurationError(
-      withFields`the driver can't have threadingMode=${config.threadingMode}, because ${BUNDLED}`,
+      withFields`the driver cannot use threadingMode=${config.threadingMode}, because ${BUNDLED}`,
     );
   }
   return true;
@@ -180,7 +180,7 @@ function checkTransferable(config: DriverConfig, dependencies: DriverDependencie
   if (unusable !== undefined) {
     const advice = 'set callingThread and threadingMode=SHARED, or threadingMode=INVOKER';
     throw new ConfigurationError(
-      withFields`${unusable} can't be handed to the threads of threadingMode=${threadingMode}: ${advice}`,
+      withFields`${unusable} cannot be passed to the threads of threadingMode=${threadingMode}: ${advice}`,
     );
   }
 }
@@ -208,7 +208,7 @@ export function createHooks(
     logger,
     onTerminationRequested: () => {
       diagnostics.publish('aeron:driver:termination');
-      logger.log('STOPPING', 'a client has asked the media driver to terminate');
+      logger.log('STOPPING', 'a client requested termination of the media driver');
       onTerminationRequested();
     },
     validateTermination: dependencies.validateTermination ?? (() => isTerminationAllowed(config)),

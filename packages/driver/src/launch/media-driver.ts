@@ -97,10 +97,7 @@ export class MediaDriver implements AsyncDisposable {
     driver.closed.then(logStop, logStop);
     if (config.printConfiguration) {
       const transport = `datagram transport in use: ${driver.datagramTransport}`;
-      logger.log(
-        'SETTINGS',
-        `the driver has these settings:\n${describeSettings(driverSettings, config)}\n${transport}`,
-      );
+      logger.log('SETTINGS', `driver settings:\n${describeSettings(driverSettings, config)}\n${transport}`);
     }
     if (isCloseRequested) {
       void driver.close();
@@ -243,7 +240,7 @@ async function startIn(
       // Windows can't delete a file while a client maps it. The driver has ended successfully all the same, so this is
       // only a warning.
       const details = withFields`aeron.dir=${setup.config.aeronDirectoryName}`;
-      setup.hooks.logger.log('CLEANUP_FAILED', withFields`can't delete: ${details}: ${toError(error).message}`);
+      setup.hooks.logger.log('CLEANUP_FAILED', withFields`failed to delete: ${details}: ${toError(error).message}`);
     }
   };
   const cancelOnExit = setup.platform.host.onExit(() => release(true));

@@ -108,7 +108,7 @@ export class GossipSocket {
       }
     } catch (error) {
       const endpoint = `${target.address}:${target.port}`;
-      const message = withFields`can't send names: target=${endpoint} ${toError(error).message}`;
+      const message = withFields`failed to send name resolution frames: target=${endpoint} ${toError(error).message}`;
       this.#dependencies.onError(new AeronError('SEND_FAILED', message, { cause: error }));
     }
   }
@@ -142,7 +142,7 @@ export class GossipSocket {
 
   #fail(problem: string, cause?: unknown): never {
     throw new AgentTerminationError(
-      withFields`can't open the socket of the name resolver: aeron.driver.resolver.interface=${this.#config.resolverInterface}: ${problem}`,
+      withFields`failed to open the name resolver socket: aeron.driver.resolver.interface=${this.#config.resolverInterface}: ${problem}`,
       { cause },
     );
   }

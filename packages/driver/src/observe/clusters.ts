@@ -101,15 +101,15 @@ export function consumerStatusOf(consumer: ConsumerState): ConsumerStatus {
   const { lagMessages, overdueMs, instanceCount, retryingCount, delayedCount, done } = consumer;
   const waited = `a message has been due for ${formatDuration(overdueMs)}`;
   if (lagMessages === 0) {
-    return { state: 'up to date', reason: instanceCount === 0 ? 'no instance runs' : '' };
+    return { state: 'up to date', reason: instanceCount === 0 ? 'no instance is running' : '' };
   }
   if (instanceCount === 0) {
     return overdueMs >= ABANDONED_MS
-      ? { state: 'stuck', reason: `no instance runs, and ${waited}` }
-      : { state: 'waiting', reason: 'no instance runs' };
+      ? { state: 'stuck', reason: `no instance is running, and ${waited}` }
+      : { state: 'waiting', reason: 'no instance is running' };
   }
   if (overdueMs >= STUCK_MS && consumer.idleMs >= ABANDONED_MS) {
-    return { state: 'stuck', reason: `it runs but finishes nothing, and ${waited}` };
+    return { state: 'stuck', reason: `it is running but completes no messages, and ${waited}` };
   }
   if (overdueMs >= BEHIND_MS) {
     return { state: 'behind', reason: waited };
@@ -138,8 +138,8 @@ export function* diagnoseConsumer(consumer: ConsumerState, clusterKey: string): 
     yield {
       code: 'DEAD_LETTERS',
       severity: 'warning',
-      text: `${subject} has given up on ${formatCount(deadLetterCount ?? 0, 'message')}.`,
-      advice: `${where} dead shows them, and aeron-topics redrive sends them back.`,
+      text: `${subject} has dead-lettered ${formatCount(deadLetterCount ?? 0, 'message')}.`,
+      advice: `${where} dead shows them, and aeron-topics redrive redelivers them.`,
     };
   }
 }

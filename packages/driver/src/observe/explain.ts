@@ -55,40 +55,39 @@ const DIVERGENCE_CODES = ['CLUSTER_DIVERGED', 'CLUSTER_VERSIONS_DIVERGED'];
 
 /** What to do about the problem of a member, by its code. The recovery guide has the details. */
 const MEMBER_ADVICE: Readonly<Record<string, string>> = {
-  WAITING: 'If this lasts, check what it waits for.',
+  WAITING: 'If this persists, check what it is waiting for.',
   WAITING_FOR_MEMBERS: 'Start the members in memberIds, and check the network in both directions.',
   QUORUM_UNREACHABLE:
-    'Start the members in unreachableIds. If they run, check the network of this member in both directions.',
-  CLUSTER_PEER_REJECTED:
-    'Correct the setting or the volume on the member that differs from the others, and restart it.',
-  ADDRESS_MISCONFIGURED: 'Correct the member list or /etc/hosts, and restart the member.',
+    "Start the members in unreachableIds. If they are running, check this member's network in both directions.",
+  CLUSTER_PEER_REJECTED: 'Fix the setting or the volume on the member that differs from the others, and restart it.',
+  ADDRESS_MISCONFIGURED: 'Fix the member list or /etc/hosts, and restart the member.',
   STORAGE_SPACE: 'Add disk space. Keep the other members running.',
-  REPAIR_NEEDED: 'It repairs itself if it can reach the archives of the other members. Keep them running.',
+  REPAIR_NEEDED: "The member repairs itself if it can reach the other members' archives. Keep them running.",
 };
 
 /** System counters that should not grow. The name of the counter is the code of the finding. */
 const SYMPTOMS: Partial<Record<FindingCode, { readonly text: (count: number) => string; readonly advice: string }>> = {
   SHORT_SENDS: {
-    text: (count) => `Sockets have refused ${formatCount(count, 'datagram')}.`,
+    text: (count) => `Sockets failed to send ${formatCount(count, 'datagram')}.`,
     advice:
-      'Check that the receiving drivers run and are reachable. If they are, raise so-sndbuf and net.core.wmem_max.',
+      'Check that the receiving drivers are running and reachable. If they are, raise so-sndbuf and net.core.wmem_max.',
   },
   CLIENT_TIMEOUTS: {
-    text: (count) => `The driver has dropped ${formatCount(count, 'client')} that ended or sent no heartbeat.`,
+    text: (count) => `The driver removed ${formatCount(count, 'client')} that exited or sent no heartbeat.`,
     advice:
-      'If the program still runs, it may block its event loop or pause for garbage collection, or the machine may swap. Split long work into short steps.',
+      'If the application is still running, it may be blocking its event loop or pausing for garbage collection, or the machine may be swapping. Split long work into short steps.',
   },
   LOSS_GAP_FILLS: {
-    text: (count) => `Unreliable streams have skipped ${formatCount(count, 'gap')}.`,
-    advice: 'Subscribers never get this data. Raise so-rcvbuf, or remove reliable=false.',
+    text: (count) => `Unreliable streams skipped ${formatCount(count, 'gap')}.`,
+    advice: 'Subscribers never receive this data. Raise so-rcvbuf, or remove reliable=false.',
   },
   UNBLOCKED_PUBLICATIONS: {
-    text: (count) => `The driver has skipped ${formatCount(count, 'unfinished message')}.`,
-    advice: 'A publisher died while it wrote, or did not commit or abort a claim.',
+    text: (count) => `The driver skipped ${formatCount(count, 'unfinished message')}.`,
+    advice: 'A publisher died while writing, or did not commit or abort a claim.',
   },
   INVALID_PACKETS: {
-    text: (count) => `The driver has received ${formatCount(count, 'invalid packet')}.`,
-    advice: 'Find the program that sends something other than Aeron frames to its ports.',
+    text: (count) => `The driver received ${formatCount(count, 'invalid packet')}.`,
+    advice: 'Find the process that sends something other than Aeron frames to its ports.',
   },
 };
 
@@ -97,19 +96,19 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
     yield {
       code: 'UNREADABLE',
       severity: 'warning',
-      text: `Can't read ${describeDriver(driver)}: ${driver.problem}`,
-      advice: 'Check that it exists, and that this user may read it.',
+      text: `Cannot read ${describeDriver(driver)}: ${driver.problem}`,
+      advice: 'Check that it exists, and that this user has permission to read it.',
     };
   } else if (driver.status === 'stopped') {
     const losses = driver.members.map((member) => `${describeMember(member)} of cluster ${member.clusterId} is down. `);
     const fatal = fatalErrorOf(driver);
-    const reason = fatal === undefined ? '' : ` The ${fatal.source} has logged: ${headlineOf(fatal)}`;
+    const reason = fatal === undefined ? '' : ` The ${fatal.source} logged: ${headlineOf(fatal)}`;
     yield {
       code: 'DRIVER_STOPPED',
       reportedCode: fatal && loggedErrorCode(fatal),
       severity: 'critical',
-      text: `${losses.join('')}The driver in process ${driver.pid} has ended or hangs.${reason}`,
-      advice: 'Its clients get DRIVER_TIMEOUT. Read its error log. If the process has ended, start it again.',
+      text: `${losses.join('')}The driver in process ${driver.pid} has exited or is hung.${reason}`,
+      advice: 'Its clients get DRIVER_TIMEOUT. Read its error log. If the process exited, restart it.',
     };
   } else {
     yield* driver.archives.flatMap(diagnoseArchive);
@@ -132,7 +131,7 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
       code: 'SLOW_CYCLE',
       severity: maxCycleNs >= 1e9 ? 'warning' : 'notice',
       text: `The ${name} had ${formatCount(slowCycles.recent, 'slow duty cycle')}. Its longest so far took ${formatDuration(maxCycleNs / 1e6)}.`,
-      advice: 'This causes latency peaks. Run fewer spinning threads, or give it a core of its own.',
+      advice: 'This causes latency spikes. Run fewer spinning threads, or give it a dedicated core.',
     };
   }
   for (const error of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
@@ -140,7 +139,7 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
       continue; // this warning is reported with its stream instead
     }
     const reportedCode = loggedErrorCode(error);
-    const text = `The ${error.source} has logged: ${headlineOf(error)}${reportedCode ? ` [${reportedCode}]` : ''}`;
+    const text = `The ${error.source} logged: ${headlineOf(error)}${reportedCode ? ` [${reportedCode}]` : ''}`;
     yield { code: 'ERROR_LOGGED', severity: 'warning', text, advice: error.advice, reportedCode };
   }
   if (freeBytes !== null && freeBytes < LOW_MEMORY_BYTES) {
@@ -158,11 +157,9 @@ function diagnoseArchive({ id, freeBytes, written }: ArchiveState): Diagnosis[] 
     return [];
   }
   const forecast =
-    written.rate > 0 ? ` At this rate it is full in ${formatDuration((1000 * freeBytes) / written.rate)}.` : '';
+    written.rate > 0 ? ` At this rate it will be full in ${formatDuration((1000 * freeBytes) / written.rate)}.` : '';
   const text = `The disk of archive ${id} has ${formatBytes(freeBytes)} free.${forecast}`;
-  return [
-    { code: 'DISK_LOW', severity: 'warning', text, advice: 'Add disk space, or purge recordings that nobody needs.' },
-  ];
+  return [{ code: 'DISK_LOW', severity: 'warning', text, advice: 'Add disk space, or purge unneeded recordings.' }];
 }
 
 function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
@@ -175,7 +172,7 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
       text: `${subject} is not ready, because ${problem}.`,
       advice:
         (reportedCode !== undefined && Object.hasOwn(MEMBER_ADVICE, reportedCode) && MEMBER_ADVICE[reportedCode]) ||
-        'Read the log of the member, and look the code up in the recovery guide. Keep the others running.',
+        "Read the member's log output, and look up the code in the recovery guide. Keep the others running.",
       reportedCode,
     };
   }
@@ -191,11 +188,11 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
     yield {
       code: 'MEMBER_UNREACHABLE',
       severity: 'warning',
-      text: `The leader of cluster ${member.clusterId} has not heard member ${memberId} for ${formatDuration(lastContactMs)}.`,
-      advice: 'Start that member, or check the network. Do not take another member down meanwhile.',
+      text: `The leader of cluster ${member.clusterId} has had no contact with member ${memberId} for ${formatDuration(lastContactMs)}.`,
+      advice: 'Start that member, or check the network. Do not take another member down in the meantime.',
     };
   }
-  const advice = 'A majority of the members must run and reach each other.';
+  const advice = 'A majority of the members must be running and able to reach each other.';
   if (member.electionState !== 'CLOSED') {
     const since =
       member.electionMs === 0
@@ -218,9 +215,9 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
 const SMALL_BACKLOG_BYTES = 16 * 1024;
 /** Any network loses a packet now and then. Fewer NAKs than this are a notice, and not a warning. */
 const NAK_THRESHOLD = 10;
-const SLOW_ADVICE = 'Read faster. If it may miss messages, subscribe with tether=false.';
+const SLOW_ADVICE = 'Read faster. If missing messages is acceptable, subscribe with tether=false.';
 const POLL_ADVICE =
-  'Check that it still polls. If it may miss messages, subscribe with tether=false. If it polls, a publisher may not have committed a claim: the driver skips that after aeron.publication.unblock.timeout.';
+  'Check that it is still polling. If missing messages is acceptable, subscribe with tether=false. If it is polling, a publisher may not have committed a claim: the driver skips the claim after aeron.publication.unblock.timeout.';
 
 function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<Diagnosis> {
   const dropped = largeDatagramsDropped(flow, drivers);
@@ -253,7 +250,7 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
       code: 'NOT_CONNECTED',
       severity: 'notice',
       text: `The publisher of stream ${source.streamId} in ${describeClient(publication.client)} has no subscriber.`,
-      advice: `Check that the subscriber of ${source.channel} runs. If it does, compare channel and stream id on both sides, and over UDP check the firewall.`,
+      advice: `Check that the subscriber of ${source.channel} is running. If it is, compare channel and stream id on both sides, and over UDP check the firewall.`,
     };
   }
   yield* diagnoseLoss(flow);
@@ -274,8 +271,8 @@ function largeDatagramsDropped({ source, images }: Flow, drivers: readonly Drive
     warning && {
       code: 'LARGE_DATAGRAMS_DROPPED',
       severity: 'critical',
-      text: `Stream ${source.streamId} has stopped, because the network seems to drop its long datagrams. Short ones arrive.`,
-      advice: `Add the publication again with mtu=${warning.mtuLength} in its channel. Or repair the path: a tunnel or a firewall is the usual cause.`,
+      text: `Stream ${source.streamId} is stalled, because the network seems to drop its large datagrams. Small ones arrive.`,
+      advice: `Add the publication again with mtu=${warning.mtuLength} in its channel. Or fix the network path: a tunnel or a firewall is the usual cause.`,
     }
   );
 }
@@ -302,12 +299,12 @@ function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
 /** What a receiving driver knows by itself. Whether the publisher waits depends on its flow control. */
 function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
   const { backlogBytes, stalledMs } = reader.subscriber;
-  const unseen = flow.publication === undefined ? "The publisher's driver was not seen. " : '';
+  const unseen = flow.publication === undefined ? "The publisher's driver was not observed. " : '';
   return {
     code: 'RECEIVER_WINDOW_FULL',
     severity: 'warning',
     text: `${subscriberText(flow, reader)} ${formatThroughput(reader)}, and its ${formatBytes(backlogBytes)} of unread data fill the receiver window.`,
-    advice: `${unseen}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= MIN_DURATION_MS ? 'Check that it still polls.' : SLOW_ADVICE}`,
+    advice: `${unseen}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= MIN_DURATION_MS ? 'Check that it is still polling.' : SLOW_ADVICE}`,
   };
 }
 
@@ -324,8 +321,8 @@ function blockedByFlowControl(flow: Flow): Diagnosis {
   const rate = flow.publication?.sender?.sent.rate ?? 0;
   const where =
     flow.images.length === 0
-      ? 'The receiving driver was not seen. The usual cause is a subscriber there that does not keep up'
-      : 'The subscribers that were seen keep up, but one on another driver may not';
+      ? 'The receiving driver was not observed. The usual cause is a subscriber there that does not keep up'
+      : 'The observed subscribers keep up, but one on another driver may not';
   const advice = `${where}: run aeron-stat --explain there.`;
   if (rate === 0 && isBlocked(flow)) {
     return {
@@ -334,7 +331,7 @@ function blockedByFlowControl(flow: Flow): Diagnosis {
       text: `Stream ${streamId} is not being sent, and its publisher is blocked with ${formatBytes(backlogOf(flow))} waiting.`,
       advice:
         flow.source.naks.rate > 0
-          ? 'Its receivers keep asking for lost data. Check that the mtu of the channel fits the network.'
+          ? 'Its receivers keep requesting lost data. Check that the mtu of the channel fits the network.'
           : advice,
     };
   }
@@ -342,7 +339,7 @@ function blockedByFlowControl(flow: Flow): Diagnosis {
     code: 'SENDER_LIMITED',
     severity: 'warning',
     text: `Stream ${streamId} is sent at ${formatBytes(rate)}/s, which is less than its publisher offers.`,
-    advice: `${advice} Only if all subscribers keep up, and the drivers have CPU time left, raise rcv-wnd and so-rcvbuf.`,
+    advice: `${advice} Only if all subscribers keep up, and the drivers have spare CPU, raise rcv-wnd and so-rcvbuf.`,
   };
 }
 
@@ -360,7 +357,7 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
   } else if (naks > 0 || lostBytes > 0) {
     const amount =
       lostBytes > 0
-        ? `${formatBytes(lostBytes)} did not arrive at first`
+        ? `${formatBytes(lostBytes)} went missing in transit`
         : `its receivers sent ${formatCount(naks, 'NAK')}`;
     yield {
       code: 'LOSS',

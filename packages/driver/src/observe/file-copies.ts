@@ -14,7 +14,7 @@ const INITIAL_READ_BYTES = 8 * PROBE_LENGTH;
 
 export function withFile<T>(files: Files, path: string, read: (file: OpenFile) => T): T {
   if (files.kind(path) !== 'file') {
-    throw new AeronError('FILE_ACCESS', withFields`no such file: path=${path}`);
+    throw new AeronError('FILE_ACCESS', withFields`file not found: path=${path}`);
   }
   const file = files.open(path, 'read');
   try {

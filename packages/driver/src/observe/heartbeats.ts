@@ -37,6 +37,6 @@ export function findStuckAgents(
     .filter(([, timeMs]) => timeMs > 0 && nowMs - timeMs > STUCK_MS)
     .map(
       ([name, timeMs]) =>
-        `${name} makes no progress, because its thread or its disk hangs: lastContactAgeMs=${Math.round(nowMs - timeMs)}`,
+        `${name} is making no progress, because its thread or its disk is hung: lastContactAgeMs=${Math.round(nowMs - timeMs)}`,
     );
 }

@@ -9,23 +9,29 @@ const ERROR_TEXT_LENGTH = 4000;
 
 /** Advice by error text. The first matching pattern is used. The patterns cover our texts and those of Java Aeron. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
-  [/^(?=.*\[SECURITY\]).*aeron\.security\.\w+\.file=/m, 'Correct the file. The driver reads it again every second.'],
-  [/\[SECURITY_(NO_RESPONSE|SEND_FAILED)\]/, 'Check that the peer runs and can be reached. Then read its error log.'],
+  [/^(?=.*\[SECURITY\]).*aeron\.security\.\w+\.file=/m, 'Fix the file. The driver reloads it every second.'],
+  [/\[SECURITY_(NO_RESPONSE|SEND_FAILED)\]/, 'Check that the peer is running and reachable. Then read its error log.'],
   [
     /\[SECURITY\w*\]/,
     'Compare the keys and peers files of both drivers with `aeron-key list`. See the security guide.',
   ],
   [/name server is slow/, 'Check the name servers in /etc/resolv.conf, or use an IP address in the channel.'],
-  [/multicast interface is back/, 'No action is needed. Subscribers may have missed what was sent meanwhile.'],
+  [/multicast interface is back/, 'No action is needed. Subscribers may have missed messages sent during the outage.'],
   [/multicast interface has gone/, 'Bring the interface up again, with the same address.'],
-  [/EADDRINUSE|already in use/i, 'Another socket has this port. Choose another port, or end the other program.'],
-  [/EADDRNOTAVAIL|assign requested address/i, 'This machine does not have the address. Subscribe on one of its own.'],
-  [/UnknownHost|unresolved|not resolve|ENOTFOUND/i, 'Check the host name in the channel, and the name service.'],
-  [/ENOSPC|STORAGE_SPACE|usable storage|no space/i, 'Free space in the directory, or use smaller terms.'],
+  [
+    /EADDRINUSE|already in use/i,
+    'Another socket is bound to this port. Choose another port, or stop the other process.',
+  ],
+  [
+    /EADDRNOTAVAIL|assign requested address/i,
+    'The address is not assigned to this machine. Subscribe on a local address.',
+  ],
+  [/UnknownHost|unresolved|not resolve|ENOTFOUND/i, 'Check the host name in the channel, and DNS.'],
+  [/ENOSPC|STORAGE_SPACE|usable storage|no space/i, 'Free up space in the directory, or use smaller terms.'],
   [/so.rcvbuf|so.sndbuf/i, 'Check the socket buffers of the channel, and net.core.rmem_max and net.core.wmem_max.'],
-  [/invalid.?channel|invalid.?uri|address:port/i, 'Correct the channel in the program that added it.'],
-  [/quorum|leader/i, 'Check that the other members run and reach this one.'],
-  [/time.?out|timed out/i, 'The other side has ended or was too slow. Check it, and the load of the machine.'],
+  [/invalid.?channel|invalid.?uri|address:port/i, 'Fix the channel in the application that added it.'],
+  [/quorum|leader/i, 'Check that the other members are running and can reach this one.'],
+  [/time.?out|timed out/i, "The remote side stopped or was too slow. Check that process and the machine's load."],
 ];
 
 /** @returns the latest error first. */
@@ -47,6 +53,6 @@ function adviceFor(text: string): string {
     .join('\n');
   return (
     ADVICE.find(([pattern]) => pattern.test(withoutStack))?.[1] ??
-    'Read the whole error, and look it up in the troubleshooting guide.'
+    'Read the full error, and look it up in the troubleshooting guide.'
   );
 }

@@ -91,7 +91,7 @@ export class DispatcherSession<Image> {
   /** @throws AssertionError if the table does not allow the transition. */
   enter(state: SessionState): void {
     const isAllowed = SESSION_TRANSITIONS[this.state].includes(state);
-    assert(isAllowed, `forbidden transition: sessionId=${this.sessionId} from=${this.state} to=${state}`);
+    assert(isAllowed, `invalid state transition: sessionId=${this.sessionId} from=${this.state} to=${state}`);
     this.state = state;
   }
 }

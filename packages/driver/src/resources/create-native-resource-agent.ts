@@ -88,9 +88,7 @@ function plaintextSockets({ platform, config, logger }: AgentResources): SocketS
     open: (options) => {
       const rejection = exposure.rejection(options.bind.address, undefined);
       if (rejection !== undefined) {
-        throw new AgentTerminationError(
-          withFields`can't open the socket of the name resolver: ${subject}: ${rejection}`,
-        );
+        throw new AgentTerminationError(withFields`failed to open the name resolver socket: ${subject}: ${rejection}`);
       }
       exposure.onListening(options.bind.address, undefined, subject);
       return platform.datagrams.open(options);

@@ -157,7 +157,7 @@ function taggedPublication(uri: ChannelUri, sessionId: string, info: Publication
     existing ??
     throwInvalidUri(
       uri,
-      withFields`no publication has the tag of session-id=${sessionId}, it must exist and have the same medium`,
+      withFields`no publication has the tag of session-id=${sessionId}, it must exist and have the same media`,
     )
   );
 }

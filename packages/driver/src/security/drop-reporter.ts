@@ -20,23 +20,24 @@ const KEY_MISMATCH_WINDOW_MS = 6000;
 const MIN_KEY_MISMATCHES = 4;
 
 const DROP_REASONS = {
-  SECURITY_PLAINTEXT_PEER: 'a peer sends without security. Give it keys, or add security=off to the channel',
+  SECURITY_PLAINTEXT_PEER:
+    'a peer is sending unencrypted datagrams. Configure keys on the peer, or add security=off to the channel',
   SECURITY_ENCRYPTED_PEER:
-    'a peer sends with security, and this channel has none. Set aeron.security.key.file and aeron.security.peers.file here, ' +
+    'a peer is sending encrypted datagrams to an unencrypted channel. Set aeron.security.key.file and aeron.security.peers.file here, ' +
     'or add security=off to the channel on both sides',
   SECURITY_KEY_MISMATCH:
-    'the handshakes of a peer are all for other keys, so it belongs to another cluster, or its peers file lacks the key of this driver. If it belongs to this cluster, add the key there, as a member unless this is a client',
-  SECURITY_UNKNOWN_KEY: 'the key of a peer is not in the peers file',
-  SECURITY_REJECTED: 'a peer may not use the channel',
+    "all handshakes from a peer are for other keys: it belongs to another cluster, or this driver's key is missing from its peers file. If it belongs to this cluster, add the key there, as a member unless this driver is a client",
+  SECURITY_UNKNOWN_KEY: "a peer's key is not in the peers file",
+  SECURITY_REJECTED: 'a peer is not allowed to use the channel',
   SECURITY_MISDIRECTED:
-    'a handshake was sent to another address. If the network translates addresses, ' +
-    'add that address to the line of this driver in its peers file, and a translated port to aeron.security.published.ports. ' +
-    'The clients of topics and typed services need neither if the keys name their cluster',
+    'a handshake was sent to a different address. If the network uses NAT, ' +
+    "add that address to this driver's line in its peers file, and a translated port to aeron.security.published.ports. " +
+    'Clients of topics and typed services need neither if the keys specify their cluster',
   SECURITY_NO_RESPONSE:
-    'a peer does not answer handshakes, and the cause is not known yet. It may be down, slow or still starting, or the network may drop datagrams. ' +
-    'If it has no keys, or a peers file lacks a key, its own error log says so',
-  SECURITY_NEWER_PEER: 'a peer offers a handshake of a newer release. Install that release here',
-  SECURITY_SEND_FAILED: "can't send a handshake or a keepalive",
+    'a peer is not responding to handshakes, cause unknown. It may be down, slow or still starting, or the network may be dropping datagrams. ' +
+    "If the peer has no keys, or a key is missing from a peers file, the peer's error log reports it",
+  SECURITY_NEWER_PEER: 'a peer sent a handshake from a newer release. Install that release on this host',
+  SECURITY_SEND_FAILED: 'failed to send a handshake or a keepalive',
 } as const;
 
 export type DropReason = keyof typeof DROP_REASONS;
@@ -68,7 +69,7 @@ export class DropReporter {
     const state = this.#reasons.get(subject) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
     this.#reasons.set(subject, state);
     const text =
-      state.texts.has(plainText(details)) || state.texts.size < MAX_DISTINCT_MESSAGES ? details : 'further peers';
+      state.texts.has(plainText(details)) || state.texts.size < MAX_DISTINCT_MESSAGES ? details : 'other peers';
     const lastMs = state.texts.get(plainText(text));
     if (lastMs === undefined || (nowMs - lastMs >= REPEAT_INTERVAL_MS && nowMs - state.lastMs >= MIN_LOG_INTERVAL_MS)) {
       state.lastMs = nowMs;

@@ -8,7 +8,7 @@ import { type ComponentLogger, isLoopback, joinMessages, type MessageText, withF
 import { isMulticastAddress, isPrivateAddress } from '../channels/ip-addresses.ts';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
 
-const KEYS_ADVICE = 'Give the driver keys (aeron.security.key.file, aeron.security.peers.file)';
+const KEYS_ADVICE = 'Configure keys for the driver (aeron.security.key.file, aeron.security.peers.file)';
 
 interface ExposureConfig {
   readonly securityKeyFile: string | undefined;
@@ -54,7 +54,7 @@ export class ExposureGuard {
     this.#logger.log(
       'PUBLIC_WITHOUT_KEYS',
       joinMessages([
-        withFields`the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}.`,
+        withFields`the driver is listening on a public address without keys, so anyone who can reach it can read and forge messages: address=${address} ${subject}.`,
         `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
       ]),
     );

@@ -236,7 +236,10 @@ export class HandshakeInitiator {
     });
     const noise = initiate(dependencies.crypto, own.pair, peer.publicKey, prologueOf(start, own.cluster), offer);
     if (noise === undefined) {
-      dependencies.explain('SECURITY_REJECTED', withFields`its line in the peers file has no usable key: key=${peer}`);
+      dependencies.explain(
+        'SECURITY_REJECTED',
+        withFields`the peer's line in the peers file has no usable key: key=${peer}`,
+      );
       return;
     }
     const datagram = concatBytes(start, noise.message, new Uint8Array(2 * MAC_LENGTH));

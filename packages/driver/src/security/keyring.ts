@@ -26,10 +26,10 @@ export interface SocketPolicy {
  */
 function roleRejection(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
   if (role === 'client' && audience !== 'clients') {
-    return 'it is a client, and the channel is for members. A channel for clients has security=clients';
+    return 'the peer is a client, and the channel is for members. A channel for clients needs security=clients';
   }
   return role === 'replica' && audience === 'members' && !isPublisher
-    ? 'it is a replica, and may only receive from members. A subscription for replicas has security=replicas'
+    ? 'the peer is a replica, and may only receive from members. A subscription for replicas needs security=replicas'
     : undefined;
 }
 
@@ -176,22 +176,22 @@ export class Keyring {
     sendsForClients: boolean,
   ): string | undefined {
     if (peer.isRevoked) {
-      return 'its key is revoked';
+      return "the peer's key is revoked";
     }
     const { audience, keyName = peer.name } = policy;
     const rejection =
-      keyName === peer.name ? roleRejection(peer.role, policy) : 'the channel was opened for another key';
+      keyName === peer.name ? roleRejection(peer.role, policy) : 'the channel was opened for a different key';
     if (rejection !== undefined) {
       return rejection;
     }
     if (sendsForClients && (audience === 'members' || audience === 'replicas')) {
       // A channel for members or replicas refuses a socket that sends on behalf of clients. Otherwise a client could
       // name that channel for its replies, and so make a member write into it.
-      return 'it publishes with security=clients. A member receives that with security=replies';
+      return 'the peer publishes with security=clients. A member needs security=replies to receive from it';
     }
     return hosts.every((host) => this.#isValidAt(peer, host))
       ? undefined
-      : 'the peers file does not list its key for this address';
+      : "the peers file does not list the peer's key for this address";
   }
 
   /**

@@ -175,7 +175,7 @@ export class HandshakeResponder {
     const source = canonicalHost(address.address);
     const rejection =
       peer.sessionCount >= SESSIONS_PER_KEY
-        ? `its key has ${SESSIONS_PER_KEY} sessions`
+        ? `the peer's key already has ${SESSIONS_PER_KEY} sessions`
         : dependencies.keyring.rejection(peer, policy, [renews?.host ?? source, source], offer.sendsForClients);
     if (rejection !== undefined) {
       dependencies.reject(

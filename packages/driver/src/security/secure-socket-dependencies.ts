@@ -161,7 +161,7 @@ export class SecureSocketDependencies {
 
   onHandshakeResponse({ address, port }: SocketAddress): void {
     const details = withFields`address=${address} port=${port}`;
-    this.#unresponsivePeers.end(details.text, withFields`the peer has answered a handshake: ${details}`);
+    this.#unresponsivePeers.end(details.text, withFields`the peer responded to a handshake: ${details}`);
   }
 
   explain(subject: DropReason, details: MessageText): void {

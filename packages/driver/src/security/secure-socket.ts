@@ -409,5 +409,5 @@ export class SecureSocket implements DatagramSocket {
 }
 
 function throwNoTarget(): never {
-  throw new Error('a socket that is not connected needs a target address');
+  throw new Error('an unconnected socket requires a target address');
 }

@@ -47,7 +47,7 @@ function reserve(mapper: FileMapper, path: string, length: number): MappedFile {
     return mapper.create(path, length, { sparse: false });
   } catch (error) {
     if (isAeronError(error, 'STORAGE_SPACE')) {
-      const advice = 'increase the file system, or use another one for aeron.dir';
+      const advice = 'enlarge the file system, or use another one for aeron.dir';
       throw new AeronError('STORAGE_SPACE', `${error.message}: ${advice}`, { cause: error });
     }
     throw error;

@@ -59,7 +59,7 @@ export async function loadSuppliers({
   const suppliers = await importConfigured('aeron.driver.suppliers.module', suppliersModule, 'suppliers');
   if (typeof suppliers !== 'object' || suppliers === null) {
     throw new ConfigurationError(
-      withFields`module exports no record of suppliers: aeron.driver.suppliers.module=${suppliersModule}`,
+      withFields`module does not export a suppliers object: aeron.driver.suppliers.module=${suppliersModule}`,
     );
   }
   return suppliers;

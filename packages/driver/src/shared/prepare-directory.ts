@@ -64,17 +64,17 @@ const HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
  * The advice when another driver is active. It suggests SIGTERM, because by default a driver denies the request of
  * `driver-tool terminate`.
  */
-const ACTIVE_HINT = 'stop it (send SIGTERM to that process), or use another directory for this one (aeron.dir)';
+const ACTIVE_HINT = 'stop it (send SIGTERM to that process), or use a different directory for this driver (aeron.dir)';
 /** Another driver holds the directory, but has not written its process id yet. */
-const STARTING_HINT = 'it is still starting. Use another directory for this one (aeron.dir)';
+const STARTING_HINT = 'it is still starting. Use a different directory for this driver (aeron.dir)';
 
 /**
  * The advice when the heartbeat of another driver is recent, but its process can't be found. That does not prove a
  * crash, because the process may run in another container.
  */
 function killedHint(driverTimeoutMs: number): string {
-  const wait = `try again in ${formatDurationNs(driverTimeoutMs * NS_PER_MS)}, when its heartbeat has expired`;
-  return `no such process here. If it has crashed, ${wait}, or set aeron.dir.delete.on.start=true`;
+  const wait = `retry in ${formatDurationNs(driverTimeoutMs * NS_PER_MS)}, when its heartbeat has expired`;
+  return `the process is not running on this host. If it crashed, ${wait}, or set aeron.dir.delete.on.start=true`;
 }
 
 export interface Preparation {
@@ -208,13 +208,13 @@ function saveErrors(
   if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
     // The stack traces are removed, because an old trace that is printed at the start would look like a new crash.
     const text = report.text.replace(/^[ \t]+at .*\n/gm, '');
-    logger.log('PREVIOUS_RUN_ERRORS', `the last driver in ${directory} has logged these errors:\n${text}`);
+    logger.log('PREVIOUS_RUN_ERRORS', `the previous driver in ${directory} logged these errors:\n${text}`);
   } else if (report.distinctErrorCount > 0) {
     try {
       logger.log('PREVIOUS_RUN_ERRORS', `Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`);
     } catch {
       // Print the errors instead. If the directory is a mount point, its parent directory is often read-only.
-      logger.log('PREVIOUS_RUN_ERRORS', `Existing errors can't be saved next to: ${directory}\n${report.text}`);
+      logger.log('PREVIOUS_RUN_ERRORS', `Existing errors cannot be saved next to: ${directory}\n${report.text}`);
     }
   }
 }

@@ -27,9 +27,9 @@ export type DriverChannelName = keyof DriverDiagnosticMessages;
 /** Names of the diagnostics channels on which the driver publishes. */
 export const DRIVER_CHANNELS = /* @__PURE__ */ widenStrings({
   'aeron:driver:launch': { doc: 'A driver was launched, and clients can connect.', fields: [] },
-  'aeron:driver:close': { doc: 'A driver has stopped. `error` is set if it has failed.', fields: ['error'] },
-  'aeron:driver:error': { doc: 'The driver has reported an error, which is also in its error log.', fields: ['error'] },
-  'aeron:driver:termination': { doc: 'A client stops the driver.', fields: [] },
+  'aeron:driver:close': { doc: 'A driver stopped. `error` is set if it failed.', fields: ['error'] },
+  'aeron:driver:error': { doc: 'The driver reported an error, which is also in its error log.', fields: ['error'] },
+  'aeron:driver:termination': { doc: 'A client requested termination of the driver.', fields: [] },
 } as const satisfies Readonly<Record<DriverChannelName, { readonly doc: string; readonly fields: readonly string[] }>>);
 
 export class DriverDiagnostics {

@@ -55,7 +55,10 @@ export class SystemCounters {
       const counter = manager.newCounter(label + (suffixes[name] ?? ''), SYSTEM_COUNTER_TYPE_ID, (buffer) =>
         buffer.putUint8Array(0, key),
       );
-      assert(counter.id === id, `system counters must be the first: counterId=${counter.id} systemCounterId=${id}`);
+      assert(
+        counter.id === id,
+        `system counters must be allocated first: counterId=${counter.id} systemCounterId=${id}`,
+      );
       manager.setCounterRegistrationId(id, id);
       manager.setCounterOwnerId(id, NO_OWNER);
       return counter;
@@ -120,7 +123,7 @@ export type LimitCounterLookup = (name: LimitOf<'driver'>) => { increment(): unk
 export function allocateLimitCounters(counters: CountersManager): LimitCounterLookup {
   for (const [index, name] of NAMES.entries()) {
     const { id } = counters.newCounter(limitLabel(name), LIMIT_COUNTER_TYPE_ID);
-    assert(id === FIRST_ID + index, `the counter of a limit has the wrong id: name=${name} counterId=${id}`);
+    assert(id === FIRST_ID + index, `unexpected id for limit counter: name=${name} counterId=${id}`);
     counters.setCounterOwnerId(id, NO_OWNER);
   }
   return (name) => limitCounter(counters.valuesBuffer, name);

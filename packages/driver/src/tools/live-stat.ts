@@ -157,7 +157,7 @@ function headerLines(snapshot: DriverSnapshot): ScreenLine[] {
       { text: rule, style: 'faint' },
     ];
   }
-  const what = snapshot.heartbeatMs < 0 ? 'the driver has been closed' : 'the driver is not running';
+  const what = snapshot.heartbeatMs < 0 ? 'the driver was closed' : 'the driver is not running';
   return [
     { text, style: 'alarm' },
     { text: `== ${what} ${rule}`.slice(0, RULE_LENGTH), style: 'alarm' },

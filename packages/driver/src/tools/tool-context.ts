@@ -50,7 +50,7 @@ export function cncFileLine(path: string): string {
 
 function permissionAdvice(): string[] {
   return [
-    'This user has no access to the file. The driver runs as another user.',
+    'This user has no permission to read the file. The driver runs as another user.',
     'Run the tool as the same user as the driver, or join its group and start the driver with aeron.file.access=group.',
   ];
 }
@@ -68,12 +68,12 @@ export function adviceFor(error: Error, platform: ToolPlatform, directory: strin
       return noDriverAdvice(platform, directory);
     case 'CNC_VERSION':
       return [
-        'The driver of this directory has another version of Aeron. Use the tools of that version.',
+        'The driver in this directory runs a different version of Aeron. Use the tools of that version.',
         'Or the file does not belong to a driver.',
       ];
     case 'CNC_CORRUPT':
       return [
-        'The file is damaged, or does not belong to a driver. If a driver is running there, stop it. Then start it with',
+        'The file is corrupt, or does not belong to a driver. If a driver is running there, stop it. Then start it with',
         '  aeron.dir.delete.on.start=true',
       ];
     default:
@@ -103,20 +103,20 @@ export const toolSettings = settingsTable({
 export const errorStatSettings = settingsTable({
   errorFileName: text({
     property: 'aeron.samples.error.file.name',
-    doc: 'File with an error log, instead of the driver’s.',
+    doc: 'File that contains an error log, to read instead of the driver’s.',
   }),
   errorFileOffset: size({
     property: 'aeron.samples.error.file.offset',
     default: '0',
-    doc: 'Offset of the log in that file.',
+    doc: 'Offset of the error log in the error file.',
   }),
 });
 
 /** Settings for how aeron-stat updates its output. The tool's `name=value` arguments can set the same values. */
 export const aeronStatSettings = settingsTable({
-  updateMs: durationInMs({ default: '1s', min: '1ms', doc: 'Time between updates, in ms or with a unit.' }),
+  updateMs: durationInMs({ default: '1s', min: '1ms', doc: 'Interval between updates, in ms or with a unit.' }),
   watch: text({ doc: 'false: print the counters once and exit (default: true).' }),
-  explain: boolean({ default: false, doc: 'Watch the whole driver for 3 s, and say in plain words what is wrong.' }),
+  explain: boolean({ default: false, doc: 'Watch the whole driver for 3 s, and explain any problems.' }),
 });
 
 export const backlogStatSettings = settingsTable({
@@ -124,8 +124,8 @@ export const backlogStatSettings = settingsTable({
 });
 
 export const driverToolSettings = settingsTable({
-  pid: boolean({ default: false, doc: 'Same as pid.' }),
-  terminate: boolean({ default: false, doc: 'Same as terminate.' }),
+  pid: boolean({ default: false, doc: 'Same as the pid command.' }),
+  terminate: boolean({ default: false, doc: 'Same as the terminate command.' }),
 });
 
 /** Output format of log-inspector. */

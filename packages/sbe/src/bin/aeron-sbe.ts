@@ -19,17 +19,17 @@ const settings = settingsTable({
   }),
   importExtension: choice(['.js', '.ts', NO_EXTENSION], {
     default: '.js',
-    doc: 'End of module names in imports, as the compiler wants it.',
+    doc: 'File extension in import paths, as required by the compiler.',
   }),
   check: boolean({ default: false, doc: 'Write nothing, and fail if a file would change.' }),
 });
 
 const generateProgram: Program<typeof settings> = {
   name: 'aeron-sbe',
-  description: 'Generates TypeScript from an SBE schema. The code needs the package @aeron/codecs.',
+  description: 'Generates TypeScript from an SBE schema. The code requires the package @aeron/codecs.',
   arguments: [
     { usage: '<schema>', doc: 'schema file (XML)' },
-    { usage: '<folder>', doc: 'folder for the generated files: one for each message and type, and index.ts' },
+    { usage: '<folder>', doc: 'directory for the generated files: one for each message and type, and index.ts' },
   ],
   settings,
   options: { int64: '--int64 <type>', importExtension: '--import-extension <text>', check: '--check' },

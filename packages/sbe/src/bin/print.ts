@@ -12,15 +12,15 @@ import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
 const settings = settingsTable({
   hex: boolean({ default: false, doc: 'The capture is text: two hexadecimal digits for each byte.' }),
   offset: size({ default: '0', doc: 'Bytes to skip at the start, such as the header of a packet.' }),
-  prefix: size({ default: '0', doc: 'Bytes to skip in front of each message, such as a framing header.' }),
+  prefix: size({ default: '0', doc: 'Bytes to skip before each message, such as a framing header.' }),
 });
 
 export const printProgram: Program<typeof settings> = {
   name: 'aeron-sbe print',
-  description: 'Prints SBE messages as JSON, one on each line.',
+  description: 'Prints SBE messages as JSON, one per line.',
   arguments: [
     { usage: '<schema>', doc: 'schema file (XML)' },
-    { usage: '[capture]', doc: 'file with messages, one behind the other; default: standard input' },
+    { usage: '[capture]', doc: 'file of consecutive messages; default: standard input' },
   ],
   settings,
   options: { hex: '--hex', offset: '--offset <bytes>', prefix: '--prefix <bytes>' },

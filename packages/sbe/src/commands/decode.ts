@@ -46,14 +46,19 @@ export function* decodeMessages(
       ];
       const row = known.get(templateId);
       if (schemaId !== schema.id || row === undefined) {
-        throw new RangeError(`it is not in schema ${schema.id}: schemaId=${schemaId} templateId=${templateId}`);
+        throw new RangeError(
+          `the message is not in schema ${schema.id}: schemaId=${schemaId} templateId=${templateId}`,
+        );
       }
       const reader = new SbeJsonReader(buffer, offset + header.length, isLittleEndian, version);
       yield { offset, message: row.name, version, fields: reader.readBlock(row.layout, head.peek(header.blockLength)) };
       end = reader.position;
     } catch (error) {
       throw error instanceof RangeError
-        ? new AeronError('INVALID_MESSAGE', withFields`can't read the message at offset=${offset}: ${error.message}`)
+        ? new AeronError(
+            'INVALID_MESSAGE',
+            withFields`failed to decode the message at offset=${offset}: ${error.message}`,
+          )
         : error;
     }
   }

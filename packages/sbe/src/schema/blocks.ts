@@ -41,7 +41,7 @@ export function readBlock(
     const order = ORDER.indexOf(child.tag);
     if (order < last) {
       const advice = 'Write the fields first, then the groups, then the data.';
-      throw child.error(`comes behind a <${ORDER[last]}>`, advice);
+      throw child.error(`comes after a <${ORDER[last]}>`, advice);
     }
     last = order;
     const since = versionOf(child, types);
@@ -65,7 +65,7 @@ export function readBlock(
       const extendedInVersion = extended > sinceVersion ? extended : 0;
       placed.push({ element: child, sinceVersion: newer, offset: end, length, extendedInVersion });
       if (found === undefined) {
-        types.warn(child.error('is constant and has no value, so it is left out', 'Remove the presence.'));
+        types.warn(child.error('is constant and has no value, so it is omitted', 'Remove the presence attribute.'));
       } else if ('value' in found) {
         constants.push(found);
       } else {
@@ -130,7 +130,7 @@ function readGroup(
   const blockLength = headerNumber(dimension, 'blockLength', types).place;
   const { place: count, min, max } = headerNumber(dimension, 'numInGroup', types);
   if (count.constant !== undefined) {
-    throw dimension.error('has a constant numInGroup', 'Remove its presence.');
+    throw dimension.error('has a constant numInGroup', 'Remove its presence attribute.');
   }
   const block = readBlock(child, types, className, version, blockLength);
   requireFit(child, 'blockLength', block.blockLength, blockLength);
@@ -148,8 +148,8 @@ function readData(child: Element, types: Types, names: MemberNames, sinceVersion
   const member = composite.children.find((element) => element.get('name') === 'varData');
   if (member === undefined) {
     throw composite.error(
-      'is no type for <data>',
-      'It consists of <type name="length" …/> and <type name="varData" length="0" …/>.',
+      'is not a valid type for <data>',
+      'The type must consist of <type name="length" …/> and <type name="varData" length="0" …/>.',
     );
   }
   const content = types.targetOf(member);

@@ -81,7 +81,7 @@ export class Element {
       return fallback ?? 0;
     }
     if (!/^\+?\d{1,10}$/.test(value)) {
-      throw this.error(`has an invalid ${attribute}: "${value}"`, 'Use a whole number that is not negative.');
+      throw this.error(`has an invalid ${attribute}: "${value}"`, 'Use a non-negative integer.');
     }
     return Number(value);
   }
@@ -102,7 +102,7 @@ export class Element {
    */
   childrenOf(tags: readonly string[], warn: Warn): Element[] {
     for (const child of this.children.filter(({ tag }) => !tags.includes(tag))) {
-      warn(child.error('is ignored', `Known here: ${tags.map((tag) => `<${tag}>`).join(', ')}.`));
+      warn(child.error('is ignored', `Allowed here: ${tags.map((tag) => `<${tag}>`).join(', ')}.`));
     }
     return this.children.filter(({ tag }) => tags.includes(tag));
   }
@@ -120,7 +120,11 @@ export class Element {
 export function readElements(file: SchemaFile, readInclude: ReadInclude, including: readonly string[] = []): Element {
   const { root } = parse(file);
   if (root === null) {
-    throw new SchemaError(`${file.path}:1`, 'the file has no element', 'Start the schema with <sbe:messageSchema>.');
+    throw new SchemaError(
+      `${file.path}:1`,
+      'the file has no root element',
+      'Start the schema with <sbe:messageSchema>.',
+    );
   }
   return new FileReader(file, readInclude, [...including, file.path]).read(root);
 }
@@ -182,7 +186,7 @@ class FileReader {
   #include(element: Element): Element {
     const href = element.require('href');
     if (element.get('xpointer') !== undefined) {
-      throw element.error('has an xpointer, which is not supported', 'Put that part into a file of its own.');
+      throw element.error('has an xpointer, which is not supported', 'Put that part into a separate file.');
     }
     let included: SchemaFile;
     try {

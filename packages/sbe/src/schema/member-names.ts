@@ -43,7 +43,7 @@ export class MemberNames {
   add(element: Element, suffixes: readonly string[] = []): string {
     const { identifier } = element;
     if (this.#fields.has(element.name)) {
-      throw element.error('is there twice', 'Rename one of the two fields.');
+      throw element.error('is defined twice', 'Rename one of the two fields.');
     }
     this.#fields.add(element.name);
     let name = identifier.charAt(0).toLowerCase() + identifier.slice(1);

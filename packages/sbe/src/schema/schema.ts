@@ -28,7 +28,7 @@ export function readSchema(
 ): ReadSchema {
   const root = readElements(file, readInclude);
   if (root.tag !== 'messageSchema') {
-    throw root.error('is no SBE schema', 'Start the schema with <sbe:messageSchema>.');
+    throw root.error('is not an SBE schema', 'Start the schema with <sbe:messageSchema>.');
   }
   const withoutHeader = readSchemaWithoutHeader(root, file, warn);
   const children = root.childrenOf(['types', 'message', 'messages'], warn);
@@ -69,7 +69,10 @@ function readSchemaWithoutHeader(root: Element, { path }: SchemaFile, warn: Warn
   const byteOrder = root.get('byteOrder') ?? 'littleEndian';
   if (!BYTE_ORDERS.includes(byteOrder)) {
     warn(
-      root.error(`has the unknown byteOrder "${byteOrder}", so it is littleEndian`, `Use ${BYTE_ORDERS.join(' or ')}.`),
+      root.error(
+        `has the unknown byteOrder "${byteOrder}", so littleEndian is used`,
+        `Use ${BYTE_ORDERS.join(' or ')}.`,
+      ),
     );
   }
   const name = (root.get('package') ?? '').split(/[^A-Za-z0-9_]+/).at(-1) ?? '';
@@ -102,7 +105,10 @@ function readMessages(elements: readonly Element[], types: Types): Message[] {
     const templateId = element.integer('id');
     const first = elements.find((other) => other.integer('id') === templateId || other.name === element.name);
     if (first !== element) {
-      throw element.error(`has the name or id of the message ${first?.name}`, 'Give each message its own name and id.');
+      throw element.error(
+        `has the same name or id as the message ${first?.name}`,
+        'Give each message a unique name and id.',
+      );
     }
     const named = types.nameOf(element);
     const sinceVersion = element.integer('sinceVersion', 0);

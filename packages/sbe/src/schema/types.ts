@@ -104,7 +104,7 @@ export class Types {
   composite(name: string, user: Element): Element {
     const element = this.#byName.get(name);
     if (element?.tag !== 'composite') {
-      throw user.error(`needs the composite "${name}"`, `Define <composite name="${name}"> in <types>.`);
+      throw user.error(`requires the composite "${name}"`, `Define <composite name="${name}"> in <types>.`);
     }
     return element;
   }

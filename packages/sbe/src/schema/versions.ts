@@ -45,7 +45,7 @@ export function historyOf(
     for (const { element, offset, length } of fields.filter(({ sinceVersion }) => sinceVersion < beforeVersion)) {
       end = element.integer('offset', 0) || end;
       if (end !== offset && length > 0) {
-        breakingChanges.push({ beforeVersion, reason: `a newer field has moved the field ${element.name}` });
+        breakingChanges.push({ beforeVersion, reason: `a newer field moved the field ${element.name}` });
       }
       end += length;
     }

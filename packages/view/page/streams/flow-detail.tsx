@@ -55,9 +55,7 @@ export function FlowDetail({ model, flow, onClose }: { model: ViewModel; flow: F
               value === front ? '–' : `${formatBytes(Math.abs(front - value))} ${value < front ? 'behind' : 'ahead'}`,
           }}
         />
-        {isSkewed(flow) && (
-          <small>The receiving driver is sampled at another moment, which adds to its distances.</small>
-        )}
+        {isSkewed(flow) && <small>The receiving driver is sampled at a different time, which inflates its lag.</small>}
       </div>
       <div class="columns">
         <Plot model={model} title="Rate" lines={{ rate: `flow ${flow.key} rate` }} format={formatRate} />

@@ -43,7 +43,7 @@ export function Streams({
       <input
         type="search"
         aria-label="Filter streams"
-        placeholder="Filter by stream, channel or program"
+        placeholder="Filter by stream, channel or process"
         value={filter}
         onInput={(event) => setFilter(event.currentTarget.value)}
       />
@@ -64,7 +64,7 @@ export function Streams({
       </div>
       {model.flows.length === 0 ? (
         <Empty title="No streams yet">
-          A stream appears when a program adds a publication, or when a subscription receives one.
+          A stream appears when an application adds a publication, or when a subscription receives one.
         </Empty>
       ) : (
         <>

@@ -8,13 +8,15 @@ import { viewSettings } from '../http/view-settings.ts';
 
 void runProgram({
   name: 'aeron-view',
-  description: 'Shows the drivers, archives and clusters of this machine live in the browser. It only reads.',
+  description: 'Shows the drivers, archives and clusters of this machine live in the browser. It is read-only.',
   examples: [
     'aeron-view                        everything that runs on this machine',
     'aeron-view /dev/shm/aeron-prices  one driver',
     'aeron-view --connect london=URL   also another machine, through an SSH tunnel to its view',
   ],
-  arguments: [{ usage: '[directories...]', doc: 'show only the drivers, archives and clusters in or below these' }],
+  arguments: [
+    { usage: '[directories...]', doc: 'show only the drivers, archives and clusters in or below these directories' },
+  ],
   settings: viewSettings,
   options: { port: '-p, --port <port>', connect: '-c, --connect <views>' },
   listsProperties: true,

@@ -77,7 +77,7 @@ export class AeronView implements AsyncDisposable {
     } catch (cause) {
       throw new AeronError(
         'CONFIGURATION',
-        withFields`can't use the port, choose another: port=${port}: ${toError(cause).message}`,
+        withFields`failed to listen, choose another port: port=${port}: ${toError(cause).message}`,
         { cause },
       );
     }
@@ -138,14 +138,14 @@ function createRoutes(monitor: Monitor, token: string, logger: ComponentLogger):
   const routes = new Hono();
   routes.onError((error, context) => {
     logger.logError(error);
-    return context.text('The view has failed. Its log says why.\n', 500);
+    return context.text('The view failed. See its log for the reason.\n', 500);
   });
   routes.use(secureHeaders({ contentSecurityPolicy: CONTENT_POLICY, strictTransportSecurity: false }));
   routes.use(async (context, next) => {
     context.header('Cache-Control', 'no-store');
     const hasToken = timingSafeEqual(digest(context.req.path.split('/')[1] ?? ''), digest(token));
     const isLocal = OWN_HOST_HEADER.test(context.req.header('host') ?? '');
-    return hasToken && isLocal ? next() : context.text('Open the whole URL that aeron-view has printed.\n', 403);
+    return hasToken && isLocal ? next() : context.text('Open the full URL that aeron-view printed.\n', 403);
   });
   routes.get('/:token', (context) => context.redirect(`/${token}/`));
   for (const { path, file, type } of PAGE_FILES) {

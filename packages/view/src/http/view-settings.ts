@@ -8,13 +8,13 @@ export const viewSettings = settingsTable({
     default: 0,
     min: 0,
     max: 65_535,
-    doc: 'TCP port on 127.0.0.1. 0 takes a free one.',
+    doc: 'TCP port on 127.0.0.1. 0 picks a free port.',
   }),
   token: text({
     property: 'aeron.view.token',
     isBasic: true,
     check: (token) => (/^[\w-]{16,128}$/.test(token) ? undefined : 'expected 16 to 128 letters, digits, - or _'),
-    doc: 'The secret in the URL. Without this setting, each start makes a random one.',
+    doc: 'The secret in the URL. Default: a new random token at each startup.',
   }),
   connect: list({
     property: 'aeron.view.connect',

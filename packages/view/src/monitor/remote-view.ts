@@ -22,7 +22,7 @@ export class RemoteView {
   constructor(id: string, target: string) {
     const [, name, address = ''] = /^(?:([\w.-]+)=)?(https?:\/\/[^@]+?)\/?$/.exec(target) ?? [];
     if (!URL.canParse(address)) {
-      throw new AeronError('CONFIGURATION', 'connect expects name=URL, with the URL that the other view has printed');
+      throw new AeronError('CONFIGURATION', 'connect expects name=URL, with the URL that the other view printed');
     }
     this.#id = id;
     this.#url = new URL(`${address}/drivers`);
@@ -61,14 +61,14 @@ export class RemoteView {
   async #download(signal: AbortSignal): Promise<string> {
     const { ok, status, body } = await fetch(this.#url, { signal, redirect: 'error' });
     if (!ok || body === null) {
-      throw new Error(`the request was refused: status=${status}`);
+      throw new Error(`the request was rejected: status=${status}`);
     }
     const chunks: Uint8Array[] = [];
     let length = 0;
     for await (const chunk of body) {
       length += chunk.length;
       if (length > RESPONSE_LENGTH_MAX) {
-        throw new Error(`the answer is too long: limit=${RESPONSE_LENGTH_MAX}`);
+        throw new Error(`the response is too large: limit=${RESPONSE_LENGTH_MAX}`);
       }
       chunks.push(chunk);
     }
