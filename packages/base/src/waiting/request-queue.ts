@@ -279,7 +279,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     if (this.#dependencies.correlationIdOf === undefined && this.envelope === undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`a request by key needs the option keyOf of connect: key=${key}`,
+        withFields`a request by key requires the connect option correlationIdOf: key=${key}`,
       );
     }
     if (this.#calls.get(key) !== undefined) {
