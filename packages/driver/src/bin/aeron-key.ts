@@ -279,7 +279,7 @@ function describe(entry: PeerEntry): string {
 function peersFileOf({ peersFile }: Options): string {
   if (peersFile === undefined) {
     throw new ConfigurationError(
-      'the option --members is missing: add --members FILE, the file that aeron.security.peers.file names',
+      'missing option --members: add --members FILE, the file named by aeron.security.peers.file',
     );
   }
   return peersFile;
