@@ -62,7 +62,7 @@ export class AdminRequests {
     };
     const { code, message } = await this.#exchange(() => 'the response to the snapshot request', step, options);
     if (code !== 'OK') {
-      throw new AeronError('CLUSTER', `the cluster refused the snapshot request: ${code} ${message}`);
+      throw new AeronError('CLUSTER', `the cluster rejected the snapshot request: ${code} ${message}`);
     }
   }
 
@@ -89,7 +89,7 @@ export class AdminRequests {
     const { clock, session } = this.#dependencies;
     let retryAtNs = Number.NEGATIVE_INFINITY;
     let isSent = false;
-    let reason = 'no leader answers; one that is a Java member never does';
+    let reason = 'no response from a leader; a Java leader never responds to this request';
     const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
       if (response !== undefined && (response.code !== 'OK' || response.payload.length > 0)) {
         return response;
@@ -104,15 +104,16 @@ export class AdminRequests {
     const { action, target } = request;
     const details = withFields`action=${action === 'find' ? 'remove' : action}${target && withFields` member=${target}`}`;
     const outcome = (): string =>
-      isSent && action !== 'find' ? 'the change may still happen' : 'the members are unchanged';
-    const what = (): string => `the members (${reason}${action === 'list' ? '' : `; ${outcome()}`}): ${details}`;
+      isSent && action !== 'find' ? 'the change may still happen' : 'the membership is unchanged';
+    const what = (): string =>
+      `the membership response (${reason}${action === 'list' ? '' : `; ${outcome()}`}): ${details}`;
     const { code, message, payload } = await this.#exchange(what, step, { signal, timeoutMs });
     if (code !== 'OK') {
       const advice =
-        code === 'ERROR' ? '' : '. Use the key of a member, cluster-tool, or an authorisation service that allows it';
+        code === 'ERROR' ? '' : ". Use a member's key, cluster-tool, or an authorisation service that allows it";
       throw new AeronError(
         'CLUSTER',
-        withFields`the cluster refuses to change its members: ${details}: ${message}${advice}`,
+        withFields`the cluster rejected the membership change: ${details}: ${message}${advice}`,
       );
     }
     return JSON.parse(Buffer.from(payload).toString());

@@ -414,7 +414,7 @@ export class AeronCluster {
   pollStateChanges(): number {
     const from = this.state;
     if (this.aeron.isClosed) {
-      this.#end(this.aeron.closeReason?.message ?? 'its Aeron client is closed');
+      this.#end(this.aeron.closeReason?.message ?? 'the Aeron client is closed');
     } else if (from === 'CONNECTED') {
       return 0;
     } else if (from === 'AWAIT_NEW_LEADER_CONNECTION') {
@@ -431,9 +431,7 @@ export class AeronCluster {
     }
     if (from !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
       this.#end(
-        from === 'AWAIT_NEW_LEADER'
-          ? 'no new leader has contacted this client'
-          : 'timed out connecting to the new leader',
+        from === 'AWAIT_NEW_LEADER' ? 'no new leader contacted this client' : 'timed out connecting to the new leader',
       );
     }
     return from === this.state ? 0 : 1;
@@ -450,7 +448,7 @@ export class AeronCluster {
     } else if (this.state === 'AWAIT_NEW_LEADER_CONNECTION' && result > 0) {
       this.#enter('CONNECTED', Number.POSITIVE_INFINITY);
     } else if (result === MAX_POSITION_EXCEEDED) {
-      this.#end('the ingress publication has reached its maximum position');
+      this.#end('the ingress publication reached its maximum position');
     }
   }
 
@@ -524,7 +522,7 @@ export class AeronCluster {
         this.#earlyClose ??= { event, position: this.#egressImage.position, readNs };
         return;
       }
-      this.#end(`the cluster has closed the session: ${detail}`);
+      this.#end(`the cluster closed the session: ${detail}`);
     } else if (code === 'OK') {
       this.#egressImage = image;
     }
@@ -569,7 +567,7 @@ export class AeronCluster {
 
   #awaitNewLeader(): void {
     if (this.config.settings.readFromStandby) {
-      this.#end('the connection to the standby is lost'); // no other member knows the session
+      this.#end('lost the connection to the standby'); // no other member knows the session
       return;
     }
     const nowNs = this.config.platform.clock.nanoTime();
@@ -620,7 +618,7 @@ export class AeronCluster {
       const details = withFields`clusterSessionId=${this.clusterSessionId} leaderMemberId=${this.#leaderMemberId}`;
       this.#closeReason = new AeronError(
         'CLUSTER_SESSION_LOST',
-        withFields`the session has ended: ${reason}: ${details}`,
+        withFields`cluster session lost: ${reason}: ${details}`,
       );
       this.#release();
       if (this.#ownsAeron) {
@@ -651,5 +649,5 @@ function rethrow(error: Error): never {
 }
 
 function onlyQueries(): AeronError {
-  return new AeronError('INVALID_ARGUMENT', 'a session with a standby takes only queries: readFromStandby=true');
+  return new AeronError('INVALID_ARGUMENT', 'a standby session accepts only queries: readFromStandby=true');
 }

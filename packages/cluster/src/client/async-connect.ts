@@ -234,7 +234,7 @@ export class AsyncConnect {
       // standby's read-only session, because Java Aeron does not know such sessions.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readFromStandby) {
-        const text = 'the member is no standby, or its service has no onStandbyQuery';
+        const text = 'the member is not a standby, or its service has no onStandbyQuery';
         throw new AeronError('CLUSTER_NOT_STANDBY', withFields`${text}: ingress=${member.ingress.channel}`);
       }
       switch (event.code) {
@@ -248,9 +248,9 @@ export class AsyncConnect {
           this.#members.redirect(event.detail, event.leaderMemberId);
           break;
         case 'AUTHENTICATION_REJECTED':
-          throw new AeronError('AUTHENTICATION_REJECTED', `the cluster rejects the credentials: ${event.detail}`);
+          throw new AeronError('AUTHENTICATION_REJECTED', `the cluster rejected the credentials: ${event.detail}`);
         default:
-          throw new AeronError('CLUSTER', `the cluster refuses a session: ${event.detail}`);
+          throw new AeronError('CLUSTER', `the cluster rejected the session: ${event.detail}`);
       }
     }
   }
@@ -347,7 +347,7 @@ export class AsyncConnect {
     ]);
     const error = new AeronError(
       'TIMEOUT',
-      withFields`no session with the cluster: ${CONNECT_STEPS[this.#step]} ${details}`,
+      withFields`cluster connect timeout: ${CONNECT_STEPS[this.#step]} ${details}`,
     );
     if (this.onTimeout === undefined) {
       throw error;
@@ -430,12 +430,12 @@ class ResponseReader {
 export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
   ADD_EGRESS_SUBSCRIPTION: 'the media driver did not add the subscription to egressChannel',
   AWAIT_INGRESS_CONNECTED:
-    'no member accepts messages: does the cluster run, does it have a leader, and are the ingress endpoints right? If it has keys, does it trust the key of this driver?',
-  SEND_CONNECT_REQUEST: "can't send the connect request: the member is overloaded",
+    "no member accepts ingress: is the cluster running with a leader, and are the ingress endpoints correct? If the cluster uses keys, does it trust this driver's key?",
+  SEND_CONNECT_REQUEST: 'cannot send the connect request: the member is overloaded',
   AWAIT_CONNECT_RESPONSE:
-    'a member has the connect request, but no response arrives: is a leader elected, and can the members reach egressChannel?',
-  SEND_CHALLENGE_RESPONSE: "can't send the challenge response: the member is overloaded",
-  AWAIT_CHALLENGE_RESPONSE: "the cluster's authenticator did not answer the challenge response",
+    'the connect request was sent, but no response arrived: is a leader elected, and can the members reach egressChannel?',
+  SEND_CHALLENGE_RESPONSE: 'cannot send the challenge response: the member is overloaded',
+  AWAIT_CHALLENGE_RESPONSE: "the cluster's authenticator did not respond to the challenge response",
 } as const);
 
 /** Name of a step. */

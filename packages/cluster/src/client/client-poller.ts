@@ -228,7 +228,7 @@ export class ClientPoller {
     const { signal, timeoutMs } = options;
     const areSent = this.#offers.mark();
     const ingress = await this.#until(
-      () => 'the leader to take the messages',
+      () => 'the leader to accept the messages',
       () => (areSent() ? this.link.session?.ingressPublication : undefined),
       options,
     );
@@ -365,7 +365,7 @@ export class ClientPoller {
   /** @returns why responses don't arrive, as the end of an error message. It is empty if the cause is unknown. */
   #unavailableReason(): MessageText {
     if (this.#isThrottled()) {
-      return '; unread messages of a loop over messages() are in the way: read them, or do not await requests in the loop';
+      return '; it is blocked by unread messages in a messages() loop: read them, or do not await requests inside the loop';
     }
     return this.status.unavailableReason();
   }

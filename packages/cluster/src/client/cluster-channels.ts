@@ -40,12 +40,12 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
   const endpoints = ingressEndpoints === undefined ? undefined : parseEndpoints(ingressEndpoints);
   if (ingress.isIpc && endpoints !== undefined) {
     throw new ConfigurationError(
-      withFields`ingressEndpoints are for UDP, and ingressChannel is IPC: ingressChannel=${ingress}; leave ingressEndpoints out`,
+      withFields`ingressEndpoints requires UDP, but ingressChannel is IPC: ingressChannel=${ingress}; omit ingressEndpoints`,
     );
   }
   if (ingress.isUdp && endpoints === undefined && !ingress.containsKey('endpoint')) {
     throw new ConfigurationError(
-      'ingressEndpoints is not set: the client does not know where the cluster is; set a list such as 0=host:port,1=host:port',
+      'ingressEndpoints is not set: the client cannot locate the cluster; set a list such as 0=host:port,1=host:port',
     );
   }
   const targets = endpoints === undefined ? [ingress.get('endpoint', '')] : [...endpoints.values()];
@@ -54,7 +54,7 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
   const replyEndpoints = replyEndpointsOf(settings, endpoints);
   if (replyEndpoints.size > 0 && !hasOwnPort) {
     throw new ConfigurationError(
-      withFields`replyEndpoints need a UDP egress channel with port 0: egressChannel=${egress}`,
+      withFields`replyEndpoints requires a UDP egress channel with port 0: egressChannel=${egress}`,
     );
   }
   // A client that uses reply endpoints can't assume that its address is unique. It listens on all interfaces, and may
@@ -71,7 +71,9 @@ function replyEndpointsOf(settings: ClusterClientSettings, endpoints?: IngressEn
     const ingress = endpoints?.get(memberId);
     if (ingress === undefined) {
       const details = withFields`memberId=${memberId} ingressEndpoints=${settings.ingressEndpoints}`;
-      throw new ConfigurationError(withFields`replyEndpoints has a member that ingressEndpoints lacks: ${details}`);
+      throw new ConfigurationError(
+        withFields`replyEndpoints has a member that is missing from ingressEndpoints: ${details}`,
+      );
     }
     return [ingress, reply] as const;
   });
@@ -83,7 +85,7 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
   if (given === undefined && remote !== undefined) {
     throw new ConfigurationError(
       joinMessages([
-        withFields`egressChannel is not set: the cluster needs an address of this machine to answer: member=${remote};`,
+        withFields`egressChannel is not set: the cluster needs an address of this machine to send responses to: member=${remote};`,
         'set aeron:udp?endpoint=<address>:0 with an address that every member can reach',
       ]),
     );
@@ -102,7 +104,7 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
  */
 export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: ClusterChannels): MessageText {
   if (ChannelUri.parse(ingress).isIpc) {
-    return "; IPC ingress needs aeron.cluster.ingress.ipc.allowed=true on the members, and works only on the leader's media driver";
+    return "; IPC ingress requires aeron.cluster.ingress.ipc.allowed=true on the members, and works only on the leader's media driver";
   }
   if (endpoints === undefined) {
     return connectionAdvice(ingress);
@@ -110,13 +112,13 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
   const second = [...endpoints.values()].map(secondAddressAdvice).find((each) => each !== undefined);
   const addressAdvice = second === undefined ? '' : `. ${second}`;
   if (replyEndpoints.size > 0) {
-    return withFields`; behind NAT or a firewall, UDP must also pass to replyEndpoints=${[...replyEndpoints.values()]}${addressAdvice}`;
+    return withFields`; behind NAT or a firewall, UDP must also be allowed to replyEndpoints=${[...replyEndpoints.values()]}${addressAdvice}`;
   }
   if (!isLoopbackEndpoint(ChannelUri.parse(egress).get('endpoint', ''))) {
     return addressAdvice;
   }
   return [...endpoints.values()].every(isLoopbackEndpoint)
-    ? "; members in containers can't answer at this client's loopback address, so they need replyEndpoints"
+    ? "; members in containers cannot reach this client's loopback address, so they need replyEndpoints"
     : '; egressChannel is a loopback address, which members on other machines cannot reach';
 }
 

@@ -26,12 +26,12 @@ export const clusterClientSettings = settingsTable(
       property: 'aeron.cluster.ingress.endpoints',
       isBasic: true,
       check: endpointsProblem,
-      doc: 'Where the members accept clients: `0=host:port,1=host:port,2=host:port`. Unset: `ingressChannel` reaches the cluster.',
+      doc: "The members' ingress endpoints: `0=host:port,1=host:port,2=host:port`. Unset: the client connects with `ingressChannel` alone.",
     }),
     ingressChannel: text({
       property: 'aeron.cluster.ingress.channel',
       default: 'aeron:udp',
-      doc: 'Channel of messages to the cluster. With `ingressEndpoints` each member gets its own endpoint in this channel.',
+      doc: "Channel of messages to the cluster. With `ingressEndpoints`, each member's endpoint is added to this channel.",
     }),
     ingressStreamId: integer({
       property: 'aeron.cluster.ingress.stream.id',
@@ -41,29 +41,29 @@ export const clusterClientSettings = settingsTable(
     egressChannel: text({
       property: 'aeron.cluster.egress.channel',
       doc:
-        'Channel on which the cluster sends to this client. Unset: IPC for a cluster that is reached over IPC, and a free port of localhost ' +
+        'Channel on which the cluster sends to this client. Unset: IPC for a cluster that is reached over IPC, and an ephemeral port on localhost ' +
         'for members on localhost. For any other cluster, set an address at which the members can reach this client.',
     }),
     replyEndpoints: text({
       property: 'aeron.cluster.reply.endpoints',
       check: endpointsProblem,
       doc:
-        'The reply endpoints of the members, with the ids of `ingressEndpoints`. The client opens a path to each, so answers pass NAT and firewalls. ' +
-        'A member without such a path calls `egressChannel`. `connect` takes them from `peers`, unless `egressChannel` is set.',
+        "The members' reply endpoints, with the same ids as `ingressEndpoints`. The client sends to each first, so that responses pass NAT and firewalls. " +
+        'A member without a reply endpoint sends to `egressChannel`. `connect` derives them from `members`, unless `egressChannel` is set.',
     }),
     egressStreamId: integer({
       property: 'aeron.cluster.egress.stream.id',
       doc:
-        'Stream id of messages from the cluster. Unset: 102 if the client has a port of its own and no `replyEndpoints`, and otherwise a random id. ' +
+        'Stream id of messages from the cluster. Unset: 102 if the client has a dedicated port and no `replyEndpoints`, and otherwise a random id. ' +
         'Clients that share a channel and a stream id all wait for the slowest of them.',
     }),
     readFromStandby: boolean({
       default: false,
-      doc: 'Whether the client has its session with the standby that `ingressEndpoints` names. Then it can only send queries.',
+      doc: 'Whether the client connects to the standby given in `ingressEndpoints`. Such a session can only send queries.',
     }),
     isIngressExclusive: boolean({
       default: true,
-      doc: 'Whether the client has a publication of its own to the cluster. False: it shares one with other clients of the same Aeron client.',
+      doc: 'Whether the client uses an exclusive ingress publication. If false, it shares the publication with other cluster clients on the same Aeron client.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.cluster.message.timeout',
@@ -71,24 +71,24 @@ export const clusterClientSettings = settingsTable(
       debugFactor: 1,
       default: '5s',
       min: '1ms',
-      doc: 'How long to wait for a response of the cluster, and for each step of connecting.',
+      doc: 'Timeout for a response from the cluster, and for each connection step.',
     }),
     debugTimeoutNs: debugTimeoutSetting('the message timeout'),
     newLeaderTimeoutNs: duration({
       min: '1ms',
-      doc: 'How long the session outlives its leader while no session of its Aeron client hears of a new one. Unset: twice the heartbeat timeout of the cluster.',
+      doc: "Timeout for finding a new leader. The session closes if no session on its Aeron client is notified of one in this time. Unset: twice the cluster's heartbeat timeout.",
     }),
     keepAliveIntervalNs: duration({
       property: 'aeron.cluster.client.keep.alive.interval',
       default: '1s',
       min: '1ms',
-      doc: 'How often a ClusterClient that sends nothing tells the cluster that it is alive. Keep it well below the session timeout of the cluster.',
+      doc: "Interval between keep-alive messages from an idle ClusterClient. Keep it well below the cluster's session timeout.",
     }),
     clientName: text({
       property: 'aeron.cluster.client.name',
       default: '',
       maxLength: MAX_CLIENT_NAME_LENGTH,
-      doc: 'Name of this client in the counters and logs of the cluster.',
+      doc: "Name of this client in the cluster's counters and logs.",
     }),
   },
   'Cluster client',

@@ -103,10 +103,10 @@ export class ClusterMetadata {
       this.#foreignMembers,
       ([endpoint = 'ingress', incarnationId]) => `${endpoint}(${incarnationId})`,
     );
-    const rule = 'The client changes to it only when no member of its own incarnation answers any more';
+    const rule = 'The client switches to it only when no member of the current incarnation responds';
     return foreignMembers.length === 0
       ? ''
-      : withFields`; members of another incarnation answer: ownIncarnationId=${this.incarnationId} others=${foreignMembers}. ${rule}`;
+      : withFields`; members of another incarnation responded: ownIncarnationId=${this.incarnationId} others=${foreignMembers}. ${rule}`;
   }
 
   /** Whether a member's cluster info string names an incarnation other than the one of the last session. */

@@ -50,7 +50,7 @@ export class ConnectionStatus {
     if (link.awaitsLeader && !this.awaitsLeader) {
       const details = withFields`leaderMemberId=${link.session?.leaderMemberId} members=${this.#config.settings.ingressEndpoints}`;
       this.outageListener?.onLost(
-        new AeronError('CLUSTER', withFields`the leader is silent, and no other has answered: ${details}`),
+        new AeronError('CLUSTER', withFields`the leader is unreachable, and no other leader responded: ${details}`),
         this.#stalledMs(),
       );
     } else if (this.outageListener?.isLost && this.isConnected) {
@@ -77,7 +77,7 @@ export class ConnectionStatus {
     const reason = cause?.message ?? 'closed by the application';
     return new AeronError(
       'CLUSTER_SESSION_LOST',
-      `no session is possible, because the Aeron client is closed: ${reason}`,
+      `cannot open a session because the Aeron client is closed: ${reason}`,
       { cause },
     );
   }
@@ -92,6 +92,6 @@ export class ConnectionStatus {
         ? `; ${reason?.message}`
         : withFields`; there is no session: ${reason?.message}${this.#link.known.foreignMembersText}`;
     }
-    return this.isConnected ? '' : '; the client waits for a new leader';
+    return this.isConnected ? '' : '; the client is waiting for a new leader';
   }
 }

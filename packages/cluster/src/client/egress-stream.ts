@@ -162,7 +162,7 @@ export class EgressStream {
         const details = withFields`schemaId=${sbe.schemaId(buffer, offset)} expected=${id}`;
         throw new AeronError(
           'CLUSTER',
-          withFields`a message of another schema needs the listener onForeignMessage: ${details}`,
+          withFields`a message with another schema requires an onForeignMessage listener: ${details}`,
         );
       }
       return this.#actionOf(this.#listener.onForeignMessage(buffer, offset, length, header));
@@ -179,7 +179,7 @@ export class EgressStream {
 
 /** @throws AeronError INVALID_ARGUMENT if a callback is not a function, or if one that borrows a buffer is async. */
 export function checkEgressListener(listener: EgressListener): void {
-  checkArgument('listener', listener, Expect.object('a listener with the method onMessage', 'onMessage'));
+  checkArgument('listener', listener, Expect.object('a listener with an onMessage method', 'onMessage'));
   checkListener(listener, {
     onMessage: Expect.required(Expect.function),
     onSessionEvent: Expect.function,

@@ -80,7 +80,7 @@ export class MemberIngress {
   /** Why the member rejected the publication, or else why the client's own media driver did. */
   get problem(): string | undefined {
     const rejection = this.#publication?.rejection;
-    return rejection === undefined ? this.error?.message : `the member rejects this client: ${rejection}`;
+    return rejection === undefined ? this.error?.message : `the member rejected this client: ${rejection}`;
   }
 
   get isClosed(): boolean {

@@ -55,13 +55,13 @@ export function checkNames({ endpoints, resolved, isLocal }: AddressView): Addre
 }
 
 function unresolvedNameFinding(host: string, isOwn: boolean): AddressFinding {
-  const consequence = isOwn ? "This member can't bind its endpoints." : 'The node starts anyway and keeps trying.';
+  const consequence = isOwn ? 'This member cannot bind its endpoints.' : 'The node starts anyway and keeps retrying.';
   return { level: isOwn ? 'error' : 'warning', check: 'names', text: `${host} does not resolve. ${consequence}` };
 }
 
 function checkResolvedName({ host, address, memberId }: ResolvedEndpoint, isMisplaced: boolean): AddressFinding {
   if (isWildcard(address)) {
-    const text = `${host} is a wildcard. List an address that the others can send to.`;
+    const text = `${host} is a wildcard address. List an address that the other members can send to.`;
     return { level: 'error', check: 'names', text };
   }
   if (isMisplaced) {
@@ -90,8 +90,8 @@ export function checkLoopback({ endpoints, resolved, isLocal }: AddressView): Ad
   const details = withFields`host=${hosts} address=${[...new Set(loopbacks.map(({ address }) => address))].join()}`;
   const advice = loopbacks.every(({ host }) => isLoopback(host))
     ? 'Use a name or an address that the other machines can reach.'
-    : 'In /etc/hosts of this machine, give the name the address that the other machines use.';
-  const text = withFields`${hosts} is loopback, but other members are elsewhere, and no packet passes between loopback and another machine: ${details}. ${advice}`;
+    : "In this machine's /etc/hosts, map the name to the address that the other machines use.";
+  const text = withFields`${hosts} is loopback, but other members are on other machines, which cannot reach a loopback address: ${details}. ${advice}`;
   return { level: 'error', check: 'loopback', text };
 }
 
@@ -105,7 +105,13 @@ export function checkPortNumbers(endpoints: readonly ResolvedEndpoint[]): Addres
     const first = endpoints.find((other) => other.address === address && other.port === port) ?? endpoint;
     return port === 0 || first === endpoint
       ? []
-      : [{ level: 'error', check: 'ports', text: `${describeEndpoint(endpoint)} is also ${describeEndpoint(first)}` }];
+      : [
+          {
+            level: 'error',
+            check: 'ports',
+            text: `${describeEndpoint(endpoint)} conflicts with ${describeEndpoint(first)}`,
+          },
+        ];
   });
 }
 

@@ -8,37 +8,37 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.members',
       isBasic: true,
       doc:
-        'The members that bootstrap the cluster, separated by `|`. Keep the list the same on all of them: a member calls the others at these addresses, ' +
-        'and rejects a peer with another list. Once members have been added or removed, only the entry of this member counts. A member is ' +
+        'The members that bootstrap the cluster, separated by `|`. Keep the list the same on all of them: a member contacts the others at these addresses, ' +
+        "and rejects a peer with a different list. After a membership change, only this member's entry is used. A member is " +
         '`id,ingress,consensus,log,catchup,archive`, each endpoint as host:port. An archive response endpoint and an egress response ' +
         'endpoint may follow.',
     }),
     membersCheck: choice(['endpoints', 'ids'], {
       property: 'aeron.cluster.members.check',
       default: 'endpoints',
-      doc: 'What the member list of another member must share with this one: ids and consensus endpoints, or only ids. One side with `ids` is enough. Use it while a Java member moves to another address. A leader with `ids` refuses to change the members.',
+      doc: "Which parts of another member's member list must match this member's: ids and consensus endpoints, or only ids. Setting `ids` on one side is enough. Use it while a Java member moves to another address. A leader with `ids` rejects membership changes.",
     }),
     memberEndpoints: text({
       property: 'aeron.cluster.member.endpoints',
       default: '',
-      doc: 'The endpoints of this member without its id. If clusterMembers is set too, both must agree.',
+      doc: 'The endpoints of this member without its id. If clusterMembers is set too, the two must match.',
     }),
     join: list({
       property: 'aeron.cluster.join',
       isBasic: true,
       default: '',
-      doc: 'Ingress endpoints of one or more members of a running cluster. A member with an empty directory asks them to add it, and gets its id from them.',
+      doc: 'Ingress endpoints of one or more members of a running cluster. A member with an empty directory sends them a join request, and receives its id from the cluster.',
     }),
     isStandby: boolean({
       property: 'aeron.cluster.standby',
       isBasic: true,
       default: false,
-      doc: 'Whether a member that joins stays a standby, which follows the log and does not vote. Otherwise it votes as soon as it has caught up.',
+      doc: 'Whether a joining member remains a standby, which follows the log and does not vote. Otherwise it votes as soon as it has caught up.',
     }),
     ingressChannel: text({
       property: 'aeron.cluster.ingress.channel',
       default: 'aeron:udp',
-      doc: 'Channel on which clients send. Without an endpoint it gets the ingress endpoint of the member.',
+      doc: "Channel on which clients send to the cluster. Without an endpoint, it uses the member's ingress endpoint.",
     }),
     ingressStreamId: integer({
       property: 'aeron.cluster.ingress.stream.id',
@@ -48,28 +48,28 @@ export const channelSettings = settingsTable(
     isIpcIngressAllowed: boolean({
       property: 'aeron.cluster.ingress.ipc.allowed',
       default: false,
-      doc: 'Whether clients that use the media driver of the leader may send over IPC.',
+      doc: "Whether clients that use the leader's media driver may send over IPC.",
     }),
     egressChannel: text({
       property: 'aeron.cluster.egress.channel',
-      doc: 'Parameters that override those of the response channels of clients, such as the interface to send from.',
+      doc: "Parameters that override those in clients' response channels, such as the interface to send from.",
     }),
     replyEndpoint: text({
       property: 'aeron.cluster.reply.endpoint',
       check: (endpoint) => (/^([^|,\s]+:[1-9]\d*)?$/.test(endpoint) ? undefined : 'expected host:port'),
       doc:
-        'The `host:port` from which this member answers clients that have `replyEndpoints`, also behind NAT. It needs our media driver. ' +
-        'A typed service uses the address of the member. Unset or empty: the member calls each client at its egress endpoint.',
+        "The `host:port` from which this member responds to clients that have `replyEndpoints`, even behind NAT. It requires this implementation's media driver. " +
+        "A typed service uses the member's address. Unset or empty: the member sends to each client's egress endpoint.",
     }),
     consensusChannel: text({
       property: 'aeron.cluster.consensus.channel',
       default: 'aeron:udp?term-length=64k',
-      doc: 'Channel on which members talk to each other. Endpoints come from clusterMembers.',
+      doc: 'Channel for consensus messages between members. Endpoints come from clusterMembers.',
     }),
     consensusStreamId: integer({
       property: 'aeron.cluster.consensus.stream.id',
       default: 108,
-      doc: 'Stream id between members.',
+      doc: 'Stream id of consensus messages between members.',
     }),
     logChannel: text({
       property: 'aeron.cluster.log.channel',
@@ -80,16 +80,16 @@ export const channelSettings = settingsTable(
     followerCatchupChannel: text({
       property: 'aeron.cluster.follower.catchup.channel',
       default: 'aeron:udp',
-      doc: 'Channel on which the leader replays the log to a member that missed a part of it.',
+      doc: 'Channel on which the leader replays the log to a member that is catching up.',
     }),
     replicationChannel: text({
       property: 'aeron.cluster.replication.channel',
-      doc: 'Channel on which the archive receives copies from others. Unset: a free port at the host of the archive endpoint.',
+      doc: 'Channel on which the archive receives recordings replicated from other members. Unset: an ephemeral port on the host of the archive endpoint.',
     }),
     leaderArchiveControlChannel: text({
       property: 'aeron.cluster.leader.archive.control.channel',
       default: 'aeron:udp?term-length=64k',
-      doc: 'Channel to the archive of the leader, which gets its endpoint from clusterMembers.',
+      doc: "Control channel to the leader's archive. Its endpoint comes from clusterMembers.",
     }),
     enableControlOnConsensusChannel: boolean({
       property: 'aeron.cluster.consensus.control.enable',
@@ -109,7 +109,7 @@ export const channelSettings = settingsTable(
     replayStreamId: integer({
       property: 'aeron.cluster.replay.stream.id',
       default: 103,
-      doc: 'Stream id of these replays.',
+      doc: 'Stream id of log and snapshot replays.',
     }),
     controlChannel: text({
       property: 'aeron.cluster.control.channel',
@@ -119,37 +119,37 @@ export const channelSettings = settingsTable(
     serviceStreamId: integer({
       property: 'aeron.cluster.service.stream.id',
       default: 104,
-      doc: 'Stream id of what the services receive.',
+      doc: 'Stream id of messages from the consensus module to the services.',
     }),
     consensusModuleStreamId: integer({
       property: 'aeron.cluster.consensus.module.stream.id',
       default: 105,
-      doc: 'Stream id of what the services send.',
+      doc: 'Stream id of messages from the services to the consensus module.',
     }),
     snapshotChannel: text({
       property: 'aeron.cluster.snapshot.channel',
       default: 'aeron:ipc?alias=snapshot',
-      doc: 'Channel on which the consensus module writes its snapshots to the archive. Without a term length, it gets one that fits the snapshot.',
+      doc: 'Channel on which the consensus module writes its snapshots to the archive. Without a term length, one is chosen to fit the snapshot.',
     }),
     snapshotStreamId: integer({
       property: 'aeron.cluster.snapshot.stream.id',
       default: 107,
-      doc: 'Stream id of these snapshots.',
+      doc: 'Stream id of snapshot recordings.',
     }),
     archiveControlChannel: text({
       property: 'aeron.archive.local.control.channel',
       default: 'aeron:ipc?term-length=64k',
-      doc: 'IPC channel of the archive of this member.',
+      doc: "IPC control channel of this member's archive.",
     }),
     archiveControlStreamId: integer({
       property: 'aeron.archive.local.control.stream.id',
       default: 10,
-      doc: 'Stream id on this channel.',
+      doc: "Stream id on the control channel of this member's archive.",
     }),
     leaderArchiveControlStreamId: integer({
       property: 'aeron.archive.control.stream.id',
       default: 10,
-      doc: 'Stream id on the control channels of the archives of other members.',
+      doc: "Stream id on the control channels of other members' archives.",
     }),
   },
   'Channels',

@@ -145,7 +145,7 @@ export function endpointProblem(endpoint: string): string | undefined {
   if (!(/^[\d.]+$/.test(host) ? IPV4 : host.startsWith('[') ? IPV6 : HOST_NAME).test(host)) {
     return 'the host is neither an IP address nor a name of up to 253 letters, digits, dots and hyphens';
   }
-  return NO_SINGLE_HOST.test(host) ? 'a wildcard or multicast address names no single machine' : undefined;
+  return NO_SINGLE_HOST.test(host) ? 'a wildcard or multicast address does not identify a single host' : undefined;
 }
 
 /** Formats the list by which clients find the leader: `0=host0:9002,1=host1:9102`. */

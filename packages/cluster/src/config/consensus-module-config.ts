@@ -200,10 +200,10 @@ function joinProblem({ isStandby, join, rejoinEnabled }: Settings): string | und
   }
   if (join.length === 0) {
     return isStandby
-      ? 'a standby joins a running cluster, so aeron.cluster.standby needs aeron.cluster.join'
+      ? 'a standby joins a running cluster, so aeron.cluster.standby requires aeron.cluster.join'
       : undefined;
   }
-  return rejoinEnabled ? undefined : 'aeron.cluster.join needs aeron.cluster.rejoin.enabled=true';
+  return rejoinEnabled ? undefined : 'aeron.cluster.join requires aeron.cluster.rejoin.enabled=true';
 }
 
 function logChannelProblem({ logChannel }: Settings): string | undefined {
@@ -237,7 +237,7 @@ function idleStrategyProblem({ idleStrategy, idleStrategyInitArgs }: Settings): 
 function ipcProblem(name: string, channel: string): string | undefined {
   return ChannelUri.parse(channel).isIpc
     ? undefined
-    : `expected a channel that begins with aeron:ipc: ${name}=${channel}`;
+    : `expected a channel that starts with aeron:ipc: ${name}=${channel}`;
 }
 
 /** Timeouts may fire this late, so that they can share wake-ups. */

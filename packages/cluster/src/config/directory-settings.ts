@@ -20,7 +20,7 @@ export const directorySettings = settingsTable(
     clusterId: integer({
       property: 'aeron.cluster.id',
       default: 0,
-      doc: 'Tells clusters apart whose members share a media driver or an archive.',
+      doc: 'Distinguishes clusters whose members share a media driver or an archive.',
     }),
     clusterMemberId: integer({
       property: 'aeron.cluster.member.id',
@@ -31,13 +31,13 @@ export const directorySettings = settingsTable(
     }),
     agentRoleName: text({
       property: 'aeron.cluster.consensus.module.agent.role.name',
-      doc: 'Name of the agent and of its Aeron client. Unset: made of the cluster id and the member id.',
+      doc: 'Name of the agent and of its Aeron client. Unset: derived from the cluster id and the member id.',
     }),
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',
       isBasic: true,
       default: 'aeron-cluster',
-      doc: 'Directory with what the member has promised to others. It must survive restarts. It is created if it does not exist.',
+      doc: "Directory for the member's persistent consensus state, such as its votes. It must survive restarts. It is created if it does not exist.",
     }),
     markFileDirectoryName: text({
       property: 'aeron.cluster.mark.file.dir',
@@ -45,23 +45,23 @@ export const directorySettings = settingsTable(
     }),
     servicesDirectoryName: text({
       property: 'aeron.cluster.services.dir',
-      doc: 'The cluster directory of the services, which has their mark files and their replicated files. Unset: the cluster directory.',
+      doc: 'The cluster directory of the services, which holds their mark files and their replicated files. Unset: the cluster directory.',
     }),
     storageReserveBytes: size({
       property: 'aeron.cluster.storage.reserve.bytes',
       isBasic: true,
       default: '0',
       doc:
-        'While no majority has this much free space, the cluster takes no messages. A typed service goes on with reading, acknowledging and deleting. A leader with less transfers leadership to a follower that has space. At twice as much a member warns, and takes a snapshot if retention is on. ' +
+        'Free disk space that each member reserves. Unless a majority has this much, the cluster rejects messages; a typed service still allows reads, acknowledgements and deletions. A leader with less transfers leadership to a follower that has enough. Below twice this value a member warns, and takes a snapshot if retention is enabled. ' +
         '0: no reserve. If `aeron-cluster` runs the archive too, the default is its low storage threshold plus four segments. Add the size of a snapshot to that.',
     }),
     storageDirectoryName: text({
       property: 'aeron.cluster.storage.dir',
-      doc: 'Where free space is measured, besides the directory of the files of the services. Unset: the archive directory if `aeron-cluster` runs the archive too, otherwise the cluster directory.',
+      doc: 'Directory whose free space is monitored, in addition to the service files directory. Unset: the archive directory if `aeron-cluster` runs the archive too, otherwise the cluster directory.',
     }),
     deleteClusterOnStart: boolean({
       default: false,
-      doc: 'Delete the cluster directory when the member starts. A member that forgets its votes may harm the cluster: for tests only.',
+      doc: 'Delete the cluster directory when the member starts. A member that loses its votes may harm the cluster: for tests only.',
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
@@ -72,7 +72,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.driver.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'How long to wait for the media driver. A number without a unit is ms.',
+      doc: 'Timeout for the media driver. The default unit is ms.',
     }),
     fileAccess: fileAccessSetting,
     errorBufferLength: size({
@@ -87,21 +87,21 @@ export const directorySettings = settingsTable(
       default: 1,
       min: 0,
       max: MAX_SERVICES,
-      doc: 'Number of services of each member. Their ids are 0 to serviceCount - 1. With an extension it must be 0.',
+      doc: 'Number of services on each member. Their ids are 0 to serviceCount - 1. With an extension it must be 0.',
     }),
     extensionModule: text({
       property: 'aeron.cluster.consensus.module.extension',
-      doc: 'A module, as URL, path or package name, whose export `createExtension` returns a ConsensusModuleExtension. It takes the place of services.',
+      doc: 'A module, as URL, path or package name, whose export `createExtension` returns a ConsensusModuleExtension. It replaces the services.',
     }),
     appVersion: semanticVersion({
       property: 'aeron.cluster.app.version',
       default: '0.0.1',
-      doc: 'Version of the services, such as 1.0.1. The number of Java Aeron, major * 65536 + minor * 256 + patch, works too. Raise the patch version with each release, the minor version when results change, and the major version when old snapshots can’t be read.',
+      doc: "Version of the services, such as 1.0.1. Java Aeron's numeric form, major * 65536 + minor * 256 + patch, is also accepted. Raise the patch version with each release, the minor version when results change, and the major version when old snapshots cannot be read.",
     }),
     isAppVersionStrict: boolean({
       property: 'aeron.cluster.app.version.strict',
       default: true,
-      doc: 'Whether a member refuses peers and log entries of another minor version, unless it has a validator. With false it applies them, as Java Aeron does, which can change confirmed results.',
+      doc: 'Whether a member rejects peers and log entries of another minor version, unless it has a validator. If false, it applies them, as Java Aeron does, which can change acknowledged results.',
     }),
     acceptedSnapshotVersion: semanticVersion({
       property: 'aeron.cluster.accept.snapshot.version',
@@ -110,7 +110,7 @@ export const directorySettings = settingsTable(
     acceptsChangedCode: boolean({
       property: 'aeron.cluster.accept.changed.code',
       default: false,
-      doc: 'For development only: edited code may replay the log with other results, schemas or service messages. `aeron-cluster dev` sets it.',
+      doc: 'For development only: edited code may replay the log with different results, schemas or service messages. `aeron-cluster dev` sets it.',
     }),
     appVersionValidatorModule: text({
       property: 'aeron.cluster.app.version.validator',

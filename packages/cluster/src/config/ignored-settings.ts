@@ -2,12 +2,12 @@
 /** Settings of Java's consensus module that have no effect here. A member logs at startup if any of them is set. */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
-const NO_DYNAMIC_JOIN = 'Aeron has removed dynamic join; aeron.cluster.join adds a member';
+const NO_DYNAMIC_JOIN = 'Aeron removed dynamic join; aeron.cluster.join adds a member';
 
 export const ignoredSettings = settingsTable(
   {
     fileSyncLevel: ignored(
-      text({ property: 'aeron.cluster.file.sync.level', doc: 'Sync level of the files of a member.' }),
+      text({ property: 'aeron.cluster.file.sync.level', doc: "Sync level of a member's files." }),
       'a member always syncs its files',
       '0',
     ),
@@ -17,7 +17,7 @@ export const ignoredSettings = settingsTable(
     ),
     replicationProgressTimeout: ignored(
       text({ property: 'aeron.cluster.replication.progress.timeout', doc: 'Timeout of a stalled replication.' }),
-      'a member waits for twice aeron.archive.message.timeout',
+      'the timeout is twice aeron.archive.message.timeout',
       '10s',
     ),
     consensusEndpoints: ignored(
@@ -40,5 +40,5 @@ export const ignoredSettings = settingsTable(
       'false',
     ),
   },
-  'Without effect',
+  'Ignored settings',
 );

@@ -27,7 +27,7 @@ export const POLICY_SETTINGS = {
     names: AUTHORISATIONS,
   },
   maxSessions: { what: 'session limit', property: 'aeron.cluster.max.sessions' },
-  peerMaxSessions: { what: 'session limit for a peer', property: 'aeron.cluster.peer.max.sessions', names: ['unset'] },
+  peerMaxSessions: { what: 'per-peer session limit', property: 'aeron.cluster.peer.max.sessions', names: ['unset'] },
 } as const satisfies Record<string, PolicySetting>;
 
 export type MemberPolicy = Readonly<Record<keyof typeof POLICY_SETTINGS, number>>;
@@ -56,7 +56,7 @@ export function policyOf(info: PolicyInfo): MemberPolicy {
 export function policyDifference(own: MemberPolicy, found: MemberPolicy): MessageText | undefined {
   const differences = POLICY_NAMES.filter((name) => own[name] !== found[name]).map((name) => {
     const { what, property, names = [] }: PolicySetting = POLICY_SETTINGS[name];
-    return withFields`another ${what} (${property}): found=${names[found[name]] ?? found[name]} own=${names[own[name]] ?? own[name]}`;
+    return withFields`a different ${what} (${property}): found=${names[found[name]] ?? found[name]} own=${names[own[name]] ?? own[name]}`;
   });
   return differences.length === 0 ? undefined : joinMessages(differences, ', and ');
 }

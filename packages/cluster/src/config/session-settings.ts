@@ -22,23 +22,23 @@ export const sessionSettings = settingsTable(
       isBasic: true,
       default: 1200,
       min: 1,
-      doc: "Most clients at a time. Java Aeron's default is 10.",
+      doc: "Maximum number of concurrent client sessions. Java Aeron's default is 10.",
     }),
     peerMaxSessions: integer({
       property: 'aeron.cluster.peer.max.sessions',
       min: 1,
-      doc: 'Most clients with the same key, or without keys from the same address. Default: nine tenths of all, but at most 90; all for 127.0.0.1 and ::1.',
+      doc: 'Maximum number of sessions per client key, or per address without keys. Default: 90% of the total but at most 90, or 100% for 127.0.0.1 and ::1.',
     }),
     peerMaxAssemblyBytes: size({
       property: 'aeron.cluster.peer.max.assembly.bytes',
       default: '32m',
-      doc: 'Memory for the long messages of these clients while they arrive. Beyond it they are assembled one after the other.',
+      doc: 'Maximum memory for reassembling large messages, per client key or address. Above it, messages are reassembled one at a time.',
     }),
     admissionAheadNs: duration({
       property: 'aeron.cluster.admission.ahead',
       default: '100ms',
       min: '1ms',
-      doc: 'How much work the leader admits ahead of its services, besides what is on its way to them. The rest waits at its callers. A light call waits about this long during an overload.',
+      doc: 'Amount of work, as processing time, that the leader admits ahead of its services, excluding work in transit to them. Further requests wait at the callers. Under overload, a cheap call waits about this long.',
     }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',
@@ -46,38 +46,38 @@ export const sessionSettings = settingsTable(
       debugFactor: 1,
       default: '10s',
       min: '1ms',
-      doc: 'How long a client may be silent before its session is closed.',
+      doc: 'Time without a message from a client after which its session is closed.',
     }),
     sessionBlockedTimeoutNs: duration({
       property: 'aeron.cluster.session.blocked.timeout',
       default: '5m',
-      doc: 'How long a ClusterClient may be silent while its media driver is still heard, as when its event loop is blocked. It does not apply with a session timeout below 10 s.',
+      doc: 'Session timeout for a ClusterClient that sends nothing while its media driver is still reachable, such as when its event loop is blocked. It does not apply if the session timeout is below 10 s.',
     }),
     debugTimeoutNs: debugTimeoutSetting('the session timeout and the service stall timeout'),
     ingressFragmentLimit: integer({
       property: 'aeron.cluster.ingress.fragment.limit',
       default: 250,
       min: 1,
-      doc: "Most fragments of clients in a duty cycle. Those of one message count as two, and a run of short messages as one. Java Aeron's default is 50.",
+      doc: "Maximum number of ingress fragments per duty cycle. A fragmented message counts as two, and a batch of small messages as one. Java Aeron's default is 50.",
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Most fragments of the log in a duty cycle. Those of one entry count as two, and a run of short entries as one. Java Aeron's default is 50.",
+      doc: "Maximum number of log fragments per duty cycle. A fragmented entry counts as two, and a batch of small entries as one. Java Aeron's default is 50.",
     }),
     authenticatorSupplier: text({
       property: 'aeron.cluster.authenticator.supplier',
       default: 'io.aeron.security.DefaultAuthenticatorSupplier',
       doc:
-        'Who decides which clients may connect: a module, as URL or package name, whose export `createAuthenticator` returns an ' +
+        'Authenticates clients: a module, as URL or package name, whose export `createAuthenticator` returns an ' +
         'Authenticator. The default accepts all clients.',
     }),
     authorisationServiceSupplier: text({
       property: 'aeron.cluster.authorisation.service.supplier',
       default: 'ALLOW_BACKUP_AND_STANDBY',
       doc:
-        'Who decides what clients may do besides sending messages: ALLOW_BACKUP_AND_STANDBY, which refuses snapshots and changes of the members, ' +
+        'Authorises client requests other than messages: ALLOW_BACKUP_AND_STANDBY, which rejects snapshot requests and membership changes, ' +
         'ALLOW_ALL, DENY_ALL, or a module, as URL or package name, whose export `createAuthorisationService` returns an AuthorisationService.',
     }),
     timeUnit: choice(['MILLIS', 'MICROS', 'NANOS'], {
@@ -87,11 +87,11 @@ export const sessionSettings = settingsTable(
         'io.aeron.cluster.NanosecondClusterClock': 'NANOS',
       },
       default: 'MILLIS',
-      doc: 'Unit of timestamps and timer deadlines, the same on all members. In nanoseconds, the clock advances in steps of 256, and `cluster.timeExact` has all digits of the time of a Java leader.',
+      doc: "Unit of timestamps and timer deadlines. It must be the same on all members. In nanoseconds, the clock advances in steps of 256, and `cluster.timeExact` keeps the full precision of a Java leader's timestamps.",
     }),
     clusterClockSupplier: text({
       property: 'aeron.cluster.clock.supplier',
-      doc: 'A module whose export `createClusterClock` returns a ClusterClock. The clock of the leader then gives cluster time alone. Unset: the wall clocks of a quorum.',
+      doc: "A module whose export `createClusterClock` returns a ClusterClock. The leader's clock alone then determines cluster time. Unset: it is derived from the wall clocks of a quorum.",
     }),
     timerServiceSupplier: ignored(
       choice(['wheel', 'heap'], {
@@ -100,7 +100,7 @@ export const sessionSettings = settingsTable(
           'io.aeron.cluster.WheelTimerServiceSupplier': 'wheel',
           'io.aeron.cluster.PriorityHeapTimerServiceSupplier': 'heap',
         },
-        doc: 'How Java Aeron keeps timers.',
+        doc: 'Timer service implementation in Java Aeron.',
       }),
       ALWAYS_HEAP,
       'wheel',
@@ -119,7 +119,7 @@ export const sessionSettings = settingsTable(
         property: 'aeron.cluster.ticks.per.wheel',
         min: 2,
         check: (ticks) => ((ticks & (ticks - 1)) === 0 ? undefined : 'must be a power of two'),
-        doc: "Ticks of a turn of Java Aeron's timer wheel.",
+        doc: "Number of ticks per rotation of Java Aeron's timer wheel.",
       }),
       ALWAYS_HEAP,
       '128',
@@ -129,12 +129,12 @@ export const sessionSettings = settingsTable(
     cycleThresholdNs: duration({
       property: 'aeron.cluster.cycle.threshold',
       default: '100ms',
-      doc: 'Longer duty cycles are counted.',
+      doc: 'Duty cycles that take longer than this threshold are counted.',
     }),
     totalSnapshotDurationThresholdNs: duration({
       property: 'aeron.cluster.total.snapshot.threshold',
       default: '1s',
-      doc: 'Snapshots of module and services that take longer together are counted.',
+      doc: 'Snapshots whose total duration for the consensus module and the services exceeds this threshold are counted.',
     }),
   },
   'Clients and timers',

@@ -123,7 +123,7 @@ export function requireReplayable(rise: VersionRise, reader: SnapshotReader, log
       'CLUSTER_APP_VERSION',
       joinMessages([
         withFields`the log requires a newer version of the service: ${details}. Start this member with version ${found} again.`,
-        'To roll back, then turn the feature flag off, and take a snapshot.',
+        'To roll back, then disable the feature flag and take a snapshot.',
         `If you have verified that this code gives the same results, set aeron.cluster.accept.snapshot.version=${found} instead`,
       ]),
     );

@@ -34,9 +34,9 @@ export function incompatibleVersionText(
   const versions = withFields`found=${formatVersion(foundVersion)} own=${formatVersion(appVersion)}`;
   const advice =
     appVersionValidator === undefined
-      ? "The major versions must be equal, and an unset version is 0.0.1. Keep the major version of the cluster's data, or accept both with aeron.cluster.app.version.validator"
+      ? "The major versions must be equal, and an unset version is 0.0.1. Keep the major version of the cluster's data, or accept both versions with aeron.cluster.app.version.validator"
       : 'Deploy a version that aeron.cluster.app.version.validator accepts, or change that validator';
-  return withFields`an incompatible version of the services (aeron.cluster.app.version): ${versions}. ${advice}`;
+  return withFields`an incompatible app version (aeron.cluster.app.version): ${versions}. ${advice}`;
 }
 
 /**

@@ -305,7 +305,7 @@ function checkInvariants(member: Member): void {
   if (invariant !== undefined) {
     const { electionState, log, votes } = member;
     fail(
-      `broken invariant "${invariant}": electionState=${electionState} votedTermId=${votes.termId} ` +
+      `violated invariant "${invariant}": electionState=${electionState} votedTermId=${votes.termId} ` +
         `lastTermId=${log.terms.lastTermId} commitPosition=${log.commitPosition} ` +
         `quorumPosition=${log.quorumPosition} appendPosition=${log.appendPosition}`,
     );
@@ -321,7 +321,7 @@ function violatedInvariant(member: Member): string | undefined {
     return 'committed entries stay in the log';
   }
   if (!(log.terms.lastBasePosition <= log.appendPosition)) {
-    return 'every term begins within the log';
+    return 'every term starts within the log';
   }
   if (!(log.terms.lastTermId <= votes.latestTermId)) {
     return 'the next candidacy is after all terms of the log';
@@ -348,7 +348,7 @@ function electorViolation({ electionState, log, memberId, votes }: Member): stri
 function leaderViolation(member: Member, { termBaseLogPosition }: Leader): string | undefined {
   const { electionState, leadershipTermId, log, memberId, votes } = member;
   if (votes.termId !== leadershipTermId || votes.memberId !== memberId) {
-    return 'a leader has given no later vote';
+    return 'a leader has not voted in a later term';
   }
   if (log.terms.lastTermId !== leadershipTermId) {
     return 'a leader has stored its term';
@@ -359,7 +359,7 @@ function leaderViolation(member: Member, { termBaseLogPosition }: Leader): strin
 
 function followerViolation({ electionState, log, votes }: Member, { leader }: Follower): string | undefined {
   if (!(leader.leadershipTermId >= votes.bindingTermId)) {
-    return 'a follower keeps the promise of its vote';
+    return 'a follower honours its binding vote';
   }
   const isInOrder =
     electionState === 'FOLLOWER_LOG_REPLICATION'

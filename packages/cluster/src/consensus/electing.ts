@@ -47,7 +47,7 @@ export const CANVASS: StateRules = {
   tick: (member) => {
     canvass(member);
     if (!member.isPaused && canCampaign(member)) {
-      member.enter('NOMINATE', 'has a log that others would vote for');
+      member.enter('NOMINATE', 'has an electable log');
     }
   },
 };
@@ -59,7 +59,7 @@ export const NOMINATE: StateRules = {
   },
   tick: (member) => {
     if (!hasPreVotes(member)) {
-      member.enter('CANVASS', 'has lost its support');
+      member.enter('CANVASS', 'lost its support');
     } else if (
       (member.hasBeenInStateFor(nominationDelayMs(member)) && !defersToTransferee(member)) ||
       transfereeId(member) === member.memberId
@@ -285,7 +285,7 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
   switch (difference.type) {
     case 'unknown':
       if (member.electionState !== 'CANVASS') {
-        member.enter('CANVASS', `member ${leaderMemberId} leads, but its message is for another log`);
+        member.enter('CANVASS', `member ${leaderMemberId} is leader, but its message is for another log`);
       }
       break;
     case 'conflictingSuffix':
@@ -333,7 +333,7 @@ function rejectLeader(member: Member, leaderMemberId: number): void {
     const ids = { candidateMemberId: memberId, followerMemberId: memberId };
     member.sendToAll({ type: 'Vote', candidateTermId: earliestTerm(member), ...log.end, ...ids, vote: false });
   } else if (member.hasBeenInStateFor(settings.electionTimeoutMs / 2)) {
-    member.enter('CANDIDATE_BALLOT', `member ${leaderMemberId} leads a term before the last vote`);
+    member.enter('CANDIDATE_BALLOT', `member ${leaderMemberId} is leader of a term older than the last vote`);
   }
 }
 
@@ -349,7 +349,7 @@ function truncate(member: Member, message: NewLeadershipTerm, suffix: Conflictin
     startElection(member, `has entries that member ${leaderMemberId} does not have`, suffix);
   } else if (elector.rejection?.leadershipTermId !== leadershipTermId) {
     const reason = joinMessages([
-      withFields`the leader lacks committed entries, which this member keeps: leaderMemberId=${leaderMemberId}`,
+      withFields`the leader is missing committed entries, which this member keeps: leaderMemberId=${leaderMemberId}`,
       withFields`leadershipTermId=${leadershipTermId} commonPosition=${suffix.position} commitPosition=${log.quorumPosition}`,
     ]);
     elector.rejection = { leadershipTermId, reason };

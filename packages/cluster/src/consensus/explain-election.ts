@@ -41,7 +41,7 @@ export interface ElectionWait {
   readonly text: MessageText;
 }
 
-const UNREACHABLE_CAUSES = 'They may be down or cut off, or may follow a leader that this member does not hear';
+const UNREACHABLE_CAUSES = 'They may be down or partitioned, or may follow a leader that this member cannot reach';
 
 /** What a member with a leader waits for in each state. The states without a leader are undefined. */
 const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined>> = {
@@ -54,14 +54,14 @@ const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined
   LEADER_REPLAY: 'its services to replay the log',
   LEADER_INIT: 'its services to join the log',
   LEADER_READY: 'the followers to join the log',
-  FOLLOWER_LOG_REPLICATION: "a copy of the log from the leader's archive",
+  FOLLOWER_LOG_REPLICATION: "log replication from the leader's archive",
   FOLLOWER_REPLAY: 'its services to replay the log',
   FOLLOWER_CATCHUP_INIT: 'its catch-up endpoint to open',
   FOLLOWER_CATCHUP_AWAIT: "the leader's replay to reach its catch-up endpoint and its services",
   FOLLOWER_CATCHUP: 'the rest of the log from the leader',
   FOLLOWER_LOG_INIT: "the leader's log to reach its log endpoint and its services",
   FOLLOWER_LOG_AWAIT: "the leader's log to reach its log endpoint and its services",
-  FOLLOWER_READY: 'the end of the election',
+  FOLLOWER_READY: 'the election to complete',
 };
 
 /** The message contains no value that changes while the cause persists. */
@@ -70,10 +70,10 @@ export function explainElection(info: ElectionInfo): ElectionWait {
   const awaited = AWAITED[electionState];
   if (awaited !== undefined) {
     const leader = leaderId === NULL_VALUE ? '' : withFields`: leaderId=${leaderId}`;
-    return { code: 'WAITING', text: withFields`it waits for ${awaited}${leader}` };
+    return { code: 'WAITING', text: withFields`it is waiting for ${awaited}${leader}` };
   }
   if (hasLeaderContact) {
-    return { code: 'WAITING', text: 'it hears a leader, and waits for its next attempt to follow it' };
+    return { code: 'WAITING', text: 'it is in contact with a leader and will retry following it' };
   }
   if (!hasServed && rejection !== undefined) {
     return { code: 'CLUSTER_PEER_REJECTED', text: rejection };
@@ -86,7 +86,7 @@ export function explainElection(info: ElectionInfo): ElectionWait {
     return wait;
   }
   // The rejected peer may not be a member at all, so the message also names the members whose votes are missing.
-  const text = withFields`it lacks votes (memberIds=${unreachableIds}), and ${rejection}`;
+  const text = withFields`it is missing votes (memberIds=${unreachableIds}), and ${rejection}`;
   return { code: 'CLUSTER_PEER_REJECTED', text };
 }
 
@@ -96,10 +96,10 @@ function explainMissingVotes({ appointedLeaderId, rejoiningIds, unreachableIds, 
     const details = withFields`voterIds=${voters.ids} unreachableIds=${unreachableIds}`;
     return {
       code: 'QUORUM_UNREACHABLE',
-      text: withFields`the member hears no leader and no majority of the voters: ${details}. ${UNREACHABLE_CAUSES}`,
+      text: withFields`the member can reach neither a leader nor a majority of the voters: ${details}. ${UNREACHABLE_CAUSES}`,
     };
   }
-  const waits = withFields`the election waits for unreachable members: memberIds=${unreachableIds}`;
+  const waits = withFields`the election is waiting for unreachable members: memberIds=${unreachableIds}`;
   if (unreachableIds.includes(appointedLeaderId)) {
     const text = withFields`${waits}. Only member ${appointedLeaderId} may lead (aeron.cluster.appointed.leader.id)`;
     return { code: 'WAITING_FOR_MEMBERS', text };
@@ -109,17 +109,20 @@ function explainMissingVotes({ appointedLeaderId, rejoiningIds, unreachableIds, 
     return unreachableIds.length > 0
       ? {
           code: 'WAITING_FOR_MEMBERS',
-          text: withFields`${waits}. They may have committed entries, and the rest is a majority only with ${rejoining}`,
+          text: withFields`${waits}. They may have committed entries, and the rest form a majority only with ${rejoining}`,
         }
-      : { code: 'NO_LEADER', text: withFields`the election waits for ${rejoining}. Their logs say what they need` };
+      : {
+          code: 'NO_LEADER',
+          text: withFields`the election is waiting for ${rejoining}. See their log output for what they need`,
+        };
   }
   const causes =
-    'The others may follow a leader that this member does not hear, or wait for aeron.cluster.startup.canvass.timeout';
+    'The others may follow a leader that this member cannot reach, or may be waiting for aeron.cluster.startup.canvass.timeout';
   return {
     code: 'NO_LEADER',
     text:
       unreachableIds.length > 0
-        ? withFields`it hears a majority, but no leader: unreachableIds=${unreachableIds}. ${causes}`
-        : 'it hears all voters, and waits for a candidate to win a majority of the votes',
+        ? withFields`it can reach a majority, but no leader: unreachableIds=${unreachableIds}. ${causes}`
+        : 'it can reach all voters and is waiting for a candidate to win a majority of the votes',
   };
 }

@@ -60,11 +60,11 @@ export function explainWait(info: WaitInfo): Wait {
       ...idsOf(probeReplies, (disk) => disk.incarnationId === NO_INCARNATION || disk.hasLostData),
     ];
     const details = withFields`lostIds=${lostIds}${unreachableIds.length > 0 ? withFields` unreachableIds=${unreachableIds}` : ''}`;
-    const text = withFields`a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: ${details}`;
+    const text = withFields`a majority of the voters have empty directories or an unfinished repair, so the others may be missing acknowledged writes: ${details}`;
     return { code: 'MAJORITY_LOST', text };
   }
   if (incarnationIds.size > 1) {
-    const text = withFields`the others belong to different clusters: incarnationIds=${[...incarnationIds].map(incarnationText).sort()}`;
+    const text = withFields`the other members belong to different clusters: incarnationIds=${[...incarnationIds].map(incarnationText).sort()}`;
     return { code: 'CLUSTER_PEER_REJECTED', text };
   }
   const startingIds = idsOf(probeReplies, (disk) => disk.isRejoining);
@@ -74,7 +74,7 @@ export function explainWait(info: WaitInfo): Wait {
     const subject = `member ${memberId} has ${repairCause ? 'an empty' : 'an imported'} directory`;
     return {
       code: 'WAITING_FOR_MEMBERS',
-      text: withFields`${subject} and waits for ${row === 'OTHERS_RESTORED' ? restored : awaited}`,
+      text: withFields`${subject} and is waiting for ${row === 'OTHERS_RESTORED' ? restored : awaited}`,
     };
   }
   // A member that has its data offers it only after its startup.
@@ -82,7 +82,7 @@ export function explainWait(info: WaitInfo): Wait {
     (disk) => disk.isBootstrapping || (disk.isRejoining && !disk.hasLostData && disk.incarnationId !== NO_INCARNATION),
   );
   return unreachableIds.length > 0 || mayOfferLater || hasLeader
-    ? { code: 'WAITING_FOR_MEMBERS', text: withFields`its repair waits for ${awaited}: ${repairCause.reason}` }
+    ? { code: 'WAITING_FOR_MEMBERS', text: withFields`its repair is waiting for ${awaited}: ${repairCause.reason}` }
     : { code: 'NO_INTACT_COPY', text: `no member is known to have an intact copy: ${repairCause.reason}` };
 }
 
@@ -102,13 +102,13 @@ function explainRestore({ probeReplies, sourceId, voters }: WaitInfo, unreachabl
   if (voters.ids.length - otherIds.length < voters.quorum) {
     return {
       code: 'RESTORE_MISMATCH',
-      text: withFields`this member was restored, but too many voters run without this backup:${others}`,
+      text: withFields`this member was restored, but too many voters are running without this backup:${others}`,
     };
   }
   const details = withFields`memberIds=${unreachableIds.length > 0 ? unreachableIds : voters.otherIds}${others}`;
   return {
     code: 'WAITING_FOR_RESTORE',
-    text: withFields`this member was restored, and waits for other members: ${details}`,
+    text: withFields`this member was restored and is waiting for other members: ${details}`,
   };
 }
 

@@ -19,7 +19,7 @@ export const FOLLOWER_LOG_REPLICATION: StateRules = {
   enter: (member) => {
     const { copyStopPosition: stopPosition, leader } = member.asFollower;
     if (member.log.appendPosition >= stopPosition) {
-      member.enter('CANVASS', 'nothing to copy');
+      member.enter('CANVASS', 'nothing to replicate');
       return;
     }
     const { leaderMemberId, leaderRecordingId } = leader;
@@ -32,12 +32,12 @@ export const FOLLOWER_LOG_REPLICATION: StateRules = {
   },
   replicationEnded: (member, { position }) => {
     member.log.recordTo(position);
-    member.enter('CANVASS', `copied up to ${position}`);
+    member.enter('CANVASS', `replicated up to ${position}`);
   },
   tick: (member) => {
     if (checkLeader(member)) {
       reportPosition(member, APPEND_POSITION_NOT_JOINED);
-      checkProgress(member, member.settings.logCopyTimeoutMs, 'the copy of the log makes no progress');
+      checkProgress(member, member.settings.logCopyTimeoutMs, 'log replication has not progressed');
     }
   },
 };
@@ -67,7 +67,7 @@ export const FOLLOWER_CATCHUP_INIT: StateRules = {
   enter: (member) => joinLog(member, true),
   catchupEndpointReady: (member, { catchupEndpoint }) => {
     member.asFollower.catchupEndpoint = catchupEndpoint;
-    member.enter('FOLLOWER_CATCHUP_AWAIT', `listens at ${catchupEndpoint}`);
+    member.enter('FOLLOWER_CATCHUP_AWAIT', `listening on ${catchupEndpoint}`);
   },
   tick: (member) => {
     if (checkLeader(member)) {
@@ -80,7 +80,7 @@ export const FOLLOWER_CATCHUP_INIT: StateRules = {
 export const FOLLOWER_CATCHUP_AWAIT: StateRules = {
   ...following,
   enter: requestCatchup,
-  logJoined: (member) => member.enter('FOLLOWER_CATCHUP', 'the replay has begun'),
+  logJoined: (member) => member.enter('FOLLOWER_CATCHUP', 'replay started'),
   tick: (member) => {
     if (checkLeader(member)) {
       requestCatchup(member);
@@ -112,7 +112,7 @@ export const FOLLOWER_CATCHUP: StateRules = {
     if (checkLeader(member)) {
       addLiveLog(member);
       reportPosition(member, APPEND_POSITION_CATCHUP);
-      checkProgress(member, member.settings.leaderHeartbeatTimeoutMs, 'catching up makes no progress');
+      checkProgress(member, member.settings.leaderHeartbeatTimeoutMs, 'no catchup progress');
     }
   },
 };
@@ -127,10 +127,10 @@ export const FOLLOWER_LOG_INIT: StateRules = {
 
 export const FOLLOWER_LOG_AWAIT: StateRules = {
   ...following,
-  logJoined: (member) => member.enter('FOLLOWER_READY', 'reads the live log'),
+  logJoined: (member) => member.enter('FOLLOWER_READY', 'joined the live log'),
   // The leader does not wait for a follower that is not needed for the quorum. So the log may have grown while this
   // follower was subscribing, and the follower must then catch up.
-  liveLogMissed: (member) => member.enter('FOLLOWER_CATCHUP_INIT', 'the live log has gone on'),
+  liveLogMissed: (member) => member.enter('FOLLOWER_CATCHUP_INIT', 'the live log moved ahead'),
   logFailed: (member, { reason }) => {
     member.missedLiveLogTermId = member.leadershipTermId;
     failElection(member, reason);
@@ -163,7 +163,7 @@ function replay(member: Member): void {
   if (log.commitPosition >= log.appendPosition) {
     const isLeaderAhead =
       member.missedLiveLogTermId === member.leadershipTermId || follower.leaderPosition > log.appendPosition;
-    member.enter(isLeaderAhead ? 'FOLLOWER_CATCHUP_INIT' : 'FOLLOWER_LOG_INIT', 'has applied its log');
+    member.enter(isLeaderAhead ? 'FOLLOWER_CATCHUP_INIT' : 'FOLLOWER_LOG_INIT', 'log replay done');
   } else if (log.quorumPosition > log.commitPosition) {
     follower.isReplaying = true;
     effects.push({ type: 'replayLog', position: log.commitPosition, stopPosition: log.quorumPosition });
@@ -219,14 +219,14 @@ function finishCatchup(member: Member): void {
   const { mergePosition } = member.asFollower;
   if (mergePosition !== undefined && member.log.appendPosition >= mergePosition) {
     member.effects.push({ type: 'removeCatchup' });
-    member.enter('FOLLOWER_READY', 'has caught up');
+    member.enter('FOLLOWER_READY', 'caught up');
   }
 }
 
 function checkJoining(member: Member): void {
   const { serviceJoinTimeoutMs } = member.settings;
   if (member.hasBeenInStateFor(serviceJoinTimeoutMs)) {
-    failElection(member, `the services did not join the log in ${serviceJoinTimeoutMs} ms`);
+    failElection(member, `the services did not join the log within ${serviceJoinTimeoutMs} ms`);
   }
 }
 

@@ -25,7 +25,7 @@ export const following: StateRules = {
   CanvassPosition: (member, { followerMemberId, logLeadershipTermId }) => {
     const { leaderMemberId, leadershipTermId } = member.asFollower.leader;
     if (followerMemberId === leaderMemberId && logLeadershipTermId >= leadershipTermId && !isFinishingTerm(member)) {
-      startElection(member, `member ${leaderMemberId} has given up its leadership`);
+      startElection(member, `member ${leaderMemberId} stepped down`);
       onLeaderStopped(member, leaderMemberId);
     }
   },
@@ -64,7 +64,7 @@ export function checkLeader(member: Member): boolean {
   if (!detector.isLeaderTimedOut(nowMs - termStartMs)) {
     return true;
   }
-  startElection(member, `the leader was silent for ${Math.round(detector.timeoutMs + termStartMs)} ms`);
+  startElection(member, `leader heartbeat timeout after ${Math.round(detector.timeoutMs + termStartMs)} ms`);
   return false;
 }
 

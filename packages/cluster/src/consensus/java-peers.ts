@@ -30,7 +30,7 @@ export function identifyPeer({ peers }: Member, input: Input): void {
  */
 export function joinMixedBallot(member: Member, { candidateMemberId, candidateTermId }: RequestVote): void {
   if (member.peers.hasJava) {
-    leaveForLaterTerm(member, candidateTermId, `member ${candidateMemberId} campaigns in`);
+    leaveForLaterTerm(member, candidateTermId, `member ${candidateMemberId} is a candidate in`);
   }
 }
 

@@ -60,10 +60,10 @@ function findTransferReason({ asLeader, backoff, detector, diskLevel, nowMs, pee
   // Disks are not compared in a cluster with Java members. Java Aeron does not sync by default, so it would seem faster
   // on any disk.
   if (asLeader.diskLatency.isLost && !peers.hasJava && !backoff.isLastResort(nowMs)) {
-    return withFields`its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskLatency.ownMs)}`;
+    return withFields`its disk is much slower than the other members' disks: recordMs=${Math.round(asLeader.diskLatency.ownMs)}`;
   }
   const isIsolatedFromClients = asLeader.clientIsolation.durationMs >= CLIENT_ISOLATION_TIMEOUTS * detector.timeoutMs;
-  return isIsolatedFromClients ? 'clients reach only the other members' : undefined;
+  return isIsolatedFromClients ? 'clients can reach only the other members' : undefined;
 }
 
 /**
@@ -145,16 +145,16 @@ export function findLeaderProblem(member: Member): Problem | undefined {
   if (electionState !== 'CLOSED' || member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
     return undefined;
   }
-  const text = role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
+  const text = role.name === 'LEADER' ? stallReason(member) : 'the follower is not receiving or recording the log';
   return { code: 'LOG_STALLED', text };
 }
 
 function stallReason(member: Member): string {
   if (lagsInSnapshot(member)) {
-    return 'the leader does not finish its snapshot, although a quorum of the others has';
+    return 'the leader has not finished its snapshot, although a quorum of followers has';
   }
-  const cause = awaitsOwnArchive(member) ? 'its archive does not record the log' : 'no quorum confirms its log';
-  return `the leader can't commit: ${cause}`;
+  const cause = awaitsOwnArchive(member) ? 'its archive is not recording the log' : 'no quorum acknowledges its log';
+  return `the leader cannot commit: ${cause}`;
 }
 
 /**

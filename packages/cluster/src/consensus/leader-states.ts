@@ -68,10 +68,10 @@ export const LEADER_INIT: StateRules = {
   },
   tick: (member) => {
     if (keepLeading(member) && member.hasBeenInStateFor(member.settings.serviceJoinTimeoutMs)) {
-      failElection(member, `the services did not join the log in ${member.settings.serviceJoinTimeoutMs} ms`);
+      failElection(member, `the services did not join the log within ${member.settings.serviceJoinTimeoutMs} ms`);
     }
   },
-  logJoined: (member) => member.enter('LEADER_READY', 'the services have joined'),
+  logJoined: (member) => member.enter('LEADER_READY', 'the services joined'),
 };
 
 export const LEADER_READY: StateRules = {
@@ -109,7 +109,7 @@ function replay(member: Member): void {
     return;
   }
   if (commitPosition >= termBaseLogPosition) {
-    member.enter('LEADER_INIT', 'everything before the term is applied');
+    member.enter('LEADER_INIT', 'all entries of earlier terms are applied');
     return;
   }
   member.asLeader.isReplaying = true;

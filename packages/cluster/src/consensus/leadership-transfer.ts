@@ -136,7 +136,7 @@ function changeMembers(member: Member, { configuration, leadershipTermId, logPos
   const { memberId: transfereeId, module, voters } = member;
   const isFree = member.mayChangeMembers && member.asLeader.pendingTransfer === undefined && module.isReading;
   if (!isFree || leadershipTermId !== member.leadershipTermId) {
-    member.effects.push({ type: 'leadershipTransferFailed', reason: 'the member is busy, or does not lead' });
+    member.effects.push({ type: 'leadershipTransferFailed', reason: 'the member is busy or is not the leader' });
     return;
   }
   const { ids, includesSelf } = votersOf(configuration, transfereeId);
@@ -161,7 +161,7 @@ function configurationReceived(member: Member, { configuration }: ConfigurationR
     return;
   }
   const { announcedTransfer, electionState, role } = member;
-  const reason = `the members have changed in term ${configuration.changeTermId}`;
+  const reason = `the membership changed in term ${configuration.changeTermId}`;
   member.storeConfiguration(configuration);
   if (role.name === 'ELECTOR') {
     if (electionState !== 'INIT' && electionState !== 'CANVASS') {
@@ -207,7 +207,7 @@ function isActive({ nowMs, peers, settings }: Member, { hasJoined, memberId }: F
 
 function rejection(member: Member, request: TransferLeadership): MessageText | undefined {
   if (member.role.name !== 'LEADER' || member.electionState !== 'CLOSED') {
-    return 'this member does not lead';
+    return 'this member is not the leader';
   }
   if (member.settings.appointedLeaderId !== NULL_VALUE) {
     return 'this member is the appointed leader';
@@ -220,7 +220,7 @@ function rejection(member: Member, request: TransferLeadership): MessageText | u
   }
   return request.transfereeId === NULL_VALUE
     ? 'there is no active follower'
-    : withFields`the transferee is not an active follower: memberId=${request.transfereeId}`;
+    : withFields`the transfer target is not an active follower: memberId=${request.transfereeId}`;
 }
 
 /**
@@ -259,19 +259,19 @@ function awaitTransferee(member: Member): void {
     announceTransfer(member);
     if (configuration !== undefined) {
       member.storeConfiguration(configuration);
-      startElection(member, 'changes the members');
+      startElection(member, 'is changing the membership');
       return;
     }
     if (transferReason !== undefined) {
       member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not return leadership
     }
     const cause = transferReason === undefined ? '' : withFields`, because ${transferReason}`;
-    startElection(member, withFields`transfers leadership to member ${transfereeMemberId}${cause}`);
+    startElection(member, withFields`transferring leadership to member ${transfereeMemberId}${cause}`);
   } else if (member.nowMs >= pendingTransfer.deadlineMs) {
     role.pendingTransfer = undefined;
     member.effects.push({
       type: 'leadershipTransferFailed',
-      reason: withFields`no transferee has caught up in time: logPosition=${logPosition}`,
+      reason: withFields`no transfer target caught up in time: logPosition=${logPosition}`,
     });
   }
 }
@@ -313,7 +313,7 @@ function leaveFinishedTerm(member: Member): void {
     member.log.commitPosition >= message.logPosition
   ) {
     const { leaderMemberId, transfereeMemberId: id } = message;
-    const action = id === leaderMemberId ? 'changes the members' : `transfers leadership to member ${id}`;
+    const action = id === leaderMemberId ? 'is changing the membership' : `is transferring leadership to member ${id}`;
     startElection(member, `member ${leaderMemberId} ${action}`);
   }
 }

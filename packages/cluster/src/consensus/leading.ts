@@ -36,7 +36,7 @@ export const leading: StateRules = {
   CatchupPosition: onCatchupPosition,
   RequestVote: onRequestVote,
   Vote: (member, { candidateTermId, followerMemberId }) =>
-    leaveForLaterTerm(member, candidateTermId, `member ${followerMemberId} has voted in`),
+    leaveForLaterTerm(member, candidateTermId, `member ${followerMemberId} voted in`),
   NewLeadershipTerm: (member, message) => {
     deposeJavaLeader(member, message);
     leaveForLaterTerm(member, message.leadershipTermId, `member ${message.leaderMemberId} leads`);
@@ -101,7 +101,7 @@ export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
   if (!member.hasBeenInStateFor(timeoutMs) || peers.countVotersSeenAfter(nowMs - timeoutMs) + 1 >= voters.quorum) {
     return true;
   }
-  startElection(member, 'lost contact with the quorum');
+  startElection(member, 'inactive follower quorum');
   return false;
 }
 
@@ -202,7 +202,7 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
   const { followerMemberId, logLeadershipTermId, logPosition } = message;
   const follower = member.asLeader.follower(followerMemberId);
   if (logLeadershipTermId > member.leadershipTermId) {
-    leaveForLaterTerm(member, logLeadershipTermId, `member ${followerMemberId} has`);
+    leaveForLaterTerm(member, logLeadershipTermId, `member ${followerMemberId} has a log from`);
   } else if (follower !== undefined) {
     const peer = member.peers.get(followerMemberId);
     onFollowerPosition(member, follower, logPosition, false);

@@ -104,11 +104,11 @@ export class Member {
   }
 
   get asFollower(): Follower {
-    return this.role.name === 'FOLLOWER' ? this.role : fail('the member does not follow');
+    return this.role.name === 'FOLLOWER' ? this.role : fail('the member is not a follower');
   }
 
   get asLeader(): Leader {
-    return this.role.name === 'LEADER' ? this.role : fail('the member does not lead');
+    return this.role.name === 'LEADER' ? this.role : fail('the member is not the leader');
   }
 
   /** See `RecoveredState`. */
@@ -223,7 +223,7 @@ export class Member {
       this.log.ackTo(role.leaderCommitPosition);
       this.enter('FOLLOWER_REPLAY', `follows member ${leaderMemberId}`);
     } else {
-      this.enter('FOLLOWER_LOG_REPLICATION', `copies the log of member ${leaderMemberId}`);
+      this.enter('FOLLOWER_LOG_REPLICATION', `is replicating the log of member ${leaderMemberId}`);
     }
   }
 
@@ -436,14 +436,17 @@ class LogState {
 
   /** Stores the term before any later effect. */
   storeTerm(term: LogTerm, configuration?: Configuration): void {
-    assert(term.termBaseLogPosition === this.appendPosition, 'a term must begin at the end of the log');
+    assert(term.termBaseLogPosition === this.appendPosition, 'a term must start at the end of the log');
     this.#terms.add(term);
     this.#effects.push({ type: 'storeTerm', ...term, ...(configuration && { configuration }) });
   }
 
   close(suffix?: ConflictingSuffix): void {
     if (suffix !== undefined) {
-      assert(suffix.position >= this.quorumPosition, `committed entries must stay: position=${suffix.position}`);
+      assert(
+        suffix.position >= this.quorumPosition,
+        `committed entries must not be removed: position=${suffix.position}`,
+      );
       this.#terms.removeAfter(suffix.leadershipTermId);
       this.appendPosition = suffix.position;
     }
@@ -459,7 +462,7 @@ class LogState {
   onClosed(appendPosition: number): void {
     assert(
       appendPosition >= this.appendPosition,
-      `the archive has lost recorded entries: stopPosition=${appendPosition} recorded=${this.appendPosition}`,
+      `the archive lost recorded entries: stopPosition=${appendPosition} recorded=${this.appendPosition}`,
     );
     this.isClosing = false;
     this.appendPosition = appendPosition;

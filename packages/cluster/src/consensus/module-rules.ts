@@ -183,7 +183,7 @@ function checkTermination(member: Member): void {
   const isLeader = member.role.name === 'LEADER';
   if (module.state !== 'TERMINATING') {
     if (!isLeader && module.isReading && member.log.commitPosition >= module.terminationPosition) {
-      terminate(member, 'the leader ends the cluster');
+      terminate(member, 'the leader is shutting down the cluster');
     }
     return;
   }

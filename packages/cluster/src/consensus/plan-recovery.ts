@@ -120,7 +120,7 @@ export interface DiskAssessment {
  */
 const MAX_UNSTORED_TERMS = 1024;
 
-export const NO_LOG_REASON = 'the archive does not have the log';
+export const NO_LOG_REASON = 'log recording not found in the archive';
 
 const needsRepair = (kind: RepairCause['kind'], reason: string) => ({ repairCause: { kind, reason } });
 
@@ -129,13 +129,16 @@ const RULES = {
   // A log from another cluster could pass all other rules, because every archive numbers its recordings from 0, and
   // every cluster numbers its terms from 0.
   LOG_FOREIGN: ({ logOrigins: { stored, found } = {} }) => {
-    const reason = `the archive has another log than this member has written: found=${found} expected=${stored}`;
+    const reason = `the log in the archive is not the log that this member wrote: found=${found} expected=${stored}`;
     return stored !== found && { repairCause: { kind: 'LOST', reason, isForeign: true } };
   },
   LOG_MISSING: ({ log }) => log === undefined && needsRepair('LOST', NO_LOG_REASON),
   LOG_SHORT: ({ log: { stopPosition } = EMPTY_LOG, commitPosition }) =>
     stopPosition < commitPosition &&
-    needsRepair('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),
+    needsRepair(
+      'LOST',
+      `the log is missing committed entries: stopPosition=${stopPosition} expected=${commitPosition}`,
+    ),
   // The disk counts as empty even if it has a stored vote. A vote does not prove that the log was always empty: it may
   // be all that is left of a member that once acknowledged entries.
   EMPTY: ({ entries, repairCause }) =>
@@ -150,16 +153,17 @@ const RULES = {
     const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
     const details = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;
     return (
-      stored && needsRepair('LOST', `the log does not begin the leadership term that recording.log names: ${details}`)
+      stored &&
+      needsRepair('LOST', `the log is missing the start of a leadership term listed in recording.log: ${details}`)
     );
   },
   TERM_DIFFERS: (info) => {
     const { stored, logged } = differingTerms(info).find(({ mayBeUnstored }) => !mayBeUnstored) ?? {};
     const text = `position=${logged?.termBaseLogPosition} stored=${stored?.leadershipTermId} logged=${logged?.leadershipTermId}`;
-    return stored && needsRepair('LOST', `recording.log and the log name different leadership terms: ${text}`);
+    return stored && needsRepair('LOST', `recording.log and the log disagree about leadership terms: ${text}`);
   },
   NO_BASE: ({ base, log: { startPosition, stopPosition } = EMPTY_LOG, unusable }) => {
-    const missing = `the log from ${startPosition} to ${stopPosition} has no intact set of snapshots to begin with`;
+    const missing = `the log from ${startPosition} to ${stopPosition} has no intact snapshot set to start from`;
     return base === undefined && needsRepair('CORRUPT', [missing, ...unusable.map(({ reason }) => reason)].join('; '));
   },
   // The log has a later term than the member has stored. The member must remember that term. Otherwise it could follow
@@ -174,7 +178,7 @@ const RULES = {
   // resort, because the services may be unable to load it, or to apply the log after it.
   SNAPSHOT_LOST: ({ base, lostSnapshotPosition = -1, unusable: [newest] }) =>
     (newest !== undefined || (base?.logPosition ?? 0) < lostSnapshotPosition) &&
-    needsRepair('OUTDATED', newest?.reason ?? `the newest snapshots are damaged: logPosition=${lostSnapshotPosition}`),
+    needsRepair('OUTDATED', newest?.reason ?? `the newest snapshots are corrupt: logPosition=${lostSnapshotPosition}`),
   INTACT: () => ({}),
 } satisfies Record<string, (info: DiskInfo) => Omit<DiskAssessment, 'row'> | false | undefined>;
 
@@ -185,7 +189,7 @@ export function assessDisk(info: DiskInfo): DiskAssessment {
   assert(base !== undefined || (logCorruption === undefined && terms.length === 0), 'a log is read only after a base');
   assert(
     base === undefined || (log !== undefined && isWithin(log, base.logPosition)),
-    `the log must go on from its base: logPosition=${base?.logPosition}`,
+    `the log must continue from its base: logPosition=${base?.logPosition}`,
   );
   for (const [row, evaluate] of Object.entries(RULES)) {
     const assessment = evaluate(info);
@@ -266,7 +270,7 @@ export function planRecovery(
   const snapshots = usableSets(entries, log, serviceCount).at(-1);
   assert(
     snapshots !== undefined || (log?.startPosition ?? 0) === 0,
-    `a purged log needs a set of snapshots: startPosition=${log?.startPosition}`,
+    `a purged log needs a snapshot set: startPosition=${log?.startPosition}`,
   );
   const commitPosition = snapshots?.logPosition ?? 0;
   const appendPosition = log?.stopPosition ?? commitPosition;

@@ -38,6 +38,6 @@ export function leaveForLaterTerm(member: Member, termId: number, event: string)
   const { leadershipTermId, role, votes } = member;
   votes.observe(termId);
   if (termId > (role.name === 'FOLLOWER' ? role.leader.leadershipTermId : leadershipTermId)) {
-    startElection(member, `${event} the later term ${termId}`);
+    startElection(member, `${event} later term ${termId}`);
   }
 }

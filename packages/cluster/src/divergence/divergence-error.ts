@@ -11,11 +11,11 @@ export function divergenceError(finding: MessageText, ownVersion: number, otherV
   if (ownVersion === otherVersion) {
     return new AeronError(
       'CLUSTER_DIVERGED',
-      withFields`${finding}. If the code has changed, undo the last deployment`,
+      withFields`${finding}. If the code changed, roll back the last deployment`,
     );
   }
   const { text, fields } =
-    withFields`${versionsDivergedError(ownVersion, otherVersion)}: ${finding}. Undo the last deployment`;
+    withFields`${versionsDivergedError(ownVersion, otherVersion)}: ${finding}. Roll back the last deployment`;
   const versions = { appVersion: formatVersion(ownVersion), otherVersion: formatVersion(otherVersion) };
   return new AeronError('CLUSTER_VERSIONS_DIVERGED', { text, fields: { ...versions, ...fields } });
 }

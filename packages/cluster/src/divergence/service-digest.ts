@@ -25,7 +25,7 @@ export interface ServiceDigest {
 
 export const DIFFERENCES = {
   entryHash: 'the entries differ',
-  actionHash: 'changes of the state, failed callbacks, timers or offered messages differ',
+  actionHash: 'state changes, failed callbacks, timers or offered messages differ',
   snapshotHash: 'the snapshots differ',
   responseHash: 'the messages to clients differ',
 } as const;

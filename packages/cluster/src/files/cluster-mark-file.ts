@@ -158,7 +158,7 @@ function checkExisting(buffer: AtomicBuffer, component: ClusterComponent): MarkF
   const isFromBackup = owner === ClusterComponentType.BACKUP && component === 'CONSENSUS_MODULE';
   if (owner !== ClusterComponentType[component] && owner !== ClusterComponentType.UNKNOWN && !isFromBackup) {
     const types = withFields`componentType=${owner} expected=${ClusterComponentType[component]}`;
-    throw new AeronError('FILE_ACCESS', withFields`the mark file belongs to another part of a cluster: ${types}`);
+    throw new AeronError('FILE_ACCESS', withFields`the mark file belongs to another cluster component: ${types}`);
   }
   const version = buffer.getInt32(layout.version);
   if (version !== 0 && version !== FAILED_VERSION && majorVersion(version) !== majorVersion(CLUSTER_PROTOCOL_VERSION)) {

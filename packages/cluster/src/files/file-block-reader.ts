@@ -207,8 +207,8 @@ export function* findCorruption(
     problem ??= reader.problem;
   }
   problem ??= corrupt.some(({ isForeign }) => isForeign)
-    ? 'it has bytes from another incarnation of the cluster'
-    : 'blocks are not intact';
+    ? 'it contains data from another incarnation of the cluster'
+    : 'blocks are corrupt';
   return { corrupt, problem };
 }
 

@@ -319,13 +319,13 @@ export class MemberFiles {
       yield 'SYNC_RECORD';
     }
     if (change.error !== undefined || this.#hasFailed) {
-      const text = withFields`the record of the member can't be written: path=${this.#directory}`;
+      const text = withFields`cannot write the member record: path=${this.#directory}`;
       throw change.error ?? new AeronError('FILE_ACCESS', text);
     }
   }
 
   #promise(change: PlannedChange): void {
-    assert(!change.names.includes(this.#copies[0]), 'a change counts only when its first copy is on the disk');
+    assert(!change.names.includes(this.#copies[0]), 'a change takes effect only when its first copy is on disk');
     change.isCommitted = true;
     this.#record = change.record;
   }
@@ -367,7 +367,7 @@ export class MemberFiles {
     if (Object.entries(record).every(([key, value]) => value === old[key as keyof MemberRecord])) {
       return undefined;
     }
-    assert(record.vote.candidateTermId >= old.vote.candidateTermId, 'the term of the stored vote never falls');
+    assert(record.vote.candidateTermId >= old.vote.candidateTermId, 'the term of the stored vote never decreases');
     record.generation++;
     record.summary = this.summary.copy();
     record.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);
@@ -479,7 +479,7 @@ export class MemberFiles {
       membership !== undefined && votersOf(membership.configuration, membership.memberId).otherIds.length === 0;
     if (isLost && (!canRepair || isAlone)) {
       const paths = COPY_NAMES.map((name) => this.#pathOf(name)).join(' and ');
-      const advice = `To trust the other files, and give up what they lack, copy the directories, and then delete ${paths}. ${FIXES.RESTORE}`;
+      const advice = `To trust the other files, and accept losing whatever they are missing, copy the directories, and then delete ${paths}. ${FIXES.RESTORE}`;
       throw new AeronError('FILE_ACCESS', withFields`${found.repairCause?.reason}: path=${this.#directory}. ${advice}`);
     }
     const record = { ...found, ...membership, generation: found.generation + 1 };
@@ -633,7 +633,7 @@ export class MemberFiles {
 
   #reportRestored(names: readonly Name[]): void {
     for (const name of names) {
-      const text = withFields`a damaged file was restored: path=${this.#pathOf(name)}`;
+      const text = withFields`a corrupt file was restored: path=${this.#pathOf(name)}`;
       this.#onError(new AeronError('FILE_CORRUPT', text));
     }
   }

@@ -169,14 +169,14 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
     const record = { ...none, ...importLog(isWellFormed ? recordingLog : new Uint8Array()) };
     return copies.length === 0 && isWellFormed && vote !== undefined
       ? { ...record, vote }
-      : lose(record, 'files of the cluster directory are damaged, and no copy of its record is intact');
+      : lose(record, 'files in the cluster directory are corrupt, and no copy of the member record is intact');
   }
   // Copies from different disks can't be ordered, because each disk counts its generations from 0. So either copy may
   // be the old one.
   if (intact.some((copy) => copy.diskId !== known.diskId)) {
     return lose(
       { ...known, incarnationId: undefined, origin: undefined },
-      'the copies of the record are from different disks',
+      'the copies of the member record are from different disks',
     );
   }
   const change = classifyChange(recordingLog, known);
@@ -194,14 +194,17 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
     ...(change === 'seeded' && importSeed(known, recordingLog)),
   };
   if (change === 'damaged' && recordingLog.length > known.recordingLog.length) {
-    return lose(record, `${RECORDING_LOG_NAME} is damaged, and may have had entries that the record lacks`);
+    return lose(
+      record,
+      `${RECORDING_LOG_NAME} is corrupt, and may have had entries that are missing from the member record`,
+    );
   }
   // A crash tears at most one file. If one copy is corrupt, and another file also contradicts the intact copy, then
   // more than a crash happened. The intact copy may then be outdated.
   const agrees = change !== 'damaged' && vote?.candidateTermId === record.vote.candidateTermId;
   return agrees || intact.length > 1
     ? record
-    : lose(record, 'only one copy of the record is intact, and it may be old');
+    : lose(record, 'only one copy of the member record is intact, and it may be stale');
 }
 
 /**
@@ -390,10 +393,7 @@ function isEdited(known: Entries, found: Entries): boolean {
 export function storedMembers(files: Files, directory: string) {
   const { memberId, configuration } = readNewestCopy(files, directory) ?? {};
   if (memberId === undefined || configuration === undefined) {
-    throw new AeronError(
-      'FILE_ACCESS',
-      withFields`the directory of the member has no intact record: path=${directory}`,
-    );
+    throw new AeronError('FILE_ACCESS', withFields`the directory has no intact member record: path=${directory}`);
   }
   const self = configuration.members.find(({ id }) => id === memberId)?.endpoints ?? '';
   return { memberId, self, members: configuration.members.map(({ endpoints }) => endpoints) };

@@ -46,8 +46,8 @@ export class MinReaderFile {
       throw new AeronError(
         'FILE_ACCESS',
         joinMessages([
-          withFields`the record of the versions that may replay the log is corrupt: path=${path}.`,
-          'Delete that file, and start the newest version that this member has run, which writes it again',
+          withFields`the file that stores the log's minReaderVersion is corrupt: path=${path}.`,
+          'Delete that file, and start the newest version that this member has run, which recreates it',
         ]),
       );
     }
@@ -68,7 +68,7 @@ export class MinReaderFile {
       const content = encodeVersionedJson(FORMATS.minReader, { rises, checksum: checksumOf(rises) });
       replaceFile(this.#files, this.#path, content);
     } catch (cause) {
-      const text = withFields`recording the new minReaderVersion failed: path=${this.#path}: ${toError(cause).message}`;
+      const text = withFields`failed to store the new minReaderVersion: path=${this.#path}: ${toError(cause).message}`;
       throw new AeronError('FILE_ACCESS', text, { cause });
     }
   }

@@ -88,7 +88,7 @@ export function encodeEntry(entry: RecordingLogEntry): Uint8Array {
   const length = entryLength(entry);
   if (length > MAX_ENTRY_LENGTH) {
     throw new RangeError(
-      `entry of the recording log is too long: length=${length} maxLength=${MAX_ENTRY_LENGTH} archiveEndpoint=${entry.archiveEndpoint}`,
+      `recording log entry is too large: length=${length} maxLength=${MAX_ENTRY_LENGTH} archiveEndpoint=${entry.archiveEndpoint}`,
     );
   }
   const buffer = AtomicBuffer.allocate(length);

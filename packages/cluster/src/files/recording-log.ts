@@ -94,7 +94,7 @@ export class RecordingLog {
     if (last?.leadershipTermId === leadershipTermId) {
       assert(
         last.termBaseLogPosition === termBaseLogPosition,
-        `the leadership term is already stored with another base position: leadershipTermId=${leadershipTermId} termBaseLogPosition=${last.termBaseLogPosition} new=${termBaseLogPosition}`,
+        `the leadership term is already stored with a different base position: leadershipTermId=${leadershipTermId} termBaseLogPosition=${last.termBaseLogPosition} new=${termBaseLogPosition}`,
       );
       this.#writeLogPosition(last, OPEN);
       this.sync();
@@ -117,7 +117,7 @@ export class RecordingLog {
   /** Sets the end position of a term. */
   commitLogPosition(leadershipTermId: number, logPosition: number): void {
     const term = this.terms.find((entry) => entry.leadershipTermId === leadershipTermId);
-    assert(term !== undefined, `the recording log does not have the term: leadershipTermId=${leadershipTermId}`);
+    assert(term !== undefined, `term not found in the recording log: leadershipTermId=${leadershipTermId}`);
     this.#writeLogPosition(term, logPosition);
   }
 
@@ -227,7 +227,7 @@ export class RecordingLog {
 
   #writeLogPosition(term: RecordingLogEntry, logPosition: number): void {
     const stored = this.#stored.find(({ entry }) => entry === term);
-    assert(stored !== undefined, 'the entry is not in the recording log, or was changed since');
+    assert(stored !== undefined, 'the entry is not in the recording log, or changed after it was read');
     if (term.logPosition !== logPosition) {
       const value = AtomicBuffer.allocate(8);
       value.putInt64(0, logPosition);
@@ -308,7 +308,7 @@ function readEntry(content: AtomicBuffer, offset: number, path: string): Recordi
     return decodeEntry(content, offset);
   } catch (error) {
     const advice = 'a member repairs the file when it starts';
-    const text = withFields`damaged entry in the recording log: path=${path} offset=${offset}; ${advice}`;
+    const text = withFields`corrupt recording log entry: path=${path} offset=${offset}; ${advice}`;
     throw new AeronError('FILE_ACCESS', text, { cause: error });
   }
 }

@@ -57,7 +57,7 @@ const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
  * so that each entry fits into one message even with the minimum term length.
  */
 const ENTRY_LENGTH = 4000;
-const CORRUPTION_TEXT = 'a file of a service is damaged';
+const CORRUPTION_TEXT = 'a service file is corrupt';
 const FILES_PER_STEP = 200;
 
 export function isFileName(name: unknown): name is string {
@@ -153,7 +153,7 @@ export function parseFileList(entry: string, listed: ListedFile[]): void {
     new AeronError('SNAPSHOT_UNUSABLE', withFields`${problem}: line=${JSON.stringify(line.slice(0, 200))}`);
   if (version !== VERSION_LINE) {
     checkFormatVersion(FORMATS.serviceFile, Number(/^version=(\d+)$/.exec(version)?.[1]));
-    throw rejection(`a snapshot names files of another format than ${VERSION_LINE}`, version);
+    throw rejection(`a snapshot lists files in a format other than ${VERSION_LINE}`, version);
   }
   for (const line of lines) {
     const [, name, length, checksum] = LINE.exec(line) ?? [];
@@ -164,7 +164,7 @@ export function parseFileList(entry: string, listed: ListedFile[]): void {
     } else if (last !== undefined && (last.abandoned.at(-1)?.to ?? 0) <= from && from < to && to <= last.length) {
       listed[listed.length - 1] = { ...last, abandoned: [...last.abandoned, { from, to }] };
     } else {
-      throw rejection('a snapshot names a file in an invalid way', line);
+      throw rejection('a snapshot has an invalid file reference', line);
     }
   }
 }

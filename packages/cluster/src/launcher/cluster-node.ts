@@ -196,7 +196,7 @@ class NodeLauncher implements Reloadable {
       this.#has('archive') && resolveSettings(archiveSettings, this.#sources).threadingMode === 'INVOKER';
     if ((this.#invokesDriver || this.#invokesArchive) && !this.#has('module')) {
       throw new ConfigurationError(
-        withFields`the threading mode INVOKER needs the part module: parts=${options.parts.join()}`,
+        withFields`threading mode INVOKER requires the "module" part: parts=${options.parts.join()}`,
       );
     }
     const { fileAccess } = resolveSettings(directorySettings, this.#sources);
@@ -271,7 +271,7 @@ class NodeLauncher implements Reloadable {
       return module.transferLeadership().then(
         () => realTime.sleep(FOLLOW_AFTER_TRANSFER_MS),
         (error: Error) =>
-          this.#options.logger.log('STOPPING', `the leader stops without a successor: ${error.message}`),
+          this.#options.logger.log('STOPPING', `the leader is stopping without a successor: ${error.message}`),
       );
     }
     return undefined;

@@ -55,7 +55,7 @@ function checkMemberCount({ members: { length }, clusterMemberId, join }: Consen
     return { level: 'ok', check: 'settings', text: `this member joins the cluster at ${join}` };
   }
   return length % 2 === 0
-    ? { level: 'warning', check: 'settings', text: `${length} members survive no more failures than ${length - 1}` }
+    ? { level: 'warning', check: 'settings', text: `${length} members tolerate no more failures than ${length - 1}` }
     : { level: 'ok', check: 'settings', text: `this is member ${clusterMemberId} of ${length}` };
 }
 
@@ -93,7 +93,7 @@ async function checkBinding(endpoints: readonly ResolvedEndpoint[], platform: Pl
     const socket = platform.datagrams.open({ bind: { address, family, port } });
     await waitUntil(platform, () => socket.state !== 'opening');
     if (socket.error !== undefined) {
-      const text = `${describeEndpoint(endpoint)} can't be bound: ${socket.error.message}. Does the node run already?`;
+      const text = `${describeEndpoint(endpoint)} cannot be bound: ${socket.error.message}. Is the node already running?`;
       findings.push({ level: 'error', check: 'ports', text });
     }
     socket.close();
@@ -153,7 +153,7 @@ function checkKeys(
   config: ConsensusModuleConfig,
 ): Finding {
   if (role !== 'member' && !(role === 'replica' && config.isStandby) && config.members.length > 1) {
-    const text = `the peers file does not list the key of this node (${fingerprint}) as a member. The files of the other members must.`;
+    const text = `the peers file does not list this node's key (${fingerprint}) as a member. The other members' peers files must list it.`;
     return found('warning', text);
   }
   return memberCount < config.members.length && config.members.length > 1
@@ -178,10 +178,10 @@ async function tryHandshake(keys: KeyInspection, { memberId, address }: MemberAd
   return peer === undefined
     ? found(
         'warning',
-        `member ${memberId} does not answer a handshake. It does not run, it has no keys, or one of the two peers files ` +
-          'lacks the key of the other member. Run config doctor there.',
+        `member ${memberId} did not respond to a handshake. It is not running, has no keys, or one of the two peers files ` +
+          "is missing the other member's key. Run config doctor on that member.",
       )
-    : found('ok', `member ${memberId} answers with the key ${peer}, and trusts this node`);
+    : found('ok', `member ${memberId} responded with key ${peer}, and trusts this node`);
 }
 
 /**
@@ -196,7 +196,7 @@ function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform
       const ageMs = platform.clock.epochMs() - lastMs;
       const problem = /\[SECURITY\w*\]: (?:WARN - )?(.*)/.exec(text)?.[1];
       if (problem !== undefined && ageMs < RECENT_MS) {
-        findings.push(found('warning', `${Math.round(ageMs / 1000)} s ago the driver has logged: ${problem}`));
+        findings.push(found('warning', `${Math.round(ageMs / 1000)} s ago the driver logged: ${problem}`));
       }
     });
     cnc.close();
@@ -249,9 +249,9 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
     return { level: 'ok', check: 'shared memory', text: details };
   }
   const isLimitLower = limit !== undefined && limit.freeBytes <= freeBytes;
-  const advice = `Raise ${isLimitLower ? 'the memory limit' : 'shm_size'}, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.`;
+  const advice = `Raise ${isLimitLower ? 'the memory limit' : 'shm_size'}, or reduce the term length in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.`;
   return freeBytes < needed
-    ? { level: 'error', check: 'shared memory', text: `too little to run: ${details}. ${advice}` }
+    ? { level: 'error', check: 'shared memory', text: `insufficient to run: ${details}. ${advice}` }
     : { level: 'warning', check: 'shared memory', text: `elections and snapshots may not fit: ${details}. ${advice}` };
 }
 

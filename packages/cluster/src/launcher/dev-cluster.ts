@@ -93,7 +93,7 @@ export class DevCluster {
       if (value !== undefined) {
         logger.log(
           'SETTING_NOT_APPLIED',
-          `a setting is ignored, because each node gets its own from --directory and --base-port: ${name}=${value}`,
+          `setting ignored because each node derives it from --directory and --base-port: ${name}=${value}`,
         );
       }
     }
@@ -105,7 +105,7 @@ export class DevCluster {
       const node = startNode(id, formatClusterMembers(members), options, logger);
       node.on('message', (message) => message === RELOAD_MESSAGES.loaded && nodeCount === 1 && this.#onLoaded(node));
       return node.once('exit', (code, signal) => {
-        logger.log(code === 0 ? 'STOPPED' : 'DEV_NODE_FAILED', `node ${id} has ended: ${signal ?? `status ${code}`}`);
+        logger.log(code === 0 ? 'STOPPED' : 'DEV_NODE_FAILED', `node ${id} exited: ${signal ?? `exit code ${code}`}`);
         if (this.#nodes.every(hasExited)) {
           onEnded(this.#nodes.every(({ exitCode }) => exitCode === 0));
         }
@@ -251,6 +251,6 @@ function startNode(
     createInterface({ input: output as Readable }).on('line', (line) => options.logger.writeLine(prefix + line));
   }
   const ports = `${basePort + 100 * id + 1}-${basePort + 100 * id + 5}`;
-  logger.log('STARTED', withFields`node ${id} has started: pid=${node.pid} ports=${ports}`);
+  logger.log('STARTED', withFields`node ${id} started: pid=${node.pid} ports=${ports}`);
   return node;
 }

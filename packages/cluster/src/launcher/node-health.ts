@@ -93,8 +93,8 @@ export function healthOf(counters: CountersReader, clusterId: number): NodeHealt
   if (moduleState === undefined || moduleState === 'CLOSED') {
     return unhealthy(
       moduleState === 'CLOSED'
-        ? 'the consensus module has ended'
-        : 'the consensus module has not started yet, or has ended',
+        ? 'the consensus module stopped'
+        : 'the consensus module has not started yet, or has stopped',
     );
   }
   const electionState = enumNames(ELECTION_STATES)(read('ELECTION_STATE'));
@@ -121,7 +121,7 @@ function stateProblem(moduleState: string, electionState: string | undefined): s
   if (moduleState === 'INIT') {
     return 'the member is starting';
   }
-  return electionState === 'CLOSED' ? 'the member is ending' : 'the member is in an election, or is catching up';
+  return electionState === 'CLOSED' ? 'the member is stopping' : 'the member is in an election, or is catching up';
 }
 
 // The metrics that a node adds to those of its counters, in the text format of Prometheus.

@@ -48,7 +48,7 @@ export async function startNodeThread(
   // because application code would delay its heartbeats and votes.
   if (!isModulePresent(module)) {
     throw new ConfigurationError(
-      withFields`a bundle lacks the script of the member's thread: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
+      withFields`the bundle is missing the member's thread script: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
     );
   }
   const { errorHandler } = reporting;

@@ -44,14 +44,14 @@ export function replyEndpointsOf(addresses: readonly string[]): string | undefin
 export function parseMemberAddresses(addresses: readonly string[]): ClusterMember[] {
   if (!Array.isArray(addresses) || addresses.length === 0) {
     throw new ConfigurationError(
-      withFields`peers must be an array with the address of each member: peers=${addresses}`,
+      withFields`members must be an array with the address of each member: members=${addresses}`,
     );
   }
   const members = addresses.map((peer, id) => memberFromAddress(id, String(peer)));
   const endpoints = [...members.flatMap(boundEndpoints), ...addresses.filter(isAddress)];
   if (new Set(endpoints).size < endpoints.length) {
     throw new ConfigurationError(
-      withFields`each member needs its own port and the ${PORT_COUNT} ports above it: peers=${addresses.join()}`,
+      withFields`each member needs its own port and the ${PORT_COUNT} ports above it: members=${addresses.join()}`,
     );
   }
   return members;

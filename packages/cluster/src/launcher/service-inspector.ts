@@ -77,7 +77,7 @@ export async function openInspector(serviceId: number): Promise<void> {
   inspector.open(port, await resolveHost(host));
   if (inspector.url() === undefined) {
     throw new ConfigurationError(
-      withFields`the service can't listen for a debugger: host=${host} port=${port}; choose another with --inspect-address`,
+      withFields`the service cannot listen for a debugger: host=${host} port=${port}; choose another address with --inspect-address`,
     );
   }
   // Otherwise the thread would not exit until the debugger disconnects.

@@ -65,12 +65,12 @@ export async function runService({ data, log }: ServerThread<ServiceThreadData, 
   const plan = await planContainer({ ...options, logger: log.logger });
   const platform = threadPlatform(plan.platform);
   if (plan.config.printConfiguration) {
-    plan.logger.log('SETTINGS', `it has these settings:\n${describeSettings(containerSettings, plan.config)}`);
+    plan.logger.log('SETTINGS', `effective settings:\n${describeSettings(containerSettings, plan.config)}`);
   }
   const container = await assembleContainer({ ...plan, platform });
   // A message can make the service start a promise or a timer that fails later. Such errors are only reported.
   // Unhandled, they would crash every member, and would do so again at each replay.
   process.on('unhandledRejection', (reason) => container.failures.report('a promise', reason));
-  process.on('uncaughtException', (error) => container.failures.report('a callback of the event loop', error));
+  process.on('uncaughtException', (error) => container.failures.report('an event loop callback', error));
   return { server: await runServer(container, platform, 'owner'), info: plan.service.onTakeSnapshot !== undefined };
 }

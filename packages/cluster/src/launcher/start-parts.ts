@@ -52,7 +52,7 @@ function firstExit(parts: readonly Part[]): Promise<never> {
   return Promise.race(
     parts.map(async ({ closed }) => {
       await closed;
-      throw new Error("the node can't start: one of its parts has ended");
+      throw new Error('the node cannot start: one of its parts stopped');
     }),
   );
 }

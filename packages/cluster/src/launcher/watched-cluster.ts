@@ -66,7 +66,7 @@ export class WatchedCluster {
       if (changed !== undefined) {
         this.#logger.log(
           'CODE_CHANGED',
-          `${relative('.', changed)} has changed, so the services restart. The state is kept: the new code replays the log`,
+          `${relative('.', changed)} changed, restarting the services. The state is kept: the new code replays the log`,
         );
         await this.#restart();
       }
@@ -147,7 +147,7 @@ export class WatchedCluster {
     const directory = relative('.', this.#options.directory);
     this.#logger.log(
       'WAITING',
-      `all nodes have ended, and the next save starts them again. If the code can't use the stored state, first delete ${directory}`,
+      `all nodes exited, and will restart on the next file change. If the code cannot use the stored state, first delete ${directory}`,
     );
   }
 }

@@ -199,7 +199,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     }
     memberFiles.change(storedMembership);
     logger.memberId = storedMembership.memberId;
-    logger.log('MEMBERSHIP', `member ${storedMembership.memberId} has joined the cluster`);
+    logger.log('MEMBERSHIP', `member ${storedMembership.memberId} joined the cluster`);
   }
   const membership = new CurrentMembership(memberFiles, storedMembership);
   const { join } = given.config;
@@ -208,7 +208,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     const details = withFields`join=${join} members=${membership.members.map(addressOf)}`;
     logger.log(
       'SETTING_NOT_APPLIED',
-      withFields`the member stays in the cluster of its directory, although join names none of its members: ${details}`,
+      withFields`the member stays in the cluster stored in its directory, although join lists none of that cluster's members: ${details}`,
     );
   }
   const id = membership.memberId;

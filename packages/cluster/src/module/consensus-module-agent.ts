@@ -117,7 +117,7 @@ export class ConsensusModuleAgent implements Agent {
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
       throw new AgentTerminationError(
-        withFields`this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`,
+        withFields`this member lost its media driver connection: aeron.dir=${aeron.aeronDirectory}`,
       );
     }
     return workCount;
@@ -163,7 +163,7 @@ export class ConsensusModuleAgent implements Agent {
       if (isAeronError(error, 'TERMINATED')) {
         throw error;
       }
-      throw new AgentTerminationError(`the member can't start: ${(error as Error).message}`, { cause: error });
+      throw new AgentTerminationError(`the member cannot start: ${(error as Error).message}`, { cause: error });
     }
     return workCount;
   }

@@ -77,7 +77,7 @@ export class ConsensusModule implements AsyncDisposable {
       const { members, member: _, ...settings } = config;
       logger.log(
         'SETTINGS',
-        `it has these settings:\n${describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) })}`,
+        `effective settings:\n${describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) })}`,
       );
     }
     return new ConsensusModule(server.config, running, server.agent);

@@ -40,7 +40,7 @@ import { StallFreeClock } from './peers/clock-synchroniser.ts';
 import type { MemberLinks } from './peers/member-links.ts';
 import type { ClientFrontend } from './sessions/client-frontend.ts';
 
-const REJECTION_ADVICE = 'its directories may hold the last copy. To give those entries up, move the directories away';
+const REJECTION_ADVICE = 'its directories may hold the last copy. To discard those entries, move the directories away';
 /** If more time than this passes between two duty cycles, the member counts as stalled. */
 const MAX_CYCLE_NS = 250_000_000;
 
@@ -94,7 +94,7 @@ export class RuleRunner {
 export function toTerminationError(error: unknown): Error {
   return isAeronError(error, 'TERMINATED')
     ? error
-    : new AgentTerminationError(`the member can't continue: ${toError(error).message}`, { cause: error });
+    : new AgentTerminationError(`the member cannot continue: ${toError(error).message}`, { cause: error });
 }
 
 export interface EffectTargets {
@@ -336,7 +336,7 @@ export class EffectActions {
     let isInBackground = false;
     this.#snapshotCount++;
     const elapsedMs = logger.startTimer();
-    logger.log('SNAPSHOT_STARTED', withFields`a snapshot has begun: logPosition=${effect.logPosition}`);
+    logger.log('SNAPSHOT_STARTED', withFields`snapshot started: logPosition=${effect.logPosition}`);
     try {
       const storing = freezeSnapshotSet(this.#dependencies, { state, divergence, isLast }, effect);
       if (!effect.isLast) {
@@ -348,13 +348,13 @@ export class EffectActions {
       this.#dependencies.counters.failedSnapshots.set(0);
       logger.log(
         'SNAPSHOT_TAKEN',
-        withFields`the snapshot is stored: logPosition=${effect.logPosition} durationMs=${elapsedMs()}`,
+        withFields`snapshot complete: logPosition=${effect.logPosition} durationMs=${elapsedMs()}`,
       );
     } catch (cause) {
       if (isAeronError(cause, 'TERMINATED')) {
         throw cause;
       }
-      const text = withFields`taking a snapshot has failed: logPosition=${effect.logPosition}: ${toError(cause).message}`;
+      const text = withFields`failed to take snapshot: logPosition=${effect.logPosition}: ${toError(cause).message}`;
       onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
       this.#onSnapshotFailed(isLast());
     } finally {
@@ -383,7 +383,10 @@ export class EffectActions {
 
   *#terminate({ leadershipTermId, logPosition }: Terminate): Task<void> {
     const { logger, recording, recordingLog } = this.#dependencies;
-    logger.log('STOPPING', withFields`the member stops, because the cluster was shut down: logPosition=${logPosition}`);
+    logger.log(
+      'STOPPING',
+      withFields`the member is stopping because the cluster was shut down: logPosition=${logPosition}`,
+    );
     this.#targets.clients.close();
     yield* recording.stop();
     recordingLog.commitLogPosition(leadershipTermId, logPosition);
@@ -391,7 +394,7 @@ export class EffectActions {
     if (this.#hasShutdownSnapshotFailed) {
       const advice = 'The log is complete. Start the same release again, and fix the cause before you upgrade';
       throw new AgentTerminationError(
-        withFields`the cluster was shut down, but the snapshot of this member failed: logPosition=${logPosition}. ${advice}`,
+        withFields`the cluster was shut down, but this member's snapshot failed: logPosition=${logPosition}. ${advice}`,
       );
     }
     throw new AgentTerminationError('the cluster was shut down', { isExpected: true });

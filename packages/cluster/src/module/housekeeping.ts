@@ -52,7 +52,7 @@ export class Housekeeping {
   poll(nowNs: number): void {
     const parts = this.#parts;
     if (this.#dependencies.archive.state !== 'CONNECTED') {
-      throw new AgentTerminationError('the archive of this member is gone');
+      throw new AgentTerminationError('local archive is not connected');
     }
     this.#pollMemberFiles(nowNs);
     parts.links.poll(nowNs);

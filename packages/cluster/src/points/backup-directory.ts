@@ -68,7 +68,7 @@ export class BackupDirectory {
     const files = this.#files;
     if (isMirror(files, this.path) || isMirror(files, `${this.path}/cluster`)) {
       const problem = withFields`the directory belongs to a member or to a ClusterBackup: path=${this.path}`;
-      throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. Restore points need a directory of their own`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. Restore points need a dedicated directory`);
     }
     checkNoNewerFiles(files, `${this.path}/points`);
     this.parts.writing(() => {
@@ -78,10 +78,11 @@ export class BackupDirectory {
       this.#lock = files.open(`${this.path}/locks/writer`, 'open-or-create');
     });
     if (this.#lock?.tryLock() === 'busy') {
-      const advice = 'Wait for it, or stop it. A following backup prunes by its own --keep-last and --keep-within';
+      const advice =
+        'Wait for it, or stop it. A backup with --follow prunes according to its own --keep-last and --keep-within';
       throw new AeronError(
         'ACTIVE_MARK_FILE',
-        withFields`another command is changing this backup: path=${this.path}. ${advice}`,
+        withFields`another command is modifying this backup: path=${this.path}. ${advice}`,
       );
     }
     this.unfinished = this.#read(this.#unfinishedPath);
@@ -172,7 +173,7 @@ export class BackupDirectory {
   *sweep(isInUse = (_name: string): boolean => false): Task<number | string> {
     const [corruptId] = this.corruptIds;
     if (corruptId !== undefined) {
-      return `a damaged manifest may name them: path=${this.manifestPath(corruptId)}. Replace that file, or delete it`;
+      return `a corrupt manifest may reference them: path=${this.manifestPath(corruptId)}. Replace that file, or delete it`;
     }
     if (this.#hasReader()) {
       return 'another command is reading the backup. The next run deletes them';
@@ -262,7 +263,7 @@ export function fileReader(store: PartStore, files: readonly PointFile[]): ReadF
   return ({ serviceId, name, position, length }) => {
     const file = byName.get(`${serviceId}/${name}`);
     if (file === undefined) {
-      throw new AeronError('FILE_ACCESS', 'the point does not have this file');
+      throw new AeronError('FILE_ACCESS', 'file not found in the restore point');
     }
     const bytes = new Uint8Array(Math.max(0, Math.min(length, file.length - position)));
     for (const part of partsWithin(file.parts, position, position + length)) {

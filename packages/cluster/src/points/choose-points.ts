@@ -74,7 +74,7 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
     );
     const problem = `the log in the backup does not cover --to=${textOf(wanted)}`;
     const advice =
-      'A range ends with its last entry, and list-points shows all ranges. Choose a place in one of them, or a point with --point';
+      'A range ends with its last entry, and list-points shows all ranges. Choose a time or position within a range, or a point with --point';
     throw new AeronError('INVALID_ARGUMENT', `${problem}. Nearest to it, ${nearest.join(', and ')}. ${advice}`);
   }
   const other = covering.find(({ incarnation }) => incarnation !== found.incarnation);
@@ -104,13 +104,13 @@ export function checkNoGap(
     if (point.incarnation === restored.incarnation) {
       const step = point.clockRegressions?.find((each) => each.position > stopPosition && each.timeMs <= timeMs);
       if (step !== undefined) {
-        const problem = `the cluster's time went back, so the log passes ${to} more than once`;
+        const problem = `cluster time moved backwards, so the log passes ${to} more than once`;
         const details = withFields`firstPassPosition=${stopPosition} stepBackPosition=${step.position}`;
-        throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: ${details}. Give --to a position`);
+        throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: ${details}. Pass a log position to --to`);
       }
     } else if (pointId === undefined && restored.timeMs < point.timeMs && point.timeMs <= timeMs) {
       const problem = `point ${point.id} of another incarnation has later entries before ${to} than point ${restored.id}`;
-      const advice = `Use --point ${point.id} in place of --to, or add --point ${restored.id} to leave those entries out`;
+      const advice = `Use --point ${point.id} instead of --to, or add --point ${restored.id} to exclude those entries`;
       throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
     }
   }
@@ -119,7 +119,7 @@ export function checkNoGap(
     (point) => point.id < restored.id && point.incarnation !== restored.incarnation && point.timeMs > timeMs,
   );
   if (pointId === undefined && predecessor !== undefined) {
-    const problem = `point ${predecessor.id} shows that an earlier incarnation still ran at ${to}, but the backup lacks its log for that time`;
+    const problem = `point ${predecessor.id} shows that an earlier incarnation was still running at ${to}, but the backup is missing its log for that time`;
     const advice = `Choose a time that list-points shows for it, or add --point ${restored.id} for the state of ${timeText(restored.timeMs)}`;
     throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
   }
@@ -137,16 +137,16 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
       return endingAt(point, end);
     }
   }
-  const advice = 'Choose another one with --point; list-points shows them';
+  const advice = 'Choose another restore point with --point; list-points shows them';
   if (backup.corruptIds.includes(id)) {
     throw new AeronError(
       'FILE_ACCESS',
-      withFields`the manifest of the point is damaged: path=${backup.manifestPath(id)}. ${advice}`,
+      withFields`the restore point's manifest is corrupt: path=${backup.manifestPath(id)}. ${advice}`,
     );
   }
   throw backup.points.length === 0
     ? new AeronError('FILE_ACCESS', withFields`the directory has no complete restore point: path=${backup.path}`)
-    : new AeronError('INVALID_ARGUMENT', withFields`the backup has no such point: point=${id}. ${advice}`);
+    : new AeronError('INVALID_ARGUMENT', withFields`restore point not found: point=${id}. ${advice}`);
 }
 
 /**
@@ -162,7 +162,10 @@ export function expiredIds(
   const earlier = earlierIncarnations(points);
   if (droppedIncarnation !== undefined && !earlier.includes(droppedIncarnation)) {
     const details = `--drop-incarnation=${droppedIncarnation} earlierIncarnations=[${earlier}]`;
-    throw new AeronError('INVALID_ARGUMENT', `only the points of an earlier incarnation can be dropped: ${details}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `only the restore points of an earlier incarnation can be dropped: ${details}`,
+    );
   }
   const droppedIds = points.filter(({ incarnation }) => incarnation === droppedIncarnation).map(({ id }) => id);
   const newest = points.at(-1);

@@ -128,7 +128,7 @@ export class LogComparison {
           return continuity;
         }
       } catch (error) {
-        this.#dependencies.print(`a member can't be asked for its terms: ${toError(error).message}`);
+        this.#dependencies.print(`failed to query a member's leadership terms: ${toError(error).message}`);
       }
     }
     return 'unknown';

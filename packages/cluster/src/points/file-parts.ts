@@ -112,7 +112,7 @@ function* copyFile(
       without.push(foreignSource);
     } else if (missing.length > 0) {
       const details = withFields`serviceId=${serviceId} name=${file.name} ${rangesText(missing)}: ${problemsText(problems)}`;
-      throw new AeronError('SNAPSHOT_UNUSABLE', withFields`no intact copy of a service's file was found: ${details}`);
+      throw new AeronError('SNAPSHOT_UNUSABLE', withFields`no intact copy of a service file was found: ${details}`);
     } else {
       return writer.parts;
     }

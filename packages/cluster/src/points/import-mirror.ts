@@ -40,10 +40,10 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
   const logId = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1;
   const stored = storedRecordings(files, archiveDirectory)?.get(logId);
   if (stored === undefined) {
-    const advice = 'If its archive is elsewhere, name it with --archive-dir';
+    const advice = 'If its archive is elsewhere, specify it with --archive-dir';
     throw new AeronError(
       'FILE_ACCESS',
-      withFields`the log of the backup is not here: path=${archiveDirectory}. ${advice}`,
+      withFields`the backup's log was not found: path=${archiveDirectory}. ${advice}`,
     );
   }
   // Only snapshots up to the end of the mirror's log are used. The mirror may have stopped copying the log before it
@@ -56,7 +56,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
     const position = set?.[0].logPosition ?? 0;
     const log = position < stored.startPosition ? undefined : yield* importRecording(mirror, logId, position);
     if (log === undefined || (set === undefined && log.stopPosition === 0)) {
-      const problem = 'the backup has neither the start of the log nor a snapshot before the end of the restore';
+      const problem = 'the backup has neither the start of the log nor a snapshot before the restore target';
       throw new AeronError('LOG_GAP', withFields`${problem}: startPosition=${stored.startPosition}`);
     }
     const snapshots: PointSnapshot[] = [];
@@ -103,10 +103,10 @@ function* importRecording(
 ): Task<PointRecording> {
   const stored = storedRecordings(platform.files, archiveDirectory)?.get(recordingId);
   if (stored === undefined) {
-    const advice = 'use invalidate-latest-snapshot to go without it';
+    const advice = 'use invalidate-latest-snapshot to skip it';
     throw new AeronError(
       'SNAPSHOT_UNUSABLE',
-      withFields`the archive lacks a snapshot: recordingId=${recordingId}; ${advice}`,
+      withFields`snapshot recording not found in the archive: recordingId=${recordingId}; ${advice}`,
     );
   }
   const writer = new RecordingWriter(backup.parts, from);

@@ -87,7 +87,9 @@ export class MemberCopier {
    */
   *older(source: BackupSource, copied: Copied, mayFail: boolean): Task<SnapshotsAndLog | undefined> {
     const report = (position: number, error: unknown): void =>
-      this.#dependencies.print(`the point leaves out the log before position ${position}: ${toError(error).message}`);
+      this.#dependencies.print(
+        `the restore point omits the log before position ${position}: ${toError(error).message}`,
+      );
     try {
       const starts = yield* this.#olderStarts(source);
       for (const [index, start] of starts.entries()) {
@@ -186,7 +188,7 @@ export class MemberCopier {
     const head = yield* this.#copy('the older log', stream, writer, sharedPosition);
     if (head.stopPosition !== sharedPosition) {
       const details = withFields`logPosition=${head.stopPosition} expected=${sharedPosition}`;
-      throw new AeronError('LOG_GAP', withFields`the older log does not end with an entry: ${details}`);
+      throw new AeronError('LOG_GAP', withFields`the older log does not end at an entry boundary: ${details}`);
     }
     return { ...head, stopPosition, parts: [...head.parts, ...shared] };
   }
@@ -205,7 +207,7 @@ export class MemberCopier {
       yield* copy.open({ ...replayTarget(config, stream), params: { position, length: stopPosition - position } });
       yield* withPolling(
         { poll: () => backup.parts.poll() && progress.advance(copy.poll()) },
-        copy.reach(stopPosition, config.replicationProgressTimeoutNs, `the copy of ${what} has stalled:`),
+        copy.reach(stopPosition, config.replicationProgressTimeoutNs, `the copy of ${what} stalled:`),
       );
       return writer.recording(stream, position);
     } finally {
@@ -232,7 +234,7 @@ export function* requireRecording(archive: ArchiveSession, recordingId: number):
   if (descriptor === undefined) {
     throw new AeronError(
       'LOG_GAP',
-      withFields`the member has purged a recording meanwhile: recordingId=${recordingId}`,
+      withFields`the member purged a recording during the backup: recordingId=${recordingId}`,
     );
   }
   return descriptor;

@@ -32,8 +32,8 @@ const MAX_PENDING_COUNT = 16;
 export class BackupDiskError extends AeronError {
   constructor(directory: string, cause: unknown) {
     const isFull = ['ENOSPC', 'EDQUOT'].includes((cause as { readonly code?: string }).code ?? '');
-    const advice = isFull ? 'Make room, for example with prune-points' : 'Check that disk';
-    const text = withFields`the backup can't be written: directory=${directory}: ${toError(cause).message}`;
+    const advice = isFull ? 'Free disk space, for example with prune-points' : 'Check that disk';
+    const text = withFields`failed to write the backup: directory=${directory}: ${toError(cause).message}`;
     super(isFull ? 'STORAGE_SPACE' : 'FILE_ACCESS', withFields`${text}. ${advice}, and run the command again`, {
       cause,
     });
@@ -141,7 +141,7 @@ export class PartStore {
     } catch (error) {
       problem = this.#files.kind(path) === 'none' ? 'it is missing' : toError(error).message;
     }
-    throw new CorruptPartError('FILE_ACCESS', withFields`a part of the backup is damaged: path=${path}: ${problem}`);
+    throw new CorruptPartError('FILE_ACCESS', withFields`a backup part is corrupt: path=${path}: ${problem}`);
   }
 
   /**

@@ -45,7 +45,9 @@ export function nextLineage(
     return { incarnation, continuedId, unverifiedIds: ids };
   }
   const problem =
-    continuity === 'differs' ? 'the cluster lacks log that the backup has' : 'this is another cluster than last time';
+    continuity === 'differs'
+      ? 'the cluster is missing log entries that the backup has'
+      : 'the cluster differs from the one in the previous backup';
   const sentences = [
     withFields`${problem}: incarnation=${incarnation} lastIncarnation=${last.incarnation}`,
     'It may have been restored, it may have lost its disks, or the address may be wrong',
@@ -59,8 +61,8 @@ export function describeUnverified({ points, corruptIds }: BackupDirectory): str
   const { incarnation, unverifiedIds = [] } = points.at(-1) ?? {};
   const ids = unverifiedIds.filter((id) => corruptIds.includes(id) || points.some((point) => point.id === id));
   const sentences = [
-    `the cluster can't be compared with earlier points, so they are not pruned: ids=[${ids}]`,
-    'What would prove that it has their data is purged or damaged',
+    `the cluster cannot be compared with earlier restore points, so they are not pruned: ids=[${ids}]`,
+    'The log needed to verify that the cluster contains their data is purged or corrupt',
     `If it has the data that you expect, run the backup with --accept-incarnation ${incarnation} once`,
   ];
   return ids.length > 0 ? sentences.join('. ') : undefined;

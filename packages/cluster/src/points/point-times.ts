@@ -70,7 +70,7 @@ export function checkClusterTime(
     [
       withFields`entries from before --to=${timeText(toMs)} may have a later time: point=${witness.id} aheadMs=${aheadMs}`,
       `By cluster time, that moment is --to ${stopPosition}`,
-      `If you have read the time from a right clock, it is about --to ${timeText(toMs + aheadMs)}, or the end of a point`,
+      `If you took the time from a correct clock, it is about --to ${timeText(toMs + aheadMs)}, or the end of a restore point`,
     ],
     '. ',
   );
@@ -79,7 +79,7 @@ export function checkClusterTime(
   if (trusted !== undefined && !hasJumpedLater) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`give --to a position, because cluster time was ahead, and ${text}`,
+      withFields`pass a log position to --to, because cluster time was ahead, and ${text}`,
     );
   }
   return withFields`warning: cluster time was found ahead of another clock, so ${text}`;

@@ -114,7 +114,7 @@ export function* readPartFrames(
       if (frameLength < DATA_HEADER_BLOCK_LENGTH || termOffset !== position % recording.stream.termBufferLength) {
         throw new AeronError(
           'FILE_ACCESS',
-          withFields`a part has an invalid frame: name=${part.name} position=${position}`,
+          withFields`a backup part has an invalid frame: name=${part.name} position=${position}`,
         );
       }
       const isPadding = isPaddingFrame(buffer, offset);

@@ -49,7 +49,7 @@ export class ReplayCopy {
     if (this.position >= this.#stopPosition) {
       this.close(); // closed immediately, because the member can't purge a recording while it is replayed
     } else if (length === 0 && (image.isClosed || image.isEndOfStream)) {
-      throw new AeronError('CLUSTER', 'the member has stopped sending: it is down or in an election');
+      throw new AeronError('CLUSTER', 'the member stopped sending: it is down or in an election');
     }
     return length;
   }

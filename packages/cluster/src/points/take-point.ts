@@ -160,7 +160,7 @@ export class RestorePointTaker {
         this.#base = yield* this.#copyBase(yield* this.#copies.snapshots(this.#source));
       }
     }
-    const silent = withFields`the member does not answer. It is down, cut off or stalled: endpoint=${this.endpoint}`;
+    const silent = withFields`no response from the member. It is down, partitioned or stalled: endpoint=${this.endpoint}`;
     yield* withTimeout(this.#dependencies.platform.clock, STALL_TIMEOUT_NS, silent, this.#setTarget());
     return yield* this.#complete(this.#base as BaseSnapshots, asks);
   }
@@ -237,7 +237,7 @@ export class RestorePointTaker {
     if (position < this.#stream.startPosition) {
       throw new AeronError(
         'LOG_GAP',
-        withFields`the member has purged the log after its snapshot: logPosition=${position}`,
+        withFields`the member purged the log after its snapshot: logPosition=${position}`,
       );
     }
     this.#writer = new RecordingWriter(backup.parts, position);
@@ -276,7 +276,7 @@ export class RestorePointTaker {
       if (isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
         const { response } = yield* queryMember(dependencies, this.#source.endpoint, this.#snapshotPosition);
         if (response.snapshots[0]?.logPosition !== this.#snapshotPosition) {
-          throw new AeronError('LOG_GAP', 'the member has purged the snapshot while its files were copied');
+          throw new AeronError('LOG_GAP', 'the member purged the snapshot while its files were being copied');
         }
       }
       throw error;
@@ -300,7 +300,7 @@ export class RestorePointTaker {
   }
 
   #reachTarget(): Task<void> {
-    const stalled = 'the log does not arrive, or the member has no majority that commits it:';
+    const stalled = 'no log data arrived, or the member has no majority to commit it:';
     return this.#log.reach(this.#targetPosition, this.#dependencies.config.progressTimeoutNs, stalled);
   }
 
@@ -314,11 +314,11 @@ export class RestorePointTaker {
     // No point is stored if an election happened in the meantime, because the members may have changed between the
     // terms. A point must never list fewer voters than the cluster had when it committed the point's log.
     if ((reader.terms.at(-1)?.leadershipTermId ?? Number.POSITIVE_INFINITY) > response.lastLeadershipTermId) {
-      throw new AeronError('CLUSTER', 'the cluster has had an election meanwhile');
+      throw new AeronError('CLUSTER', 'an election took place during the backup');
     }
     if (reader.logPosition !== log.stopPosition) {
       const details = withFields`logPosition=${log.stopPosition} expected=${reader.logPosition}`;
-      throw new AeronError('CLUSTER', withFields`the log does not fit the snapshot: ${details}`);
+      throw new AeronError('CLUSTER', withFields`the log does not match the snapshot: ${details}`);
     }
     const times = {
       startTimeMs: reader.startTimeMs,
@@ -341,7 +341,7 @@ export class RestorePointTaker {
       replaced: [],
     };
     if (checksAll && (yield* backup.parts.findCorrupt(partsOf(point))).length > 0) {
-      throw new AeronError('FILE_ACCESS', 'a part of the point must be copied again');
+      throw new AeronError('FILE_ACCESS', 'a part of the restore point must be copied again');
     }
     this.#previous = this.#store(point, checksAll);
     Object.assign(this.#memory, { pointId: this.#previous.id, failedBridgeCount: 0, hasFailed: false });

@@ -50,7 +50,7 @@ export function checkFreeSpace(point: RestorePoint, { files, clusterDirectory, a
       const details = withFields`path=${path} neededBytes=${length} usableBytes=${files.usableSpace(path)}`;
       throw new AeronError(
         'STORAGE_SPACE',
-        withFields`the point does not fit, and nothing was written: ${details}. Make room, or use a larger disk`,
+        withFields`insufficient disk space for the restore point, nothing was written: ${details}. Free disk space, or use a larger disk`,
       );
     }
   }

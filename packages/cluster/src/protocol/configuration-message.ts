@@ -42,7 +42,7 @@ export function decodeConfiguration(message: MemberConfigurationFields): MemberC
     return { id, role, endpoints, moveCount };
   });
   if (!members.some(({ id }) => id === memberId) || !members.some(({ role }) => role === 'voter')) {
-    throw invalid('it lacks its sender, or has no voter');
+    throw invalid('it does not include its sender, or has no voter');
   }
   return { termId, changeTermId, nextMemberId, members };
 }

@@ -96,7 +96,7 @@ export function memberRequestFields({ action, target, address }: MemberRequest, 
 export function decodeMemberRequest({ action: code, address, target }: MemberRequestFields): MemberRequest {
   const action = MEMBER_ACTIONS[code];
   if (action === undefined) {
-    throw new AeronError('INVALID_MESSAGE', withFields`unknown request to change the members: action=${code}`);
+    throw new AeronError('INVALID_MESSAGE', withFields`unknown membership change request: action=${code}`);
   }
   checkLength(target + address);
   return { action, target, address };
@@ -107,7 +107,7 @@ export function checkLength({ length }: string): void {
   if (length > MAX_REQUEST_LENGTH) {
     throw new AeronError(
       'INVALID_MESSAGE',
-      withFields`the address of a member is too long: length=${length} max=${MAX_REQUEST_LENGTH}`,
+      withFields`the member address is too long: length=${length} max=${MAX_REQUEST_LENGTH}`,
     );
   }
 }

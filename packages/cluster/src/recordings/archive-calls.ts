@@ -52,7 +52,7 @@ export function* makeDurable(archive: ArchiveSession, recordingId: number, posit
   const checkProgress = watchProgress(
     clock,
     SYNC_TIMEOUT_NS,
-    withFields`the sync has stalled: recordingId=${recordingId} target=${position}`,
+    withFields`disk sync stalled: recordingId=${recordingId} target=${position}`,
   );
   for (;;) {
     const nextNs = clock.nanoTime() + SYNC_QUERY_INTERVAL_NS;

@@ -173,5 +173,5 @@ export function copiedText({ fileCount, length }: CopiedFiles): MessageText {
 export function incompleteText({ directory, file, missing, problems }: Target & RepairResult): MessageText {
   const details = withFields`path=${filePath(directory, file.name)} ${rangesText(missing)}`;
   const responses = problems.size > 0 ? `; ${problemsText(problems)}` : '';
-  return withFields`no intact copy of a part of a service's file was found: ${details}${responses}`;
+  return withFields`no intact copy of a service file range was found: ${details}${responses}`;
 }

@@ -243,7 +243,10 @@ class BlockRangeFetch {
         return run;
       }
       if (source.poll() === true) {
-        problems.set(source, run === undefined ? (reader.problem ?? 'its copy is damaged there') : OTHER_INCARNATION);
+        problems.set(
+          source,
+          run === undefined ? (reader.problem ?? 'its copy is corrupt in that range') : OTHER_INCARNATION,
+        );
         if (run === undefined && reader.problem === undefined && !this.#notified.has(source)) {
           const { serviceId, file } = this.#wanted;
           this.#notified.add(source);

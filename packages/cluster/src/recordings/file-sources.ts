@@ -106,7 +106,7 @@ export class ArchiveFileSource implements FileSource {
       this.#failure = toError(error).message;
     }
     if (this.#session !== undefined && this.#session.state !== 'CONNECTED') {
-      this.#failure ??= 'the connection to the archive is lost';
+      this.#failure ??= 'lost the connection to the archive';
     }
     return this.#failure ?? this.#session !== undefined;
   }
@@ -119,7 +119,7 @@ export class ArchiveFileSource implements FileSource {
       if (bytes.length > range.length) {
         throw new AeronError(
           'CLUSTER',
-          withFields`the archive has sent another length: length=${bytes.length} expected=${range.length}`,
+          withFields`the archive returned an unexpected length: length=${bytes.length} expected=${range.length}`,
         );
       }
       return bytes;

@@ -86,7 +86,7 @@ export function* readReplay({ image }: Replay, range: RecordingRange, onMessage?
     }
     if (image.position === position && (image.isClosed || image.isEndOfStream)) {
       const details = withFields`recordingId=${recordingId} position=${position} stopPosition=${stopPosition}`;
-      throw new AeronError('ARCHIVE', withFields`the replay of a recording has ended early: ${details}`);
+      throw new AeronError('ARCHIVE', withFields`replay ended early: ${details}`);
     }
     yield 'READ_RECORDING';
   }

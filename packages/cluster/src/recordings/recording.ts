@@ -76,7 +76,7 @@ export class Recording {
     if (this.#asyncError === undefined && hasStopped) {
       return new AeronError(
         'RECORDING_STOPPED',
-        withFields`the recording has stopped: recordingId=${this.#recordingId}`,
+        withFields`recording stopped unexpectedly: recordingId=${this.#recordingId}`,
       );
     }
     return this.#asyncError;

@@ -118,7 +118,7 @@ export function* replicate(
   const checkProgress = watchProgress(
     aeron.platform.clock,
     source.progressTimeoutNs,
-    withFields`the copy has stalled: ${details}`,
+    withFields`replication stalled: ${details}`,
   );
   try {
     yield* settled('COPY_RECORDING', request);
@@ -218,7 +218,7 @@ export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: Memb
 /** @returns undefined if the archive rejects the request, or the copy does not stop in time. */
 function deleteCopy(archive: ArchiveSession, recordingId: number): Task<true | undefined> {
   const { aeron, config } = archive;
-  const problem = withFields`timed out waiting for the copy to stop: recordingId=${recordingId}`;
+  const problem = withFields`timed out waiting for the replication to stop: recordingId=${recordingId}`;
   function* stopAndPurge(): Task<true> {
     yield* withTimeout(
       aeron.platform.clock,
@@ -251,9 +251,9 @@ function* copyRecording(archive: ArchiveSession, source: CopySource, copy: Copy,
     yield* replicate(archive, source, copy, { sessionId });
     if (!copy.hasSynced) {
       const details = withFields`recordingId=${copy.srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
-      throw new AeronError('CLUSTER', withFields`the copy of a snapshot is incomplete: ${details}`);
+      throw new AeronError('CLUSTER', withFields`snapshot replication is incomplete: ${details}`);
     }
-    const problem = withFields`timed out waiting for the copy to stop: recordingId=${copy.dstRecordingId}`;
+    const problem = withFields`timed out waiting for the replication to stop: recordingId=${copy.dstRecordingId}`;
     const stopping = stoppedPosition(archive, copy.dstRecordingId);
     copy.position = yield* withTimeout(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stopping);
     yield* makeDurable(archive, copy.dstRecordingId, copy.position);

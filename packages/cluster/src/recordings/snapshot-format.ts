@@ -185,7 +185,7 @@ export class SnapshotWriter {
       if (!isRetryable(result)) {
         throw new AeronError(
           'SNAPSHOT_FAILED',
-          withFields`the snapshot can't be written: result=${errorString(result)}`,
+          withFields`failed to write the snapshot: result=${errorString(result)}`,
         );
       }
       this.recording.check();
@@ -323,7 +323,7 @@ export function readStoredSnapshot(
       return { label: marker, entries, body: bodyFrom(position) };
     }
   }
-  throw new AeronError('SNAPSHOT_UNUSABLE', 'a recording is not the snapshot that recording.log names');
+  throw new AeronError('SNAPSHOT_UNUSABLE', 'a recording is not the snapshot listed in recording.log');
 }
 
 function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, SnapshotMarkerFields & SnapshotLabel> {
@@ -361,7 +361,7 @@ export function* verifySnapshot(
   if (corruption !== undefined) {
     return plainText(corruptionText('a snapshot', corruption));
   }
-  const problem = 'a recording is not the snapshot that recording.log names';
+  const problem = 'a recording is not the snapshot listed in recording.log';
   let snapshot: OpenSnapshot | undefined;
   try {
     snapshot = yield* openSnapshot(archive, place);
@@ -389,5 +389,5 @@ export function ownerAt(index: number): SnapshotLocation['owner'] {
 }
 
 export function corruptionText(subject: 'a snapshot' | 'the log', corruption: RecordingCorruption): MessageText {
-  return withFields`${subject} is damaged: recordingId=${corruption.recordingId} position=${corruption.intactPosition}: ${corruption.reason}`;
+  return withFields`${subject} is corrupt: recordingId=${corruption.recordingId} position=${corruption.intactPosition}: ${corruption.reason}`;
 }

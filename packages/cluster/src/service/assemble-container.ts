@@ -397,7 +397,7 @@ class ServiceAgent implements Agent {
     const { snapshots } = this.#lifecycle;
     const work =
       snapshots.longestStepNs > meter.longestNs
-        ? { name: 'a step of its snapshot', durationNs: snapshots.longestStepNs }
+        ? { name: 'a snapshot step', durationNs: snapshots.longestStepNs }
         : { name: 'a handler', durationNs: meter.longestNs };
     meter.longestNs = snapshots.longestStepNs = 0;
     return work;
@@ -495,11 +495,13 @@ class ServiceAgent implements Agent {
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
       const reason = aeron.closeReason?.message ?? 'its Aeron client was closed';
-      throw new AgentTerminationError(`the service has lost its media driver: ${reason}`, { cause: aeron.closeReason });
+      throw new AgentTerminationError(`the service lost its media driver connection: ${reason}`, {
+        cause: aeron.closeReason,
+      });
     }
     const { commitPosition } = this.#lifecycle;
     if (commitPosition?.isOurs === false) {
-      throw new AgentTerminationError('the consensus module of this member has ended', { isExpected: true });
+      throw new AgentTerminationError("this member's consensus module stopped", { isExpected: true });
     }
     if (nowNs >= this.#lag.checkAtNs) {
       this.#lag.check(

@@ -24,7 +24,7 @@ export class Claims {
    */
   write(length: number, write: ClaimWriter): AtomicBuffer {
     if (this.#isWriting) {
-      throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', "a service can't claim inside a claim");
+      throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', 'a service cannot start a claim while another claim is open');
     }
     checkArgument('length', length, CLAIM_LENGTH);
     checkArgument('write', write, Expect.function);

@@ -367,9 +367,9 @@ export class SessionEgress {
     const slowest = [...this.#dependencies.busy]
       .filter((each) => each.#owner() === owner)
       .reduce((a, b) => (b.#waitingLength > a.#waitingLength ? b : a));
-    const advice = 'If the client does read, raise rcv-wnd and so-rcvbuf in its egress channel';
+    const advice = 'If the client is reading, raise rcv-wnd and so-rcvbuf in its egress channel';
     slowest.#giveUp(
-      'a client does not read as fast as the service sends',
+      'a client reads more slowly than the service sends',
       withFields`waiting=${slowest.#waitingLength} bytes. ${advice}`,
     );
   }
@@ -412,7 +412,7 @@ export class SessionEgress {
       } else if (sent > 0 || closing.deadlineNs === undefined) {
         closing.deadlineNs = nowNs + CLOSE_TIMEOUT_NS;
       } else if (nowNs >= closing.deadlineNs) {
-        this.#giveUp('a client does not read its last messages', withFields`waiting=${this.#waitingLength} bytes`);
+        this.#giveUp('a client is not reading its final messages', withFields`waiting=${this.#waitingLength} bytes`);
       }
     }
     return sent;
@@ -478,7 +478,7 @@ export class SessionEgress {
       return publication;
     } catch (error) {
       this.#giveUp(
-        "a client can't be reached",
+        'a client is unreachable',
         withFields`responseChannel=${this.#info.responseChannel} ${toError(error).message}`,
       );
       return undefined;
@@ -499,14 +499,14 @@ export class SessionEgress {
     } catch (error) {
       // The message may be too long for the channel that the client chose. The error is not thrown to the service,
       // because it would occur only on the leader, and the members would then diverge.
-      this.#giveUp("a message can't be sent to a client", toError(error).message);
+      this.#giveUp('failed to send a message to a client', toError(error).message);
       return true;
     }
   }
 
   #isDone(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
-      this.#giveUp('the stream to a client has ended', withFields`result=${errorString(result)}`);
+      this.#giveUp('the stream to a client closed', withFields`result=${errorString(result)}`);
       return true;
     }
     return result > 0;
@@ -519,7 +519,7 @@ export class SessionEgress {
     this.#dependencies.onError(
       new AeronError(
         'CLUSTER',
-        withFields`${problem}, its session is closed: clusterSessionId=${clusterSessionId} ${details}`,
+        withFields`${problem}, closing its session: clusterSessionId=${clusterSessionId} ${details}`,
       ),
     );
   }

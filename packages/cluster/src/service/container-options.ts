@@ -109,7 +109,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
 function checked(service: ClusteredService): ClusteredService {
   if (typeof service?.onSessionMessage !== 'function') {
     throw new ConfigurationError(
-      withFields`a service must be an object with the function onSessionMessage: type=${typeof service}`,
+      withFields`a service must be an object with an onSessionMessage function: type=${typeof service}`,
     );
   }
   return service;
@@ -135,7 +135,7 @@ async function withDelegatingHandler(
 async function createService({ serviceModule }: ContainerConfig): Promise<ClusteredService> {
   const property = 'aeron.cluster.service.class.name';
   if (serviceModule === undefined) {
-    throw new ConfigurationError(`there is no service: set the option service, or serviceModule (${property})`);
+    throw new ConfigurationError(`no service is configured: set the service option, or serviceModule (${property})`);
   }
   return createConfigured(property, serviceModule, 'createService', importService);
 }

@@ -41,7 +41,7 @@ const identity = settingsTable(
       default: 0,
       min: 0,
       max: MAX_SERVICE_ID,
-      doc: 'Tells the services of a member apart. Ids begin with 0 and have no gaps.',
+      doc: 'Identifies a service within its member. Ids start at 0 and have no gaps.',
     }),
     serviceName: text({
       property: 'aeron.cluster.service.name',
@@ -50,14 +50,14 @@ const identity = settingsTable(
     serviceModule: text({
       property: 'aeron.cluster.service.class.name',
       doc:
-        'A module, as URL, path or package name, whose export `createService` returns the service. It takes the place of the option ' +
+        'A module, as URL, path or package name, whose export `createService` returns the service. It replaces the option ' +
         '`service`.',
     }),
     errorHandlerModule: text({
       property: 'aeron.cluster.service.delegating.error.handler',
       doc:
-        'A module whose export `createErrorHandler` returns a function `(error, next)`. It gets each error, and may pass it to `next`, ' +
-        'the usual handler. The error log has all errors in any case.',
+        'A module whose export `createErrorHandler` returns a function `(error, next)`. The function receives each error, and may pass it to `next`, ' +
+        'the default handler. All errors are written to the error log regardless.',
     }),
     appVersion: directorySettings.rows.appVersion,
     isAppVersionStrict: directorySettings.rows.isAppVersionStrict,
@@ -71,7 +71,7 @@ const identity = settingsTable(
       property: 'aeron.cluster.dir',
       isBasic: true,
       default: 'aeron-cluster',
-      doc: 'Directory of the member. The service adds its mark file, for tools.',
+      doc: "The member's cluster directory. The service adds its mark file there, for use by tools.",
     }),
     markFileDirectoryName: text({
       property: 'aeron.cluster.mark.file.dir',
@@ -99,17 +99,17 @@ const channels = settingsTable(
     snapshotChannel: text({
       property: 'aeron.cluster.snapshot.channel',
       default: 'aeron:ipc?alias=snapshot',
-      doc: 'Channel on which the service writes its snapshots to the archive. Without a term length, it gets one that fits the longest message, if that is known.',
+      doc: 'Channel on which the service writes its snapshots to the archive. Without a term length, one is chosen to fit the largest message, if known.',
     }),
     snapshotStreamId: integer({
       property: 'aeron.cluster.snapshot.stream.id',
       default: 106,
-      doc: 'Stream id of these snapshots.',
+      doc: 'Stream id of snapshot recordings.',
     }),
     archiveControlChannel: channelSettings.rows.archiveControlChannel,
     archiveControlStreamId: channelSettings.rows.archiveControlStreamId,
   },
-  'Channels of the service',
+  'Service channels',
 );
 
 const work = settingsTable(
@@ -117,44 +117,44 @@ const work = settingsTable(
     isRespondingService: boolean({
       property: 'aeron.cluster.service.responder',
       default: true,
-      doc: 'Whether the service sends to clients. False saves the publications to them.',
+      doc: 'Whether the service sends to clients. If false, no egress publications are created.',
     }),
     egressQueueBytes: size({
       property: 'aeron.cluster.service.egress.queue.bytes',
       default: '16m',
       min: '1k',
-      doc: 'Memory for the messages that wait for a client that reads slowly; each takes 352 bytes besides its own. With more, its session is closed. All sessions of one caller together get four times as much, and all callers together an eighth of the heap, or twice this value if that is more.',
+      doc: 'Maximum memory for messages queued for a slow client, including 352 bytes of overhead per message. Above it, the session is closed. The limit for all sessions of one caller is four times this value. The limit for all callers is one eighth of the heap or twice this value, whichever is larger.',
     }),
     checksDivergence: boolean({
       property: 'aeron.cluster.service.divergence.check',
       default: true,
-      doc: 'Whether members compare hashes of what their services do. A member that differs from the majority rebuilds its state.',
+      doc: "Whether members compare hashes of their services' actions to detect divergence. A member that differs from the majority rebuilds its state.",
     }),
     skipPositions: list({
       property: 'aeron.cluster.service.skip.positions',
       default: '',
-      doc: 'Log positions of entries on which the service hangs, separated by commas. The service skips them. Set it alike on all members.',
+      doc: 'Log positions of entries on which the service hangs, separated by commas. The service skips them. Set the same value on all members.',
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Most fragments of the log in a duty cycle. Those of one entry count as two. Java Aeron's default is 50.",
+      doc: "Maximum number of log fragments per duty cycle. A fragmented entry counts as two. Java Aeron's default is 50.",
     }),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the service'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
     cycleThresholdNs: duration({
       property: 'aeron.cluster.service.cycle.threshold',
       default: '100ms',
-      doc: 'Longer duty cycles are counted.',
+      doc: 'Duty cycles that take longer than this threshold are counted.',
     }),
     snapshotDurationThresholdNs: duration({
       property: 'aeron.cluster.service.snapshot.threshold',
       default: '1s',
-      doc: 'Snapshots that take longer are counted.',
+      doc: 'Snapshots that take longer than this threshold are counted.',
     }),
   },
-  'Work of the service',
+  'Service execution',
 );
 
 /** The settings of a service container, one row each. */

@@ -249,9 +249,9 @@ export class FileMaintenance {
       this.fileRepair.onLostWrites(file.name, error.message);
     }
     if (this.#retryAtNs === undefined) {
-      const text = withFields`a file of a service can't be written; the member tries again: path=${filePath(store.directory, file.name)}`;
+      const text = withFields`failed to write a service file, retrying: path=${filePath(store.directory, file.name)}`;
       onError(new AeronError('FILE_ACCESS', withFields`${text}: ${error.message}`, { cause: error }));
-      readiness.report(SUBJECT, 'FILE_ACCESS', "its disk takes no writes to the service's files");
+      readiness.report(SUBJECT, 'FILE_ACCESS', "writes to the service's files are failing");
     } else if (nowNs < this.#retryAtNs) {
       return false;
     }
@@ -296,7 +296,7 @@ export class FileMaintenance {
       deleteIfPresent(platform.files, filePath(directory, name, 'unverified'));
       return 1;
     } catch (error) {
-      this.#reportOnce(`a deleted file stays on the disk; the member tries again: ${toError(error).message}`);
+      this.#reportOnce(`failed to remove a deleted file from disk, retrying: ${toError(error).message}`);
       return 0;
     }
   }
@@ -339,7 +339,7 @@ export class FileMaintenance {
       if (sync.state === 'failed' && !file.isDiscarded) {
         // Retrying is unsafe, because a later sync could succeed without storing these bytes. So the service restarts.
         // The next start truncates the bytes, and its replay writes them again.
-        this.fileRepair.onLostWrites(file.name, `a sync has failed: ${sync.error?.message}`);
+        this.fileRepair.onLostWrites(file.name, `disk sync failed: ${sync.error?.message}`);
       }
       if (sync.state !== 'pending') {
         file.syncedLength = Math.max(file.syncedLength, length);
@@ -388,7 +388,7 @@ export class FileMaintenance {
         }
       }
     } catch (error) {
-      this.#reportOnce(`the reports of damage can't be read: ${toError(error).message}`);
+      this.#reportOnce(`cannot read the corruption reports: ${toError(error).message}`);
     }
   }
 

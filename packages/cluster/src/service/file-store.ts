@@ -332,7 +332,7 @@ export class FileStore {
       open?.close();
     } catch (error) {
       // On some network file systems `close` reports that writing failed.
-      this.failure = { file, error: new LostWritesError(`it can't be closed: ${toError(error).message}`) };
+      this.failure = { file, error: new LostWritesError(`it cannot be closed: ${toError(error).message}`) };
     }
   }
 }

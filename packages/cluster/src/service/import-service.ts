@@ -24,7 +24,7 @@ export async function importService(specifier: string): Promise<Readonly<Record<
     loader ??= { tsconfig, registered: registerLoader(tsconfig.path) };
     if (!areInterchangeable(loader.tsconfig, tsconfig)) {
       const details = withFields`first=${loader.tsconfig.path} second=${tsconfig.path}`;
-      const advice = 'Put both modules below one tsconfig.json, or compile one of them to JavaScript';
+      const advice = 'Put both modules under one tsconfig.json, or compile one of them to JavaScript';
       throw new ConfigurationError(withFields`one thread can use only one tsconfig: ${details}. ${advice}`);
     }
     await loader.registered;

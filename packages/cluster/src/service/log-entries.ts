@@ -311,7 +311,7 @@ export class LogReader {
 
 const SUBJECT = 'version';
 const UPGRADE_ADVICE =
-  'go back to the version of the log, end the cluster with "cluster-tool CLUSTER_DIR shutdown" on the leader, which takes a snapshot, and upgrade all members';
+  'roll back to the log\'s version, stop the cluster with "cluster-tool CLUSTER_DIR shutdown" on the leader, which takes a snapshot, and upgrade all members';
 /**
  * A member is not ready for this long after it starts to apply entries of another version. That pauses a rolling
  * restart until the other members have had time to vote on the results.
@@ -339,7 +339,7 @@ class VersionMonitor {
     if (this.#isNewlyReported) {
       this.#isNewlyReported = false;
       this.#readyAtNs = nowNs + VOTE_DURATION_NS;
-      const text = 'it waits for the other members to compare its results, because their versions differ';
+      const text = 'it is waiting for the other members to compare its results, because their versions differ';
       readiness.report(SUBJECT, 'SERVICE_VERSION_MISMATCH', text, true);
     } else if (nowNs >= this.#readyAtNs) {
       this.#readyAtNs = Number.POSITIVE_INFINITY;
@@ -363,8 +363,8 @@ class VersionMonitor {
     if (mayGiveOtherResults(this.#rule, this.logVersion)) {
       throw new AgentTerminationError(
         joinMessages([
-          withFields`the service refuses entries of another minor version, because confirmed results could change: ${details}.`,
-          `To upgrade, ${UPGRADE_ADVICE}. If the other members are upgraded and run, empty the directories of this one`,
+          withFields`the service rejects entries from a different minor version, because acknowledged results could change: ${details}.`,
+          `To upgrade, ${UPGRADE_ADVICE}. If the other members are already upgraded and running, empty this member's directories`,
         ]),
       );
     }
@@ -372,10 +372,13 @@ class VersionMonitor {
     this.#isNewlyReported = true;
     if (isSameMinor(appVersion, this.logVersion)) {
       // Each rolling upgrade does this. The members still compare their results, and report a difference.
-      this.#logger.log('PATCH_VERSION_MISMATCH', withFields`applying log entries of another patch version: ${details}`);
+      this.#logger.log(
+        'PATCH_VERSION_MISMATCH',
+        withFields`applying log entries from a different patch version: ${details}`,
+      );
       return;
     }
-    const text = withFields`the service applies entries of another version: ${details}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
+    const text = withFields`the service is applying entries from a different version: ${details}. If its rules changed, acknowledged results will change. In that case, ${UPGRADE_ADVICE}`;
     this.#onError(new AeronError('SERVICE_VERSION_MISMATCH', text));
   }
 }

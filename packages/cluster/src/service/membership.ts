@@ -50,7 +50,7 @@ export function membershipOf({ aeron, context, announcedMembers: announced }: Cl
   if (self === undefined) {
     throw new ConfigurationError(
       joinMessages([
-        'the container of this service needs the properties aeron.cluster.members and aeron.cluster.member.id:',
+        "this service's container requires the properties aeron.cluster.members and aeron.cluster.member.id:",
         withFields`members=${clusterMembers} memberId=${memberId}`,
       ]),
     );

@@ -76,7 +76,7 @@ export class ModuleLink {
     if (length > maxMessageLength) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`message is too long: length=${length} maxMessageLength=${maxMessageLength}`,
+        withFields`message is too large: length=${length} maxMessageLength=${maxMessageLength}`,
       );
     }
     if (!(this.isFlushed && this.#isTaken(offerWithHeader(this.#header, this.#publication, bytes, offset, length)))) {
@@ -159,7 +159,7 @@ export class ModuleLink {
 
   #isTaken(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
-      throw new AeronError('CLUSTER', withFields`can't send to the consensus module: result=${errorString(result)}`);
+      throw new AeronError('CLUSTER', withFields`cannot send to the consensus module: result=${errorString(result)}`);
     }
     return result > 0;
   }

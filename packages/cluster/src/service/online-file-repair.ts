@@ -97,7 +97,7 @@ class UnverifiedFile {
    * responds.
    */
   requestedEnd: number | undefined;
-  problem = 'blocks are not intact';
+  problem = 'blocks are corrupt';
   reported = NO_RANGES;
   reportedLoss = '';
   foundNs = 0;
@@ -152,7 +152,7 @@ export class OnlineFileRepair implements CorruptionListener {
     return {
       isRepairing,
       mayHaveCopy: true,
-      problem: `${unverified.problem}; the search for an intact copy has not ended yet`,
+      problem: `${unverified.problem}; the search for an intact copy is still running`,
     };
   }
 
@@ -216,7 +216,7 @@ export class OnlineFileRepair implements CorruptionListener {
 
   onNeeded(name: string, position: number): never {
     const { config, state, store, ioObserver } = this.#dependencies;
-    const problem = `the service needs a block that is not intact: position=${position}`;
+    const problem = `the service needs a block that is corrupt: position=${position}`;
     const text = fileCorruptionText(store.directory, name, problem);
     const isNew = rangeAt(this.#unverifiedFiles.get(name)?.loaded ?? [], position) === undefined;
     const voters = state.members === undefined ? [] : parseClusterMembers(state.members.voters);
@@ -336,12 +336,13 @@ export class OnlineFileRepair implements CorruptionListener {
       if (writtenLength > 0) {
         yield* this.#check(unverified, true);
       }
-      const otherwise = pool.sources.length === 0 ? 'there is no other member' : 'the disk has not kept the repair';
+      const otherwise =
+        pool.sources.length === 0 ? 'there is no other member' : 'the repaired data did not persist on disk';
       unverified.responses = problemsText(problems) || otherwise;
       unverified.mayHaveCopy = pool.sources.some((source) => !problems.has(source) || !pool.hasResponded(source));
     } catch (error) {
       unverified.mayHaveCopy = true;
-      unverified.responses = `the disk does not take the repair: ${toError(error).message}`;
+      unverified.responses = `failed to write the repaired data: ${toError(error).message}`;
     }
     unverified.corrupt = unverified.corrupt.flatMap((each) => blockRangesOutside(each, file.abandoned));
     if (unverified.mustRetry) {
@@ -374,7 +375,7 @@ export class OnlineFileRepair implements CorruptionListener {
     if (outside(found.corrupt, unverified.reported).length > 0) {
       unverified.reported = found.corrupt.reduce(addRange, unverified.reported);
       this.#mark(file.name, 'unverified');
-      const text = `${fileCorruptionText(store.directory, file.name, foundText(found))}; the member looks for a copy`;
+      const text = `${fileCorruptionText(store.directory, file.name, foundText(found))}; the member is searching for an intact copy`;
       onError(new AeronError('FILE_CORRUPT', text));
     }
   }
@@ -393,9 +394,9 @@ export class OnlineFileRepair implements CorruptionListener {
     } else if (unverified.reportedLoss !== plainText(rangesText(unverified.tried))) {
       unverified.reportedLoss = plainText(rangesText(unverified.tried));
       const details = withFields`path=${filePath(store.directory, name)} ${rangesText(unverified.tried)}; ${unverified.responses}`;
-      const advice = `The member serves all else, and tries again. ${fileFix(config.clusterDirectoryName)}`;
+      const advice = `The member continues to serve other data and keeps retrying. ${fileFix(config.clusterDirectoryName)}`;
       onError(
-        new AeronError('FILE_ACCESS', withFields`a part of a service's file stays damaged: ${details}. ${advice}`),
+        new AeronError('FILE_ACCESS', withFields`part of a service file is still corrupt: ${details}. ${advice}`),
       );
     }
   }
@@ -407,7 +408,7 @@ export class OnlineFileRepair implements CorruptionListener {
     if (repaired.length > 0) {
       logger.log(
         'REPAIR_PROGRESS',
-        withFields`a file of a service is repaired: path=${filePath(store.directory, file.name)} ${rangesText(repaired)}`,
+        withFields`service file repaired: path=${filePath(store.directory, file.name)} ${rangesText(repaired)}`,
       );
     }
     try {

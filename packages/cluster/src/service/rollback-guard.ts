@@ -99,7 +99,7 @@ export class RollbackGuard {
         const details = withFields`minReaderVersion=${formatVersion(this.#version)} logPosition=${this.#risePosition}`;
         logger.log(
           'WEAK_DURABILITY',
-          withFields`no majority confirmed that it has recorded the new minReaderVersion: ${details}. Take a snapshot before any rollback`,
+          withFields`no majority acknowledged storing the new minReaderVersion: ${details}. Take a snapshot before any rollback`,
         );
       }
       this.#risePosition = 0;

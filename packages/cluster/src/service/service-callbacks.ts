@@ -144,7 +144,7 @@ export class ServiceCallbacks {
     if (this.#ioObserver.onFailure()) {
       this.#dependencies.holdResponses();
     }
-    this.#failures.report(this.#current ?? 'a callback of the event loop', error, this.#caller());
+    this.#failures.report(this.#current ?? 'an event loop callback', error, this.#caller());
   }
 
   /** The caller that caused the running callback. All sessions of one key or address are one caller. */
@@ -200,7 +200,7 @@ export class ServiceCallbacks {
 
   #reportSkipped(): void {
     const { logPosition } = this.#dependencies.state;
-    this.reportFailure(`the entry is skipped: aeron.cluster.service.skip.positions has ${logPosition}`);
+    this.reportFailure(`entry skipped: aeron.cluster.service.skip.positions contains ${logPosition}`);
   }
 
   /**
@@ -249,10 +249,10 @@ export class ServiceCallbacks {
     if (name !== undefined && HANDLES_ENTRY[name]) {
       return;
     }
-    const place = name === undefined ? 'outside of the callbacks of the service' : `in ${name}`;
+    const place = name === undefined ? "outside the service's callbacks" : `in ${name}`;
     throw new AeronError(
       'CLUSTER_CALL_NOT_ALLOWED',
-      `${operation} is not possible ${place}, because the members would diverge. Call it in one of ${ALLOWED_CALLBACKS}`,
+      `${operation} is not allowed ${place}, because the members would diverge. Call it in one of ${ALLOWED_CALLBACKS}`,
     );
   }
 }

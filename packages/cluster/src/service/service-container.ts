@@ -48,7 +48,7 @@ export class ClusteredServiceContainer implements AsyncDisposable {
     const { config, logger, callingThread } = plan;
     plan.signal?.throwIfAborted();
     if (config.printConfiguration) {
-      logger.log('SETTINGS', `it has these settings:\n${describeSettings(containerSettings, config)}`);
+      logger.log('SETTINGS', `effective settings:\n${describeSettings(containerSettings, config)}`);
     }
     if (callingThread === 'invoked') {
       return new ClusteredServiceContainer(config, invokeServer(await assembleContainer(plan)));

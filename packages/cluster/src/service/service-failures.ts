@@ -46,7 +46,7 @@ export class ServiceFailures {
    */
   describe(place: string, cause: unknown): string {
     const shown = printed(() => String(cause instanceof Error ? cause.message : cause)).slice(0, MAX_TEXT_LENGTH);
-    return `service ${this.#targets.serviceId} has failed in ${place}: ${shown}`;
+    return `service ${this.#targets.serviceId} failed in ${place}: ${shown}`;
   }
 
   /** @param caller the caller whose message caused the failure. Without one, each call site counts as a caller. */
@@ -155,7 +155,7 @@ export class EntryProgress {
       if (logPosition <= this.#appliedPosition) {
         throw new AgentTerminationError(
           joinMessages([
-            withFields`an entry can't be skipped, because this member has applied it, and clients may have its answer: logPosition=${logPosition}.`,
+            withFields`cannot skip an entry that this member already applied, because clients may have received its response: logPosition=${logPosition}.`,
             'Remove it from aeron.cluster.service.skip.positions on all members',
           ]),
         );

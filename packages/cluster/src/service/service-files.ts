@@ -82,7 +82,7 @@ export class ServiceFiles {
     }
     if (length > MAX_FILE_BLOCK_LENGTH) {
       const details = withFields`name=${name} length=${length} max=${MAX_FILE_BLOCK_LENGTH}`;
-      throw new AeronError('INVALID_ARGUMENT', withFields`the block is too long: ${details}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`the block is too large: ${details}`);
     }
     return store.append(name, parts, length);
   }
@@ -121,7 +121,7 @@ export class ServiceFiles {
     if (rangeAt(file.abandoned, position) !== undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`the block is lost, because the service has given it up: name=${name} position=${position}`,
+        withFields`the block is unavailable because the service abandoned it: name=${name} position=${position}`,
       );
     }
     const { end } =
@@ -132,7 +132,7 @@ export class ServiceFiles {
     if (end === undefined && this.#isWithinBlock(file, position)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`no block begins at this position: name=${name} position=${position}`,
+        withFields`no block starts at this position: name=${name} position=${position}`,
       );
     }
     const blocks =
@@ -225,10 +225,7 @@ export class ServiceFiles {
     checkArgument('to', to, Expect.nonNegativeInteger);
     const file = this.#dependencies.store.fileOf(name);
     if (file === undefined) {
-      throw new AeronError(
-        'INVALID_ARGUMENT',
-        withFields`the service has no such file: name=${String(name).slice(0, 200)}`,
-      );
+      throw new AeronError('INVALID_ARGUMENT', withFields`service file not found: name=${String(name).slice(0, 200)}`);
     }
     if (!(from <= to && to <= file.length)) {
       const details = withFields`name=${name} from=${from} to=${to} fileLength=${file.length}`;
@@ -259,7 +256,7 @@ function blocksInRange(
 function checkName(name: string): void {
   checkArgument('name', name, Expect.text);
   if (!isFileName(name)) {
-    const rule = 'the name of a file must have 1 to 100 characters, which are ASCII letters, digits, "_", "." or "-"';
+    const rule = 'a file name must consist of 1 to 100 ASCII letters, digits, "_", "." or "-"';
     throw new AeronError('INVALID_ARGUMENT', withFields`${rule}: name=${describeValue(name)}`);
   }
 }

@@ -150,8 +150,8 @@ export class ServiceLifecycle {
       const advice =
         this.#unreadVersion === undefined || isAeronError(failure.cause, 'TERMINATED')
           ? ''
-          : `. The snapshot is of version ${this.#unreadVersion}. If the code has changed, undo the last deployment`;
-      throw new AgentTerminationError(`the service can't start: ${failure.message}${advice}`, { cause: failure });
+          : `. The snapshot is from version ${this.#unreadVersion}. If the code changed, roll back the last deployment`;
+      throw new AgentTerminationError(`the service cannot start: ${failure.message}${advice}`, { cause: failure });
     }
   }
 
@@ -225,7 +225,7 @@ export class ServiceLifecycle {
       }
       const details = withFields`logChannel=${channel} logStreamId=${request.logStreamId} logSessionId=${request.logSessionId}`;
       onError(
-        new AeronError('CLUSTER', withFields`can't join the log, trying again: ${toError(error).message}: ${details}`),
+        new AeronError('CLUSTER', withFields`failed to join the log, retrying: ${toError(error).message}: ${details}`),
       );
       const retryAtNs = clock.nanoTime() + RETRY_DELAY_NS;
       yield* until('PAUSE', () => isOld() || clock.nanoTime() >= retryAtNs || undefined);
@@ -244,10 +244,10 @@ export class ServiceLifecycle {
     if (joinPosition > logPosition) {
       // The log has moved past the requested position, because the module's subscription no longer holds it there. A
       // new election has closed that subscription, and another join request will follow.
-      throw new AeronError('CLUSTER', withFields`the consensus module has left this log: ${details}`);
+      throw new AeronError('CLUSTER', withFields`the consensus module is no longer using this log: ${details}`);
     }
     if (joinPosition < logPosition || joinPosition < state.logPosition) {
-      throw new AgentTerminationError(withFields`the log does not continue at the position of the service: ${details}`);
+      throw new AgentTerminationError(withFields`the log does not continue at the service's position: ${details}`);
     }
     if (state.logPosition < joinPosition) {
       yield* withArchive(aeron, archiveConfig, (archive) => this.#catchUp(archive, joinPosition));
@@ -259,7 +259,7 @@ export class ServiceLifecycle {
     const details = withFields`servicePosition=${state.logPosition} logPosition=${toPosition}`;
     if (this.#logRecordingId === -1) {
       throw new AgentTerminationError(
-        withFields`the service is behind, and the recording of the log is unknown: ${details}`,
+        withFields`the service is behind, and the log's recording is unknown: ${details}`,
       );
     }
     const position = state.logPosition;
@@ -273,7 +273,7 @@ export class ServiceLifecycle {
       while (replay.image.position < toPosition) {
         const fragments = yield* this.#readSome(replay.image, toPosition);
         if (fragments === 0 && replay.image.isClosed) {
-          throw new AeronError('CLUSTER', withFields`the archive has stopped the replay of the log: ${details}`);
+          throw new AeronError('CLUSTER', withFields`the archive stopped the log replay: ${details}`);
         }
         yield 'CATCH_UP';
       }
@@ -394,7 +394,7 @@ export class ServiceLifecycle {
       yield* until('FLUSH', () => link.isFlushed || undefined);
       const isExpected = state.logPosition === termination.logPosition;
       const details = withFields`logPosition=${state.logPosition} terminationPosition=${termination.logPosition}`;
-      throw new AgentTerminationError(withFields`the cluster has ended this member: ${details}`, { isExpected });
+      throw new AgentTerminationError(withFields`the cluster terminated this member: ${details}`, { isExpected });
     }
   }
 

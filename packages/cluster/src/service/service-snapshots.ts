@@ -145,7 +145,7 @@ export class ServiceSnapshots {
     try {
       recordingId = yield* this.#freezeAndRecord(onFrozen);
     } catch (cause) {
-      const text = withFields`taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`;
+      const text = withFields`failed to take snapshot: serviceId=${config.serviceId}: ${toError(cause).message}`;
       onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
     }
     ioObserver.onSnapshotEnd(logPosition, recordingId !== FAILED);
@@ -170,7 +170,7 @@ export class ServiceSnapshots {
     if (service.onTakeSnapshot === undefined) {
       throw new AeronError(
         'SNAPSHOT_FAILED',
-        'the service has no onTakeSnapshot; if it has no state, let that return []',
+        'the service has no onTakeSnapshot; if it has no state, add one that returns []',
       );
     }
     const head = this.#head();
@@ -246,7 +246,7 @@ export class ServiceSnapshots {
       onWritten: () => this.#writtenCount++,
       onMessage: (message) => {
         if (service.onStart === undefined) {
-          const text = 'the service has no onStart that could read what onTakeSnapshot writes';
+          const text = 'the service has no onStart to read what onTakeSnapshot writes';
           throw new AeronError('SNAPSHOT_FAILED', text);
         }
         ioObserver.onSnapshotMessage(message);
@@ -285,7 +285,7 @@ function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefin
     const details = withFields`maxMessageLength=${maxMessageLength}`;
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`the longest message of a snapshot must be a number of bytes: ${details}`,
+      withFields`the maximum snapshot message length must be a number of bytes: ${details}`,
     );
   }
   return { largestLength: maxMessageLength, totalLength: Number.POSITIVE_INFINITY };
@@ -456,7 +456,7 @@ export function* loadSnapshot(
         const advice = 'use "for await (const message of snapshot ?? [])" in an async onStart(cluster, snapshot)';
         throw new AeronError(
           'CLUSTER',
-          withFields`onStart has not read the whole snapshot, so state would be lost: ${details}; ${advice}`,
+          withFields`onStart did not read the whole snapshot, so state would be lost: ${details}; ${advice}`,
         );
       }
     },
@@ -490,7 +490,7 @@ async function* readSnapshotMessages(
   }
   if (replay.image.position < stopPosition) {
     const details = withFields`recordingId=${recordingId} position=${replay.image.position} stopPosition=${stopPosition}`;
-    throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the snapshot ends early: ${details}`);
+    throw new AeronError('SNAPSHOT_UNUSABLE', withFields`snapshot ended unexpectedly: ${details}`);
   }
   read.position = stopPosition;
   read.hasEnded = true;

@@ -159,8 +159,8 @@ export class PendingServiceMessages {
       throw new AeronError(
         'SNAPSHOT_UNUSABLE',
         joinMessages([
-          withFields`messages of a service are missing in the snapshot: serviceId=${this.serviceId}`,
-          withFields`expected=${logServiceSessionId + BigInt(wrongIndex + 1)} found=${ids[wrongIndex]}. Start from the snapshot of another member.`,
+          withFields`pending service messages are missing from the snapshot: serviceId=${this.serviceId}`,
+          withFields`expected=${logServiceSessionId + BigInt(wrongIndex + 1)} found=${ids[wrongIndex]}. Start from another member's snapshot.`,
         ]),
         { category: 'FATAL' },
       );

@@ -31,11 +31,11 @@ export function checkClusterClock(clock: ClusterClock): void {
   try {
     readTime(clock);
   } catch (cause) {
-    throw new ConfigurationError(`the supplied cluster clock can't be read: ${toError(cause).message}`, { cause });
+    throw new ConfigurationError(`cannot read the supplied cluster clock: ${toError(cause).message}`, { cause });
   }
   if (clock.timeUnit !== undefined && !Object.hasOwn(UNITS_PER_MS, clock.timeUnit)) {
     throw new ConfigurationError(
-      withFields`a cluster clock counts in MILLIS, MICROS or NANOS: timeUnit=${clock.timeUnit}`,
+      withFields`a cluster clock must use MILLIS, MICROS or NANOS: timeUnit=${clock.timeUnit}`,
     );
   }
 }
@@ -61,7 +61,7 @@ export class SuppliedClock implements ClusterTime {
     } catch (cause) {
       if (!this.#isFailing) {
         this.#isFailing = true;
-        const text = `cluster time stands still while the supplied clock can't be read: ${toError(cause).message}`;
+        const text = `cluster time is frozen while the supplied clock cannot be read: ${toError(cause).message}`;
         this.#onError(new AeronError('CLUSTER_CLOCK', text, { cause }));
       }
     }

@@ -147,7 +147,7 @@ export async function awaitFreeClusterId(
     throw new AeronError(
       'CLUSTER',
       joinMessages([
-        withFields`the media driver already has a consensus module with this cluster id: clusterId=${clusterId};`,
+        withFields`existing consensus module detected on this media driver with the same cluster id: clusterId=${clusterId};`,
         'give each member its own media driver, or each cluster its own aeron.cluster.id',
       ]),
     );

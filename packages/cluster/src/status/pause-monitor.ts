@@ -55,7 +55,7 @@ export interface TimedWork {
 export function describePauseCauses({ durationNs, gcNs, syncingNs, scheduler, work }: PauseInfo): string {
   const parts: [text: string, durationNs: number][] = [
     ['garbage collection took', gcNs],
-    ['syncs of the disk blocked it for', syncingNs],
+    ['disk syncs blocked it for', syncingNs],
   ];
   // Don't blame a handler for the time in which the thread collected garbage or waited for a CPU.
   const workNs = (work?.durationNs ?? 0) - Math.max(gcNs, scheduler?.runnableNs ?? 0);
@@ -68,7 +68,7 @@ export function describePauseCauses({ durationNs, gcNs, syncingNs, scheduler, wo
     const namedNs = gcNs + (isWorkNamed ? workNs : 0);
     const restNs = durationNs - Math.max(runningNs + runnableNs, namedNs) - syncingNs;
     parts.push(
-      ['it waited for a processor for', runnableNs],
+      ['it waited for a CPU for', runnableNs],
       ['other code in its thread ran for', runningNs - namedNs],
       ['it was stopped, or blocked in a system call, for', restNs],
     );
@@ -209,7 +209,7 @@ export class PauseMonitor {
   #log(durationNs: number, cause: MessageText): void {
     const { logger, platform, subject } = this.#dependencies;
     const nowNs = platform.clock.nanoTime();
-    const text = withFields`${subject} has paused for ${inMs(durationNs)} ms: ${cause}`;
+    const text = withFields`${subject} paused for ${inMs(durationNs)} ms: ${cause}`;
     if (durationNs >= (nowNs < this.#longPauseAtNs + PERIOD_NS ? REPEATED_LONG_PAUSE_NS : LONG_PAUSE_NS)) {
       this.#longPauseAtNs = nowNs;
       logger.log('LONG_PAUSE', withFields`${text} (durationMs=${inMs(durationNs)})`);
@@ -228,7 +228,7 @@ export class PauseMonitor {
       this.#periodEndNs = platform.clock.nanoTime() + PERIOD_NS;
       logger.log(
         'PAUSES',
-        withFields`short pauses in the last minute: count=${count} totalMs=${inMs(totalNs)} longestMs=${inMs(longestNs)}. In the longest, ${longestText}`,
+        withFields`short pauses in the last minute: count=${count} totalMs=${inMs(totalNs)} longestMs=${inMs(longestNs)}. During the longest pause, ${longestText}`,
       );
     }
   }

@@ -88,7 +88,7 @@ export class Readiness {
     this.#problems.set(subject, { ...problem, code, text: plainText(text), isWarned });
     if (!problem.ends.has(code)) {
       const logEnd = logger.beginProblem(code);
-      problem.ends.set(code, () => logEnd(`this problem is over: ${plainText(text).split('. ')[0]}`));
+      problem.ends.set(code, () => logEnd(`problem resolved: ${plainText(text).split('. ')[0]}`));
     }
     logger.log(
       isWarned ? code : 'WAITING',
@@ -173,6 +173,6 @@ export const LOW_MEMBERS_MARK = ' lowMemberIds=';
 export function readDiskWarning(counters: CountersReader, clusterId: number): string | undefined {
   const counter = findClusterCounter(counters, 'CLUSTER_DISK_LEVEL', clusterId);
   const ids = counter && counters.getCounterLabel(counter.counterId).split(LOW_MEMBERS_MARK)[1];
-  const effect = counter?.get() ? ', so the cluster refuses all that needs space' : '';
+  const effect = counter?.get() ? ', so the cluster rejects all writes that need space' : '';
   return ids && `members have less free disk space than aeron.cluster.storage.reserve.bytes${effect}: memberIds=${ids}`;
 }

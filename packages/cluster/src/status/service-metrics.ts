@@ -9,33 +9,45 @@ export const SERVICE_METRIC_TYPE_ID = 10_030;
 
 /** The type and the help text of each metric. The counters hold times in nanoseconds. */
 export const SERVICE_METRICS = {
-  calls_total: ['counter', 'Commands, queries and timers that this member has run since its start.'],
-  errors_total: ['counter', 'Those that have failed, by the code of the error.'],
-  call_seconds: ['histogram', 'The time that their handlers took.'],
-  topic_queries_total: ['counter', 'Reads and other queries about topics that this member has got since its start.'],
+  calls_total: ['counter', 'Commands, queries and timers that this member has executed since it started.'],
+  errors_total: ['counter', 'Commands, queries and timers that failed, by error code.'],
+  call_seconds: ['histogram', 'Time spent in command, query and timer handlers, in seconds.'],
+  topic_queries_total: [
+    'counter',
+    'Topic reads and other topic queries that this member has received since it started.',
+  ],
   consumer_lag_messages: [
     'gauge',
-    'Messages that a named consumer has not done, for 100 consumers: those of each owner that are furthest behind.',
+    'Messages that a named consumer has not acknowledged. Limited to 100 consumers: those of each owner with the largest lag.',
   ],
-  consumer_lag_seconds: ['gauge', 'The age of the oldest of them.'],
-  consumer_overdue_seconds: ['gauge', 'For how long one of them has been due. Planned waits do not count.'],
-  consumer_retrying_messages: ['gauge', 'Those that wait for a retry.'],
-  consumer_delayed_messages: ['gauge', 'Those that wait for their time, as far as the workers have come.'],
-  consumer_done_messages: ['gauge', 'The messages of its topic, less its lag.'],
-  consumer_instances: ['gauge', 'Its workers that are connected, or 1 while a loop has the name of a single consumer.'],
+  consumer_lag_seconds: ['gauge', "Age of a consumer's oldest unacknowledged message, in seconds."],
+  consumer_overdue_seconds: [
+    'gauge',
+    "Time for which a consumer's unacknowledged message has been due, in seconds. Scheduled delays do not count.",
+  ],
+  consumer_retrying_messages: ['gauge', 'Messages of a consumer that are waiting for a retry.'],
+  consumer_delayed_messages: [
+    'gauge',
+    'Messages of a consumer that are waiting for their delivery time, among those that its workers have reached.',
+  ],
+  consumer_done_messages: [
+    'gauge',
+    'Messages that a consumer has completed: the number of messages in its topic minus its lag.',
+  ],
+  consumer_instances: [
+    'gauge',
+    'Connected workers of a consumer. For a single consumer, 1 while a loop holds its name.',
+  ],
   consumer_dead_letters: [
     'gauge',
-    'Its dead letters that have not been sent back. Consumers with some are shown first.',
+    'Dead letters of a consumer that have not been redriven. Consumers with dead letters are listed first.',
   ],
-  topic_messages_total: [
-    'counter',
-    'Messages that were published to a topic, for 100 topics: the largest of each owner.',
-  ],
-  topic_bytes: ['gauge', 'What the files of a topic take on this member.'],
-  rows: ['gauge', 'Rows of a table.'],
-  used: ['gauge', 'How much of a limit is used. Where each caller has a quota, by the caller that is nearest to it.'],
-  limit: ['gauge', 'How much may be used.'],
-  version: ['gauge', 'The version whose rules apply.'],
-  feature_level: ['gauge', 'The feature level of the cluster: the version of the built-in rules.'],
-  feature_level_held: ['gauge', 'It is 1 while an operator keeps the feature level from rising.'],
+  topic_messages_total: ['counter', 'Messages published to a topic. Limited to 100 topics: the largest of each owner.'],
+  topic_bytes: ['gauge', "Disk space used by a topic's files on this member, in bytes."],
+  rows: ['gauge', 'Number of rows in a table.'],
+  used: ['gauge', 'Current usage of a limit. For per-caller quotas, the usage of the caller closest to its quota.'],
+  limit: ['gauge', 'Maximum allowed usage of a limit.'],
+  version: ['gauge', "The active version of the service's rules."],
+  feature_level: ['gauge', "The cluster's feature level: the version of the built-in rules."],
+  feature_level_held: ['gauge', '1 while an operator holds the feature level at its current value.'],
 } as const;

@@ -169,7 +169,7 @@ export class ScriptedModule {
     const encoded = encode(name, fields);
     const position = this.#openLog.publication.offer([encoded, payload]);
     if (position < 0) {
-      throw new Error(`the log does not take an entry: ${position}`);
+      throw new Error(`the log did not accept an entry: ${position}`);
     }
     return position;
   }
@@ -216,7 +216,7 @@ export class ScriptedModule {
   /** Sends a message to the service. */
   send<Name extends keyof Messages>(name: Name, fields: Fields<Name>): void {
     if (this.#publication.offer(encode(name, fields)) < 0) {
-      throw new Error(`the service does not take a message: ${name}`);
+      throw new Error(`the service did not accept a message: ${name}`);
     }
   }
 

@@ -99,7 +99,7 @@ export class ClusterTool {
     if (membership === undefined) {
       throw new AeronError(
         'TIMEOUT',
-        withFields`the consensus module did not answer: directory=${this.#call.directory}`,
+        withFields`the consensus module did not respond: directory=${this.#call.directory}`,
       );
     }
     return membership;
@@ -176,7 +176,7 @@ export async function runCommand<Call extends ClusterToolContext>(
   const row = findCommand(commands, command, args);
   const call = row.takesPoints ? given : { ...given, directory: clusterDirectoryOf(given) };
   if (call.settings.isDryRun && !row.options?.includes('isDryRun')) {
-    throw new ConfigurationError(withFields`the command has no dry run: command=${command}`);
+    throw new ConfigurationError(withFields`the command does not support a dry run: command=${command}`);
   }
   const { directory, platform, settings } = call;
   const archives = archiveDirectoryCandidates(platform.files, directory, settings.archiveDirectoryName);
@@ -188,8 +188,8 @@ export async function runCommand<Call extends ClusterToolContext>(
     platform.files.kind(`${directory}/points`) !== 'none' &&
     !isMirror(platform.files, directory)
   ) {
-    const problem = withFields`the directory is a backup, and the command needs that of a member: command=${command} path=${directory}`;
-    const advice = `To go back to an earlier state, choose one with list-points, and run: cluster-tool ${directory} restore CLUSTER_DIR ARCHIVE_DIR --point ID`;
+    const problem = withFields`the directory is a backup, but the command requires a member's directory: command=${command} path=${directory}`;
+    const advice = `To roll back to an earlier state, choose a restore point with list-points, and run: cluster-tool ${directory} restore CLUSTER_DIR ARCHIVE_DIR --point ID`;
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${advice}`);
   }
   return await row.run(call, args);

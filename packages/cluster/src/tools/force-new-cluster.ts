@@ -23,17 +23,14 @@ import { corruptionMessage, ownLogOf, recordingsOf, stopOrInfinity } from './sto
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /** This tool reads the catalog as it is, whereas a starting archive restores it from the commit files. */
-const START_ONCE = 'In case only the catalog of the archive is damaged, start the member once, stop it, and try again';
+const START_ONCE = 'In case only the archive catalog is corrupt, start the member once, stop it, and retry';
 
 export function forceNewCluster(call: ClusterToolContext): Promise<number> {
   return whileStopped(call, () => {
     const { directory, platform, print, settings } = call;
     const newest = readNewestCopy(platform.files, directory);
     if (newest === undefined) {
-      return fail(
-        call,
-        `nothing was changed, because the directory has no intact record of a member: path=${directory}`,
-      );
+      return fail(call, `nothing was changed, because the directory has no intact member record: path=${directory}`);
     }
     if (settings.isDryRun) {
       return force(call, newest, () => undefined);
@@ -64,7 +61,7 @@ function force(call: ClusterToolContext, record: MemberRecord, store: (incarnati
     );
   }
   if (votersOf(configuration, own.id).otherIds.length === 0 && record.foreignMemberAddress === undefined) {
-    call.print(`nothing was changed, because member ${own.id} is the only voter already, and needs no other to start`);
+    call.print(`nothing was changed, because member ${own.id} is already the only voter and can start alone`);
     return EXIT_SUCCESS;
   }
   const status = checkRecordings(call, record);
@@ -74,9 +71,9 @@ function force(call: ClusterToolContext, record: MemberRecord, store: (incarnati
   const incarnation = singleMemberIncarnation(call, { ...record, configuration }, commitPosition);
   store(incarnation);
   const details = withFields`commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
-  call.print(withFields`Member ${own.id} knows that its log is committed at least up to: ${details}`);
+  call.print(withFields`Member ${own.id} has a log that is known to be committed at least up to: ${details}`);
   if (record.isRejoining) {
-    call.print('This member was still catching up after a repair or after it had joined, so it may be far behind.');
+    call.print('This member was still catching up after a repair or a join, so it may be far behind.');
   }
   describeIncarnation(call, incarnation);
   call.print(
@@ -103,20 +100,20 @@ function checkRecordings(call: ClusterToolContext, record: MemberRecord): number
   const recordings = recordingsOf(platform.files, directory, settings.archiveDirectoryName);
   const log = ownLogOf(recordings, entries, logOrigin);
   if (recordings === undefined || log === undefined) {
-    const advice = `If its archive is elsewhere, name it with --archive-dir. ${START_ONCE}`;
-    return reject(`the log of this member was not found: path=${directory}`, advice);
+    const advice = `If its archive is elsewhere, specify it with --archive-dir. ${START_ONCE}`;
+    return reject(`this member's log was not found: path=${directory}`, advice);
   }
   const advice = `${START_ONCE}. Otherwise choose another member, unless salvage keeps more. ${fixText('SALVAGE', directory)}`;
   const extent = { startPosition: log.startPosition, stopPosition: stopOrInfinity(log) };
   const bases = recoveryBases(entries, extent, snapshotServiceCount(entries) ?? 0);
   const base = bases.find((each) => verifySnapshots(call, recordings, each));
   if (base === undefined) {
-    return reject(`the log of this member has no intact snapshots to begin with: path=${directory}`, advice);
+    return reject(`this member's log has no intact snapshots to start from: path=${directory}`, advice);
   }
   const logEndPosition = intactEndOf(call, log, base.logPosition);
   if (logEndPosition < commitPosition) {
     const details = `intactPosition=${logEndPosition} expected=${commitPosition}`;
-    return reject(`the log of this member lacks committed entries: ${details}`, advice);
+    return reject(`this member's log is missing committed entries: ${details}`, advice);
   }
   // The term comes from the entries, because `record.latestTermId` may name a term that was truncated.
   const lastTermId = entries
@@ -142,7 +139,10 @@ function verifySnapshots(
     for (const recordingId of recordingIds) {
       const snapshot = recordings.get(recordingId);
       if (snapshot === undefined) {
-        throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the archive lacks a snapshot: recordingId=${recordingId}`);
+        throw new AeronError(
+          'SNAPSHOT_UNUSABLE',
+          withFields`snapshot recording not found in the archive: recordingId=${recordingId}`,
+        );
       }
       for (const _ of snapshot.frames(0, stopOrInfinity(snapshot))) {
         // Reading a frame verifies it.
@@ -150,7 +150,7 @@ function verifySnapshots(
     }
     return true;
   } catch (error) {
-    print(withFields`The snapshots at logPosition=${logPosition} are damaged: ${corruptionMessage(error)}`);
+    print(withFields`The snapshots at logPosition=${logPosition} are corrupt: ${corruptionMessage(error)}`);
     return false;
   }
 }
@@ -167,9 +167,9 @@ function intactEndOf(
       position = endPosition;
     }
   } catch (error) {
-    print(`The log counts only up to an unfinished write or damage: ${corruptionMessage(error)}`);
+    print(`The log is usable only up to an incomplete write or corruption: ${corruptionMessage(error)}`);
     const advice = 'Before you choose another member, check how much of this log can be saved';
-    print(`Answered calls may lie beyond that point. ${advice}. ${fixText('SALVAGE', directory)}`);
+    print(`There may be acknowledged writes beyond that point. ${advice}. ${fixText('SALVAGE', directory)}`);
   }
   return position;
 }

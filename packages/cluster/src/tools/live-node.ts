@@ -39,7 +39,7 @@ export async function withNode<Result>(
   const { header } = readMark(call);
   if (isGone(call, header)) {
     throw new DriverTimeoutError(
-      withFields`this command needs a running node: path=${call.directory}; start it, or use the directory of another member`,
+      withFields`this command requires a running node: path=${call.directory}; start it, or use the directory of another member`,
     );
   }
   const done = new AbortController();
@@ -74,7 +74,7 @@ async function watchNode(call: ClusterToolContext, isGone: () => boolean, done: 
 
 export function unknownOutcome({ directory }: ClusterToolContext): Error {
   return new DriverTimeoutError(
-    withFields`the member has ended or hangs, so the outcome is not known: path=${directory}`,
+    withFields`the member stopped or is hung, so the outcome is unknown: path=${directory}`,
   );
 }
 

@@ -62,7 +62,7 @@ export function readMark(call: ClusterToolContext, path = markPath(call)): Mark 
   const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), CLUSTER_MARK_SCHEMA.id, buffer);
   const problem = markHeaderProblem(message, CLUSTER_PROTOCOL_VERSION);
   if (problem !== undefined) {
-    throw new AeronError('FILE_ACCESS', withFields`the mark file can't be read: path=${path} ${problem}`);
+    throw new AeronError('FILE_ACCESS', withFields`cannot read the mark file: path=${path} ${problem}`);
   }
   const header = message.toObject();
   const errorLogLength = Math.min(header.errorBufferLength, buffer.capacity - header.headerLength);

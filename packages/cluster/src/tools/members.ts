@@ -17,7 +17,7 @@ import { SERVICE_METRIC_TYPE_ID } from '../status/service-metrics.ts';
 import { isJavaMember, type LiveNode, nodeCounter, requestFromModule, withNode } from './live-node.ts';
 import { type ClusterToolContext, fail, fieldsText } from './tool-context.ts';
 
-const HEADING = ['ID', 'ADDRESS', 'ROLE', 'STATE', 'BEHIND', 'LAST HEARD', 'APP VERSION', 'BUILD', 'NEWEST LEVEL'];
+const HEADING = ['ID', 'ADDRESS', 'ROLE', 'STATE', 'BEHIND', 'LAST CONTACT', 'APP VERSION', 'BUILD', 'NEWEST LEVEL'];
 const QUERY_TIMEOUT_MS = 5000;
 /**
  * A Java member counts as unreachable after this long without contact. It is five of Java Aeron's default heartbeat
@@ -110,7 +110,7 @@ export async function showMembers(call: ClusterToolContext): Promise<number> {
   const leaderId = members.find((member) => member.isLeader)?.id ?? null;
   const lines = [
     ...alignColumns([HEADING, ...members.map(formatCells)]),
-    ...(leaderId === null ? [`member ${queriedId} knows no leader`] : []),
+    ...(leaderId === null ? [`member ${queriedId} has no known leader`] : []),
   ];
   if (featureLevel !== undefined) {
     lines.push(`the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which is held' : ''}`);

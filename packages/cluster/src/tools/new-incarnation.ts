@@ -111,16 +111,16 @@ export function describeIncarnation(
   const start =
     addresses.length === 1
       ? 'when its only voter starts'
-      : `when ${quorumSize(addresses.length)} of its ${addresses.length} voters run with this backup`;
-  print(withFields`A new incarnation begins ${start}: voters=${addresses.join(' ')}`);
+      : `when ${quorumSize(addresses.length)} of its ${addresses.length} voters are running with this backup`;
+  print(withFields`A new incarnation starts ${start}: voters=${addresses.join(' ')}`);
   print(
-    withFields`Calls that were answered after logPosition=${logPosition} may be lost. Calls that were never answered may take effect.`,
+    withFields`Calls acknowledged after logPosition=${logPosition} may be lost. Calls that were never acknowledged may take effect.`,
   );
   if (mayBeTyped) {
     print('In a typed service, consumers that have read lost events get INCARNATION_CHANGED.');
   }
   const stop = hasNewAddresses ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(
-    `${stop} all members of the old incarnation first, and never start their directories again: they could go on serving.`,
+    `${stop} all members of the old incarnation first, and never start their directories again: they could continue to serve clients.`,
   );
 }

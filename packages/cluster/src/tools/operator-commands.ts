@@ -24,7 +24,7 @@ const LOOKUP_TIMEOUT_MS = 2000;
 
 export function transferLeadership(call: ClusterToolContext, [memberId]: readonly string[]): number | Promise<number> {
   if (memberId !== undefined && !/^\d{1,9}$/.test(memberId)) {
-    throw new ConfigurationError(`expected the id of a member: ${memberId}`);
+    throw new ConfigurationError(`expected a member id: ${memberId}`);
   }
   return request(call, 'TransferLeadershipRequest', (correlationId) => ({
     correlationId,
@@ -121,8 +121,8 @@ async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'
     return fail(
       call,
       isSent
-        ? `${cause}, but the change may still happen: the member has the request, and has not answered`
-        : `${cause}. The member has not got the request, so nothing has changed`,
+        ? `${cause}, but the change may still happen: the member received the request, but has not responded`
+        : `${cause}. The member did not receive the request, so nothing changed`,
     );
   }
   if (!response.isDone) {

@@ -44,7 +44,7 @@ export function listPoints(call: ClusterToolContext): number {
     call.print(`${head}${isCorrupt ? ' DAMAGED' : ''}\n${covers}`, { ...info, ...ranges, isCorrupt });
   }
   for (const id of backup.corruptIds) {
-    call.print(`point=${id} DAMAGED: its manifest can't be read`, { point: id, isCorrupt: true });
+    call.print(`point=${id} CORRUPT: its manifest cannot be read`, { point: id, isCorrupt: true });
   }
   return EXIT_SUCCESS;
 }
@@ -52,7 +52,7 @@ export function listPoints(call: ClusterToolContext): number {
 export async function prunePoints(call: ClusterToolContext): Promise<number> {
   const { print, settings } = call;
   if ((settings.keepLast ?? settings.keepWithinMs ?? settings.droppedIncarnation) === undefined) {
-    throw new ConfigurationError('say which points to keep, such as --keep-last 7 or --keep-within 14d');
+    throw new ConfigurationError('specify which restore points to keep, such as --keep-last 7 or --keep-within 14d');
   }
   const backup = existingBackup(call);
   try {
@@ -69,7 +69,7 @@ export async function prunePoints(call: ClusterToolContext): Promise<number> {
     if ((await runPointTask(call, backup.parts.findCorrupt(parts, progress.advance), progress)).length > 0) {
       return fail(
         call,
-        `nothing was deleted, because the newest point is damaged: point=${newest?.id}. Run backup first`,
+        `nothing was deleted, because the newest restore point is corrupt: point=${newest?.id}. Run backup first`,
       );
     }
     await runPointTask(call, prune(call, backup));
@@ -103,11 +103,11 @@ export function* prune(
   const earlier = earlierIncarnations(backup.points);
   if (earlier.length > 0 && (settings.keepLast ?? settings.keepWithinMs) !== undefined) {
     print(
-      `the points of earlier incarnations stay until prune-points --drop-incarnation deletes them: incarnations=[${earlier}]`,
+      `restore points of earlier incarnations are kept until prune-points --drop-incarnation deletes them: incarnations=[${earlier}]`,
     );
   }
   if (typeof freed === 'string') {
-    print(`unused parts stay, because ${freed}`);
+    print(`unused parts are kept because ${freed}`);
   }
 }
 
@@ -162,7 +162,9 @@ export async function withBackup<Result>(
  */
 export function rejectArchiveDirectory(directory: string, settings: ClusterToolContext['settings']): void {
   if (settings.archiveDirectoryName !== undefined) {
-    throw new ConfigurationError(withFields`only a member or a mirror has an --archive-dir: directory=${directory}`);
+    throw new ConfigurationError(
+      withFields`--archive-dir applies only to a member or a mirror: directory=${directory}`,
+    );
   }
 }
 

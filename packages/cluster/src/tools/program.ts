@@ -17,7 +17,7 @@ import { clusterToolSettings, TOOL_OPTIONS } from './tool-context.ts';
 export const clusterToolProgram: Program<typeof clusterToolSettings> = {
   name: 'cluster-tool',
   description:
-    'Inspects and controls the members of a cluster\n\nThe commands for typed services and topics are in the program aeron-typed.',
+    'Inspects and controls the members of a cluster\n\nThe commands for typed services and topics are in aeron-typed.',
   commands: CLUSTER_COMMANDS,
   arguments: [
     { usage: '<cluster-dir>', doc: 'the cluster directory of a member or a backup' },
@@ -52,7 +52,7 @@ export function readToolArguments<Table extends SettingsTable>(
   const { files } = nodePlatform();
   const path = files.canonical(directory);
   if (files.kind(path) === 'none' && command !== 'backup') {
-    throw new AeronError('FILE_ACCESS', withFields`there is no such cluster directory: path=${path}`);
+    throw new AeronError('FILE_ACCESS', withFields`cluster directory not found: path=${path}`);
   }
   const options = {
     ...call.resolve(),

@@ -120,7 +120,10 @@ export async function printRecoveryPlan(
 async function describeLog(call: ClusterToolContext, term: RecordingLogEntry, snapshot: RecordingLogEntry | undefined) {
   const recording = await withNodeArchive(call, (archive) => archive.listRecording(term.recordingId));
   if (recording === undefined) {
-    throw new AeronError('ARCHIVE', withFields`the archive does not have the log: recordingId=${term.recordingId}`);
+    throw new AeronError(
+      'ARCHIVE',
+      withFields`log recording not found in the archive: recordingId=${term.recordingId}`,
+    );
   }
   const { timestamp: _, serviceId: __, ...fields } = commonFields(term);
   const { stopPosition, initialTermId, termBufferLength, mtuLength, sessionId } = recording;
@@ -164,10 +167,10 @@ export async function reconfigure(call: ClusterToolContext): Promise<number> {
   if (snapshot === undefined || snapshot.logPosition !== term?.logPosition) {
     const details = `snapshotPosition=${snapshot?.logPosition ?? -1} termEndPosition=${term?.logPosition ?? -1}`;
     const advice =
-      'If no member is prepared yet, start the cluster and try again. Otherwise restore this member from a copy of a prepared one.';
+      'If no member is prepared yet, start the cluster and retry. Otherwise restore this member from a copy of a prepared one.';
     return fail(
       call,
-      `nothing was changed, because the log does not end with the snapshot of a shutdown: ${details}. ${advice}`,
+      `nothing was changed, because the log does not end with a shutdown snapshot: ${details}. ${advice}`,
     );
   }
   await seedRecordingLog(call);

@@ -66,14 +66,18 @@ export async function repair(call: ClusterToolContext, [backup = '']: readonly s
       total.corruptBytes += lengthOfRanges(left);
     }
   }
-  call.print(`the files of the newest snapshot are checked: ${fieldsText(total, ' ')}`, total);
+  call.print(`checked the files of the newest snapshot: ${fieldsText(total, ' ')}`, total);
   if (total.repairedBytes > 0) {
-    call.print('While this member runs, the others that have found the same damage get the blocks within about 15 s.');
+    call.print(
+      'While this member is running, other members that found the same corruption fetch the blocks within about 15 s.',
+    );
   }
-  const lastResort = isTopicCorrupt ? ' To give up messages of a topic, run aeron-topics accept-loss TOPIC' : '';
+  const lastResort = isTopicCorrupt
+    ? " To accept the loss of a topic's messages, run aeron-topics accept-loss TOPIC"
+    : '';
   return total.corruptBytes === 0
     ? EXIT_SUCCESS
-    : fail(call, `Damage is left. Start the members that are down, or try another backup.${lastResort}`);
+    : fail(call, `Some corruption remains. Start the members that are down, or try another backup.${lastResort}`);
 }
 
 function* repairFile(
@@ -100,9 +104,9 @@ function* repairFile(
   if (left.length > 0) {
     const problem =
       problemsText(new Map(responses.slice(0, SHOWN_SOURCE_COUNT))) ||
-      'the backup has no copy that is sure to be of this incarnation';
+      'the backup has no copy that is known to be from this incarnation';
     const info = { path, corrupt: left.map(({ from, to }) => ({ from, to })), problem };
-    print(`still damaged: path=${path} ${rangesText(left)}; ${problem}`, info);
+    print(`still corrupt: path=${path} ${rangesText(left)}; ${problem}`, info);
   }
   return { repaired, left };
 }
@@ -114,10 +118,7 @@ function* repairFile(
 function sourceGroups({ directory, platform: { clock, files } }: ClusterToolContext, backup: string): SourceGroup[] {
   const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
   if (sources.length === 0) {
-    throw new AeronError(
-      'INVALID_ARGUMENT',
-      withFields`no backup with files of a service was found: directory=${backup}`,
-    );
+    throw new AeronError('INVALID_ARGUMENT', withFields`no backup with service files was found: directory=${backup}`);
   }
   const incarnationId =
     readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
@@ -138,7 +139,7 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
  */
 function newestFileLists({ directory, platform: { files }, settings }: ClusterToolContext): FileLists {
   if (files.kind(`${directory}/${RECORDING_LOG_NAME}`) !== 'file') {
-    const problem = `expected the cluster directory of a member, which has the file ${RECORDING_LOG_NAME}`;
+    const problem = `expected a member's cluster directory, which contains the file ${RECORDING_LOG_NAME}`;
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${directory}`);
   }
   const [, ...services] = latestSnapshots(readRecordingLog(files, directory)) ?? [];
@@ -149,7 +150,7 @@ function newestFileLists({ directory, platform: { files }, settings }: ClusterTo
       const problem = withFields`the newest snapshot was not found: directory=${directory} recordingId=${recordingId}`;
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`${problem}. If its archive is elsewhere, name it with --archive-dir`,
+        withFields`${problem}. If its archive is elsewhere, specify it with --archive-dir`,
       );
     }
     const listed: ListedFile[] = [];

@@ -38,8 +38,9 @@ export class ReplayedFiles {
         retryRepair: () => undefined,
         onAbandoned: () => undefined,
         onNeeded: (name, position) => {
-          const problem = `a block is not intact: position=${position}`;
-          const advice = 'If the member runs, it may have deleted the file meanwhile. Then use --from, or a backup';
+          const problem = `a block is corrupt: position=${position}`;
+          const advice =
+            'If the member is running, it may have deleted the file in the meantime. If so, use --from, or a backup';
           throw new AgentTerminationError(`${fileCorruptionText(this.#directory, name, problem)}. ${advice}`);
         },
       },
@@ -64,7 +65,7 @@ export class ReplayedFiles {
     const checksum = this.#appended.append(name, parts, length);
     const { failure } = this.#appended;
     if (failure !== undefined) {
-      throw new AgentTerminationError(`the scratch directory takes no writes: ${failure.error.message}`);
+      throw new AgentTerminationError(`cannot write to the scratch directory: ${failure.error.message}`);
     }
     return checksum;
   }

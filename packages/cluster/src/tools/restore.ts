@@ -48,7 +48,7 @@ export async function restore(call: ClusterToolContext, args: readonly string[])
       'FILE_ACCESS',
       record !== undefined && awaitsIncarnation(record) && record.configuration === undefined
         ? withFields`${REJECTIONS.RESTORE_INCOMPLETE.problem}: path=${clusterDirectory}. ${FIXES.RESTORE_AGAIN}`
-        : withFields`restore needs empty directories: found=${existing}; move the old files away`,
+        : withFields`restore requires empty directories: found=${existing}; move the old files away`,
     );
   }
   await withBackup(call, wanted, async (backup) => {
@@ -66,7 +66,7 @@ export async function restore(call: ClusterToolContext, args: readonly string[])
     checkFreeSpace(point, target);
     await writeMember(call, open, target, incarnation);
   }).catch((error) => {
-    const advice = 'verify-backup names the points that are intact. Choose one with --point';
+    const advice = 'verify-backup lists the intact restore points. Choose one with --point';
     throw error instanceof CorruptPartError ? new AeronError(error.code, `${error.message}. ${advice}`) : error;
   });
   return EXIT_SUCCESS;
@@ -81,7 +81,10 @@ export async function openPoint(
   const reader = new PointReader(backup.parts, chosen.snapshots);
   await runPointTask(call, reader.readLog(chosen.log, wanted.timeMs));
   if (reader.terms.length === 0) {
-    throw new AeronError('INVALID_ARGUMENT', `the log has no entry up to there: --to=${wanted.position}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `the log has no entry at or before this position: --to=${wanted.position}`,
+    );
   }
   const point = { ...endingAt(chosen, reader.logPosition), timeMs: reader.timeMs };
   checkNoGap(backup.points, point, wanted);
@@ -130,10 +133,12 @@ async function writeMember(
     memberFiles.close();
   }
   const details = withFields`point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
-  call.print(withFields`member is restored: ${formatPositions(point)} ${details}`);
+  call.print(withFields`member restored: ${formatPositions(point)} ${details}`);
   describeIncarnation(call, incarnation, reader.isTyped);
   if (reader.isTyped) {
-    call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
+    call.print(
+      'Grants and limits were also rolled back to that time: rerun each later revoke, remove-caller and set-limit.',
+    );
   }
 }
 
@@ -161,10 +166,10 @@ function membersToRestore(
     return initialMembersOf(members);
   }
   if (configuration === undefined) {
-    const problem = withFields`the backup does not know its members, as with one that Java Aeron has made: path=${directory}`;
+    const problem = withFields`the backup has no member list, for example because Java Aeron created it: path=${directory}`;
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`${problem}. Name the address of each member after the two directories`,
+      withFields`${problem}. Specify the address of each member after the two directories`,
     );
   }
   return configuration;

@@ -52,18 +52,16 @@ class SalvageSource {
     { directory, platform: { clock, files }, printProgress, settings }: ClusterToolContext,
     { recordingLog, logOrigin }: MemberRecord,
   ) {
-    const elsewhere = 'If its archive is elsewhere, name it with --archive-dir';
+    const elsewhere = 'If its archive is elsewhere, specify it with --archive-dir';
     this.archiveDirectory =
       archiveDirectoryOf(files, directory, settings.archiveDirectoryName) ??
-      reject(
-        withFields`the archive of the member was not found: path=${directory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`,
-      );
+      reject(withFields`the member's archive was not found: path=${directory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`);
     this.#recordings = storedRecordings(files, this.archiveDirectory) ?? new Map();
     this.entries = validEntries(recordingLog) ?? [];
     const log = ownLogOf(this.#recordings, this.entries, logOrigin);
     if (log === undefined) {
       reject(
-        withFields`the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`,
+        withFields`the archive does not contain this member's log: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`,
       );
     }
     // A recording without its commit file is rejected, because it can't be verified. Copying it would give valid
@@ -75,7 +73,7 @@ class SalvageSource {
     );
     if (logOrigin !== undefined && unverified.length > 0) {
       reject(
-        withFields`a commit file is damaged: recordingIds=${unverified}. Start the member once, which writes it again`,
+        withFields`a commit file is corrupt: recordingIds=${unverified}. Start the member once, which recreates it`,
       );
     }
     this.log = log;
@@ -99,7 +97,7 @@ class SalvageSource {
   *readPartFrames({ frames, recordingId }: ArchivedRecording, from: number, to: number): Generator<StoredFrame> {
     const onCorrected = (position: number) =>
       this.findings.add(
-        `A single wrong bit is corrected by its checksum: recordingId=${recordingId} position=${position}`,
+        `A single-bit error is corrected using the checksum: recordingId=${recordingId} position=${position}`,
       );
     let position = from;
     this.#progress.begin(`reading recording ${recordingId}`, to - from);
@@ -116,7 +114,7 @@ class SalvageSource {
     if (stored === undefined || stored.stopPosition < 0) {
       throw new AeronError(
         'SNAPSHOT_UNUSABLE',
-        withFields`the archive lacks one of them: recordingId=${entry.recordingId}`,
+        withFields`a snapshot recording is missing from the archive: recordingId=${entry.recordingId}`,
       );
     }
     for (const _ of this.readPartFrames(stored, 0, stored.stopPosition)) {
@@ -143,7 +141,7 @@ export function salvage(call: ClusterToolContext): Promise<number> {
     const record = readNewestCopy(platform.files, directory);
     const { configuration, memberId = -1 } = record ?? {};
     if (record === undefined || !configuration?.members.some(({ id }) => id === memberId)) {
-      reject(withFields`the directory has no intact record of a member: path=${directory}`);
+      reject(withFields`the directory has no intact member record: path=${directory}`);
     }
     const source = new SalvageSource(call, record);
     const salvaged = await runDiskTask(call, findSalvageable(source));
@@ -153,7 +151,7 @@ export function salvage(call: ClusterToolContext): Promise<number> {
     const isInLog = logPosition >= source.log.startPosition && logPosition <= stopOrInfinity(source.log);
     const isWhole = source.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
     if (hasOthers && isWhole && record.repairCause === undefined) {
-      const advice = `Start it as it is, unless a majority of the voters is lost for good. ${FIXES.FORCE}`;
+      const advice = `Start it as it is, unless a majority of the voters is permanently lost. ${FIXES.FORCE}`;
       return fail(call, `nothing was changed, because this member is intact: path=${directory}. ${advice}`);
     }
     const incarnation = singleMemberIncarnation(call, { ...record, configuration }, logPosition);
@@ -165,7 +163,7 @@ export function salvage(call: ClusterToolContext): Promise<number> {
     }
     store(call, source, salvaged, incarnation, await runDiskTask(call, copySalvaged(call, source, salvaged)));
     print(`The member is salvaged. Start it${hasOthers ? `, and then each other member in turn. ${FIXES.JOIN}` : '.'}`);
-    print('That start deletes what is given up. To keep it for an examination, copy the directories first.');
+    print('Starting the member deletes the discarded data. To keep it for analysis, copy the directories first.');
     return EXIT_SUCCESS;
   });
 }
@@ -180,7 +178,7 @@ function* findSalvageable(source: SalvageSource): Task<SalvagedData> {
       from < log.startPosition ? [] : assembleMessages(source.readPartFrames(log, from, to)),
     );
   } catch (error) {
-    source.findings.add(`The log is damaged: ${corruptionMessage(error)}`);
+    source.findings.add(`The log is corrupt: ${corruptionMessage(error)}`);
   }
   return salvaged.reader.terms.length > 0 ? salvaged : rejectAll(source);
 }
@@ -198,7 +196,7 @@ function newestIntactStart(source: SalvageSource): SalvagedData {
       return { snapshots, reader: new SnapshotAndLogReader(snapshots) };
     } catch (error) {
       source.findings.add(
-        `The snapshots at logPosition=${set[0].logPosition} are damaged: ${corruptionMessage(error)}`,
+        `The snapshots at logPosition=${set[0].logPosition} are corrupt: ${corruptionMessage(error)}`,
       );
     }
   }
@@ -225,14 +223,14 @@ function describeSalvaged(
     lostBytes,
   });
   if (lostBytes === 0) {
-    print('given up: nothing that this member knows of');
+    print('discarded: nothing that this member knows of');
     return;
   }
-  print(withFields`given up: lostBytes=${lostBytes} endPosition=${endPosition}`);
-  const examples = ': commands, messages, progress of consumers, deletions and revoked grants';
-  print(`That is each call after ${lastEntryTime}${reader.isTyped ? examples : ''}.`);
+  print(withFields`discarded: lostBytes=${lostBytes} endPosition=${endPosition}`);
+  const examples = ': commands, messages, consumer progress, deletions and revoked grants';
+  print(`This includes every call after ${lastEntryTime}${reader.isTyped ? examples : ''}.`);
   print(
-    withFields`A backup whose newest point is beyond logPosition=${logPosition} loses less. list-points shows that.`,
+    withFields`A backup whose newest restore point is beyond logPosition=${logPosition} loses less data. Check with list-points.`,
   );
 }
 
@@ -264,7 +262,7 @@ function copySalvaged(
   if (files.usableSpace(path) < neededBytes) {
     const details = withFields`path=${path} neededBytes=${neededBytes} usableBytes=${files.usableSpace(path)}`;
     reject(
-      withFields`the disk has no room for a copy of what is kept: ${details}. Make room, or move the directories to a larger disk`,
+      withFields`insufficient disk space for a copy of the salvaged data: ${details}. Free disk space, or move the directories to a larger disk`,
     );
   }
   return importRecordings(files, path, copies);
@@ -303,7 +301,7 @@ function store(
 
 function rejectAll({ findings }: SalvageSource): never {
   return reject(
-    ['neither a set of snapshots nor the start of the log is intact', ...findings, NOTHING_TO_SALVAGE].join('. '),
+    ['neither a snapshot set nor the start of the log is intact', ...findings, NOTHING_TO_SALVAGE].join('. '),
   );
 }
 

@@ -61,7 +61,7 @@ export class StoredLog {
       (each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file',
     );
     if (directory === undefined) {
-      const problem = `expected the directory of a backup, or of a member, which has the file ${RECORDING_LOG_NAME}`;
+      const problem = `expected the directory of a backup, or of a member, which contains the file ${RECORDING_LOG_NAME}`;
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${given}`);
     }
     this.clusterDirectory = directory;
@@ -74,7 +74,7 @@ export class StoredLog {
     const recordings = recordingsOf(files, directory, settings.archiveDirectoryName);
     const log = recordings?.get(entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1);
     if (recordings === undefined || log === undefined) {
-      const advice = 'If its archive is elsewhere, name it with --archive-dir';
+      const advice = 'If its archive is elsewhere, specify it with --archive-dir';
       throw new AeronError('INVALID_ARGUMENT', withFields`no log was found: directory=${directory}. ${advice}`);
     }
     const stopPosition = stopOrInfinity(log);

@@ -56,7 +56,7 @@ export async function takeBackup(call: ClusterToolContext, [endpoints = '']: rea
   const plan = await planFromArguments(call, endpoints);
   const backup = new BackupDirectory(platform.files, directory);
   backup.parts.isQuick = settings.isQuick;
-  backup.parts.onCorruption = (problem) => print(`${problem}. The new point does not rely on that copy`);
+  backup.parts.onCorruption = (problem) => print(`${problem}. The new restore point does not rely on that copy`);
   const addresses = new AddressCheck(plan.endpoints, platform);
   addresses.watch(plan.logger);
   try {
@@ -135,10 +135,10 @@ class BackupRun {
         // The point exists already, so don't retry. Another attempt would add a second point, and so evict an older
         // point.
         if (this.#hasPoint && !follows && !call.signal.aborted) {
-          return fail(call, `the point is complete, but the pruning has failed: ${toError(error).message}`);
+          return fail(call, `the restore point is complete, but pruning failed: ${toError(error).message}`);
         }
         if (error instanceof BackupDiskError || error instanceof OtherIncarnationError) {
-          return fail(call, `backup is incomplete: ${error.message}. The earlier points are unharmed`);
+          return fail(call, `backup is incomplete: ${error.message}. Earlier restore points are unaffected`);
         }
         this.#memory.hasFailed = true;
         await runPointTask(withoutSignal(call), backup.parts.flush());
@@ -149,7 +149,7 @@ class BackupRun {
         if (this.#isOutOfRetries(backup.parts.addedBytes > addedBytes)) {
           return fail(call, `backup is incomplete: ${toError(error).message}. ${adviceFor(error)}`);
         }
-        call.print(`the backup tries again: ${toError(error).message}`);
+        call.print(`retrying the backup: ${toError(error).message}`);
         await delay(platform.scheduler, config.coolDownIntervalNs / NS_PER_MS, call.signal);
       }
     }
@@ -215,9 +215,14 @@ class BackupRun {
         const waiting = until('IDLE', () => clock.nanoTime() >= dueNs || call.signal.aborted || undefined);
         await this.#run(taker, waiting, withoutSignal(call));
         if (call.signal.aborted) {
-          const storing = withTimeout(clock, LAST_STORE_LIMIT_NS, 'the member is silent:', taker.takeNext(false));
+          const storing = withTimeout(
+            clock,
+            LAST_STORE_LIMIT_NS,
+            'no response from the member:',
+            taker.takeNext(false),
+          );
           point = await this.#run(taker, storing, withoutSignal(call));
-          return call.print(withFields`backup has stopped: logPosition=${point.log.stopPosition} point=${point.id}`);
+          return call.print(withFields`backup stopped: logPosition=${point.log.stopPosition} point=${point.id}`);
         }
         point = await this.#run(taker, taker.takeNext(false));
       }
@@ -241,16 +246,16 @@ function adviceFor(error: unknown): string {
   if (isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
     return [
       'Start the members that are down',
-      'If an earlier backup has the bytes, run on the machine of a member: cluster-tool CLUSTER_DIR repair BACKUP_DIR',
+      "If an earlier backup contains the data, run on a member's host: cluster-tool CLUSTER_DIR repair BACKUP_DIR",
       ...(listsTopicFile(error.message)
         ? [
-            'If none has, aeron-topics verify names the messages, and aeron-topics accept-loss TOPIC gives them up for good',
+            'If none does, aeron-topics verify lists the affected messages, and aeron-topics accept-loss TOPIC discards them permanently',
           ]
         : []),
       'Then back up again',
     ].join('. ');
   }
   return isAeronError(error, 'LOG_GAP')
-    ? 'The members delete faster than this backup copies. Use a faster link, or raise aeron.cluster.retention.snapshots'
-    : 'Remove that cause, and run the command again to continue';
+    ? 'The members purge data faster than this backup copies. Use a faster link, or raise aeron.cluster.retention.snapshots'
+    : 'Fix the cause, and run the command again to continue';
 }

@@ -49,7 +49,7 @@ export function applyToggle(call: ClusterToolContext, row: ToggleRow): Promise<n
     // No member tells the tool when this copy ends.
     const result =
       row.action === 'REPLICATE_STANDBY_SNAPSHOT'
-        ? 'has begun. The commands recording-log and errors show its result.'
+        ? 'started. The recording-log and errors commands show the result.'
         : 'applied successfully';
     call.print(`Member [${memberId}]: ${row.action} ${result}`, { memberId, action: row.action });
     return EXIT_SUCCESS;
@@ -70,7 +70,7 @@ async function awaitStableState(
     }
     const state = transientState(node, action in CLUSTER_TOGGLE);
     if (state !== undefined && state !== shown) {
-      call.printProgress(`${action} waits for the end of ${state}`);
+      call.printProgress(`${action} is waiting for ${state} to finish`);
     }
     shown = state;
     return state === undefined || undefined;
@@ -83,7 +83,7 @@ function transientState(node: LiveNode, isForCluster: boolean): string | undefin
   const election = nodeCounter(node, 'ELECTION_STATE')?.get() ?? ELECTION_STATES.CLOSED;
   const requested = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE')?.get();
   if (state === MODULE_STATES.INIT || election !== ELECTION_STATES.CLOSED) {
-    return state === MODULE_STATES.INIT ? 'the start' : 'an election';
+    return state === MODULE_STATES.INIT ? 'startup' : 'an election';
   }
   if (isForCluster && requested === VALUES.INACTIVE) {
     return undefined; // waiting does not make a follower the leader
@@ -99,7 +99,7 @@ function transientState(node: LiveNode, isForCluster: boolean): string | undefin
 function versionProblem(node: LiveNode, { action }: ToggleRow): string | undefined {
   const version = action === 'VALIDATE_RECORDING_LOG' ? (nodeVersion(node) ?? '') : '';
   return WITHOUT_VALIDATION.test(version)
-    ? `The member is too old for ${action}: version=${version}, but 1.51.0 has it`
+    ? `The member is too old for ${action}: version=${version}, requires 1.51.0`
     : undefined;
 }
 
@@ -142,14 +142,14 @@ async function toggle(call: ClusterToolContext, node: LiveNode, { action }: Togg
   const outcome = await waitFor(call, timeoutMs, () => outcomeNow() ?? (call.signal.aborted ? 'aborted' : undefined));
   if (outcome === 'done') {
     const hasFailed = snapshotCounter !== undefined && snapshotCounter.get() === snapshotCount;
-    return hasFailed ? 'SNAPSHOT has failed. The command errors says why.' : undefined;
+    return hasFailed ? 'SNAPSHOT failed. Run the errors command for the cause.' : undefined;
   }
   if (outcome === 'gone') {
     const isDone = action === 'ABORT' || (action === 'SHUTDOWN' && latestSnapshotId(call) !== snapshotId);
-    const detail = action === 'SHUTDOWN' ? ' It stored no snapshot, and the command errors says why.' : '';
+    const detail = action === 'SHUTDOWN' ? ' It stored no snapshot. Run the errors command for the cause.' : '';
     return isDone
       ? undefined
-      : `The member has ended before it completed ${action}. Whether other members did is not known.${detail}`;
+      : `The member stopped before it completed ${action}. The outcome on other members is unknown.${detail}`;
   }
   const cause = outcome === 'aborted' ? 'Interrupted while' : `Timed out after ${timeoutMs}ms`;
   return `${cause} waiting for ${action} to complete. It may still happen.`;

@@ -132,41 +132,43 @@ export const clusterToolSettings = settingsTable({
   timeoutNs: duration({
     property: 'aeron.cluster.tool.timeout',
     default: '0',
-    doc: 'How long to wait for the mark file of a node that is starting. It also extends the waits for the answers of a node, and for the end of an election or a snapshot.',
+    doc: "Timeout for a starting node to create its mark file. It also extends the timeouts for a node's responses, and for an election or a snapshot to finish.",
   }),
   isDryRun: boolean({ default: false, doc: 'Only print what the command would do.' }),
-  follow: boolean({ default: false, doc: 'Go on copying until the tool is stopped.' }),
+  follow: boolean({ default: false, doc: 'Keep copying until the tool is stopped.' }),
   catchupEndpoint: text({
-    doc: 'An address of this machine that the members can reach. Port 0 is any free one. Unset: it is found by itself.',
+    doc: 'An address of this machine that the members can reach. Port 0 selects an ephemeral port. Unset: detected automatically.',
   }),
   archiveDirectoryName: text({
-    doc: 'Archive directory of a member, or of the mirror of a ClusterBackup. Unset: the folder archive in the cluster directory, or beside it.',
+    doc: 'Archive directory of a member, or of a ClusterBackup mirror. Unset: the directory named archive in or next to the cluster directory.',
   }),
-  to: text({ doc: 'End at this log position. A restore also takes a time, such as 2030-01-31T14:05:00Z.' }),
-  pointId: integer({ min: 1, doc: 'The restore point, as list-points names it. Unset: the newest.' }),
+  to: text({ doc: 'Stop at this log position. A restore also accepts a time, such as 2030-01-31T14:05:00Z.' }),
+  pointId: integer({ min: 1, doc: 'The restore point, as shown by list-points. Unset: the newest.' }),
   keepLast: integer({ min: 1, doc: 'Keep this many of the newest restore points, and delete the others.' }),
   keepWithinMs: durationInMs({
-    doc: 'Keep the restore points for this time before the newest, such as 14d, and delete the others.',
+    doc: 'Keep the restore points within this duration of the newest, such as 14d, and delete the others.',
   }),
-  acceptedIncarnation: text({ doc: 'Back up this incarnation, although the last restore point is from another.' }),
+  acceptedIncarnation: text({
+    doc: 'Back up this incarnation, although the last restore point is from a different incarnation.',
+  }),
   droppedIncarnation: text({ doc: 'Delete all restore points of this earlier incarnation.' }),
   isQuick: boolean({
     default: false,
-    doc: 'Check only the lengths of the files that the backup has already, and not their bytes.',
+    doc: 'Check only the lengths of files already in the backup, not their contents.',
   }),
   followTimeoutMs: durationInMs({
     property: 'aeron.cluster.tool.follow.timeout',
     default: '5m',
-    doc: 'A following backup ends with an error if it has failed for this long.',
+    doc: 'With --follow, exit with an error after the backup has been failing for this long.',
   }),
   readsLocalFiles: boolean({
     property: 'aeron.cluster.tool.read.local.files',
     default: true,
-    doc: 'Whether backup reads the files of the services directly, if the member runs on this machine.',
+    doc: 'Whether backup reads service files directly, if the member runs on this machine.',
   }),
-  isJson: boolean({ default: false, doc: 'Print the results as JSON, one object on each line.' }),
+  isJson: boolean({ default: false, doc: 'Print the results as JSON, one object per line.' }),
   scratchDirectoryName: text({
-    doc: 'Where to put temporary files. Unset: the temporary directory.',
+    doc: "Directory for temporary files. Unset: the system's temporary directory.",
   }),
   replayChannel: text({
     property: 'aeron.cluster.tool.replay.channel',
@@ -176,7 +178,7 @@ export const clusterToolSettings = settingsTable({
   replayStreamId: integer({
     property: 'aeron.cluster.tool.replay.stream.id',
     default: 103,
-    doc: 'Stream id on this channel.',
+    doc: "Stream id on the control channel of this member's archive.",
   }),
 });
 

@@ -59,7 +59,7 @@ async function readParts(call: ClusterToolContext, backup: BackupDirectory): Pro
     backup.parts.mark(part, corrupt.has(part.name));
   }
   for (const id of unreadableIds) {
-    call.print(withFields`a manifest is damaged: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
+    call.print(withFields`a manifest is corrupt: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
   }
   if (corrupt.size + unreadableIds.length === 0) {
     return points.length;
@@ -69,10 +69,10 @@ async function readParts(call: ClusterToolContext, backup: BackupDirectory): Pro
   const details = `damagedPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
   const advice =
     idsOf(true).length > 0
-      ? 'Run backup again. It makes an intact point, and repairs the parts that it shares. Other damage stays until its point is pruned'
+      ? 'Run backup again. It creates an intact restore point, and repairs the parts shared with it. Other corruption remains until its restore point is pruned'
       : corrupt.size > 0
-        ? 'The damage lies before the snapshot of a point, so only a restore with --to can need those bytes'
-        : 'The other points do not need that manifest';
+        ? "The corruption precedes a restore point's snapshot, so only a restore with --to can need that data"
+        : 'The other restore points do not need that manifest';
   throw new AeronError('FILE_ACCESS', `${details}. ${advice}`);
 }
 
@@ -85,7 +85,7 @@ async function replayPoint(
   const { backup, point } = open;
   if (point.snapshots.length > 0 && point.snapshots.length - 1 !== serviceModules.length) {
     const details = withFields`serviceCount=${point.snapshots.length - 1} modules=${serviceModules.length}`;
-    throw new AeronError('INVALID_ARGUMENT', withFields`name one module for each service: ${details}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`specify one module for each service: ${details}`);
   }
   const scratch = scratchDirectoryOf(call);
   const target = { files, clusterDirectory: scratch, archiveDirectory: `${scratch}/archive` };

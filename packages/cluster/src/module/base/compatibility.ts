@@ -21,7 +21,7 @@ const timeUnitName = enumNames(ClusterTimeUnit);
 /** @returns a description of the difference, or undefined. */
 export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: FoundFormat): MessageText | undefined {
   if (timeUnit !== ClusterTimeUnit[own.timeUnit]) {
-    return withFields`another time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;
+    return withFields`an incompatible time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;
   }
   if (!acceptsAppVersion(own, appVersion)) {
     return incompatibleVersionText(own, appVersion);

@@ -186,7 +186,7 @@ async function resolveExtension(
   const hasExtension = given !== undefined || extensionModule !== undefined;
   if (hasExtension !== (serviceCount === 0)) {
     throw new ConfigurationError(
-      withFields`a member has either services or an extension: aeron.cluster.service.count=${serviceCount} hasExtension=${hasExtension}`,
+      withFields`a member must have either services or an extension: aeron.cluster.service.count=${serviceCount} hasExtension=${hasExtension}`,
     );
   }
   return given !== undefined || extensionModule === undefined

@@ -146,7 +146,7 @@ export class ExtensionHost {
       );
       assert(
         image.joinPosition === position,
-        `the log has advanced: joinPosition=${image.joinPosition} expected=${position}`,
+        `the log advanced unexpectedly: joinPosition=${image.joinPosition} expected=${position}`,
       );
       this.#ownLog = image;
     }
@@ -165,7 +165,7 @@ export class ExtensionHost {
       const position = this.#ownLog?.position ?? effect.commitPosition;
       assert(
         position === effect.commitPosition,
-        `the extension has lost the log: position=${position} commitPosition=${effect.commitPosition}`,
+        `the extension lost the log image: position=${position} commitPosition=${effect.commitPosition}`,
       );
       this.#subscription?.cancel();
       this.#subscription = undefined;
@@ -244,5 +244,5 @@ export class ExtensionHost {
  * state on other members.
  */
 function failure(cause: unknown): AgentTerminationError {
-  return new AgentTerminationError(`the extension has failed: ${toError(cause).message}`, { cause });
+  return new AgentTerminationError(`the extension failed: ${toError(cause).message}`, { cause });
 }

@@ -190,7 +190,7 @@ export class LogPublisher {
 function throwUnusable(): never {
   throw new AeronError(
     'MAX_POSITION_EXCEEDED',
-    'the log has reached its last position. To begin a new log from the newest snapshot, and give up the calls after it, ' +
-      'stop all members, and run on each that has it: cluster-tool CLUSTER_DIR seed-recording-log-from-snapshot',
+    'the log reached its maximum position. To start a new log from the newest snapshot, losing the calls after it, ' +
+      'stop all members, and run on each member that has the snapshot: cluster-tool CLUSTER_DIR seed-recording-log-from-snapshot',
   );
 }

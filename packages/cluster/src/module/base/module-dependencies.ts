@@ -54,8 +54,5 @@ export function logCommand(
   command: string,
   ...details: MessageText[]
 ): void {
-  logger.log(
-    'OPERATOR_COMMAND',
-    joinMessages([withFields`an operator has sent a command: command=${command}`, ...details]),
-  );
+  logger.log('OPERATOR_COMMAND', joinMessages([withFields`operator command received: command=${command}`, ...details]));
 }

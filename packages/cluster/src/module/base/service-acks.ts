@@ -59,7 +59,7 @@ export class ServiceAcks {
     const written = this.#written[snapshot.serviceId];
     if (written === undefined) {
       const details = withFields`serviceId=${snapshot.serviceId} serviceCount=${this.#written.length}`;
-      throw new AgentTerminationError(withFields`an unknown service has written a snapshot: ${details}`);
+      throw new AgentTerminationError(withFields`an unknown service wrote a snapshot: ${details}`);
     }
     if (written.push(snapshot) > KEPT_SNAPSHOTS) {
       written.shift();
@@ -135,5 +135,5 @@ export class ServiceAcks {
  */
 function invalid({ serviceId, ackId, logPosition }: ServiceAck, problem: MessageText): AgentTerminationError {
   const details = withFields`serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;
-  return new AgentTerminationError(withFields`unexpected acknowledgement of a service: ${details}: ${problem}`);
+  return new AgentTerminationError(withFields`unexpected acknowledgement from a service: ${details}: ${problem}`);
 }

@@ -14,7 +14,7 @@ import type { LogDependencies } from './log-dependencies.ts';
  * status message, so a quicker check could mistake an outdated position for a gap.
  */
 const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
-const LOG_ENDED = 'the log of the leader has ended';
+const LOG_ENDED = 'log disconnected from leader';
 
 export class LogMonitor {
   /**
@@ -131,7 +131,7 @@ export class LogMonitor {
       return undefined;
     }
     if (!image.isClosed && !image.isEndOfStream) {
-      const reason = 'the leader does not resend a missing part of its log';
+      const reason = 'the leader did not retransmit a missing part of its log';
       return this.#hasPersistentGap(image, nowNs, view)
         ? { type: 'logFailed', reason, isEndOfStream: false }
         : undefined;

@@ -64,7 +64,7 @@ function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Tas
   });
   if (!hasSynced) {
     const details = withFields`position=${position} stopPosition=${stopPosition}`;
-    throw new AeronError('CLUSTER', withFields`the copy of the log is incomplete: ${details}`);
+    throw new AeronError('CLUSTER', withFields`log replication is incomplete: ${details}`);
   }
   return { type: 'replicationEnded', position };
 }
@@ -104,7 +104,7 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
     const details = withFields`joinPosition=${image.joinPosition} expected=${position}`;
     throw new AeronError(
       'LOG_GAP',
-      withFields`the log image does not begin at this member's append position: ${details}`,
+      withFields`the log image does not start at this member's append position: ${details}`,
       {
         category: 'WARN',
       },
@@ -135,12 +135,10 @@ function checkFormat(image: Image, { format, position }: LogDependencies['record
   const [leaders, own] = [image, format].map((each) => `term-length=${each.termBufferLength}|mtu=${each.mtuLength}`);
   if (leaders !== own) {
     const fix =
-      position === 0
-        ? '. The log of this member is empty, so correct its setting, and start it with empty directories'
-        : '';
+      position === 0 ? ". This member's log is empty, so correct its setting, and start it with empty directories" : '';
     throw new AeronError(
       'CONFIGURATION',
-      `the leader's log has ${leaders}, but that of this member has ${own}. All members need the same values in aeron.cluster.log.channel${fix}`,
+      `the leader's log has ${leaders}, but this member's log has ${own}. All members need the same values in aeron.cluster.log.channel${fix}`,
     );
   }
 }
@@ -277,7 +275,7 @@ export class LogOperations {
     } catch (error) {
       this.#task = undefined;
       if (this.#type === 'closeLog') {
-        throw new AgentTerminationError(`the log can't be closed: ${toError(error).message}`, { cause: error });
+        throw new AgentTerminationError(`failed to close the log: ${toError(error).message}`, { cause: error });
       }
       this.#dependencies.onError(toError(error));
       return { type: 'logFailed', reason: toError(error).message, isEndOfStream: false };
@@ -334,7 +332,7 @@ function* replayLog(dependencies: LogDependencies, { position, stopPosition }: R
     yield* until('REPLAY_LOG', () => {
       if (image.isClosed && image.position < stopPosition) {
         const details = withFields`position=${image.position} stopPosition=${stopPosition}`;
-        throw new AeronError('CLUSTER', withFields`the replay of the log has ended too early: ${details}`);
+        throw new AeronError('CLUSTER', withFields`incomplete log replay: ${details}`);
       }
       return image.position >= stopPosition || undefined;
     });

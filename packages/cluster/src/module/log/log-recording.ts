@@ -46,7 +46,7 @@ export class LogRecording {
   /** The reason why the recording stopped unexpectedly; undefined if it has not. */
   get failure(): string | undefined {
     const failure = this.#extension?.failure;
-    return failure && `the log can't be recorded: ${failure.message}`;
+    return failure && `failed to record the log: ${failure.message}`;
   }
 
   /** Extends the recording, and returns once it is active. */
@@ -84,7 +84,7 @@ export class LogRecording {
     const position = yield* stoppedPosition(this.#archive, this.recordingId);
     if (this.#mayHaveNewFormat) {
       const descriptor = yield* describeRecording(this.#archive, this.recordingId);
-      assert(descriptor !== undefined, `the archive does not have the log: recordingId=${this.recordingId}`);
+      assert(descriptor !== undefined, `log recording not found in the archive: recordingId=${this.recordingId}`);
       this.#format = formatOf(descriptor);
       this.#mayHaveNewFormat = false;
     }

@@ -62,7 +62,7 @@ export class ModuleLogReader {
       const cause = skipsPayload ? undefined : newerMessageError(CLUSTER_SCHEMA, buffer, offset, length);
       if (cause !== undefined) {
         throw new AgentTerminationError(
-          withFields`an entry can't be applied: logPosition=${header.position}: ${cause.message}`,
+          withFields`failed to apply a log entry: logPosition=${header.position}: ${cause.message}`,
           {
             cause,
           },

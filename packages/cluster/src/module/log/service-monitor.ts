@@ -34,7 +34,7 @@ export class ServiceMonitor {
     const failed = clientIds.indexOf(-1);
     if (failed !== -1) {
       throw new AgentTerminationError(
-        withFields`a service could not start, its error log says why: serviceId=${failed}`,
+        withFields`failed to start clustered service, see its error log: serviceId=${failed}`,
       );
     }
     this.#counters = counters;
@@ -64,7 +64,7 @@ export class ServiceMonitor {
       if (counterId === -1 || !isHeartbeatActive(this.#counters, counterId, clientId)) {
         // Keep this wording and the category WARN: applications written for Java Aeron look for both.
         const problem = withFields`Aeron client in service closed unexpectedly: serviceId=${serviceId} clientId=${clientId}`;
-        const cause = 'the service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout';
+        const cause = 'the service stopped, or blocked its thread for longer than aeron.client.liveness.timeout';
         throw new AgentTerminationError(withFields`${problem}; ${cause}`, { category: 'WARN' });
       }
     }
@@ -117,9 +117,9 @@ export class HangDetector {
       if (service.checkCount === 0) {
         readiness.clear(`hang ${serviceId}`);
       } else if (service.checkCount === HANG_SECONDS) {
-        const problem = withFields`a service hangs on an entry of the log: serviceId=${serviceId} logPosition=${position}`;
+        const problem = withFields`a service is stuck on a log entry: serviceId=${serviceId} logPosition=${position}`;
         const breakpoint = platform.host.isDebugged() ? 'That is harmless at a breakpoint. ' : '';
-        const advice = withFields`${breakpoint}If it never ends on any member, start all of them with aeron.cluster.service.skip.positions=${position}`;
+        const advice = withFields`${breakpoint}If no member ever finishes the entry, start all of them with aeron.cluster.service.skip.positions=${position}`;
         readiness.report(`hang ${serviceId}`, 'SERVICE_STALLED', problem);
         onError(new AeronError('SERVICE_STALLED', withFields`${problem}. ${advice}`));
       }
@@ -179,10 +179,10 @@ export class ServiceProgress {
     this.#position = position;
     const details = withFields`serviceId=${serviceId} position=${position} commitPosition=${commitPosition} aeron.cluster.service.stall.timeout=${this.#timeoutNs / NS_PER_MS}ms`;
     if (this.#stalledChecks === CHECKS_PER_TIMEOUT / 2) {
-      this.#onWarning(new AeronError('SERVICE_LAGGING', withFields`a service does not read the log: ${details}`));
+      this.#onWarning(new AeronError('SERVICE_LAGGING', withFields`a service is not reading the log: ${details}`));
     } else if (this.#stalledChecks > CHECKS_PER_TIMEOUT) {
       throw new AgentTerminationError(
-        withFields`a service hangs, so this member ends and another one will lead: ${details}`,
+        withFields`a service stalled, so this member is stopping to let another member lead: ${details}`,
       );
     }
   }

@@ -173,11 +173,11 @@ export function repairServiceMessages(
     if (config.acceptsChangedCode) {
       logger.log(
         'CODE_CHANGED',
-        withFields`the service has sent fewer messages in the replay than the log has: ${details}`,
+        withFields`the service sent fewer messages during replay than the log contains: ${details}`,
       );
       continue;
     }
-    const finding = withFields`a service has sent fewer messages than on the leader: ${details}; ${advice}`;
+    const finding = withFields`a service sent fewer messages than on the leader: ${details}; ${advice}`;
     onError(divergenceError(finding, config.appVersion, otherVersion));
   }
 }

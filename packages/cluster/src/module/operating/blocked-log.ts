@@ -34,8 +34,8 @@ export class BlockedLogDetector {
       return undefined;
     }
     const cause = log?.isMemoryStarved
-      ? 'its media driver has no shared memory for it. Increase the file system of aeron.dir, or the memory limit'
-      : 'a service, the archive or the followers do not read it';
-    return `the leader can't append to its log: ${cause}`;
+      ? 'its media driver has no shared memory for the log. Enlarge the file system of aeron.dir, or raise the memory limit'
+      : 'a service, the archive or the followers are not reading it';
+    return `the leader cannot append to its log: ${cause}`;
   }
 }

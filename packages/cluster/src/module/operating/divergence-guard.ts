@@ -55,7 +55,7 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
   if (count === 0) {
     return;
   }
-  const finding = 'its state has diverged, and no majority has confirmed the rebuilt one';
+  const finding = 'its state diverged, and no majority has confirmed the rebuilt state yet';
   if (otherVersion === config.appVersion) {
     readiness.report(SUBJECT, 'CLUSTER_DIVERGED', finding, true);
     return;
@@ -65,7 +65,7 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
   readiness.report(SUBJECT, code, otherVersion === undefined ? finding : { text: message, fields });
   const pauseMs = Math.min(2 ** count - 2, MAX_PAUSE_S) * 1000;
   if (pauseMs > 0) {
-    logger.log('WAITING', withFields`the member pauses before it rebuilds its state again: pauseMs=${pauseMs}`);
+    logger.log('WAITING', withFields`the member is backing off before it rebuilds its state again: pauseMs=${pauseMs}`);
   }
   const endNs = platform.clock.nanoTime() + pauseMs * NS_PER_MS;
   yield* until('PAUSE', () => platform.clock.nanoTime() >= endNs || undefined);
@@ -220,7 +220,7 @@ export class DivergenceGuard {
     const key = `${own.serviceId} ${other.memberId}`;
     if (difference !== undefined && this.#reported.get(key) !== own.startPosition) {
       this.#reported.set(key, own.startPosition);
-      const who = `service ${own.serviceId} has diverged between members ${own.memberId} and ${other.memberId}`;
+      const who = `service ${own.serviceId} diverged between members ${own.memberId} and ${other.memberId}`;
       const details = withFields`fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
       const finding = withFields`${who}: ${DIFFERENCES[difference]}: ${details}`;
       this.#dependencies.onError(divergenceError(finding, own.appVersion, other.appVersion));
@@ -230,7 +230,7 @@ export class DivergenceGuard {
   #rebuild(own: MemberDigest, difference: Difference, majority: readonly MemberDigest[]): Error {
     const { memberFiles, onError, readiness, recordingLog } = this.#dependencies;
     const { digests } = this.#member;
-    const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
+    const who = `service ${own.serviceId} diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
     const details = withFields`fromPosition=${digests.lastAgreedPosition(own)} toPosition=${own.logPosition}`;
     const finding = withFields`${who}: ${DIFFERENCES[difference]}: ${details}`;
     const otherVersion = otherVersionIn(majority, own);
@@ -240,7 +240,7 @@ export class DivergenceGuard {
       const previous = memberFiles.record.divergence;
       const divergence = { logPosition: own.logPosition, count: (previous?.count ?? 0) + 1, otherVersion };
       if (recordingLog.snapshots.some(({ logPosition }) => logPosition > own.startPosition)) {
-        const text = withFields`member ${own.memberId} discards the snapshots of its diverged state: afterPosition=${own.startPosition}`;
+        const text = withFields`member ${own.memberId} is discarding the snapshots of its diverged state: afterPosition=${own.startPosition}`;
         this.#dependencies.logger.log('DATA_DISCARDED', text);
       }
       memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));

@@ -100,7 +100,7 @@ export class Maintenance {
       const request = { snapshotCount, isDryRun, hasJavaPeer: inbox.hasJavaPeer };
       this.#diskTasks.add(purge(this.#dependencies, recoveryProbe, request), outcome);
     } else {
-      const advice = 'name it, or set aeron.cluster.retention.snapshots';
+      const advice = 'specify it, or set aeron.cluster.retention.snapshots';
       outcome.reject(
         new ConfigurationError(
           withFields`the number of snapshot sets to keep must be 1 or more: count=${snapshotCount}; ${advice}`,
@@ -145,14 +145,14 @@ export class Maintenance {
     const hasNewLeader = (): boolean => view.leadershipTermId > leadershipTermId && view.electionState === 'CLOSED';
     yield* this.#awaitTransfer(startNs, 'AWAIT_LEADER', () => {
       if (this.#started.inbox.isQuorumUnreachable(view.voters)) {
-        this.#transferFailure ??= 'the other members have stopped';
+        this.#transferFailure ??= 'the other members stopped';
       }
       return hasNewLeader() || this.#transferFailure !== undefined;
     });
     if (!hasNewLeader() || view.role === 'LEADER') {
       throw new AeronError(
         'CLUSTER',
-        withFields`no leadership transfer: ${this.#transferFailure ?? 'this member was elected again'}`,
+        withFields`leadership transfer failed: ${this.#transferFailure ?? 'this member was elected again'}`,
       );
     }
     return view.leaderMemberId;

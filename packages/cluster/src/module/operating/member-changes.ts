@@ -64,9 +64,9 @@ const UNSAFE_LIMIT_NS = 3e9;
 const BUILD_INTERVAL_NS = 5e9;
 const BUILD_PATTERN = /^[\w.+-]{1,64}$/;
 const UNKNOWN_BUILD = { build: '', newestLevel: 0, appVersion: 0 };
-const ELECTING = 'the cluster elects a leader';
+const ELECTING = 'an election is in progress';
 const NEEDS_LEADER =
-  'A change needs a leader. Start the members that are down. The troubleshooting guide has further steps';
+  'A membership change requires a leader. Start the members that are down. The troubleshooting guide has further steps';
 const NO_LEADER = { leaderId: NULL_VALUE, inSyncIds: [] };
 
 interface PendingChange {
@@ -197,7 +197,7 @@ export class MemberChanges {
       return { code: 'RETRY', text: 'the leader is busy with another change' };
     }
     if (view.moduleState === 'SNAPSHOT') {
-      return { code: 'RETRY', text: 'the leader takes a snapshot' };
+      return { code: 'RETRY', text: 'the leader is taking a snapshot' };
     }
     return this.#begin(request, plan);
   }
@@ -220,7 +220,7 @@ export class MemberChanges {
       this.#onResponse(Number(correlationId), { ...info, code: RESPONSE_CODES[code] ?? 'REFUSED' });
     } else {
       const request = decodeMemberRequest(message);
-      const text = `the key of a replica can't change the members: sender=${identity}. Run the command on a voter`;
+      const text = `a replica key cannot change the membership: sender=${identity}. Run the command on a voter`;
       const isRejected = identity.startsWith('replica:') && request.action !== 'list' && request.action !== 'find';
       const response: MemberResult = isRejected ? { code: 'REFUSED', text } : this.decide(request);
       this.#peers.links.send(memberId, this.#response(correlationId, response));
@@ -232,7 +232,7 @@ export class MemberChanges {
     const { endpoints, isStandby } = message;
     const { configurations, links } = this.#peers;
     if (identity.startsWith('client:')) {
-      throw new AeronError('SECURITY', withFields`the key of a client can't join the cluster: sender=${identity}`);
+      throw new AeronError('SECURITY', withFields`a client key cannot join the cluster: sender=${identity}`);
     }
     checkLength(endpoints);
     const joining = memberFromEndpoints({ id: 0, endpoints });
@@ -260,7 +260,7 @@ export class MemberChanges {
   #run(request: MemberRequest, onEnd: PendingChange['onEnd'], timeoutNs: number, toolId?: number): PendingChange {
     const { aeron, platform } = this.#dependencies;
     const deadlineNs = platform.clock.nanoTime() + timeoutNs;
-    const progress = { lastText: 'the leader does not answer', unackedCount: 0, isStarted: false };
+    const progress = { lastText: 'no response from the leader', unackedCount: 0, isStarted: false };
     const pending = { request, deadlineNs, onEnd, toolId, ...progress };
     this.#pending.set(aeron.nextCorrelationId(), pending);
     this.#retryAtNs = 0;
@@ -301,7 +301,7 @@ export class MemberChanges {
     const { request, isStarted, lastText, unackedCount } = pending;
     const onlyReads = request.action === 'list' || request.action === 'find';
     if (onlyReads || (!isStarted && unackedCount <= 0)) {
-      const text = `${stop.cause}. The change was withdrawn, and the members are unchanged. It had waited because ${lastText}`;
+      const text = `${stop.cause}. The change was withdrawn, and the membership is unchanged. It was delayed because: ${lastText}`;
       return { code: 'RETRY', text };
     }
     const { pendingStop: ending } = this.#peers.configurations;
@@ -309,8 +309,8 @@ export class MemberChanges {
     if (plan.type === 'done' && (ending !== undefined || view.isConfigurationCommitted)) {
       return { ...plan, code: 'DONE' };
     }
-    const reason = isStarted ? 'the leader has begun it' : 'the leader has the request, and has not answered';
-    const text = `${stop.cause}, but the change may still happen: ${reason}. The command members shows the result`;
+    const reason = isStarted ? 'the leader started it' : 'the leader received the request, but has not responded';
+    const text = `${stop.cause}, but the change may still happen: ${reason}. The members command shows the result`;
     return nowNs >= stop.untilNs ? { code: 'RETRY', text } : undefined;
   }
 
@@ -426,7 +426,7 @@ export class MemberChanges {
     // contact after the request are counted here.
     const inSyncIds = view.inSyncFollowerIds.filter((id) => view.lastContactMs(id) > lastContactMs);
     if (planChange(membership.configuration, request, { leaderId: membership.memberId, inSyncIds }).type === 'unsafe') {
-      return { code: 'RETRY', text: 'the leader waits to hear the other members' };
+      return { code: 'RETRY', text: 'the leader is waiting for contact with the other members' };
     }
     this.#attempts.delete(key);
     if (plan.type === 'change') {
@@ -455,22 +455,22 @@ export class MemberChanges {
   #unsupportedReason(): string | undefined {
     const { config, memberFiles } = this.#dependencies;
     if (this.#peers.inbox.hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION) {
-      return "a cluster with Java members can't change its members. Replace those, and then restart the others";
+      return 'a cluster with Java members cannot change its membership. Replace the Java members, and then restart the others';
     }
     // A change gives every member the leader's member list. A member would stop if it found itself at a different
     // address in that list.
     if (config.membersCheck === 'ids') {
-      return "a cluster whose member lists may differ can't change its members: give all the same list, and unset aeron.cluster.members.check";
+      return 'a cluster whose member lists may differ cannot change its membership: give all members the same list, and unset aeron.cluster.members.check';
     }
     return config.appointedLeaderId === NULL_VALUE
       ? undefined
-      : "a cluster with an appointed leader can't change its members: unset aeron.cluster.appointed.leader.id";
+      : 'a cluster with an appointed leader cannot change its membership: unset aeron.cluster.appointed.leader.id';
   }
 
   #keyProblem({ action, target }: MemberRequest): string | undefined {
     const member = action === 'promote' ? findMember(this.#dependencies.membership.configuration, target) : undefined;
     return member !== undefined && this.#peers.inbox.replicas.has(member.id)
-      ? `the standby has the key of a replica, which can't vote: memberId=${member.id}. Make that key a member in the peers files, and restart the standby`
+      ? `the standby has a replica key, which cannot vote: memberId=${member.id}. Give that key the member role in the peers files, and restart the standby`
       : undefined;
   }
 
@@ -479,7 +479,7 @@ export class MemberChanges {
     const difference =
       message.serviceCount === config.serviceCount
         ? (settingsDifference(config, message) ?? policyDifference(policy, message))
-        : `another number of services: found=${message.serviceCount} own=${config.serviceCount}`;
+        : `a different number of services: found=${message.serviceCount} own=${config.serviceCount}`;
     return difference && `the new member has ${difference}`;
   }
 

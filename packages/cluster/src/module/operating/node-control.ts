@@ -83,7 +83,7 @@ function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSe
       recordingLog.invalidate((each) => each === entry);
       logger.log(
         'SNAPSHOT_DISCARDED',
-        withFields`snapshot without recording: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,
+        withFields`snapshot has no recording: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,
       );
     }
   }

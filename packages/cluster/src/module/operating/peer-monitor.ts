@@ -80,7 +80,7 @@ export class PeerMonitor {
     const { inSyncFollowerIds, leaderMemberId } = this.#view;
     if (peer.state !== 'REACHABLE') {
       const details = withFields`peerId=${id} durationMs=${Math.round(this.#nowMs - peer.unreachableSinceMs)}`;
-      this.#dependencies.logger.log('MEMBER_REACHABLE', withFields`member ${id} is heard again: ${details}`);
+      this.#dependencies.logger.log('MEMBER_REACHABLE', withFields`member ${id} is reachable again: ${details}`);
     }
     // A member that has just started sends nothing while it loads its snapshot.
     if (imageId !== peer.contact?.imageId) {
@@ -100,7 +100,10 @@ export class PeerMonitor {
 
   #onStopped(id: number, peer: PeerLiveness): void {
     if (peer.state !== 'STOPPED') {
-      this.#dependencies.logger.log('MEMBER_STOPPED', withFields`member ${id} stops in order: peerId=${id}`);
+      this.#dependencies.logger.log(
+        'MEMBER_STOPPED',
+        withFields`member ${id} is shutting down gracefully: peerId=${id}`,
+      );
     }
     peer.state = 'STOPPED';
     this.#startGrace(peer);
@@ -118,7 +121,9 @@ export class PeerMonitor {
       return;
     }
     const text =
-      peer.state === 'STOPPED' ? 'has not come back after its stop' : 'is silent. It may be down, paused or cut off';
+      peer.state === 'STOPPED'
+        ? 'did not return after its shutdown'
+        : 'is unreachable. It may be down, paused or partitioned';
     if (peer.state === 'REACHABLE') {
       peer.unreachableSinceMs = this.#nowMs - peer.lastContactAgeMs;
     }

@@ -99,7 +99,7 @@ function planGoal(
     return done(member);
   }
   if (!info.inSyncIds.includes(id)) {
-    return { type: 'unsafe', text: `a member votes only when it runs and has caught up: memberId=${id}` };
+    return { type: 'unsafe', text: `a member must be running and caught up to become a voter: memberId=${id}` };
   }
   const members = current.members.map((each) => (each === member ? { ...each, role: 'voter' as const } : each));
   return { type: 'change', configuration: { ...current, members }, text: `promotes member ${id}` };
@@ -120,7 +120,7 @@ function planMove(
     const details = `memberId=${member.id} endpoint=${moved.consensusEndpoint}`;
     return {
       type: 'invalid',
-      text: `the member keeps its consensus endpoint: ${details}. Restart it with its new endpoints instead`,
+      text: `cannot move a member without changing its consensus endpoint: ${details}. Restart it with its new endpoints instead`,
     };
   }
   return {
@@ -136,7 +136,7 @@ function planAddition(current: MemberConfiguration, address: string, role: Membe
   const known = findByEndpoint(current.members, added);
   if (known !== undefined && role === 'standby' && known.role !== role) {
     const details = `memberId=${known.id} role=${known.role}`;
-    return { type: 'invalid', text: `the member at this address is no standby: ${details}. Remove it first` };
+    return { type: 'invalid', text: `the member at this address is not a standby: ${details}. Remove it first` };
   }
   if (known !== undefined) {
     return done(known);
@@ -168,12 +168,15 @@ function checkSafety(
   }
   const length = next.members.reduce((sum, each) => sum + each.endpoints.length, 0);
   if (next.members.length > Math.max(MAX_MEMBER_COUNT, current.members.length) || length > MAX_ENDPOINTS_LENGTH) {
-    const limits = `at most ${MAX_MEMBER_COUNT} members, whose endpoints have ${MAX_ENDPOINTS_LENGTH} characters`;
-    return { type: 'invalid', text: `a cluster has ${limits}: memberCount=${next.members.length} length=${length}` };
+    const limits = `at most ${MAX_MEMBER_COUNT} members, with up to ${MAX_ENDPOINTS_LENGTH} characters of endpoints`;
+    return {
+      type: 'invalid',
+      text: `a cluster can have ${limits}: memberCount=${next.members.length} length=${length}`,
+    };
   }
   const { ids, quorum } = votersOf(next, leaderId);
   if (ids.length === 0) {
-    return { type: 'invalid', text: `the last voter can't be removed: memberId=${leaderId}` };
+    return { type: 'invalid', text: `the last voter cannot be removed: memberId=${leaderId}` };
   }
   // A moved member does not count as ready, because it stops and stays down until it is started at its new address.
   const readyIds = ids.filter((id) => (id === leaderId || inSyncIds.includes(id)) && keepsAddress(id));
@@ -181,12 +184,12 @@ function checkSafety(
     const counts = `voterIds=${ids} readyIds=${readyIds} quorum=${quorum}`;
     return {
       type: 'unsafe',
-      text: `the change would cost the quorum: ${counts}. Start the other voters, or remove them first`,
+      text: `the change would cause a loss of quorum: ${counts}. Start the other voters, or remove them first`,
     };
   }
   return keepsAddress(leaderId)
     ? undefined
-    : { type: 'transfer', text: `member ${leaderId} transfers leadership first` };
+    : { type: 'transfer', text: `member ${leaderId} is transferring leadership first` };
 }
 
 /**
@@ -207,7 +210,7 @@ function addressProblem(member: ClusterMember, others: readonly ClusterMember[])
     const problem =
       endpointProblem(endpoint) ??
       (isLoopbackEndpoint(endpoint) && !mayBeLoopback
-        ? "the other members can't reach a loopback address"
+        ? 'the other members cannot reach a loopback address'
         : undefined) ??
       (taken.includes(socketOf(endpoint)) ? 'the endpoint is in use' : undefined);
     if (problem !== undefined) {

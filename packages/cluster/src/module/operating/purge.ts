@@ -105,7 +105,9 @@ export function purgeLines(result: PurgeResult, isDryRun: boolean): MessageText[
     withFields`${verb} snapshot sets: ${sets(result.deletedSnapshotPositions)}`,
     withFields`${verb} log: length=${result.deletedLogBytes} newStartPosition=${result.logStartPosition}`,
     withFields`kept snapshot sets: ${sets(result.keptSnapshotPositions)}`,
-    ...result.awaitedMemberIds.map((id) => `kept log for member ${id}: it is catching up, or can't install a snapshot`),
+    ...result.awaitedMemberIds.map(
+      (id) => `kept log for member ${id}: it is catching up, or cannot install a snapshot`,
+    ),
   ];
 }
 

@@ -95,7 +95,7 @@ export class StatusReporter {
       const work = syncLevel ? 'write and sync' : 'write';
       pauses.report(
         durationNs,
-        withFields`its archive took that long to ${work} the log: logPosition=${this.#laggingPosition}`,
+        withFields`its archive needed this time to ${work} the log: logPosition=${this.#laggingPosition}`,
       );
     }
     this.#laggingPosition = position;
@@ -128,7 +128,7 @@ export class StatusReporter {
       failures.lastNs - failures.firstNs >= FAILING_NS &&
       (problem !== undefined || electionState !== 'CLOSED')
     ) {
-      const text = `the member itself keeps failing; its error log has the stack: ${failures.message}`;
+      const text = `the member keeps failing with an internal error; see its error log for the stack trace: ${failures.message}`;
       readiness.report(CONSENSUS_SUBJECT, 'MEMBER_FAILING', text);
     } else if (problem !== undefined) {
       readiness.report(CONSENSUS_SUBJECT, problem.code, problem.text, this.#isUsual(problem.code));
@@ -157,12 +157,12 @@ export class StatusReporter {
     counters.openSessions.set(sessionCount);
     counters.relayedSessions.set(relayedCount);
     if (fraction < CLEAR_FRACTION) {
-      this.#endSessionWarning?.(`the cluster has room for sessions again: sessionCount=${sessionCount}`);
+      this.#endSessionWarning?.(`the cluster has session capacity again: sessionCount=${sessionCount}`);
       this.#endSessionWarning = undefined;
     } else if (fraction >= WARN_FRACTION && this.#endSessionWarning === undefined && this.#view.isAppending) {
       this.#endSessionWarning = logger.beginProblem('SESSIONS_NEAR_LIMIT');
       const details = withFields`sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
-      onError(new AeronError('SESSIONS_NEAR_LIMIT', withFields`the cluster is near its limit of sessions: ${details}`));
+      onError(new AeronError('SESSIONS_NEAR_LIMIT', withFields`the cluster is near its session limit: ${details}`));
     }
   }
 
@@ -178,7 +178,7 @@ export class StatusReporter {
     this.#timeoutsSinceNs = undefined;
     if (count >= TIMEOUT_WARN_COUNT) {
       const details = withFields`count=${count} periodMs=${TIMEOUT_PERIOD_NS / 1e6} sessionCount=${sessionCount}`;
-      logger.log('SESSIONS_LOST', withFields`many clients have timed out: ${details}`);
+      logger.log('SESSIONS_LOST', withFields`many clients timed out: ${details}`);
     }
   }
 
@@ -225,7 +225,7 @@ export class StatusReporter {
     }
     const text = this.#leaderId < 0 ? reason : withFields`${reason} (lastLeaderId=${this.#leaderId})`;
     if (isPlanned || (this.#leaderId >= 0 && this.#isExplainedByStops())) {
-      logger.log('TERM_LEFT', withFields`member ${config.clusterMemberId} leaves its term: ${text}`);
+      logger.log('TERM_LEFT', withFields`member ${config.clusterMemberId} left its leadership term: ${text}`);
     } else {
       onError(new AeronError('CLUSTER_ELECTION', withFields`election started: ${text}`, { category: 'WARN' }));
     }
@@ -247,9 +247,9 @@ export class StatusReporter {
     // During an election, the member replays suspensions that ended long ago.
     if (to === 'SUSPENDED' && this.#suspensionMs === undefined && this.#view.electionState === 'CLOSED') {
       this.#suspensionMs = logger.startTimer();
-      logger.log('SUSPENDED', 'the cluster is suspended, and takes no messages');
+      logger.log('SUSPENDED', 'the cluster is suspended and accepts no messages');
     } else if (to === 'ACTIVE' && this.#suspensionMs !== undefined) {
-      logger.log('RESUMED', withFields`the cluster takes messages again: durationMs=${this.#suspensionMs()}`);
+      logger.log('RESUMED', withFields`the cluster accepts messages again: durationMs=${this.#suspensionMs()}`);
       this.#suspensionMs = undefined;
     }
   }
@@ -263,7 +263,10 @@ export class StatusReporter {
       const durationNs = nowNs - this.#snapshotStartNs;
       counters.maxSnapshotDuration.proposeMax(Math.round(durationNs));
       if (durationNs > config.cycleThresholdNs && effect.to === 'ACTIVE' && this.#view.electionState === 'CLOSED') {
-        pauses.report(durationNs, 'the log waited until the services had reached a snapshot and copied their state');
+        pauses.report(
+          durationNs,
+          'the log was paused until the services reached the snapshot position and copied their state',
+        );
       }
       if (durationNs > config.totalSnapshotDurationThresholdNs) {
         counters.snapshotDurationThresholdExceeded.increment();

@@ -148,7 +148,7 @@ export class StorageReserve {
     this.isClosed = isIngressClosed || this.isUndecided;
     admission.isDiskFull = this.#loggedLevel !== DISK_OK;
     if (isIngressClosed) {
-      const problem = 'the cluster takes no messages while members have less free disk space than';
+      const problem = 'the cluster accepts no messages while members have less free disk space than';
       readiness.report(
         SUBJECT,
         'STORAGE_SPACE',
@@ -178,7 +178,7 @@ export class StorageReserve {
     } else if (level === DISK_OK && (this.ownLevel !== DISK_OK || (this.isNear && !isNear))) {
       this.#problems.end(
         'member',
-        withFields`member ${membership.memberId} has disk space again: usableSpace=${usableBytes}`,
+        withFields`member ${membership.memberId} has enough disk space again: usableSpace=${usableBytes}`,
       );
     }
     this.#usableBytes = usableBytes;
@@ -205,15 +205,15 @@ export class StorageReserve {
   #announce(level: DiskLevel, lowIds: readonly number[], isIngressClosed: boolean): void {
     const { logger, onError } = this.#dependencies;
     if (level > this.clusterLevel) {
-      const typedEffect = level === DISK_LOW ? 'refuses commands that need space' : 'can only read and delete';
-      const problem = `the disks are low, so the cluster ${isIngressClosed ? 'takes no messages' : typedEffect}`;
+      const typedEffect = level === DISK_LOW ? 'rejects commands that need space' : 'can only read and delete';
+      const problem = `disk space is low, so the cluster ${isIngressClosed ? 'accepts no messages' : typedEffect}`;
       const advice = isIngressClosed
-        ? 'Give these members more space'
-        : 'Delete data, or give these members more space';
+        ? 'Give these members more disk space'
+        : 'Delete data, or give these members more disk space';
       onError(new AeronError('STORAGE_SPACE', withFields`${problem}: memberIds=${lowIds}. ${advice}`));
       this.#problems.begin('cluster', logger, 'STORAGE_SPACE');
     } else if (level === DISK_OK && this.clusterLevel !== DISK_OK) {
-      this.#problems.end('cluster', 'a majority has disk space again, so the cluster takes all messages');
+      this.#problems.end('cluster', 'a majority has enough disk space again, so the cluster accepts all messages');
     }
     this.#wantsSnapshot ||= level > this.clusterLevel || lowIds.length > this.lowMemberIds.length;
     this.#show(level, lowIds);

@@ -53,7 +53,7 @@ export function freezeSnapshotSet(
   const term = recordingLog.terms.find((entry) => entry.leadershipTermId === leadershipTermId);
   assert(
     term !== undefined,
-    `the recording log does not have the term of the snapshot: leadershipTermId=${leadershipTermId}`,
+    `no matching term for snapshot in the recording log: leadershipTermId=${leadershipTermId}`,
   );
   parts.state.onCommit(logPosition);
   repairServiceMessages(dependencies, parts.state);
@@ -104,7 +104,7 @@ function* storeSet(
   for (const [index, recordingId] of recordingIds.entries()) {
     const found = yield* verifySnapshot(archive, { ...config, recordingId, owner: ownerAt(index) }, logPosition);
     if (typeof found === 'string') {
-      throw new AeronError('SNAPSHOT_FAILED', `a recording can't be read back: ${found}`);
+      throw new AeronError('SNAPSHOT_FAILED', `failed to read back a snapshot recording: ${found}`);
     }
     yield* makeSnapshotDurable(archive, recordingId);
   }
@@ -115,7 +115,7 @@ function* storeSet(
     for (const recordingId of recordingIds) {
       yield* purgeRecording(archive, recordingId);
     }
-    const problem = 'no majority of the members has confirmed the contents of the snapshot';
+    const problem = "no majority of the members confirmed the snapshot's contents";
     throw new AeronError('SNAPSHOT_FAILED', withFields`${problem}: logPosition=${logPosition}`);
   }
   for (const [serviceId, recordingId] of [...serviceRecordingIds.entries()].reverse()) {
@@ -138,10 +138,7 @@ function* awaitWritten(acks: ServiceAcks, logPosition: number, acknowledgedIds: 
   }
   const serviceId = recordingIds.findIndex((id) => id < 0);
   if (serviceId !== -1) {
-    throw new AeronError(
-      'SNAPSHOT_FAILED',
-      withFields`a service has failed to write its snapshot: serviceId=${serviceId}`,
-    );
+    throw new AeronError('SNAPSHOT_FAILED', withFields`a service failed to write its snapshot: serviceId=${serviceId}`);
   }
   return recordingIds;
 }

@@ -21,8 +21,8 @@ const CLOCK_RECOVERED_MS = 0.75 * MAX_SKEW_MS;
 /** The services are notified when the offset from the wall clocks changes by this much. */
 const AHEAD_PRECISION_MS = 500;
 const AHEAD_ADVICE =
-  'If that clock is right, the cluster has once run with a clock that was ahead, and cluster time never goes back. ' +
-  'To correct it, stop all members for that long, or restore a backup from before. Otherwise check the time service';
+  'If that clock is correct, the cluster previously ran with a clock that was ahead, and cluster time never moves backwards. ' +
+  'To correct it, stop all members for that long, or restore an earlier backup. Otherwise check time synchronisation (NTP)';
 
 /** Lets the leader's cluster time follow the wall clocks of a quorum, and reports skewed clocks. */
 export class ClockSynchroniser {
@@ -118,7 +118,7 @@ export class ClockSynchroniser {
       const [from, to] = [fromMs, toMs].map((timeMs) => new Date(timeMs).toISOString());
       this.#dependencies.logger.log(
         'CLUSTER_CLOCK',
-        withFields`cluster time has jumped ahead by more than a day: stepMs=${Math.round(toMs - fromMs)} from=${from} to=${to}. If the new time is right, there is nothing to do. Otherwise correct the wall clock within an hour, because topics then begin to delete by age again`,
+        withFields`cluster time jumped ahead by more than a day: stepMs=${Math.round(toMs - fromMs)} from=${from} to=${to}. If the new time is correct, no action is needed. Otherwise correct the wall clock within an hour, because topics then resume age-based deletion`,
       );
     }
   }
@@ -145,11 +145,11 @@ export class ClockSynchroniser {
     if (isWrong) {
       // A late message carries an old reading, which looks like a clock that is behind.
       const caveat =
-        offsetMs < 0 && memberId !== config.clusterMemberId ? ', unless its messages only arrive late' : '';
+        offsetMs < 0 && memberId !== config.clusterMemberId ? ', unless its messages are merely delayed' : '';
       const text =
         offsetMs < 0 && aheadMs >= MAX_SKEW_MS
           ? withFields`cluster time is ahead of the wall clock of member ${memberId}: aheadMs=${-offsetMs}. ${AHEAD_ADVICE}`
-          : withFields`the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service${caveat}`;
+          : withFields`the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time synchronisation (NTP)${caveat}`;
       this.#problems.begin(memberId, logger, 'CLUSTER_CLOCK');
       onError(new AeronError('CLUSTER_CLOCK', text, { category: 'WARN' }));
     } else {

@@ -193,7 +193,7 @@ export class ConfigurationExchange {
     const configuration = withNewAddress(next, config.member);
     if (action === 'fork') {
       const details = `leadershipTermId=${committedTermId} changeTermId=${heard.changeTermId}`;
-      const reason = `its directory has gone back to before a change of the members: ${details}`;
+      const reason = `its directory was rolled back to before a membership change: ${details}`;
       this.#state.fork = { configuration, repairCause: { kind: 'LOST', reason } };
     } else if (action === 'adopt') {
       this.#owner.adopt(configuration);
@@ -235,7 +235,7 @@ export class ConfigurationExchange {
       }
       if (nowNs >= this.#state.noticeAtNs && !this.#state.hasServed) {
         this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
-        const problem = withFields`this member has moved, and reaches no other: addresses=${membership.others.map(addressOf).join(' ')}`;
+        const problem = withFields`this member changed its address and cannot reach any other member: addresses=${membership.others.map(addressOf).join(' ')}`;
         readiness.report(MOVED_SUBJECT, 'MOVED_MEMBER_ISOLATED', problem);
         onError(new AeronError('MOVED_MEMBER_ISOLATED', withFields`${problem}. ${FIXES.LIST_NEW_ADDRESSES}`));
       }
@@ -270,10 +270,10 @@ export class ConfigurationExchange {
         `address=${addressOf(config.member)} memberId=${memberId} listedMemberId=${listedId}`,
       );
     } else if (address === undefined) {
-      cause = `member ${memberId} ends, because it was removed from the cluster. ${FIXES.JOIN}`;
+      cause = `member ${memberId} is stopping because it was removed from the cluster. ${FIXES.JOIN}`;
       markRemoved(platform.files, config.clusterDirectoryName, cause);
     } else if (this.#state.hasServed) {
-      cause = `member ${memberId} ends, because it has another address in the cluster: address=${address}. ${FIXES.OWN_ADDRESS}`;
+      cause = `member ${memberId} is stopping because it has a different address in the cluster: address=${address}. ${FIXES.OWN_ADDRESS}`;
     } else {
       cause = reject('MOVED', `memberId=${memberId} address=${address} ownAddress=${addressOf(config.member)}`);
     }

@@ -71,7 +71,7 @@ export async function joinCluster(
     if (aeron.isClosed) {
       throw new AeronError(
         'CLOSED',
-        withFields`this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`,
+        withFields`this member lost its media driver connection: aeron.dir=${aeron.aeronDirectory}`,
       );
     }
     if (nowNs >= retryAtNs) {
@@ -94,10 +94,10 @@ export async function joinCluster(
     if (nowNs >= noticeAtNs) {
       noticeAtNs = Number.POSITIVE_INFINITY;
       const needs =
-        'It needs a leader that is no Java member, and must reach this address, and trust its key if it has keys';
+        "The cluster needs a leader that is not a Java member, must be able to reach this address, and must trust this member's key if it uses keys";
       logger.log(
         'WAITING_FOR_MEMBERS',
-        withFields`the new member waits for the cluster: join=${config.join} address=${addressOf(config.member)}. ${needs}`,
+        withFields`the new member is waiting for the cluster: join=${config.join} address=${addressOf(config.member)}. ${needs}`,
       );
     }
     return readResponse();
@@ -136,7 +136,7 @@ function responseReader(
         if (platform.clock.nanoTime() >= foreignNoticeAtNs) {
           foreignNoticeAtNs = Number.POSITIVE_INFINITY;
           const details = withFields`address=${addressOf(sender)} join=${config.join}`;
-          const problem = withFields`the new member waits for the cluster, and ignores a member that join does not name: ${details}`;
+          const problem = withFields`the new member is waiting for the cluster, and ignores a member that is not listed in join: ${details}`;
           onError(new AeronError('JOIN_UNKNOWN_MEMBER', withFields`${problem}. ${FIXES.UPDATE_JOIN}`));
         }
         return;
@@ -149,7 +149,7 @@ function responseReader(
         // automatically. It accepts the role of voter, because it may have been promoted on purpose.
         if (config.isStandby && own.role === 'learner') {
           const advice = 'Remove it, and add it as a standby, or unset aeron.cluster.standby';
-          rejection = withFields`it is set up as a standby, but was added as a member that would vote: memberId=${own.id}. ${advice}`;
+          rejection = withFields`it is configured as a standby, but was added as a voting member: memberId=${own.id}. ${advice}`;
         } else {
           membership = {
             memberId: own.id,
@@ -176,7 +176,7 @@ function responseReader(
   return (): StoredMembership | undefined => {
     consensusSubscription.poll(onFragment, FRAGMENT_LIMIT);
     if (membership === undefined && rejection !== undefined) {
-      throw new AeronError('CLUSTER', withFields`the cluster refuses to add this member: ${rejection}`, {
+      throw new AeronError('CLUSTER', withFields`the cluster rejected this member's join request: ${rejection}`, {
         category: 'FATAL',
       });
     }

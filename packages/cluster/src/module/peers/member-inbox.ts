@@ -198,7 +198,7 @@ function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: Lo
   if (termBufferLength === 0 && snapshots.length === 0) {
     return; // the sender is still starting, and offers no data
   }
-  const problem = withFields`the disk report of a member is ignored, because its log format is invalid: memberId=${memberId}`;
+  const problem = withFields`ignored a member's log state report because its log format is invalid: memberId=${memberId}`;
   if (!isTermLength(termBufferLength)) {
     throw new AeronError('INVALID_MESSAGE', withFields`${problem} termBufferLength=${termBufferLength}`);
   }

@@ -38,9 +38,10 @@ const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.LogStateReport.templateId,
 ];
 
-const OTHER_IDS = 'other ids in its member list (aeron.cluster.members); a running cluster grows by aeron.cluster.join';
+const OTHER_IDS =
+  'different ids in its member list (aeron.cluster.members); to add a member to a running cluster, use aeron.cluster.join';
 const OTHER_ENDPOINTS =
-  'other consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
+  'different consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
 /** A counter's label can hold about this many differing entries of each member list. */
 const SHOWN_ENTRY_COUNT = 3;
 
@@ -154,7 +155,7 @@ export class PeerGate {
         .join('|') || 'none';
     const values = withFields`found=${printable(only(found, own))} own=${only(own, found)}`;
     this.#evaluate(
-      withFields`other entries in its member list (aeron.cluster.members): ${values}. Give all members the same list`,
+      withFields`different entries in its member list (aeron.cluster.members): ${values}. Give all members the same list`,
       header,
     );
     this.#unlisted.delete(header.context as Image);
@@ -169,7 +170,7 @@ export class PeerGate {
   ): boolean {
     const difference =
       !carriesTrailer && this.#hasChangedMembers
-        ? 'no trailer, like a Java member, but this cluster has changed its members'
+        ? "no extension trailer, like a Java member, but this cluster's membership has changed"
         : this.#difference(message, senderId);
     return this.#evaluate(difference, header);
   }
@@ -203,7 +204,7 @@ export class PeerGate {
     const image = header.context as Image;
     if (!this.#differing.has(image)) {
       this.#differing.add(image);
-      const text = withFields`the member at ${image.sourceIdentity} would answer clients differently: it has ${difference}`;
+      const text = withFields`the member at ${image.sourceIdentity} would respond to clients differently: it has ${difference}`;
       this.#onError(new AeronError('SETTINGS_MISMATCH', withFields`${text}. Give all members the same settings`));
     }
     return undefined;
@@ -218,8 +219,8 @@ export class PeerGate {
     const image = header.context as Image;
     if (!this.#foreign.has(image)) {
       const problem = withFields`it belongs to another cluster: foundIncarnationId=${incarnationText(found)} ownIncarnationId=${incarnationText(own)}`;
-      const advice = `If most members have the other id, this one has a wrong volume. ${FIXES.OWN_DIRECTORIES}`;
-      const text = withFields`the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`;
+      const advice = `If most members have the other id, this member has the wrong volume. ${FIXES.OWN_DIRECTORIES}`;
+      const text = withFields`the peer at ${image.sourceIdentity} was rejected: ${problem}. ${advice}`;
       this.#foreign.set(image, text);
       this.#onError(new AeronError('CLUSTER_PEER_REJECTED', text));
     }
@@ -234,9 +235,9 @@ export class PeerGate {
     if (senderId !== undefined && !this.#otherIds.has(senderId)) {
       const advice =
         this.#memberFiles.record.incarnationId === undefined
-          ? `. If this member has lost its disk, it has only guessed its id. ${FIXES.JOIN}`
+          ? `. If this member lost its disk, its id is only a guess. ${FIXES.JOIN}`
           : '';
-      return withFields`an id that no other member has (aeron.cluster.member.id): found=${senderId} otherIds=${[...this.#otherIds]}${advice}`;
+      return withFields`an id that matches none of the other members (aeron.cluster.member.id): found=${senderId} otherIds=${[...this.#otherIds]}${advice}`;
     }
     if (!hasValidNumbers(message)) {
       return withFields`sent a term or position out of range: message=${message.type}`;
@@ -249,7 +250,7 @@ export class PeerGate {
     // Old releases send no version, which reads as 0.
     const { protocolVersion = 0 } = message;
     if (majorVersion(protocolVersion) > majorVersion(MEMBER_PROTOCOL_VERSION)) {
-      return withFields`another protocol version: found=${formatVersion(protocolVersion)} own=${formatVersion(MEMBER_PROTOCOL_VERSION)}`;
+      return withFields`a different protocol version: found=${formatVersion(protocolVersion)} own=${formatVersion(MEMBER_PROTOCOL_VERSION)}`;
     }
     return undefined;
   }
@@ -257,7 +258,7 @@ export class PeerGate {
   #evaluate(difference: MessageText | undefined, header: Header): boolean {
     if (difference !== undefined) {
       const image = header.context as Image;
-      const text = withFields`the peer at ${image.sourceIdentity} is refused: it has ${difference}`;
+      const text = withFields`the peer at ${image.sourceIdentity} was rejected: it has ${difference}`;
       this.#rejected.set(image, text);
       this.#recordRejection(text);
       if (difference === OTHER_IDS || difference === OTHER_ENDPOINTS) {
@@ -311,7 +312,7 @@ const MARKER = -0x2c51a3e7;
 /** Stands in for the hash of the endpoints if the sender accepts any endpoints. */
 const ANY = 0;
 /** The result of `difference` if only the configurations differ, and the members can resolve that themselves. */
-export const OTHER_CONFIGURATION = 'another configuration';
+export const OTHER_CONFIGURATION = 'a different configuration';
 /**
  * A restored member sends this value in place of an incarnation id. It keeps the members that receive it from
  * bootstrapping a second cluster.
@@ -431,12 +432,12 @@ export function settingsDifference(
   found: { readonly clusterId: number; readonly appVersion: number; readonly timeUnit: number },
 ): MessageText | undefined {
   if (found.clusterId !== own.clusterId) {
-    return withFields`another cluster id (aeron.cluster.id): found=${found.clusterId} own=${own.clusterId}`;
+    return withFields`a different cluster id (aeron.cluster.id): found=${found.clusterId} own=${own.clusterId}`;
   }
   const difference = formatDifference(own, found);
   if (difference === undefined && mayGiveOtherResults(own, found.appVersion)) {
     const versions = withFields`found=${formatVersion(found.appVersion)} own=${formatVersion(own.appVersion)}`;
-    return withFields`another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs all members on the old version, and then on the leader: cluster-tool CLUSTER_DIR shutdown`;
+    return withFields`a different minor app version (aeron.cluster.app.version): ${versions}; to upgrade, start all members on the old version, and then run on the leader: cluster-tool CLUSTER_DIR shutdown`;
   }
   return difference;
 }

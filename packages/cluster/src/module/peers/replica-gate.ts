@@ -94,7 +94,7 @@ export class ReplicaGate {
     if (!this.#reported.has(image)) {
       this.#reported.add(image);
       const details = withFields`sender=${image.identity} message=${type} memberId=${senderId ?? 'none'}`;
-      const text = withFields`the peer at ${image.sourceIdentity} is ignored: the key of a replica serves only a backup or a standby: ${details}`;
+      const text = withFields`the peer at ${image.sourceIdentity} is ignored: a replica key is valid only for a backup or a standby: ${details}`;
       this.#dependencies.onError(new AeronError('CLUSTER_PEER_REJECTED', text));
     }
   }

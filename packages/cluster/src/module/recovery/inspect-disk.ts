@@ -123,7 +123,7 @@ export function* checkSnapshots(
   for (const [index, recordingId] of recordingIds.entries()) {
     const found =
       (yield* describeRecording(archive, recordingId))?.startPosition !== 0
-        ? `the archive does not have a snapshot: recordingId=${recordingId}`
+        ? `snapshot recording not found in the archive: recordingId=${recordingId}`
         : yield* verifySnapshot(archive, { ...config, recordingId, owner: ownerAt(index) }, logPosition);
     if (typeof found === 'string') {
       return found;
@@ -166,7 +166,7 @@ export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
         };
   } catch (error) {
     if (error instanceof ArchiveError && error.errorCode === 'INVALID_POSITION') {
-      const reason = `the log does not fit the positions that the member has stored: ${error.message}`;
+      const reason = `the log does not match the member's stored positions: ${error.message}`;
       return { logCorruption: { reason, isEndKnown: false } };
     }
     throw error;

@@ -74,7 +74,7 @@ export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Tas
   if (recordingLog.entries.length > 0 && repairCause.kind !== 'EMPTY' && !space.hasDiscarded) {
     disk.logger.log(
       'DATA_DISCARDED',
-      withFields`member ${disk.membership.memberId} discards its log and snapshots, and takes the data of the others: logPosition=${plan.logPosition}`,
+      withFields`member ${disk.membership.memberId} is discarding its log and snapshots to copy the other members' data: logPosition=${plan.logPosition}`,
     );
   }
   yield* joinIncarnationWith(disk, incarnationId, { ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
@@ -128,7 +128,7 @@ function* fetchSnapshots(
       if (isAeronError(cause, 'FORMAT_TOO_NEW') && ++newerCount === sources.length) {
         throw cause;
       }
-      const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
+      const text = `failed to copy the snapshots of member ${memberId}, retrying: ${toError(cause).message}`;
       onError(new AeronError('COPY_FAILED', text, { cause }));
       yield* space.onFailedCopy(cause);
       continue;
@@ -139,7 +139,7 @@ function* fetchSnapshots(
     const logRecordingId = yield* createLog(disk, logPosition, source);
     logger.log(
       'REPAIR_PROGRESS',
-      withFields`member ${config.clusterMemberId} has copied the snapshots of member ${memberId}: logPosition=${logPosition}`,
+      withFields`member ${config.clusterMemberId} copied the snapshots of member ${memberId}: logPosition=${logPosition}`,
     );
     return { snapshots, logRecordingId };
   }
@@ -163,10 +163,10 @@ export function* createLog(disk: Disk, position: number, format: LogFormat | und
   } catch (cause) {
     // The driver advises a smaller term length, which this member can't choose.
     if (format !== undefined && cause instanceof RegistrationError && cause.errorCode === 'STORAGE_SPACE') {
-      const problem = withFields`the driver has no room for the cluster's log: term-length=${format.termBufferLength}`;
+      const problem = withFields`the driver has insufficient space for the cluster's log: term-length=${format.termBufferLength}`;
       const advice =
-        "This member's own setting can't change that length, so enlarge the file system of aeron.dir, or the memory limit if the driver names it";
-      throw new AeronError('STORAGE_SPACE', withFields`${problem}. ${advice}. The driver says: ${cause.message}`, {
+        "This member's own setting cannot change that length, so enlarge the file system of aeron.dir, or raise the memory limit if the driver reports that limit";
+      throw new AeronError('STORAGE_SPACE', withFields`${problem}. ${advice}. Driver error: ${cause.message}`, {
         cause,
       });
     }
@@ -187,7 +187,7 @@ export function* purgeRetired(disk: Disk): Task<void> {
   yield* disk.memberFiles.storeInBackground({ retiredRecordingIds: [] });
   disk.logger.log(
     'REPAIR_PROGRESS',
-    withFields`the repair is complete, and the old recordings are deleted: recordingIds=${retiredRecordingIds}`,
+    withFields`repair complete, old recordings deleted: recordingIds=${retiredRecordingIds}`,
   );
 }
 

@@ -33,7 +33,7 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
   if (isAwaited && origin !== undefined) {
     dependencies.logger.log(
       'RESTORED',
-      withFields`the member starts from restored data, and begins a new incarnation of the cluster: sourceId=${origin.sourceId}`,
+      withFields`the member is starting from restored data as a new incarnation of the cluster: sourceId=${origin.sourceId}`,
     );
   }
   const nextProbe = member.beginProbes({ isBootstrapping: record.incarnationId === undefined }, undefined);
@@ -42,7 +42,7 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
     decision = member.decide(yield* nextProbe(), undefined);
   }
   const { action, initialDiskIds = [], incarnationId } = decision;
-  const reason = 'it was restored after the others had begun their incarnation';
+  const reason = 'it was restored after the other members started their incarnation';
   joinIncarnation(dependencies, incarnationId, {
     ...(isAwaited && origin && { origin: { ...origin, initialDiskIds } }),
     ...(action === 'repair' && { repairCause: { kind: 'LOST', reason } }),

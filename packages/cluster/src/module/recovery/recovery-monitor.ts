@@ -200,7 +200,7 @@ export class RecoveryMonitor {
       return;
     }
     const details = withFields`logStartPosition=${other.logStartPosition} needed=${logPosition}`;
-    const reason = withFields`member ${other.memberId} has deleted a part of the log that this member needs: ${details}`;
+    const reason = withFields`member ${other.memberId} deleted a part of the log that this member needs: ${details}`;
     if (canRepair(this.#dependencies) && other.snapshots.length > 0) {
       throw requestInstall(this.#dependencies, { kind: 'OUTDATED', reason: reason.text });
     }
@@ -269,7 +269,7 @@ export class RecoveryMonitor {
     const [base] = bases();
     const corruption = corruptions.find(({ recordingId }) => recordingId === recording.recordingId);
     if (base === undefined) {
-      yield* this.#repair('no intact set of snapshots is left', true);
+      yield* this.#repair('no intact snapshot set is left', true);
     } else if (corruption !== undefined) {
       yield* this.#repair(corruptionText('the log', corruption), corruption.intactPosition >= base.logPosition);
     }

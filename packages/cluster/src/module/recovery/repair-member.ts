@@ -124,7 +124,7 @@ export function* repairMember(
 function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void {
   const path = config.storageDirectoryName;
   if (kind !== 'EMPTY' && path !== undefined && platform.files.kind(path) === 'none') {
-    const text = withFields`the directory of the archive is gone; the next start repairs the member: path=${path}`;
+    const text = withFields`the archive directory is missing; the next start repairs the member: path=${path}`;
     throw new AeronError('FILE_ACCESS', text, { category: 'FATAL' });
   }
 }

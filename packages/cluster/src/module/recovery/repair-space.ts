@@ -94,9 +94,9 @@ export class RepairSpace {
     if (fits) {
       readiness.clear(SUBJECT);
     } else if (!this.#isWaiting) {
-      const problem = `the disk of member ${membership.memberId} has no room for the data of the cluster`;
+      const problem = `the disk of member ${membership.memberId} has insufficient space for the cluster's data`;
       const details = withFields`neededBytes=${neededBytes} usableSpace=${usableDiskBytes(this.#disk)}`;
-      const advice = 'Delete data in the cluster, or give this member more space. It then goes on by itself';
+      const advice = 'Delete data in the cluster, or give this member more disk space. It then continues automatically';
       readiness.report(SUBJECT, 'STORAGE_SPACE', problem);
       onError(new AeronError('STORAGE_SPACE', withFields`${problem}: ${details}. ${advice}`));
     }
@@ -127,7 +127,7 @@ export class RepairSpace {
     this.hasDiscarded = true;
     logger.log(
       'DATA_DISCARDED',
-      withFields`member ${membership.memberId} deletes its log and snapshots, to make room for those of the others: usableSpace=${usableDiskBytes(this.#disk)}`,
+      withFields`member ${membership.memberId} is deleting its log and snapshots to free space for the other members' data: usableSpace=${usableDiskBytes(this.#disk)}`,
     );
     recordingLog.invalidate(({ type }) => type === 'SNAPSHOT');
     yield* this.#disk.memberFiles.storeInBackground();

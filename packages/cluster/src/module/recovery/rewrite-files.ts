@@ -64,7 +64,7 @@ export function* handleRewriteRequests(dependencies: LogDependencies): Task<stri
       return fileCorruptionText(
         directory,
         name,
-        'no other member has delivered a copy, but the log can write it again',
+        'no other member provided a copy, but replaying the log can recreate it',
       );
     }
     serviceLink.post('RewriteRejection', { serviceId, name });

@@ -51,7 +51,7 @@ export class StandbyNotifications {
       return 'invalid StandbySnapshot: each entry needs a recording id, a term, positions and an endpoint host:port';
     }
     if (this.#waiting.size >= MAX_WAITING) {
-      return `too many standby snapshots are waiting: max=${MAX_WAITING}`;
+      return `too many standby snapshots are pending: max=${MAX_WAITING}`;
     }
     this.#waiting.add({ snapshots, dueNs: undefined });
     return undefined;
@@ -107,7 +107,7 @@ export function* fetchStandbySnapshots(
       copies = yield* copySnapshots(archive, source, set, dependencies.memberFiles);
       yield* completeFiles(dependencies, archive, copies, isStarting ? source : undefined);
     } catch (cause) {
-      const text = withFields`standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
+      const text = withFields`failed to copy standby snapshots: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
       onError(new AeronError('COPY_FAILED', text, { cause }));
       continue;
     }

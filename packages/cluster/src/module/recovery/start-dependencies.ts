@@ -14,7 +14,7 @@ import type { RecoveryProbe } from './recovery-probe.ts';
 export const REPAIR_SUBJECT = 'repair';
 
 /** The reason for a repair whose cause is a full disk. No data is corrupt then, and waiting may not help. */
-export const DISK_FULL_REASON = "the member can't catch up: its disk is full";
+export const DISK_FULL_REASON = 'the member cannot catch up: disk full';
 
 export type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
 

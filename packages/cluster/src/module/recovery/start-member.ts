@@ -76,7 +76,7 @@ import { StartupFileRepair } from './startup-file-repair.ts';
  */
 const MAX_INSTALL_COUNT = 3;
 const UNPROTECTED_WARNING =
-  'this archive does not verify the log. A power failure can lose answered messages, unless the archive has ' +
+  'this archive does not verify the log. A power failure can lose acknowledged messages, unless the archive has ' +
   'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1';
 
 export interface StartedMember extends Peers {
@@ -152,7 +152,7 @@ export function* startMember(
   };
   dependencies.logger.log(
     'STATE_LOADED',
-    withFields`the member starts from its disk: snapshotPosition=${snapshots?.logPosition ?? 'none'} logPosition=${recording.position}`,
+    withFields`the member is recovering from disk: snapshotPosition=${snapshots?.logPosition ?? 'none'} logPosition=${recording.position}`,
   );
   const started = { archive, syncLevel, recording, recovered, ...peers };
   counters.commitPosition.set(recovered.commitPosition);
@@ -173,7 +173,7 @@ export function* startMember(
     const { logPosition, relevantIds } = yield* withPolling(archive, awaitServices(serviceAcks));
     if (logPosition !== recovered.commitPosition) {
       const details = withFields`logPosition=${logPosition} expected=${recovered.commitPosition}`;
-      throw new AeronError('CLUSTER', withFields`the services loaded a snapshot of an unexpected position: ${details}`);
+      throw new AeronError('CLUSTER', withFields`the services loaded a snapshot at an unexpected position: ${details}`);
     }
     const serviceMonitor = new ServiceMonitor(aeron.countersReader, relevantIds);
     const isHelloSent = state.timers.expiries.knowsPositions;
@@ -212,7 +212,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
     const mayInstall = canRepair(disk) && installCount < (repairCause?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
     if (repairCause !== undefined && mayInstall) {
       if (repairCause.reason === DISK_FULL_REASON) {
-        const text = withFields`${DISK_FULL_REASON}: memberId=${disk.membership.memberId}. Add disk space. Meanwhile it tries to replace its log by newer snapshots`;
+        const text = withFields`${DISK_FULL_REASON}: memberId=${disk.membership.memberId}. Add disk space. Until then, the member tries to replace its log with newer snapshots`;
         readiness.report(REPAIR_SUBJECT, 'STORAGE_SPACE', text);
       } else if (repairCause.kind !== 'EMPTY') {
         onError(new AeronError('REPAIR_NEEDED', `this member needs a repair: ${repairCause.reason}`));
@@ -220,7 +220,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
       } else {
         disk.logger.log(
           'EMPTY_START',
-          'the member has an empty directory, and asks the others whether the cluster has data',
+          'the member has an empty directory and is asking the other members whether the cluster has data',
         );
       }
       if (assessment.row === 'LOG_CORRUPT' && repairCause.kind === 'LOST') {
@@ -268,9 +268,9 @@ function checkServiceCount({ config, logger }: Disk, { entries, base }: Inspecte
   if (storedCount < config.serviceCount && row === 'NO_BASE') {
     throw new ConfigurationError(
       joinMessages([
-        withFields`${problem}. A new service would need the log from its beginning, which is gone. Start the member with`,
-        'its earlier services, and see "Add a service" in the guide to clustered services. But if a majority already',
-        'serves with the new service, take a snapshot there, and start only this member with empty directories',
+        withFields`${problem}. A new service would need the log from its start, which was purged. Start the member with`,
+        'its earlier services, and see "Add a service" in the guide to clustered services. But if a majority is already',
+        'running with the new service, take a snapshot there, and start only this member with empty directories',
       ]),
     );
   }
@@ -295,7 +295,7 @@ function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: 
   try {
     const { incomplete } = yield* new StartupFileRepair(disk, lists).copy(lists, undefined, CONNECT_LIMIT_NS);
     if (incomplete[0] !== undefined) {
-      const text = `${incompleteText(incomplete[0])}; the log before them writes damaged blocks again`;
+      const text = `${incompleteText(incomplete[0])}; replaying the earlier log recreates the corrupt blocks`;
       const positions = yield* snapshotsToSkip(disk, log, incomplete);
       yield* invalidateSnapshots(
         disk,

@@ -87,7 +87,7 @@ export class StartingMember {
     const { archive, platform } = this.#disk;
     archive.poll();
     if (archive.state !== 'CONNECTED') {
-      throw new AeronError('CLUSTER', 'the archive of this member is gone');
+      throw new AeronError('CLUSTER', 'local archive is not connected');
     }
     this.#peers.links.poll(platform.clock.nanoTime());
     this.#peers.inbox.poll(this.#handlers);

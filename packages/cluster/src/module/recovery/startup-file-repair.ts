@@ -64,7 +64,7 @@ export class StartupFileRepair {
       if (copied.fileCount > 0) {
         logger.log(
           'REPAIR_PROGRESS',
-          withFields`member ${config.clusterMemberId} has copied files of its services: ${copiedText(copied)}`,
+          withFields`member ${config.clusterMemberId} copied service files: ${copiedText(copied)}`,
         );
       }
       return { ...copied, hasFirstResponded: copied.incomplete.length === 0 || sources[0]?.poll() === true };
@@ -98,7 +98,7 @@ export class StartupFileRepair {
     const failure = plainText(incompleteText(first)).replace(/correlationId=\d+/g, '');
     if (failure !== this.#lastFailure) {
       const fix = needed === undefined ? '' : `. ${fileFix(config.clusterDirectoryName)}`;
-      const text = withFields`${incompleteText(first)}. The member tries again, also with newer snapshots${fix}`;
+      const text = withFields`${incompleteText(first)}. The member keeps retrying, including with newer snapshots${fix}`;
       onError(new AeronError('COPY_FAILED', text));
     }
     this.#lastFailure = failure;

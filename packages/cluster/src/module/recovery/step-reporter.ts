@@ -9,8 +9,8 @@ const REPORT_DELAY_NS = 5e9;
 /** What the steps wait for, by the names that the start task yields. Any other step is reported by its name. */
 const AWAITED: Readonly<Record<string, string>> = {
   CONNECT_ARCHIVE: 'its archive to respond',
-  LISTEN: 'aeron.cluster.bootstrap.delay to pass',
-  PROBE_MEMBERS: 'the other members to say what is on their disks',
+  LISTEN: 'aeron.cluster.bootstrap.delay to elapse',
+  PROBE_MEMBERS: 'the other members to report their log state',
   AWAIT_SERVICES: 'its services to start and to load their snapshots (aeron.cluster.service.count)',
 };
 
@@ -36,5 +36,5 @@ export class StepReporter {
 }
 
 function describeStep(step: string): MessageText {
-  return withFields`its start waits for ${AWAITED[step] ?? 'a step to complete'}: step=${step}`;
+  return withFields`startup is waiting for ${AWAITED[step] ?? 'a step to complete'}: step=${step}`;
 }

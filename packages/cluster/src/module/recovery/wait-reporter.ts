@@ -70,14 +70,14 @@ export class WaitReporter {
     switch (code) {
       case 'WAITING_FOR_RESTORE':
         return [
-          `They may still be starting. It goes on by itself when a majority runs, and expects the others at ${membership.others.map(addressOf).join(' ')}`,
+          `They may still be starting. This member continues automatically when a majority is running, and expects the others at ${membership.others.map(addressOf).join(' ')}`,
           'If these addresses are wrong, look up WAITING_FOR_RESTORE in the troubleshooting guide',
         ];
       case 'RESTORE_MISMATCH':
         return [FIXES.RESTORE, FIXES.LIST_MEMBERS];
       case 'MAJORITY_LOST':
         return [
-          'If their volumes are only not mounted, start them with those, which loses nothing. Each other way can lose data',
+          'If their volumes are just not mounted, restart them with the volumes, which loses nothing. Any other fix can lose data',
           FIXES.FORCE,
           FIXES.RESTORE,
         ];

@@ -177,7 +177,7 @@ export class BackupRequests {
       this.#lastBackupChannel = responseChannel;
       logger.log(
         'BACKUP_PROGRESS',
-        withFields`a backup asks for the snapshots and the log: logPosition=${view.commitPosition} responseChannel=${responseChannel}`,
+        withFields`a backup requested the snapshots and the log: logPosition=${view.commitPosition} responseChannel=${responseChannel}`,
       );
     }
   }

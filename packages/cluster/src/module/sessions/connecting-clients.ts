@@ -89,7 +89,7 @@ export class ConnectingClients {
     // The lengths are limited, because the member keeps the request in memory while the client connects.
     if (request.clientInfo.length > MAX_CLIENT_INFO_LENGTH || request.responseChannel.length > MAX_URI_LENGTH) {
       const details = withFields`maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
-      const text = withFields`a connect request is ignored, because one of its texts is too long: ${details}`;
+      const text = withFields`ignored a connect request because one of its strings is too long: ${details}`;
       this.#dependencies.warn(request.identity, () => new AeronError('REQUEST_REJECTED', text));
       return;
     }
@@ -469,7 +469,7 @@ export class ConnectingClient implements SessionProxy {
   authenticate(encodedPrincipal: Uint8Array): boolean {
     if (encodedPrincipal.length > MAX_PRINCIPAL_LENGTH) {
       const details = `length=${encodedPrincipal.length} max=${MAX_PRINCIPAL_LENGTH}`;
-      this.rejection = { code: EventCode.ERROR, detail: `the principal of the authenticator is too long: ${details}` };
+      this.rejection = { code: EventCode.ERROR, detail: `the authenticator's principal is too long: ${details}` };
       return false;
     }
     this.principal = encodedPrincipal;

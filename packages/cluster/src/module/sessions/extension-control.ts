@@ -60,7 +60,7 @@ function checkSchema(message: Uint8Array): void {
   if (message.length < CLUSTER_SCHEMA.header.length || schemaId === CLUSTER_SCHEMA.id) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`a message of an extension must begin with an SBE header of its own schema: schemaId=${schemaId} length=${message.length}`,
+      withFields`an extension message must start with an SBE header of its own schema: schemaId=${schemaId} length=${message.length}`,
     );
   }
 }

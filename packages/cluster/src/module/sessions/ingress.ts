@@ -160,11 +160,7 @@ export class Ingress {
       stream.pending = undefined;
       stream.retryAtNs = nowNs + RETRY_DELAY_NS;
       this.#dependencies.onError(toError(error));
-      this.#dependencies.readiness.report(
-        SUBJECT,
-        'REGISTRATION',
-        "it can't listen for clients; its error log says why",
-      );
+      this.#dependencies.readiness.report(SUBJECT, 'REGISTRATION', 'it cannot listen for clients; see its error log');
     }
   }
 }
@@ -402,7 +398,7 @@ export class ClientRequests {
     const { onError, publisher, state } = this.#dependencies;
     state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
     const details = withFields`clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
-    const text = withFields`a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${details}`;
+    const text = withFields`a message is too large for the log, so its session was closed. Raise term-length in aeron.cluster.log.channel: ${details}`;
     onError(new AeronError('REQUEST_REJECTED', text));
   }
 
@@ -525,7 +521,7 @@ export class ClientRequests {
     // An unknown principal is rejected. If it were passed as an empty one, it would evade a rule that forbids something
     // to a specific principal.
     if (principal === undefined && authorisationService !== ALLOW_ALL) {
-      return 'The leader knows this session only from a snapshot, which has no principal: connect again';
+      return 'The leader knows this session only from a snapshot, which has no principal: reconnect';
     }
     return mayRequest(authorisationService, request, principal ?? NO_PRINCIPAL)
       ? undefined

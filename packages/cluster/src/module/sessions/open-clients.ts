@@ -33,7 +33,11 @@ const IPC_CHANNEL = 'aeron:ipc';
 const KEY_LENGTH = 12;
 const SESSION_ID_OFFSET = 4;
 const MAX_LABEL_LENGTH = 380;
-const ALREADY_RESPONDED = { clusterSessionId: NULL_VALUE, code: EventCode.CLOSED, detail: 'already answered' } as const;
+const ALREADY_RESPONDED = {
+  clusterSessionId: NULL_VALUE,
+  code: EventCode.CLOSED,
+  detail: 'already responded',
+} as const;
 
 /**
  * Roughly how long a stream takes to detect that its sender has died. A client whose event loop is blocked gets extra

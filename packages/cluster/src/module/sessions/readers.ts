@@ -129,7 +129,7 @@ export class Readers {
         return serviceLink.sendReaderQuery({ clusterSessionId, timeMs, queryId, payload });
       });
     }
-    const text = withFields`a standby takes only queries, so the session is closed: clusterSessionId=${clusterSessionId}`;
+    const text = withFields`a standby accepts only queries, so the session was closed: clusterSessionId=${clusterSessionId}`;
     warn(image.identity, () => new AeronError('REQUEST_REJECTED', text));
     this.#sessions.close(clusterSessionId, 'SERVICE_ACTION');
     return true;
@@ -180,7 +180,7 @@ export class Readers {
   #rejectIfUnknown(clusterSessionId: number, image: Image): void {
     const isUnknown = (this.#sessions.get(clusterSessionId) ?? this.#sessions.former(clusterSessionId)) === undefined;
     if (this.#mayServe && isReaderId(clusterSessionId) && isUnknown && !this.#rejected.has(image)) {
-      const reason = `the member does not know this reader, which must connect again: clusterSessionId=${clusterSessionId}`;
+      const reason = `unknown reader session, the client must reconnect: clusterSessionId=${clusterSessionId}`;
       this.#rejected.add(image);
       image.reject(reason).catch((error) => this.#dependencies.warn(image.identity, () => toError(error)));
     }

@@ -190,7 +190,7 @@ export class RelayedClients implements SessionWatcher {
     if (gateway?.sessionIds.get(connectionId) === clusterSessionId) {
       gateway.sessionIds.delete(connectionId);
       if (closeReason === 'SERVICE_ACTION') {
-        this.#send(gateway, { code: RelayCode.CLOSED, connectionId, text: 'the cluster has closed the session' });
+        this.#send(gateway, { code: RelayCode.CLOSED, connectionId, text: 'the cluster closed the session' });
       }
     }
   }
@@ -213,7 +213,7 @@ export class RelayedClients implements SessionWatcher {
       return undefined;
     }
     if (!isMember) {
-      const text = `only a member may vouch for clients: sender=${image.identity}`;
+      const text = `only a member may assert a client's identity: sender=${image.identity}`;
       this.#send(gateway, { code: RelayCode.REJECTED, connectionId, text });
       return undefined;
     }
@@ -255,7 +255,7 @@ export class RelayedClients implements SessionWatcher {
     if (caller === '' ? this.#isOpenToAll : isClient) {
       return undefined;
     }
-    const text = `a gateway can't vouch for this name: caller=${JSON.stringify(caller.slice(0, 255))}`;
+    const text = `a gateway cannot assert this caller identity: caller=${JSON.stringify(caller.slice(0, 255))}`;
     return { code: RelayCode.REJECTED, text };
   }
 
@@ -266,7 +266,7 @@ export class RelayedClients implements SessionWatcher {
       return undefined;
     }
     const details = `caller=${caller} own=${ownCount}/${MAX_CALLER_SESSION_COUNT} all=${relayedCount}/${MAX_SESSION_COUNT}`;
-    return { code: RelayCode.FULL, text: `the cluster takes no more connections through gateways: ${details}` };
+    return { code: RelayCode.FULL, text: `the cluster accepts no more connections through gateways: ${details}` };
   }
 
   /** @returns the id of the new session; undefined if the log is back pressured. */

@@ -42,7 +42,7 @@ export class ReplyPort {
     } catch (cause) {
       this.#pending = undefined;
       this.#pollAtNs = nowNs + RETRY_DELAY_NS;
-      const problem = 'clients behind NAT or a firewall get no answers until the reply endpoint can be opened';
+      const problem = 'clients behind NAT or a firewall receive no responses until the reply endpoint can be opened';
       const text = withFields`${problem}: replyEndpoint=${this.#endpoint}: ${toError(cause).message}`;
       this.#dependencies.onError(new AeronError('ENDPOINT_UNAVAILABLE', text, { cause }));
     }

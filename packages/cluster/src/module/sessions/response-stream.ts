@@ -209,7 +209,7 @@ function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel:
     const advice = 'Give that client a UDP egress channel, or let it connect over IPC';
     throw new AeronError(
       'SECURITY',
-      withFields`a client that has connected over UDP asks for replies over IPC: ${details}. ${advice}`,
+      withFields`a client that connected over UDP requested responses over IPC: ${details}. ${advice}`,
     );
   }
   // A reply has the same header as a request. On the ingress stream it could loop back as a request with the key of
@@ -217,7 +217,7 @@ function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel:
   if (streamId === ingressStreamId) {
     throw new AeronError(
       'SECURITY',
-      withFields`a client asks for replies on the stream of ingress: streamId=${streamId}`,
+      withFields`a client requested responses on the ingress stream: streamId=${streamId}`,
     );
   }
 }

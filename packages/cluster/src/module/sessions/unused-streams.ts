@@ -18,7 +18,7 @@ import type { Readers } from './readers.ts';
  */
 const TIMEOUT_NS = 10e9;
 const REVIEW_INTERVAL_NS = 1e9;
-const REASON = `the stream has no cluster session, so the client must connect again: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
+const REASON = `the stream has no cluster session, so the client must reconnect: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
 
 interface StreamUsage {
   /** Infinity once the image is rejected. */

@@ -115,10 +115,9 @@ export class AppliedEntries {
     const isTerm = record.entry.startsWith('onNewLeadershipTerm');
     const isDuplicate = isTerm && this.#termEntries.has(record.entry);
     if (isDuplicate || (replaced !== undefined && !(this.permitsLoss && isTerm))) {
-      const finding =
-        this.permitsLoss || isDuplicate ? 'members have diverged' : 'the cluster has lost a part of its log';
+      const finding = this.permitsLoss || isDuplicate ? 'members diverged' : 'the cluster lost part of its log';
       const other = { ...record, author: replaced?.author ?? 'others', lines: replaced ? [replaced.entry] : [] };
-      this.#compare(`service ${this.#serviceId} gets different entries, so ${finding}`, other, {
+      this.#compare(`service ${this.#serviceId} received different entries, so ${finding}`, other, {
         ...record,
         lines: [record.entry],
       });

@@ -35,7 +35,7 @@ export class SimulationFailure extends Error {
   /** @internal */
   constructor(cause: unknown, report: SimulationReport) {
     const { seed, virtualMs, trace } = report;
-    const repeat = `The same seed repeats this run: seed=${seed} virtualMs=${virtualMs}. Its last events:`;
+    const repeat = `The same seed reproduces this run: seed=${seed} virtualMs=${virtualMs}. Its last events:`;
     super([toError(cause).message, repeat, ...trace.slice(-SHOWN_TRACE_LINES)].join('\n'), { cause });
     this.report = report;
   }
@@ -111,7 +111,7 @@ const OPTIONS: OptionKinds<SimulationOptions & FaultOptions> = {
   stepMs: Expect.duration,
   prepare: Expect.function,
   log: Expect.function,
-  memory: Expect.object('a pool of memory'),
+  memory: Expect.object('a memory pool'),
   hasFixedOrder: Expect.boolean,
   observesServices: Expect.boolean,
 };

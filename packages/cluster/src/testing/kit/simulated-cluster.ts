@@ -102,7 +102,7 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
 }
 
 const CLIENT_HOST = 'clients';
-const NODE = Expect.object('a node of the cluster', 'host', 'disk');
+const NODE = Expect.object('a cluster node', 'host', 'disk');
 const NODE_OR_CLIENTS = Expect.either(NODE, Expect.oneOf(CLIENT_HOST));
 const DELAY_MS = Expect.number(0, Number.MAX_SAFE_INTEGER);
 const POLL_INTERVAL_MS = 100;
@@ -352,7 +352,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     const countOf = (node: SimulatedNode): number => node.counter('SNAPSHOT_COUNT')?.get() ?? 0;
     await this.settle();
     if (this.leader?.services.some((service) => service.onTakeSnapshot === undefined)) {
-      throw new AeronError('CLUSTER', 'a service has no onTakeSnapshot; if it has no state, let that return []');
+      throw new AeronError('CLUSTER', 'a service has no onTakeSnapshot; if it has no state, add one that returns []');
     }
     await this.#wait('a leader that takes a snapshot', () => this.requestSnapshot());
     const before = this.nodes.map(countOf);
@@ -387,7 +387,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     await this.settle();
     await this.#wait('a leader that shuts down', () => this.#request('SHUTDOWN'));
     this.note('a shutdown is requested');
-    await this.#wait('the end of all members', () => this.nodes.every(({ isRunning }) => !isRunning));
+    await this.#wait('all members to stop', () => this.nodes.every(({ isRunning }) => !isRunning));
   }
 
   /** @internal */
@@ -399,7 +399,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   partitionOneWay(from: SimulatedNode | 'clients', to: SimulatedNode | 'clients'): void {
     checkArgument('from', from, NODE_OR_CLIENTS);
     checkArgument('to', to, NODE_OR_CLIENTS);
-    this.note(`the network is cut: from=${this.#hostOf(from).name} to=${this.#hostOf(to).name}`);
+    this.note(`the network link is down: from=${this.#hostOf(from).name} to=${this.#hostOf(to).name}`);
     this.#partitionOneWay(this.#hostOf(from), this.#hostOf(to));
   }
 
@@ -416,7 +416,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /** Drops, duplicates and reorders datagrams, each with this probability, until `heal`. */
   degradeNetwork(rate: number): void {
     checkArgument('rate', rate, Expect.number(0, 1));
-    this.note(`the network is disturbed: rate=${rate}`);
+    this.note(`the network is unreliable: rate=${rate}`);
     this.world.network.setDefaultLink({ lossRate: rate, duplicateRate: rate, reorderRate: rate });
   }
 
@@ -436,7 +436,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   limitMtu(from: SimulatedNode, maxBytes: number): void {
     checkArgument('from', from, NODE);
     checkArgument('maxBytes', maxBytes, Expect.nonNegativeInteger);
-    this.note(`long datagrams are lost: from=${from.host.name} maxBytes=${maxBytes}`);
+    this.note(`large datagrams are dropped: from=${from.host.name} maxBytes=${maxBytes}`);
     this.world.network.filters.push(
       ({ sourceAddress, content }) => content.length > maxBytes && from.host.addresses.includes(sourceAddress),
     );
@@ -452,7 +452,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   delayMember(node: SimulatedNode, delayMs: number): void {
     checkArgument('node', node, NODE);
     checkArgument('delayMs', delayMs, DELAY_MS);
-    this.note(`${node.host.name} is far away: delayMs=${delayMs}`);
+    this.note(`${node.host.name} has high latency: delayMs=${delayMs}`);
     const others = [CLIENT_HOST, ...this.nodes.filter((other) => other !== node)] as const;
     for (const own of node.host.addresses) {
       for (const other of others.flatMap((end) => this.#hostOf(end).addresses)) {

@@ -157,7 +157,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
         this.errors.push(error);
         this.#note(reportText(error));
         if (isAeronError(error, 'CLUSTER_SERVICE') && !this.#setup.allowsServiceErrors) {
-          const text = `member ${this.id}: ${error.message} (allowsServiceErrors goes on, as a real cluster does)`;
+          const text = `member ${this.id}: ${error.message} (set allowsServiceErrors to continue, as a real cluster does)`;
           this.#setup.timeline.fail(new AeronError('CLUSTER_SERVICE', text, { cause: error }));
         }
       },
@@ -205,7 +205,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
         for (const each of this.disk.files()) {
           disk.file('stat', each).detach();
         }
-        throw new Error('the simulated process has crashed');
+        throw new Error('the simulated process crashed');
       }
     };
   }
@@ -323,7 +323,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.#note(failure === undefined ? 'ends' : `fails: ${failure.message}`);
     if (failure !== undefined && !this.#setup.allowsNodeFailures) {
       this.#setup.timeline.fail(
-        new AeronError('CLUSTER', `member ${this.id} has failed: ${failure.message}`, { cause: failure }),
+        new AeronError('CLUSTER', `member ${this.id} failed: ${failure.message}`, { cause: failure }),
       );
     }
   }
@@ -394,7 +394,7 @@ export class NodeDisk {
     const file = this.#disk.file('write', path);
     const where = `path=${path} offset=${offset} bit=${bit}`;
     if (offset >= file.length) {
-      throw new RangeError(`the file has no such bit: ${where} length=${file.length}`);
+      throw new RangeError(`the bit is beyond the end of the file: ${where} length=${file.length}`);
     }
     this.#note(`has a flipped bit: ${where}`);
     file.flip(offset, 1 << bit);
@@ -428,7 +428,7 @@ export class NodeDisk {
   truncate(path: string, length: number): void {
     checkArgument('path', path, Expect.name);
     checkArgument('length', length, Expect.nonNegativeInteger);
-    this.#note(`has a cut file: path=${path} length=${length}`);
+    this.#note(`has a truncated file: path=${path} length=${length}`);
     this.#disk.putDurableFile(path, this.copy(path).data.subarray(0, length), length);
   }
 

@@ -105,7 +105,7 @@ export class Timeline {
         return;
       }
       if (this.nowMs > limitMs) {
-        throw new Error(`the simulation has not ended in time: timeLimitMs=${limitMs}`);
+        throw new Error(`the simulation timed out: timeLimitMs=${limitMs}`);
       }
       this.#step();
     }
